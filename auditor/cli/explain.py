@@ -25,8 +25,8 @@ from auditor.errors import UsageError
 from auditor.model.control import PEOPLE_CONTROL, Control
 from auditor.model.report import Report, Result
 from auditor.policy import catalogue
-from auditor.policy.ci_examples import select_examples
 from auditor.policy.library import aliases
+from auditor.policy.texts.ci_examples import select_examples
 from auditor.readers.text.decode import did_you_mean
 from auditor.readers.text.files import git_root
 from auditor.reports import text

@@ -30,23 +30,13 @@ from auditor.model.report import (
     Result,
     WaiverLine,
 )
-from auditor.policy import (
-    change_text,
-    ci_examples,
-    deployment_text,
-    drift,
-    frameworks,
-    generated_files,
-    image_text,
-    objects,
-    selection,
-    verdict,
-)
-from auditor.policy.entry_steps import with_steps
+from auditor.policy import drift, frameworks, objects, selection, verdict
 from auditor.policy.fold import Failure, SubjectResult
 from auditor.policy.overview import Overview, overview_of
 from auditor.policy.parameters import insert
 from auditor.policy.run_controls import ControlResults, Evaluation
+from auditor.policy.texts import change_text, ci_examples, deployment_text, generated_files, image_text
+from auditor.policy.texts.entry_steps import with_steps
 from auditor.readers.text.text_cache import cache_separately
 from auditor.version import full_version
 from auditor.words import clip, inflect, shorten_list

@@ -14,12 +14,12 @@ from auditor.errors import LintError, PolicyError
 from auditor.model.control import Control
 from auditor.model.evidence import KINDS
 from auditor.policy import fields
-from auditor.policy.annotations import suggestion
 from auditor.policy.dependencies import Rules
 from auditor.policy.engine.schema import mismatch
 from auditor.policy.frameworks import unknown_references
 from auditor.policy.library import Library
 from auditor.policy.lint import lint
+from auditor.policy.metadata.annotations import suggestion
 from auditor.readers.text.regex import compile_lazily
 
 INPUT = frozenset({*KINDS, "as_of", "period", "scope"})

@@ -13,9 +13,9 @@ from msgspec import Struct
 from auditor import package_data, sources
 from auditor.errors import AnnotationError, PolicyError
 from auditor.model.control import Control, Trap
-from auditor.policy.annotations import package_of
 from auditor.policy.dependencies import Rules
-from auditor.policy.metadata_cache import MetadataCache, control_of
+from auditor.policy.metadata.annotations import package_of
+from auditor.policy.metadata.metadata_cache import MetadataCache, control_of
 from auditor.readers.folders import walk_names
 from auditor.readers.text import files
 from auditor.readers.text.yaml import TextError, decode

@@ -13,7 +13,8 @@ from auditor import package_data
 from auditor.browser.build import cache, document, downloads, engine, product, runtime
 from auditor.browser.build.archives import unpack
 from auditor.errors import UsageError
-from auditor.policy import annotations, library, metadata_cache
+from auditor.policy import library
+from auditor.policy.metadata import annotations, metadata_cache
 from tests import auditing
 from tests.browser import driving
 from tests.reports.html.browsing import Page, browsers

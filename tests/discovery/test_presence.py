@@ -5,7 +5,7 @@ import pytest
 from auditor.analysis.kubernetes.installation import _FETCHING
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, TEST_GROUPS, TESTS
 from auditor.collect.discover import DiscoveryResult, sources
-from auditor.collectors.helm import deliveries, kustomize_charts
+from auditor.collectors.helm.deployments import deliveries, kustomize_charts
 from auditor.collectors.kubernetes import discovery
 from auditor.discovery import base
 from auditor.readers import folders

@@ -3,7 +3,7 @@
 import pytest
 
 from auditor.errors import AnnotationError
-from auditor.policy.annotations import control_of
+from auditor.policy.metadata.annotations import control_of
 from auditor.policy.shards import origin_for
 from tests.policy.sources import SOURCE
 

@@ -4,7 +4,7 @@ import pytest
 
 from auditor.model.facts.hosting import Approval, Change
 from auditor.model.place import At
-from auditor.policy.change_text import describe_change
+from auditor.policy.texts.change_text import describe_change
 
 MERGED = {"entered": "pull request", "number": 7, "title": "feat: x (#7)", "people": ["bo"], "merged_by": "lee"}
 PUSHED = {"entered": "push", "title": "fix: y", "people": ["bo"], "merged_by": "bo"}

@@ -1,7 +1,7 @@
 """Reports show remediation examples only for the CI systems that the audited repositories use."""
 
 from auditor.model.place import SourceLine
-from auditor.policy.ci_examples import fix_for_source, select_examples, used_ci_systems
+from auditor.policy.texts.ci_examples import fix_for_source, select_examples, used_ci_systems
 from tests.reports.minimal import control
 
 EXAMPLES = {

@@ -4,7 +4,8 @@ import json
 
 import pytest
 
-from auditor.collect.resolve.services import inputs, outsider_credentials
+from auditor.collect.resolve.services import inputs
+from auditor.collect.resolve.services.credentials import outsider_credentials
 from auditor.collect.resolve.services.inputs import registries
 from auditor.policy.engine import opa
 from tests import auditing

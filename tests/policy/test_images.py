@@ -2,7 +2,7 @@
 
 from auditor.model.facts.images import Image
 from auditor.model.place import At
-from auditor.policy.image_text import describe_image
+from auditor.policy.texts.image_text import describe_image
 
 
 def image(**fields):

@@ -10,7 +10,7 @@ import pytest
 from auditor.errors import AnnotationError
 from auditor.model.control import Control
 from auditor.policy import catalogue
-from auditor.policy.annotations import control_of
+from auditor.policy.metadata.annotations import control_of
 
 POLICY = """# METADATA
 # title: Every job has a gate

@@ -7,7 +7,8 @@ from pathlib import Path
 import pytest
 
 from auditor.errors import AnnotationError
-from auditor.policy import annotations, library, metadata_cache
+from auditor.policy import library
+from auditor.policy.metadata import annotations, metadata_cache
 from tests.policy.sources import SOURCE
 
 

@@ -7,6 +7,7 @@ import re
 import subprocess
 import sys
 import textwrap
+from collections import Counter
 
 import grimp
 import pytest
@@ -118,7 +119,7 @@ def test_a_small_audit_loads_little(tmp_path):
         "helm_python",
         "tarfile",
         "auditor.analysis.migrations.folder_facts",
-        "auditor.analysis.migrations.dialects",
+        "auditor.analysis.migrations.sql.dialects",
         "auditor.analysis.migrations.steps",
         "auditor.collectors.kubernetes.kyverno",
         "auditor.collectors.terraform.collecting",
@@ -203,7 +204,7 @@ IMPORTS = {
     "collect.resolve": "workflow gocdnext",
     "collect.resolve.(__init__|audited|gaps|hosting)": "all",
     "collect.resolve.(charts|chart_ownership)": "chart",
-    "collect.resolve.(environment_gates|services.workflow_credentials)": "workflow",
+    "collect.resolve.(environment_gates|services.credentials.workflow_credentials)": "workflow",
     "collect.resolve.images": "manifests kustomize",
     "collect.resolve.(oidc_tokens|pull_request_trusts|role_exposures|role_users|trusted_branches)": "terraform",
     "collect.resolve.server_gates": "",
@@ -213,7 +214,7 @@ IMPORTS = {
     "collectors.github_actions": "workflow",
     "collectors.gocdnext": "gocdnext",
     "collectors.helm": "chart",
-    "collectors.helm.(action_charts|helmfile.*|terraform_charts)": "",
+    "collectors.helm.deployments.(action_charts|helmfile.*|terraform_charts)": "",
     "collectors.kubernetes": "manifests kustomize",
     "collectors.kubernetes.(admission|builtin|connaisseur|gitops|helmfile_values|kyverno|live|matching|people|sigstore)": "",
     "collectors.kubernetes.(builtin|kyverno|sigstore).(__init__|controller|kinds|installation)": "manifests kustomize",
@@ -256,6 +257,13 @@ def test_an_absent_source_imports_only_its_registration_and_detection(tmp_path, 
     allowed = {each for each, users in IMPORTS.items() if {kind, "all"} & set(users.split())}
     assert [name for name, each in patterns.items() if each not in allowed] == []
     assert allowed <= set(patterns.values())
+
+
+def test_a_folder_has_at_most_35_modules():
+    """A reader can see at a glance what a folder contains. Group the modules of a larger one by their job."""
+    sizes = Counter(str(path.parent.relative_to(ROOT)) for path in ROOT.glob("auditor/**/*.py"))
+    assert sizes["auditor/cli"] > 1
+    assert {folder: size for folder, size in sizes.items() if size > 35} == {}
 
 
 def test_top_level_folders_are_the_agreed_ones():

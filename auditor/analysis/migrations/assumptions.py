@@ -17,7 +17,7 @@ from auditor.model.facts.migrations import SchemaChange
 from auditor.words import plural, shorten_list
 
 if TYPE_CHECKING:
-    from auditor.analysis.migrations.releases import Release
+    from auditor.analysis.migrations.releases.releases import Release
 
 MOST_NAMED = 5
 _OTHERS = frozenset({"vendor", "third_party", "site-packages", "node_modules"})

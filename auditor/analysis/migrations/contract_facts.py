@@ -8,11 +8,11 @@ from collections.abc import Callable, Iterator
 from msgspec import Struct
 
 from auditor.analysis.migrations.comparing import Loss
-from auditor.analysis.migrations.history import Past
-from auditor.analysis.migrations.releases import Release
+from auditor.analysis.migrations.releases.history import Past
+from auditor.analysis.migrations.releases.releases import Release
+from auditor.analysis.migrations.releases.usage import NOT_SEARCHED, Usage
 from auditor.analysis.migrations.schema import TYPES, group
 from auditor.analysis.migrations.steps import Folder, StatementAction, Step
-from auditor.analysis.migrations.usage import NOT_SEARCHED, Usage
 from auditor.model.facts.migrations import Change, SchemaChange
 from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import codecs
 
-from auditor.analysis.migrations.dumps import remove_rows
+from auditor.analysis.migrations.sql.dumps import remove_rows
 from auditor.readers.text.files import MAX_BYTES
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, decode

@@ -12,19 +12,25 @@ from auditor.analysis.migrations.actions import TAKES
 from auditor.analysis.migrations.code_markers import BUILDER_SUFFIXES
 from auditor.analysis.migrations.contract_facts import Contracts, is_recent, may_be_unused
 from auditor.analysis.migrations.declared import Declarations
-from auditor.analysis.migrations.history import FolderHistories, History
-from auditor.analysis.migrations.liquibase import ChangelogCache, Changelogs
-from auditor.analysis.migrations.locking import locks, may_lock
+from auditor.analysis.migrations.liquibase.liquibase import ChangelogCache, Changelogs
 from auditor.analysis.migrations.migration_files import MigrationFiles
 from auditor.analysis.migrations.other_mentions import UnparsedMigrations, collect_unparsed
 from auditor.analysis.migrations.presence import HOMES
-from auditor.analysis.migrations.reading import Readings
-from auditor.analysis.migrations.release_losses import databases, is_schema_dump, losses_by_release, may_take, replay
-from auditor.analysis.migrations.releases import COMPONENT_TAGS, OLDER, TAG_HINT, Releases
+from auditor.analysis.migrations.releases.history import FolderHistories, History
+from auditor.analysis.migrations.releases.release_losses import (
+    databases,
+    is_schema_dump,
+    losses_by_release,
+    may_take,
+    replay,
+)
+from auditor.analysis.migrations.releases.releases import COMPONENT_TAGS, OLDER, TAG_HINT, Releases
+from auditor.analysis.migrations.releases.usage import ReleaseCode
 from auditor.analysis.migrations.repository_reader import RepositoryReader, describe_read_error
+from auditor.analysis.migrations.sql.locking import locks, may_lock
+from auditor.analysis.migrations.sql.reading import Readings
+from auditor.analysis.migrations.sql.timeouts import find_disabled_timeout, find_unread_part
 from auditor.analysis.migrations.steps import Folder, Step
-from auditor.analysis.migrations.timeouts import find_disabled_timeout, find_unread_part
-from auditor.analysis.migrations.usage import ReleaseCode
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model import Fact, Gap
 from auditor.model.evidence import Assumed

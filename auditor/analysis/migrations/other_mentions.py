@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable
 
 from auditor.analysis.migrations.migration_files import MigrationFiles
-from auditor.analysis.migrations.releases import Release, Releases
+from auditor.analysis.migrations.releases.releases import Release, Releases
 from auditor.analysis.migrations.steps import Folder
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily

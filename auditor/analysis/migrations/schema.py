@@ -8,7 +8,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.migrations.actions import GENERATED, Action, Column, Type
-from auditor.analysis.migrations.django_models import ModelAction, Models
+from auditor.analysis.migrations.python.django_models import ModelAction, Models
 from auditor.analysis.migrations.steps import StatementAction, Step
 
 TYPES = frozenset({"enum", "domain", "type"})

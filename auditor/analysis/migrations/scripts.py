@@ -8,15 +8,15 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 
-from auditor.analysis.migrations import python
 from auditor.analysis.migrations.code_markers import BUILDER_SUFFIXES
-from auditor.analysis.migrations.dumps import is_too_large
 from auditor.analysis.migrations.encoding import text_of
 from auditor.analysis.migrations.finding import dialect_in
 from auditor.analysis.migrations.migration_files import Home, MigrationFiles, Tool
-from auditor.analysis.migrations.reading import dialect
+from auditor.analysis.migrations.python import python
 from auditor.analysis.migrations.settings import GRAMMARS, Project
-from auditor.analysis.migrations.splitting import cut
+from auditor.analysis.migrations.sql.dumps import is_too_large
+from auditor.analysis.migrations.sql.reading import dialect
+from auditor.analysis.migrations.sql.splitting import cut
 from auditor.analysis.migrations.steps import Folder, Key, Statement, StatementAction, Step
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import MAX_BYTES

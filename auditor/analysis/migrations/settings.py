@@ -7,7 +7,7 @@ from collections.abc import Callable, Collection, Iterable
 
 from msgspec import Struct
 
-from auditor.analysis.migrations.django_apps import app_label
+from auditor.analysis.migrations.python.django_apps import app_label
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists

@@ -8,7 +8,8 @@ from pathlib import PurePosixPath
 from auditor import __version__, package_data
 from auditor.browser.build.cache import ROOT, run
 from auditor.errors import UsageError
-from auditor.policy import library, metadata_cache
+from auditor.policy import library
+from auditor.policy.metadata import metadata_cache
 from auditor.version import COMMIT_FILE, find_commit
 
 _FOLDERS = ("auditor", "policies")
@@ -31,7 +32,7 @@ def files() -> dict[str, bytes]:
     return {
         **{name: (ROOT / name).read_bytes() for name in names if (ROOT / name).is_file()},
         f"auditor/{package_data.BUILD_HASH_FILE}": package_data.build_hash().encode(),
-        f"auditor/policy/{metadata_cache.PREBUILT}": _prebuilt_metadata(),
+        f"auditor/policy/metadata/{metadata_cache.PREBUILT}": _prebuilt_metadata(),
         COMMIT_FILE: _commit().encode(),
     }
 

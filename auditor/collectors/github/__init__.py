@@ -143,8 +143,8 @@ def check(config: Config, node: Node) -> None:
 
 def collect(config: Config, context: CollectContext) -> Iterator[Yielded | Output]:
     """Yield facts of the types in KINDS for each configured repository."""
+    from auditor.collectors.github.credentials.pool import Pool, Run
     from auditor.collectors.github.listing import list_with_all
-    from auditor.collectors.github.pool import Pool, Run
     from auditor.collectors.github.repositories import ConfiguredRepository, group_by_owner
     from auditor.collectors.github.scheduling import read_repositories, read_settings
     from auditor.collectors.github.steps import unread_repository
@@ -246,7 +246,7 @@ def for_checkouts(remotes: Collection[str], answers: ResponseStore) -> Mapping[s
 
 
 def _has_token() -> bool:
-    from auditor.collectors.github.auth import TOKENS, is_set
+    from auditor.collectors.github.credentials.auth import TOKENS, is_set
 
     return is_set(*TOKENS)
 
@@ -266,7 +266,7 @@ def file_server(config: Config, answers: ResponseStore) -> FileServer | None:
 
 def without_credentials() -> str:
     """Return a note if no GitHub credentials are set, else ""."""
-    from auditor.collectors.github.auth import APP, KEY, TOKENS, is_set
+    from auditor.collectors.github.credentials.auth import APP, KEY, TOKENS, is_set
 
     if is_set(*TOKENS, APP, KEY):
         return ""
@@ -276,7 +276,7 @@ def without_credentials() -> str:
 def sender(api_url: str, owner: str) -> GithubWriter:
     """Return a client that publishes reports in repositories of `owner`, with the credentials in the environment.
     Raises UsageError without credentials, and TransportError."""
-    from auditor.collectors.github.auth import APP, KEY, TOKENS, read_credentials
+    from auditor.collectors.github.credentials.auth import APP, KEY, TOKENS, read_credentials
     from auditor.collectors.github.writing import GithubWriter
 
     credentials = read_credentials(owner)
@@ -287,6 +287,6 @@ def sender(api_url: str, owner: str) -> GithubWriter:
 
 def access(config: Config, context: CollectContext) -> Iterator[Access | Notice]:
     """Yield what the credentials can read for each owner. Raises UsageError if GitHub rejects the credentials."""
-    from auditor.collectors.github.preflight import check_access
+    from auditor.collectors.github.credentials.preflight import check_access
 
     yield from check_access(config, context)

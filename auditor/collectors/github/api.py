@@ -12,10 +12,15 @@ from urllib.parse import quote, urlencode, urlsplit
 
 import msgspec
 
-from auditor.collectors.github import attempts, limits
-from auditor.collectors.github.auth import Credentials
-from auditor.collectors.github.granting import find_missing_permissions, is_permission_error, permission_hint
-from auditor.collectors.github.quota import Quota
+from auditor.collectors.github import attempts
+from auditor.collectors.github.credentials import limits
+from auditor.collectors.github.credentials.auth import Credentials
+from auditor.collectors.github.credentials.granting import (
+    find_missing_permissions,
+    is_permission_error,
+    permission_hint,
+)
+from auditor.collectors.github.credentials.quota import Quota
 from auditor.collectors.github.variable_values import without_values
 from auditor.evidence.context import CollectContext
 from auditor.readers.http.client import RETRY_HINT, Client, Server, Transport

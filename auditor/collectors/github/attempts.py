@@ -9,9 +9,9 @@ from dataclasses import dataclass, field
 
 import msgspec
 
-from auditor.collectors.github import limits
-from auditor.collectors.github.granting import is_permission_error
-from auditor.collectors.github.quota import Cost
+from auditor.collectors.github.credentials import limits
+from auditor.collectors.github.credentials.granting import is_permission_error
+from auditor.collectors.github.credentials.quota import Cost
 from auditor.readers.http.errors import RequestError
 from auditor.readers.http.response_store import StoredResponse
 

@@ -17,7 +17,7 @@ from msgspec.structs import replace
 
 from auditor.collectors.github import Config
 from auditor.collectors.github.api import Api
-from auditor.collectors.github.auth import Credentials, read_credentials
+from auditor.collectors.github.credentials.auth import Credentials, read_credentials
 from auditor.collectors.github.repositories import ConfiguredRepository, group_by_owner, list_repositories
 from auditor.evidence.context import CollectContext, HostedBundle
 from auditor.readers.http import address

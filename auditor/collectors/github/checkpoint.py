@@ -6,7 +6,7 @@ import contextlib
 
 import msgspec
 
-from auditor.collectors.github.pool import Pool
+from auditor.collectors.github.credentials.pool import Pool
 from auditor.readers.http.response_store import StoredResponse
 from auditor.readers.text import times
 

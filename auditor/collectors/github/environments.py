@@ -14,8 +14,8 @@ from typing import Any
 import msgspec
 
 from auditor.analysis.vocabulary.stages import resembles_production, undeclared_reason
+from auditor.collectors.github.access.people import People, is_machine_account
 from auditor.collectors.github.api import encode_path
-from auditor.collectors.github.people import People, is_machine_account
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap
 from auditor.model.facts.hosting import DeploymentReview, Environment
 from auditor.model.facts.refs import EnvironmentRefs

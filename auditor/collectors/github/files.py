@@ -10,7 +10,7 @@ from urllib.parse import quote, urlsplit
 
 from auditor.collectors.github import Config
 from auditor.collectors.github.api import Api, encode_path
-from auditor.collectors.github.auth import Credentials, read_credentials
+from auditor.collectors.github.credentials.auth import Credentials, read_credentials
 from auditor.collectors.github.repositories import EXCLUDE, owner_of
 from auditor.errors import UsageError
 from auditor.evidence.context import CollectContext, HostedFile

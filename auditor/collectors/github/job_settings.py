@@ -9,11 +9,12 @@ from typing import Any
 
 import msgspec
 
-from auditor.collectors.github import account_lists, ref_rules
+from auditor.collectors.github.access import account_lists
+from auditor.collectors.github.access.permissions import list_keys
 from auditor.collectors.github.api import Api, encode_path
-from auditor.collectors.github.granting import is_missing_in_plan
-from auditor.collectors.github.permissions import list_keys
+from auditor.collectors.github.credentials.granting import is_missing_in_plan
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap
+from auditor.collectors.github.rules import ref_rules
 from auditor.collectors.github.settings import find_visibility
 from auditor.collectors.github.steps import Content, check_format
 from auditor.evidence.collected import Output, WantedSettings

@@ -8,7 +8,7 @@ from fnmatch import fnmatchcase
 
 from auditor.collectors.github import Config
 from auditor.collectors.github.api import Api
-from auditor.collectors.github.auth import Credentials, read_credentials
+from auditor.collectors.github.credentials.auth import Credentials, read_credentials
 from auditor.collectors.github.repositories import EXCLUDE, owner_of
 from auditor.errors import UsageError
 from auditor.evidence.context import CollectContext, LabelEvent

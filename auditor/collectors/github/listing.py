@@ -9,8 +9,8 @@ import msgspec
 
 from auditor.collectors.github import Without
 from auditor.collectors.github.api import Api
-from auditor.collectors.github.auth import NUMBERS, Credentials
-from auditor.collectors.github.pool import Pool
+from auditor.collectors.github.credentials.auth import NUMBERS, Credentials
+from auditor.collectors.github.credentials.pool import Pool
 from auditor.collectors.github.repositories import ConfiguredRepository, list_repositories, read_available
 from auditor.evidence.context import CollectContext
 from auditor.model.evidence import Assumed

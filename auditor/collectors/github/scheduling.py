@@ -10,9 +10,9 @@ from functools import partial
 
 from auditor.collectors.github import Config
 from auditor.collectors.github.checkpoint import Checkpoint
-from auditor.collectors.github.handover import Result, previous_reader, read_part, read_with_any
-from auditor.collectors.github.pool import Pool, Run, notes
-from auditor.collectors.github.quota import GRAPHQL, REST, Cost
+from auditor.collectors.github.credentials.handover import Result, previous_reader, read_part, read_with_any
+from auditor.collectors.github.credentials.pool import Pool, Run, notes
+from auditor.collectors.github.credentials.quota import GRAPHQL, REST, Cost
 from auditor.collectors.github.repositories import ConfiguredRepository, group_by_owner
 from auditor.collectors.github.repository import Item
 from auditor.collectors.github.steps import arrange

@@ -6,8 +6,8 @@ from collections.abc import Collection, Iterator
 from urllib.parse import urlencode
 
 from auditor.collectors.github import Config
-from auditor.collectors.github.auth import APP, KEY, TOKENS
-from auditor.collectors.github.granting import APPS_ONLY, MEMBERS, STATUSES
+from auditor.collectors.github.credentials.auth import APP, KEY, TOKENS
+from auditor.collectors.github.credentials.granting import APPS_ONLY, MEMBERS, STATUSES
 from auditor.collectors.github.repositories import find_error, group_by_owner
 from auditor.readers.text.flow_style import flow_style
 

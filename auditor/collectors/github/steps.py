@@ -6,25 +6,13 @@ import logging
 from collections.abc import Callable, Iterable, Iterator
 from typing import TypeVar
 
-from auditor.collectors.github import (
-    REPOSITORY_KINDS,
-    archives,
-    branches,
-    changes,
-    deployments,
-    environments,
-    owners,
-    permissions,
-    ref_rules,
-    settings,
-    suites,
-    tags,
-    teams,
-)
+from auditor.collectors.github import REPOSITORY_KINDS, archives, changes, deployments, environments, owners, settings
+from auditor.collectors.github.access import permissions, teams
 from auditor.collectors.github.api import Api
-from auditor.collectors.github.auth import TOKENS
+from auditor.collectors.github.credentials.auth import TOKENS
 from auditor.collectors.github.repositories import ConfiguredRepository, excluded_note, find_error
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap
+from auditor.collectors.github.rules import branches, ref_rules, suites, tags
 from auditor.evidence.collected import HostedRepository, Output, ReleaseTags
 from auditor.model.evidence import Assumed
 from auditor.model.facts.hosting import Team

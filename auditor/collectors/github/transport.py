@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import urljoin, urlsplit
 
-from auditor.collectors.github.auth import Credentials
+from auditor.collectors.github.credentials.auth import Credentials
 from auditor.collectors.github.variable_values import without_values
 from auditor.readers.http.address import path_on_server
 from auditor.readers.http.errors import TransportError
@@ -37,7 +37,7 @@ class _Login:
     def authorization(self, path: str) -> str:
         token = self.credentials.token
         if self.credentials.app and not token:
-            from auditor.collectors.github.installation import installation_token
+            from auditor.collectors.github.credentials.installation import installation_token
 
             token = installation_token(self.url, self.credentials)
         return f"token {token}" if token else ""

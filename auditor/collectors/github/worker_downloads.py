@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from auditor.collectors.github.api import Api
-from auditor.collectors.github.auth import APP, KEY, TOKENS, Credentials, read_credentials
+from auditor.collectors.github.credentials.auth import APP, KEY, TOKENS, Credentials, read_credentials
 from auditor.errors import UsageError, WorkerError
 from auditor.evidence.context import CollectContext
 from auditor.readers.http.errors import RequestError

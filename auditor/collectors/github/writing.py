@@ -8,8 +8,8 @@ from typing import Any
 
 import msgspec
 
-from auditor.collectors.github import limits
-from auditor.collectors.github.auth import Credentials
+from auditor.collectors.github.credentials import limits
+from auditor.collectors.github.credentials.auth import Credentials
 from auditor.readers.http.authentication import ANONYMOUS
 from auditor.readers.http.client import Client, Server
 from auditor.readers.http.errors import RequestError

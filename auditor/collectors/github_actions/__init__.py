@@ -1,27 +1,16 @@
 """Collector `github_actions`: read workflows as GitHub reads them.
 
-`collecting` yields the facts of a folder. It uses these modules, in this order:
+`collecting` yields the facts of a folder. It uses these packages, in this order:
 
-1. `parsing` reads the files into the records of `workflow`.
-   `other_repositories` reads the workflows and actions that these use, from `checkouts` or from GitHub.
-2. `expand` inserts the jobs of called workflows. `events` lists the kinds of runs, and `pipelines` groups those that run
-   the same steps. `event_scripts` evaluates the scripts for each event before that.
-3. `lookup` determines the values of contexts such as `inputs` at a position in a job. `legs` divides a job by its
-   possible environments. `outcomes` determines which jobs start after others fail or are skipped.
+1. `parsing` reads the files into the records of `parsing/workflow.py`.
+2. `calls` reads the workflows and actions of other repositories, and inserts the jobs of called workflows.
+3. `events` lists the kinds of runs, and groups those that run the same steps into pipelines.
 4. `steps` determines the effects of steps: `known_actions` covers actions, `auditor/analysis/steps` scripts. It uses:
-   - `other_actions` for composite actions of other repositories, and `declared_actions` for `actions` in auditor.yaml
-   - `job_files` to find actions and scripts by their path
-   - `step_values` for the variables and outputs that scripts write, `output_expressions` for expressions that select them
-   - `step_credentials` for the secrets and logins that reach each step
-   - `value_inputs` for texts that become commands and for checked-out code, with `value_origins` and `event_origins`
-   - `outsider_inputs` for those that outsiders choose, in the runs that `guards` finds with `outsider_context`
-   - `request_code` to detect steps that replace the files of the job
-5. `jobs` builds the facts of jobs. Each of the other modules determines one aspect:
-   - what the job receives: `images`, `secrets`, `permissions`, `authentication`
-   - what it changes: `targets`, and `job_signs`, from which `auditor/analysis/production` finds the production jobs
-   - which workflows it calls: `calls`, `unread_calls`
-   - what other jobs receive: `job_outputs`. `references` connects an expression with the output that it reads.
-   - which failures and cancellations have an effect: `job_results`, `cancellation`, `upstream_runs`
+   - `values` for expressions, and for the variables and outputs that scripts write
+   - `credentials` for the secrets and logins that reach each step
+   - `inputs` for texts that become commands, for checked-out code, and for the inputs that outsiders choose
+5. `jobs` builds the facts of jobs: their variants, targets, outputs and results. `auditor/analysis/production` finds
+   the production jobs from the signs that `jobs/job_signs.py` collects.
 
 Approval gates are settings on GitHub, and a deployment can continue in another repository.
 `collect/resolve/handovers.py` connects the jobs with their gates, commits and dispatches.

@@ -17,7 +17,7 @@ from auditor.analysis.rollouts import rollout_mode
 from auditor.collectors.helm import DEFAULT_NAMESPACE, KINDS, ChartSpec, Config
 from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm.chart import ChartFiles
-from auditor.collectors.helm.deployed_values import (
+from auditor.collectors.helm.deployments.deployed_values import (
     clear_exposure,
     list_deployed_variants,
     list_unlisted_values,
@@ -249,7 +249,7 @@ def _without_rendering(
     spec: ChartSpec, folder: Path, failed: _RenderedChart, document: Document, context: CollectContext
 ) -> _RenderedChart:
     """Return what the templates of a chart decide although it cannot be rendered."""
-    from auditor.collectors.helm.outline import outline_chart
+    from auditor.collectors.helm.partial.outline import outline_chart
 
     outline = outline_chart(spec, folder, context, lacks_values=failed.error is not None and failed.error.lacks_values)
     if outline is None:

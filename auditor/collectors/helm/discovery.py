@@ -12,12 +12,13 @@ from pathlib import Path
 from auditor.analysis.kubernetes.data_files import is_json_data
 from auditor.analysis.kubernetes.installation import is_helmfile
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, folder_contents
-from auditor.collectors.helm import VARIABLES, gitops, kustomize_charts
-from auditor.collectors.helm.app_of_apps import find_rendered_deliveries, renders_deployments
-from auditor.collectors.helm.command_charts import ChartCommand, build_deliveries, find_commands, is_script
+from auditor.collectors.helm import VARIABLES
 from auditor.collectors.helm.defaults import default_entries
-from auditor.collectors.helm.deliveries import CHART_FILE, Delivery, may_declare_deliveries
-from auditor.collectors.helm.unused_charts import HelmfileListing, find_unused_charts
+from auditor.collectors.helm.deployments import gitops, kustomize_charts
+from auditor.collectors.helm.deployments.app_of_apps import find_rendered_deliveries, renders_deployments
+from auditor.collectors.helm.deployments.command_charts import ChartCommand, build_deliveries, find_commands, is_script
+from auditor.collectors.helm.deployments.deliveries import CHART_FILE, Delivery, may_declare_deliveries
+from auditor.collectors.helm.deployments.unused_charts import HelmfileListing, find_unused_charts
 from auditor.collectors.helm.value_entries import ONE_OF, UNREAD_VALUES
 from auditor.discovery.base import MANIFEST_SUFFIXES, Discovery, File, Tree
 from auditor.model.evidence import Assumed
@@ -101,7 +102,10 @@ class Charts(Discovery):
             if b"helmChart" in data or b"HelmChart" in data:
                 self._deliveries += kustomize_charts.find_kustomize_charts(data, path, root)
             if is_helmfile(data):
-                from auditor.collectors.helm.helmfile_charts import find_helmfile_charts, list_helmfile_charts
+                from auditor.collectors.helm.deployments.helmfile_charts import (
+                    find_helmfile_charts,
+                    list_helmfile_charts,
+                )
 
                 self._deliveries += find_helmfile_charts(data, path, root)
                 if self.found:
@@ -115,7 +119,7 @@ class Charts(Discovery):
 
     def _add_terraform(self, file: File) -> None:
         """Add the charts that a Terraform file deploys."""
-        from auditor.collectors.helm.terraform_charts import find_terraform_charts
+        from auditor.collectors.helm.deployments.terraform_charts import find_terraform_charts
 
         try:
             self._deliveries += find_terraform_charts(file.data or b"", file.path, self._root(file.path))

@@ -10,7 +10,7 @@ from auditor.analysis.kubernetes.template_functions import is_unknown, lookup
 from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm.chart import ChartFiles
 from auditor.collectors.helm.dependencies import declared_dependencies
-from auditor.collectors.helm.partial_values import Values, merge_layers, parse_layer, setting_layer
+from auditor.collectors.helm.partial.partial_values import Values, merge_layers, parse_layer, setting_layer
 from auditor.collectors.helm.render import Request
 from auditor.readers.text.yaml import Node
 

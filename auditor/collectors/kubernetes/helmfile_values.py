@@ -9,7 +9,7 @@ from auditor.analysis.kubernetes.helmfile import skips_missing_files
 from auditor.analysis.kubernetes.partial_templates import render
 from auditor.analysis.kubernetes.releases import Release, nested_mapping
 from auditor.analysis.kubernetes.values import is_open
-from auditor.collectors.kubernetes.manifests.listed_files import exists
+from auditor.collectors.kubernetes.manifests.kustomize.listed_files import exists
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.node_builder import build_node, merge_values, with_source

@@ -18,7 +18,7 @@ from auditor.analysis.scope.first_party import official_images
 from auditor.analysis.vocabulary.stages import ends_with_other_environment, names_other_environment, names_production
 from auditor.collectors.kubernetes import image_updaters
 from auditor.collectors.kubernetes.cluster_scope import address_of
-from auditor.collectors.kubernetes.manifests.listed_files import exists
+from auditor.collectors.kubernetes.manifests.kustomize.listed_files import exists
 from auditor.collectors.kubernetes.workloads import ROLES, pod_of
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope

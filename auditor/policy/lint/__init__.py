@@ -11,7 +11,6 @@ import json
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 
 from auditor.errors import AuditorError, EngineError, LintError, PolicyError
-from auditor.policy.annotations import package_of
 from auditor.policy.engine import QueryFailure
 from auditor.policy.engine.embedded import EmbeddedEngine, open_embedded
 from auditor.policy.lint.calls import check_calls, patterns, review
@@ -27,6 +26,7 @@ from auditor.policy.lint.program import (
 from auditor.policy.lint.scopes import check_scopes
 from auditor.policy.lint.text import check_text
 from auditor.policy.lint.tree import KNOWN, Module, literal_part, parse, uses
+from auditor.policy.metadata.annotations import package_of
 
 __all__ = ["EvidencePaths", "known_names", "lint", "review_ascii"]
 

@@ -19,7 +19,7 @@ from auditor.model.gap import contains_kind
 from auditor.model.place import At
 from auditor.model.report import Report, Result, WaiverLine
 from auditor.model.run import Run
-from auditor.policy import change_text, deployment_text
+from auditor.policy.texts import change_text, deployment_text
 from auditor.reports.common import shared
 from auditor.reports.common.words import one_line
 from auditor.runs.assessment.mapping import with_current_mapping

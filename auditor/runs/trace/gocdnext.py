@@ -9,7 +9,7 @@ from auditor.model.evidence import Evidence
 from auditor.model.facts.deployments import Deployment, DeploymentApproval
 from auditor.model.facts.images import Image
 from auditor.model.record import is_within
-from auditor.policy import deployment_text
+from auditor.policy.texts import deployment_text
 from auditor.runs.trace.page import Page, Section, Statement, unknown
 
 

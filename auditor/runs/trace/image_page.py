@@ -17,7 +17,7 @@ from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap, contains_kind
 from auditor.model.place import At
 from auditor.model.record import is_within
-from auditor.policy import change_text
+from auditor.policy.texts import change_text
 from auditor.readers.text.images import split
 from auditor.runs.trace.deployments import describe_deployments
 from auditor.runs.trace.gocdnext import describe_gocdnext_deployments

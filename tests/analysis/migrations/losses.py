@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from auditor.analysis.migrations.comparing import losses
-from auditor.analysis.migrations.reading import Readings
 from auditor.analysis.migrations.schema import Schema
-from auditor.analysis.migrations.splitting import cut
+from auditor.analysis.migrations.sql.reading import Readings
+from auditor.analysis.migrations.sql.splitting import cut
 from auditor.analysis.migrations.steps import Step
 
 USERS = "CREATE TABLE users (id int PRIMARY KEY, mail varchar(50), age int, state text NOT NULL DEFAULT 'new');"

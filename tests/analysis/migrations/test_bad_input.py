@@ -2,8 +2,8 @@ from __future__ import annotations
 
 import pytest
 
-from auditor.analysis.migrations.reading import MAX_READ, Readings, dialect
-from auditor.analysis.migrations.splitting import cut
+from auditor.analysis.migrations.sql.reading import MAX_READ, Readings, dialect
+from auditor.analysis.migrations.sql.splitting import cut
 
 MADE = "CREATE TABLE users (id bigint, mail text);"
 MYSQL = "CREATE TABLE `users` (`id` bigint AUTO_INCREMENT PRIMARY KEY, `mail` text) ENGINE=InnoDB;"

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import pytest
 
-from auditor.analysis.migrations.reading import dialect
+from auditor.analysis.migrations.sql.reading import dialect
 from tests.analysis.migrations.losses import lost
 
 EVENTS = """CREATE TABLE events ON CLUSTER '{cluster}' (

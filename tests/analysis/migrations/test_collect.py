@@ -3,7 +3,7 @@ from __future__ import annotations
 import pytest
 
 from auditor.analysis.migrations import code_markers, documents, presence
-from auditor.analysis.migrations.xml import XmlError, parse
+from auditor.analysis.migrations.liquibase.xml import XmlError, parse
 
 RELEASES = "v1.0.0: [%s]\n"
 

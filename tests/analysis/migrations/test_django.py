@@ -3,7 +3,7 @@ from __future__ import annotations
 import pytest
 
 from auditor.analysis.migrations.comparing import losses
-from auditor.analysis.migrations.python import read
+from auditor.analysis.migrations.python.python import read
 from auditor.analysis.migrations.schema import Schema
 from auditor.analysis.migrations.steps import StatementAction, Step
 from auditor.model.facts.migrations import SchemaChange

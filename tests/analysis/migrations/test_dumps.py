@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from auditor.analysis.migrations.dumps import remove_rows
+from auditor.analysis.migrations.sql.dumps import remove_rows
 from auditor.model.facts.migrations import SchemaChange
 from auditor.readers.text.files import MAX_BYTES
 

@@ -4,10 +4,10 @@ import random
 
 import pytest
 
-from auditor.analysis.migrations.history import _Replay
-from auditor.analysis.migrations.reading import Readings
+from auditor.analysis.migrations.releases.history import _Replay
 from auditor.analysis.migrations.schema import Schema
 from auditor.analysis.migrations.scripts import step
+from auditor.analysis.migrations.sql.reading import Readings
 from auditor.analysis.migrations.steps import Folder
 from auditor.readers.text.document import Document
 

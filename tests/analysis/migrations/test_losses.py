@@ -5,8 +5,8 @@ import sqlite3
 import pytest
 
 from auditor.analysis.migrations.comparing import losses
-from auditor.analysis.migrations.reading import Readings
 from auditor.analysis.migrations.schema import Schema
+from auditor.analysis.migrations.sql.reading import Readings
 from tests.analysis.migrations.losses import USERS, lost, step
 
 

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from auditor.analysis.migrations.datatypes import fits
-from auditor.analysis.migrations.postgres import read
+from auditor.analysis.migrations.sql.postgres import read
 from tests.analysis.migrations.losses import USERS, lost
 
 pytestmark = pytest.mark.skipif(shutil.which("initdb") is None, reason="initdb is not there: install PostgreSQL")

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import pytest
 
-from auditor.analysis.migrations.python import MAX_READ, read
+from auditor.analysis.migrations.python.python import MAX_READ, read
 
 ALEMBIC = """
 import sqlalchemy as sa

@@ -2,8 +2,8 @@ from __future__ import annotations
 
 import pytest
 
-from auditor.analysis.migrations.reading import Readings, dialect
-from auditor.analysis.migrations.splitting import cut
+from auditor.analysis.migrations.sql.reading import Readings, dialect
+from auditor.analysis.migrations.sql.splitting import cut
 from auditor.analysis.migrations.steps import Step
 
 

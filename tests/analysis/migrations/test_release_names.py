@@ -2,7 +2,7 @@
 
 import pytest
 
-from auditor.analysis.migrations.deployment_tags import find_other_tags
+from auditor.analysis.migrations.releases.deployment_tags import find_other_tags
 from auditor.analysis.migrations.submodules import select_possible
 
 

@@ -7,7 +7,7 @@ import subprocess
 import pytest
 from dulwich.repo import Repo
 
-from auditor.analysis.migrations.releases import Releases, is_release
+from auditor.analysis.migrations.releases.releases import Releases, is_release
 from auditor.readers import git_example
 from tests.analysis.migrations.releases import FILES, ID
 

@@ -5,7 +5,7 @@ import shutil
 import pytest
 from dulwich.repo import Repo
 
-from auditor.analysis.migrations.releases import Releases
+from auditor.analysis.migrations.releases.releases import Releases
 from auditor.readers.text.files import Unreadable
 from tests.analysis.migrations.releases import FILES, ID
 

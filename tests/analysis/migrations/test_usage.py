@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import pytest
 
-from auditor.analysis.migrations.usage import name_pattern
+from auditor.analysis.migrations.releases.usage import name_pattern
 
 
 @pytest.mark.parametrize(

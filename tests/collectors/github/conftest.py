@@ -5,7 +5,7 @@ import pytest
 from auditor import collect as pipeline
 from auditor import config
 from auditor.collectors.github.api import Api
-from auditor.collectors.github.auth import Credentials
+from auditor.collectors.github.credentials.auth import Credentials
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
 from auditor.readers.http.response_store import ResponseStore

@@ -7,7 +7,8 @@ from msgspec.structs import replace
 
 from auditor import evidence as documents
 from auditor import reports
-from auditor.collectors.github import Config, preflight
+from auditor.collectors.github import Config
+from auditor.collectors.github.credentials import preflight
 from auditor.compare.facts import Changes
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope

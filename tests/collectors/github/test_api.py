@@ -7,7 +7,7 @@ from email.utils import formatdate
 
 import pytest
 
-from auditor.collectors.github import limits
+from auditor.collectors.github.credentials import limits
 from auditor.collectors.github.repository import build_gap
 from auditor.errors import UsageError
 from auditor.readers.http import client, transport

@@ -8,7 +8,7 @@ from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import rsa
 
 from auditor.collectors.github.api import Api
-from auditor.collectors.github.auth import read_credentials
+from auditor.collectors.github.credentials.auth import read_credentials
 from auditor.errors import UsageError
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope

@@ -10,9 +10,9 @@ from dataclasses import replace
 
 import pytest
 
-from auditor.collectors.github import classic, rulesets
-from auditor.collectors.github.bypasses import DEPLOY_KEYS, ROLES, BypassDoubt, Users, find_bypasses
-from auditor.collectors.github.rule_types import LOCK, PUSHERS, AppliedRule, BypassActor
+from auditor.collectors.github.rules import classic, rulesets
+from auditor.collectors.github.rules.bypasses import DEPLOY_KEYS, ROLES, BypassDoubt, Users, find_bypasses
+from auditor.collectors.github.rules.rule_types import LOCK, PUSHERS, AppliedRule, BypassActor
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text.json_locations import ResponseDocument
 from tests.collectors.github.attacks import STRANGER, actors, ways_in

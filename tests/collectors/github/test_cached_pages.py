@@ -3,7 +3,7 @@
 import pytest
 
 from auditor.collectors.github.api import Api
-from auditor.collectors.github.auth import Credentials
+from auditor.collectors.github.credentials.auth import Credentials
 from auditor.readers.http.errors import RequestError
 from tests.servers.github import compliant
 from tests.servers.github.server import GitHub

@@ -5,7 +5,7 @@ from collections import Counter
 import pytest
 
 from auditor import collect, config
-from auditor.policy import change_text
+from auditor.policy.texts import change_text
 from auditor.readers.http.response_store import ResponseStore
 from tests import auditing
 from tests.servers.github import company, compliant

@@ -3,7 +3,8 @@
 from auditor import collect as pipeline
 from auditor import evidence as documents
 from auditor.collect.baseline_evidence import BaselineEvidence
-from auditor.collectors.github import Config, preflight
+from auditor.collectors.github import Config
+from auditor.collectors.github.credentials import preflight
 from auditor.collectors.github.variable_values import without_values
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope

@@ -8,7 +8,7 @@ import pytest
 
 from auditor import collect as pipeline
 from auditor import config
-from auditor.collectors.github import limits
+from auditor.collectors.github.credentials import limits
 from auditor.readers.http.response_store import Response, ResponseStore
 from tests import auditing
 from tests.servers.github import compliant

@@ -2,7 +2,8 @@
 
 import pytest
 
-from auditor.collectors.github import Config, preflight
+from auditor.collectors.github import Config
+from auditor.collectors.github.credentials import preflight
 from tests.servers.github import compliant
 from tests.servers.github.world import Actors
 

@@ -16,7 +16,8 @@ from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import rsa
 
 from auditor.cli import common
-from auditor.collectors.github import api, installation, scheduling
+from auditor.collectors.github import api, scheduling
+from auditor.collectors.github.credentials import installation
 from auditor.readers.http import rate_limits
 from auditor.readers.http.client import Client
 from auditor.readers.text import times

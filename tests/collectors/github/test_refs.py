@@ -4,7 +4,7 @@ import time
 
 import pytest
 
-from auditor.collectors.github.tags import covers
+from auditor.collectors.github.rules.tags import covers
 from auditor.readers.text.ref_patterns import matches
 from tests.servers.github import patterns
 from tests.servers.github.environments import Environment

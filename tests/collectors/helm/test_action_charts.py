@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from auditor.collectors.helm.command_charts import build_deliveries, find_commands
+from auditor.collectors.helm.deployments.command_charts import build_deliveries, find_commands
 from auditor.collectors.helm.value_entries import UNREAD_VALUES
 
 STEP = "  - uses: deliverybot/helm@v1\n    with:\n      release: web\n      chart: ./helm/app\n      %s\n"

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from auditor.collectors.helm.command_charts import build_deliveries, find_commands
-from auditor.collectors.helm.deliveries import Delivery
+from auditor.collectors.helm.deployments.command_charts import build_deliveries, find_commands
+from auditor.collectors.helm.deployments.deliveries import Delivery
 from auditor.collectors.helm.value_entries import UNREAD_VALUES
 
 

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from auditor.collectors.helm import ChartSpec, Config, collect
-from auditor.collectors.helm.command_charts import find_commands
-from auditor.collectors.helm.deployed_values import list_deployed_variants, may_have_other_numbers
+from auditor.collectors.helm.deployments.command_charts import find_commands
+from auditor.collectors.helm.deployments.deployed_values import list_deployed_variants, may_have_other_numbers
 from auditor.evidence.context import ChartDeployment, CollectContext, RepositoryRoot
 from auditor.model import Gap
 from auditor.model.configuration import Scope

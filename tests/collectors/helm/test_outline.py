@@ -9,8 +9,8 @@ import pytest
 
 from auditor.collectors.helm import ChartSpec, Config, collect, rendering
 from auditor.collectors.helm.chart import load
-from auditor.collectors.helm.command_charts import build_deliveries, find_commands
 from auditor.collectors.helm.defaults import default_entries
+from auditor.collectors.helm.deployments.command_charts import build_deliveries, find_commands
 from auditor.collectors.helm.render import RenderError, Request
 from auditor.collectors.helm.subcharts import are_disabled
 from auditor.evidence.context import CollectContext, RepositoryRoot

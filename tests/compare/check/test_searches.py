@@ -2,7 +2,7 @@
 
 import pytest
 
-from auditor.collectors.kubernetes.manifests.named_paths import NamedPaths
+from auditor.collectors.kubernetes.manifests.delivery.named_paths import NamedPaths
 from auditor.compare.check.renames import Moves
 from auditor.discovery import unsupported_deployments
 from auditor.discovery.base import MAX_FILE

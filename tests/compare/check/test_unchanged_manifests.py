@@ -3,7 +3,7 @@
 import pytest
 
 from auditor.collect import defaults
-from auditor.collectors.kubernetes.manifests.building import Build
+from auditor.collectors.kubernetes.manifests.kustomize.building import Build
 from auditor.readers.text import memo
 from tests.compare.check.clones import edit
 from tests.compare.check.files import DEPLOYMENT, FILES, FLUX, UNPIN

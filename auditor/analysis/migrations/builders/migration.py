@@ -7,14 +7,14 @@ from collections.abc import Mapping
 
 from msgspec.structs import replace
 
-from auditor.analysis.migrations import reading
 from auditor.analysis.migrations.actions import Action, Opaque
 from auditor.analysis.migrations.builders.calls import Calls
 from auditor.analysis.migrations.builders.frameworks import find_framework
 from auditor.analysis.migrations.builders.operations import Operation, convert
 from auditor.analysis.migrations.builders.shorthands import expand_shorthands
 from auditor.analysis.migrations.builders.syntax import parse_file
-from auditor.analysis.migrations.splitting import cut
+from auditor.analysis.migrations.sql import reading
+from auditor.analysis.migrations.sql.splitting import cut
 from auditor.analysis.migrations.steps import StatementAction, Step
 from auditor.analysis.migrations.syntax_trees import InvalidCode
 from auditor.readers.text.document import Document

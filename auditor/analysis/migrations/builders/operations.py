@@ -9,10 +9,10 @@ from typing import Any
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.migrations import postgres
 from auditor.analysis.migrations.actions import GENERATED, Action, Column, Opaque, Type, normalize_name, set_default
 from auditor.analysis.migrations.builders.frameworks import TABLE, Rule
 from auditor.analysis.migrations.datatypes import parse_type, type_by_name
+from auditor.analysis.migrations.sql import postgres
 from auditor.readers.text.regex import compile_lazily
 
 Fields = dict[str, Any]

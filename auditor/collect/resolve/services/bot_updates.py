@@ -8,8 +8,8 @@ from fnmatch import fnmatchcase
 from auditor.analysis.people.permissions import Job, Unread
 from auditor.collect.resolve.services.audit import doubt
 from auditor.collect.resolve.services.bots import RENOVATE, Bots, Uses, bypasses_reviews
-from auditor.collect.resolve.services.key_holders import name_job
-from auditor.collect.resolve.services.machine_accounts import identify, list_grants
+from auditor.collect.resolve.services.credentials.key_holders import name_job
+from auditor.collect.resolve.services.credentials.machine_accounts import identify, list_grants
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import ServicePaths
 from auditor.collect.resolve.services.settings import Apps

@@ -13,7 +13,7 @@ from auditor.analysis.people.permissions import Fix, Gate, Job, Unread
 from auditor.collect.resolve.hosting import PULL_REQUEST
 from auditor.collect.resolve.services.audit import doubt
 from auditor.collect.resolve.services.ci_server import GATE_LIMITS, CiServer
-from auditor.collect.resolve.services.gocdnext_tokens import list_trusts, select_token_holders
+from auditor.collect.resolve.services.credentials.gocdnext_tokens import list_trusts, select_token_holders
 from auditor.collect.resolve.services.production_jobs import SelectedJob
 from auditor.collect.resolve.services.refs import ANY_REF, ANY_TAG
 from auditor.collect.resolve.services.repository import Repository

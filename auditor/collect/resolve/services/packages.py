@@ -9,7 +9,7 @@ from auditor.analysis.scope.declared import matches_any
 from auditor.analysis.vocabulary.secrets import is_for_git_host, is_for_registry, is_harmless, is_signing_key
 from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.collect.resolve.services.audit import Audit, doubt
-from auditor.collect.resolve.services.entrances import Entrance
+from auditor.collect.resolve.services.credentials.entrances import Entrance
 from auditor.collect.resolve.services.production_jobs import SelectedJob, is_deployment
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.model.configuration import Scope

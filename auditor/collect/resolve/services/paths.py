@@ -14,12 +14,12 @@ from auditor.collect.resolve.services import bot_updates, cluster_access, cluste
 from auditor.collect.resolve.services.accounts import GITHUB, Accounts
 from auditor.collect.resolve.services.audit import Audit, doubt
 from auditor.collect.resolve.services.bots import find_bots
+from auditor.collect.resolve.services.credentials.machines import Machines
+from auditor.collect.resolve.services.credentials.outsider_credentials import OutsiderCredentials
 from auditor.collect.resolve.services.handovers import Handovers
 from auditor.collect.resolve.services.inputs import add_input_paths
 from auditor.collect.resolve.services.inputs.registries import list_uncounted_images
 from auditor.collect.resolve.services.inputs.writes import list_uses
-from auditor.collect.resolve.services.machines import Machines
-from auditor.collect.resolve.services.outsider_credentials import OutsiderCredentials
 from auditor.collect.resolve.services.production_jobs import SelectedJob, is_deployment, rate_as_deployment, select_jobs
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
@@ -30,8 +30,8 @@ from auditor.model.facts import pipelines
 from auditor.model.facts.services import UNREAD_FILES, Administrators
 
 if TYPE_CHECKING:
+    from auditor.collect.resolve.services.credentials.role_access import RoleAccess
     from auditor.collect.resolve.services.gocdnext import GocdnextJobs
-    from auditor.collect.resolve.services.role_access import RoleAccess
     from auditor.collect.resolve.services.workflows import WorkflowJobs
 
 _UNHELD = "who can use the machine accounts and Apps that no person lists in `scope.people`"
@@ -79,7 +79,7 @@ class PathFinder:
 
     @cached_property
     def _roles(self) -> RoleAccess:
-        from auditor.collect.resolve.services.role_access import RoleAccess
+        from auditor.collect.resolve.services.credentials.role_access import RoleAccess
 
         return RoleAccess(self._audit, self._handovers)
 

@@ -12,7 +12,7 @@ from auditor.analysis.vocabulary.purposes import names_deployment
 from auditor.analysis.vocabulary.secrets import is_public_name, names_database_login
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.collect.resolve.services.audit import Audit, doubt
-from auditor.collect.resolve.services.entrances import Entrance
+from auditor.collect.resolve.services.credentials.entrances import Entrance
 from auditor.collect.resolve.services.settings import is_shared_secret
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import ProductionCredential, Secret, Touch

@@ -10,15 +10,15 @@ from msgspec.structs import replace
 from auditor.analysis.people.permissions import UNNAMED_GATE, Branch, Fix, Gate, Job, Unread
 from auditor.collect.resolve.hosting import ENVIRONMENTS
 from auditor.collect.resolve.services.audit import Audit
-from auditor.collect.resolve.services.entrances import Entrance
+from auditor.collect.resolve.services.credentials.entrances import Entrance
+from auditor.collect.resolve.services.credentials.stored_secrets import add_shared_secrets
+from auditor.collect.resolve.services.credentials.workflow_credentials import Credentials
 from auditor.collect.resolve.services.environments import Protection
 from auditor.collect.resolve.services.production_jobs import SelectedJob
 from auditor.collect.resolve.services.refs import ANY_REF, ANY_TAG, intersect
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import WORKFLOWS, ServicePaths
-from auditor.collect.resolve.services.stored_secrets import add_shared_secrets
 from auditor.collect.resolve.services.triggers import MANUALLY, ON_PUSH, describe_trigger
-from auditor.collect.resolve.services.workflow_credentials import Credentials
 
 _OTHER_BRANCHES = "protected branches other than the production branches"
 _ON_ANY_REF = frozenset({"pull_request", "pull_request_review", "pull_request_review_comment", "create"})

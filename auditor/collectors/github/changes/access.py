@@ -16,11 +16,12 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from auditor.collectors.github import moment, rulesets
+from auditor.collectors.github import moment
 from auditor.collectors.github.api import encode_path
 from auditor.collectors.github.changes.activity import MERGES, BranchUpdate
 from auditor.collectors.github.changes.pulls import Pull
 from auditor.collectors.github.repository import GithubRepository
+from auditor.collectors.github.rules import rulesets
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text import redact
 

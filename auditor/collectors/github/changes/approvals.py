@@ -11,11 +11,11 @@ from typing import Any
 
 from msgspec import structs
 
+from auditor.collectors.github.access.people import is_machine_account
 from auditor.collectors.github.changes.access import RECENT_DAYS, WriteAccess
 from auditor.collectors.github.changes.activity import BranchUpdate
 from auditor.collectors.github.changes.pulls import Pull, find_base_merges
 from auditor.collectors.github.changes.writers import Writers, find_accounts, find_writers, logins_by_address
-from auditor.collectors.github.people import is_machine_account
 from auditor.collectors.github.repository import GithubRepository
 from auditor.model.facts.hosting import Approval
 from auditor.model.readings import Review

@@ -12,12 +12,12 @@ from typing import Any
 import msgspec
 
 from auditor.collectors.github import environments
+from auditor.collectors.github.access.people import People, is_machine_account
 from auditor.collectors.github.deployments import records
 from auditor.collectors.github.deployments.commits import CommitGraph
 from auditor.collectors.github.deployments.gates import Gate, find_approvals
 from auditor.collectors.github.deployments.grouping import Group, group_records
 from auditor.collectors.github.deployments.runs import Review, Runs, WorkflowRun
-from auditor.collectors.github.people import People, is_machine_account
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap
 from auditor.model.evidence import Period
 from auditor.model.facts.deployments import Deployment, DeploymentApproval, OtherReview

@@ -9,9 +9,9 @@ from dataclasses import dataclass
 from typing import Any
 
 from auditor.collectors.github import moment
+from auditor.collectors.github.access.people import is_machine_account
 from auditor.collectors.github.changes.connection import read_pages
 from auditor.collectors.github.changes.history import NEEDS
-from auditor.collectors.github.people import is_machine_account
 from auditor.collectors.github.repository import GithubRepository
 from auditor.model.facts.hosting import UNKNOWN_ACCOUNT
 from auditor.readers.http.errors import RequestError

@@ -9,9 +9,9 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
+from auditor.collectors.github.access.people import People
 from auditor.collectors.github.deployments.grouping import Group
 from auditor.collectors.github.deployments.runs import Review, WorkflowRun
-from auditor.collectors.github.people import People
 from auditor.model.facts.deployments import GateBypass
 from auditor.model.facts.hosting import Environment
 from auditor.readers.http.errors import RequestError

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from auditor.collectors.github import moment, suites
+from auditor.collectors.github import moment
 from auditor.collectors.github.register.requests import explain
 from auditor.collectors.github.repository import GithubRepository
+from auditor.collectors.github.rules import suites
 from auditor.model.facts.hosting import BYPASS_DAYS
 from auditor.model.readings import BypassRecord, Coverage, Reading, Unread
 from auditor.readers.http.errors import RequestError

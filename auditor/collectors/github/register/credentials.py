@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from auditor.collectors.github import Without
-from auditor.collectors.github.auth import NUMBERS, Credentials, read_all_credentials
+from auditor.collectors.github.credentials.auth import NUMBERS, Credentials, read_all_credentials
 from auditor.collectors.github.listing import combine_lists, list_prefix
 from auditor.collectors.github.register.requests import Interrupted, InterruptingApi, stopping_on_errors
 from auditor.collectors.github.repositories import EXCLUDE, ConfiguredRepository, list_repositories, read_available

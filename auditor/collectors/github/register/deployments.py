@@ -6,11 +6,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from auditor.collectors.github import environments, moment
+from auditor.collectors.github.access.people import People
 from auditor.collectors.github.deployments import Draft, add_commits, add_run, previous_commit, records
 from auditor.collectors.github.deployments.gates import Gate
 from auditor.collectors.github.deployments.grouping import Group, group_records
 from auditor.collectors.github.deployments.runs import Runs
-from auditor.collectors.github.people import People
 from auditor.collectors.github.register.commits import Commits
 from auditor.collectors.github.register.requests import explain
 from auditor.collectors.github.register.retention import Retention

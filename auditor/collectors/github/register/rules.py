@@ -7,13 +7,14 @@ from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from typing import Any
 
-from auditor.collectors.github import classic, moment, rulesets
-from auditor.collectors.github.granting import is_missing_in_plan
+from auditor.collectors.github import moment
+from auditor.collectors.github.credentials.granting import is_missing_in_plan
 from auditor.collectors.github.register.requests import Interrupted, explain
 from auditor.collectors.github.register.texts import clean_title
 from auditor.collectors.github.repository import GithubRepository
-from auditor.collectors.github.rule_types import AppliedRule
-from auditor.collectors.github.tags import covers
+from auditor.collectors.github.rules import classic, rulesets
+from auditor.collectors.github.rules.rule_types import AppliedRule
+from auditor.collectors.github.rules.tags import covers
 from auditor.model import Gap
 from auditor.model.facts.hosting import BranchRule
 from auditor.model.readings import BranchRules, Coverage, Reading, RequiredCheck, Rule, RuleVersion, Unread

@@ -16,7 +16,7 @@ from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.releases import Layer, deployed_sources, releases
 from auditor.analysis.kubernetes.values import is_open, items
 from auditor.collectors.kubernetes.gitops.origins import ANY_TAG, Origin, Origins, parse_revision, unknown
-from auditor.collectors.kubernetes.manifests.delivered_folders import FLUX, find_folder, repository_root
+from auditor.collectors.kubernetes.manifests.delivery.delivered_folders import FLUX, find_folder, repository_root
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 

@@ -20,7 +20,7 @@ from auditor.collectors.kubernetes.gitops.contents import Contents
 from auditor.collectors.kubernetes.gitops.images import Images
 from auditor.collectors.kubernetes.gitops.neighbors import Cluster, Neighbors, find_cluster
 from auditor.collectors.kubernetes.gitops.origins import Origin, Origins
-from auditor.collectors.kubernetes.manifests.delivered_folders import deploys_previews
+from auditor.collectors.kubernetes.manifests.delivery.delivered_folders import deploys_previews
 from auditor.collectors.kubernetes.ownership import Ownership
 from auditor.collectors.kubernetes.workloads import is_own_image
 from auditor.evidence.context import CollectContext

@@ -16,9 +16,9 @@ from auditor.collectors.kubernetes.gitops.applications import Application, Chart
 from auditor.collectors.kubernetes.gitops.images import Images
 from auditor.collectors.kubernetes.gitops.origins import Origin, Origins
 from auditor.collectors.kubernetes.manifests.chart_values import Layers
-from auditor.collectors.kubernetes.manifests.delivered_folders import repository_root
-from auditor.collectors.kubernetes.manifests.generated_objects import INFLATED
-from auditor.collectors.kubernetes.manifests.listed_files import exists
+from auditor.collectors.kubernetes.manifests.delivery.delivered_folders import repository_root
+from auditor.collectors.kubernetes.manifests.kustomize.generated_objects import INFLATED
+from auditor.collectors.kubernetes.manifests.kustomize.listed_files import exists
 from auditor.model.facts.kubernetes import DeployedInput
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable

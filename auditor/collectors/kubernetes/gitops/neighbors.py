@@ -25,7 +25,7 @@ from auditor.analysis.scope.declared import is_other_environment, matches_any
 from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.collectors.kubernetes.gitops.applications import Application, Applications
 from auditor.collectors.kubernetes.gitops.origins import Origins, unknown
-from auditor.collectors.kubernetes.manifests.delivered_folders import OWN_CLUSTER
+from auditor.collectors.kubernetes.manifests.delivery.delivered_folders import OWN_CLUSTER
 from auditor.collectors.kubernetes.resources import RBAC
 from auditor.model.facts.kubernetes import DeployedInput
 from auditor.readers.text.yaml import Node

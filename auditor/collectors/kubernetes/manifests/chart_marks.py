@@ -8,7 +8,7 @@ from pathlib import Path
 
 from auditor.analysis.kubernetes import releases
 from auditor.analysis.kubernetes.installation import CHART, HELM_RELEASE, has_helmfile_name, is_helmfile
-from auditor.collectors.kubernetes.manifests.listed_files import exists
+from auditor.collectors.kubernetes.manifests.kustomize.listed_files import exists
 from auditor.collectors.kubernetes.policy_kinds import CONTROLLER_GROUPS
 from auditor.readers.folders import walk
 from auditor.readers.text import files

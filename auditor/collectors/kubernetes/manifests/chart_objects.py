@@ -20,7 +20,7 @@ from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble
 from auditor.analysis.kubernetes.releases import Release, releases
 from auditor.collectors.kubernetes.manifests.chart_marks import DELIVERY_MARKS, POLICY_MARKS, chart_texts
 from auditor.collectors.kubernetes.manifests.chart_values import Layers, Values
-from auditor.collectors.kubernetes.manifests.listed_files import exists
+from auditor.collectors.kubernetes.manifests.kustomize.listed_files import exists
 from auditor.collectors.kubernetes.policy_kinds import NAMESPACED, find_kind
 from auditor.collectors.kubernetes.read_objects import read_objects
 from auditor.evidence.context import ChartInstallation, CollectContext

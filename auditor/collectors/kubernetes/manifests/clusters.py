@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.installation import CHARTS
 from auditor.analysis.kubernetes.objects import WORKLOADS, Manifests, Object
-from auditor.collectors.kubernetes.manifests.building import Way
+from auditor.collectors.kubernetes.manifests.kustomize.building import Way
 from auditor.collectors.kubernetes.policy_kinds import find_kind
 from auditor.readers.text.yaml import TextError
 

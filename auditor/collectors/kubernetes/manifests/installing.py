@@ -23,7 +23,7 @@ from auditor.collectors.kubernetes.manifests.chart_objects import (
     rendered_objects,
 )
 from auditor.collectors.kubernetes.manifests.chart_values import Layers, Values
-from auditor.collectors.kubernetes.manifests.listed_files import exists
+from auditor.collectors.kubernetes.manifests.kustomize.listed_files import exists
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.node_builder import build_node

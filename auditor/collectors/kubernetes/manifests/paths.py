@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from pathlib import Path
 
-from auditor.collectors.kubernetes.manifests.listed_files import exists
+from auditor.collectors.kubernetes.manifests.kustomize.listed_files import exists
 from auditor.readers.text import globs
 from auditor.readers.text.regex import compile_lazily
 

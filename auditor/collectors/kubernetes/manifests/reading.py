@@ -25,21 +25,17 @@ from auditor.analysis.kubernetes.objects import LIST_IT, WORKLOADS, Manifests, O
 from auditor.analysis.rollouts import OBJECTS, is_supported
 from auditor.analysis.scope.declared import matches_any
 from auditor.collectors.kubernetes.engines import configures_controller
-from auditor.collectors.kubernetes.manifests import (
-    delivered_changes,
-    delivered_folders,
-    replacement_sources,
-    set_images,
-)
-from auditor.collectors.kubernetes.manifests.applied_folders import AppliedFolders, list_possible_deliveries
-from auditor.collectors.kubernetes.manifests.building import Build, Step, Way, parse_file
-from auditor.collectors.kubernetes.manifests.built_objects import built_objects
 from auditor.collectors.kubernetes.manifests.chart_marks import (
     creates_objects,
     installs_policy_chart,
     may_declare_releases,
 )
 from auditor.collectors.kubernetes.manifests.clusters import is_policy
+from auditor.collectors.kubernetes.manifests.delivery import delivered_changes, delivered_folders
+from auditor.collectors.kubernetes.manifests.delivery.applied_folders import AppliedFolders, list_possible_deliveries
+from auditor.collectors.kubernetes.manifests.kustomize import replacement_sources, set_images
+from auditor.collectors.kubernetes.manifests.kustomize.building import Build, Step, Way, parse_file
+from auditor.collectors.kubernetes.manifests.kustomize.built_objects import built_objects
 from auditor.collectors.kubernetes.manifests.paths import expand
 from auditor.collectors.kubernetes.manifests.relevance import (
     CONTAINERS,

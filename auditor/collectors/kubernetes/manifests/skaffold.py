@@ -13,7 +13,7 @@ from msgspec.structs import replace
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import items
-from auditor.collectors.kubernetes.manifests.images import ImageReplacement
+from auditor.collectors.kubernetes.manifests.kustomize.images import ImageReplacement
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.node_builder import build_node, with_source

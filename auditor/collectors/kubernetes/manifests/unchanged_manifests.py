@@ -19,8 +19,8 @@ from msgspec import Struct
 from msgspec.structs import asdict, replace
 
 from auditor.analysis.kubernetes.objects import Manifests
-from auditor.collectors.kubernetes.manifests.building import Build, Step, Way
 from auditor.collectors.kubernetes.manifests.clusters import ProductionClusters
+from auditor.collectors.kubernetes.manifests.kustomize.building import Build, Step, Way
 from auditor.evidence import other_side
 from auditor.evidence.context import CollectContext
 from auditor.evidence.ledger import SourceLedger
@@ -141,7 +141,7 @@ class Recording:
 
     def _apply_edits(self, manifests: Manifests, ledger: SourceLedger, root: Path) -> dict[str, Path] | None:
         """Update the manifests, and return the edited files by source, None if it is impossible. Raises Unreadable."""
-        from auditor.collectors.kubernetes.manifests.new_versions import update_versions
+        from auditor.collectors.kubernetes.manifests.kustomize.new_versions import update_versions
 
         edited, steps = dict[str, Path](), dict[int, Step]()
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from auditor.collect.resolve.services import outsider_credentials
+from auditor.collect.resolve.services.credentials import outsider_credentials
 from auditor.compare import Sides, compare
 from auditor.model.configuration import Known
 from auditor.model.control import PEOPLE_CONTROL

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from auditor.collect.resolve.services.role_access import UNAPPLIED
+from auditor.collect.resolve.services.credentials.role_access import UNAPPLIED
 from tests.collect.resolve.services.organization import (
     LOGIN,
     PAY,

@@ -10,7 +10,7 @@ from typing import Any
 import yaml
 
 from auditor.analysis.kubernetes.objects import Object
-from auditor.collectors.kubernetes.manifests.building import kustomization_of
+from auditor.collectors.kubernetes.manifests.kustomize.building import kustomization_of
 from auditor.collectors.kubernetes.manifests.reading import read_manifests
 from auditor.collectors.kubernetes.manifests.relevance import RELEVANT
 from auditor.collectors.kubernetes.resources import RBAC

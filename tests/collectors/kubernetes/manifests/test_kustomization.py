@@ -11,7 +11,7 @@ import pytest
 
 from auditor.analysis.kubernetes.names import is_kustomization
 from auditor.analysis.kubernetes.objects import Manifests
-from auditor.collectors.kubernetes.manifests.building import MAX_NESTED
+from auditor.collectors.kubernetes.manifests.kustomize.building import MAX_NESTED
 from auditor.collectors.kubernetes.manifests.reading import read_manifests
 from auditor.collectors.kubernetes.namespaces import labels_of
 from auditor.evidence.context import CollectContext

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from auditor.collectors.kubernetes.manifests.substitution import Variables
+from auditor.collectors.kubernetes.manifests.delivery.substitution import Variables
 from auditor.collectors.kubernetes.manifests.undecided_values import undecided_value
 from tests.collectors.kubernetes.build import objects_of
 from tests.collectors.kubernetes.manifests.reading import read

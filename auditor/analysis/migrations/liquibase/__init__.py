@@ -1,0 +1,1 @@
+"""Read the changelogs of Liquibase."""

@@ -1,0 +1,1 @@
+"""Read the migrations of Alembic and Django without running them."""

@@ -1,0 +1,235 @@
+"""Parse Alembic and Django migrations without running them. Their operations must be written explicitly."""
+
+from __future__ import annotations
+
+import ast
+import warnings
+from collections.abc import Callable, Iterator
+
+from msgspec import Struct
+from msgspec.structs import replace
+
+from auditor.analysis.migrations.actions import (
+    GENERATED,
+    Action,
+    Column,
+    Opaque,
+    Type,
+    UnknownChange,
+    join_qualified_name,
+    set_default,
+)
+from auditor.analysis.migrations.datatypes import type_by_name as typed
+from auditor.analysis.migrations.python import django
+from auditor.analysis.migrations.python.python_rows import (
+    CHANGING_METHODS,
+    Code,
+    argument,
+    bind,
+    column_with_default,
+    constants,
+    literal,
+    method_name,
+    written_name,
+)
+from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.word_lists import WordLists
+
+_LISTS = WordLists(__file__, "python.yaml")
+
+Tree = ast.AST
+MAX_READ = 1024 * 1024
+
+_ALEMBIC = _LISTS.mapping("sqlalchemy_types")
+_COMMENT = compile_lazily(r"[ \t]*#[ \t]*(.*)")
+_ENTRIES = frozenset({"Migration", "upgrade"})
+_FINE = _LISTS.words("harmless_alembic_operations")
+
+
+class Script(Struct):
+    """The operations of a migration."""
+
+    actions: list[tuple[Action | str, int]] = []
+    """Actions, or SQL as text, with line numbers."""
+    troubles: list[tuple[str, int]] = []
+    """Problems with line numbers."""
+    unknown_changes: set[tuple[str, int]] = set()
+    """The `troubles` that run no unread code or SQL."""
+    revision: str = ""
+    """The ID of an Alembic migration."""
+    after: tuple[str, ...] = ()
+    """The migrations that this migration depends on."""
+
+
+def read(text: str, app: str = "") -> Script:
+    """Return the operations that a migration runs on upgrade. `app`: the label of the migration's Django app. Never
+    raises; `troubles` contains the errors."""
+    script = Script()
+    if len(text) > MAX_READ:
+        script.troubles.append((f"it is larger than {MAX_READ // 1024 // 1024} MiB", 0))
+        return script
+    try:
+        with warnings.catch_warnings(action="ignore"):
+            tree = ast.parse(text)
+        _module(bind(tree, constants(tree)), script, app)
+    except (SyntaxError, ValueError, RecursionError, MemoryError):
+        script.troubles.append(("it is not valid Python", 0))
+    return script
+
+
+def _module(tree: ast.Module, script: Script, app: str) -> None:
+    code = Code(_operate, script.actions, script.troubles)
+    script.unknown_changes = code.unknown_changes
+    code.take_in(tree)
+    defined = {node.name for node in tree.body if isinstance(node, ast.FunctionDef | ast.ClassDef)}
+    for node in tree.body:
+        if isinstance(node, ast.Assign | ast.AnnAssign):
+            target = node.targets[0] if isinstance(node, ast.Assign) else node.target
+            name = target.id if isinstance(target, ast.Name) else ""
+            if name == "revision":
+                script.revision = str(literal(node.value))
+            elif name == "down_revision":
+                parents = literal(node.value)
+                script.after = (
+                    tuple(map(str, parents))
+                    if isinstance(parents, tuple | list)
+                    else (str(parents),)
+                    if parents
+                    else ()
+                )
+            elif name in _ENTRIES:
+                script.troubles.append((f"the effect of `{name}` is unknown", node.lineno))
+        elif isinstance(node, ast.ImportFrom):
+            imported = {alias.asname or alias.name for alias in node.names} & _ENTRIES
+            script.troubles += [
+                (f"the effect of `{name}` is unknown", node.lineno) for name in sorted(imported - defined)
+            ]
+        elif isinstance(node, ast.FunctionDef) and node.name == "upgrade":
+            code.run(node.body)
+        elif isinstance(node, ast.ClassDef) and node.name == "Migration":
+            for statement in node.body:
+                if not isinstance(statement, ast.Assign) or not isinstance(assigned := statement.targets[0], ast.Name):
+                    continue
+                if assigned.id == "operations":
+                    django.Operations(app, code).read(statement.value)
+                elif assigned.id == "dependencies":
+                    pairs = statement.value.elts if isinstance(statement.value, ast.List | ast.Tuple) else []
+                    dependencies = [literal(pair) for pair in pairs]
+                    script.after = tuple(
+                        str(pair[1]) for pair in dependencies if isinstance(pair, tuple) and len(pair) == 2
+                    )
+
+
+def _operate(call: ast.Call, table: str) -> Iterator[Action]:
+    """Return the actions of an Alembic operation. Raises Opaque if its effect is unknown."""
+    name = method_name(call)
+    if name in _OPERATIONS:
+        yield from _OPERATIONS[name](call, table)
+    elif name not in _FINE:
+        raise (UnknownChange if name in CHANGING_METHODS else Opaque)(f"the effect of `{name}` is unknown")
+
+
+def _place(call: ast.Call, table: str, place: int = 0) -> tuple[str, int]:
+    """Return the table of an operation and the position of the next argument."""
+    if table:
+        return table, place
+    schema = literal(argument(call, -1, "schema"))
+    name = written_name(call, place, "table_name")
+    return join_qualified_name([str(schema), name]) if schema else name, place + 1
+
+
+def _column(call: Tree | None) -> Column:
+    """Parse a column, such as `sa.Column("label", sa.String(9), nullable=False, server_default="")`."""
+    if not isinstance(call, ast.Call) or not call.args:
+        raise UnknownChange("a column is not written explicitly")
+    name = written_name(call, 0, "name")
+    kind = next((arg for arg in call.args[1:] if _alchemy(arg).name), None)
+    settings = {keyword.arg: literal(keyword.value) for keyword in call.keywords}
+    computed = any(isinstance(item, ast.Call) and method_name(item) in {"Computed", "Identity"} for item in call.args)
+    required = settings.get("nullable") is False or settings.get("primary_key") is True
+    if computed or settings.get("autoincrement"):
+        return Column(name, _alchemy(kind), required=required, has_default=True)
+    return replace(
+        column_with_default(name, argument(call, -1, "server_default")), type=_alchemy(kind), required=required
+    )
+
+
+def _alchemy(node: Tree | None) -> Type:
+    """Return the column type for a SQLAlchemy type."""
+    call = node if isinstance(node, ast.Call) else None
+    func = call.func if call is not None else node
+    name = func.attr if isinstance(func, ast.Attribute) else getattr(func, "id", "")
+    if not name or name in {"ForeignKey", "Identity", "Computed", "Sequence", "CheckConstraint"}:
+        return Type()
+    arguments = [literal(arg) for arg in call.args] if call is not None else []
+    settings = {keyword.arg: literal(keyword.value) for keyword in call.keywords} if call is not None else {}
+    if name == "Enum":
+        return Type("enum", (), tuple(value for value in arguments if isinstance(value, str)))
+    if name in {"DateTime", "TIMESTAMP"} and settings.get("timezone"):
+        return typed("timestamptz")
+    sizes = tuple(
+        value
+        for value in [*arguments, settings.get("length")]
+        if isinstance(value, int) and not isinstance(value, bool)
+    )
+    return typed(_ALEMBIC.get(name, name), sizes)
+
+
+def _add(call: ast.Call, table: str) -> Iterator[Action]:
+    name, place = _place(call, table)
+    column = _column(argument(call, place, "column"))
+    yield Action("add column", "table", name, column.name, columns=(column,))
+
+
+def _drop(call: ast.Call, table: str) -> Iterator[Action]:
+    name, place = _place(call, table)
+    yield Action("drop column", "table", name, written_name(call, place, "column_name"))
+
+
+def _alter(call: ast.Call, table: str) -> Iterator[Action]:
+    name, place = _place(call, table)
+    column = written_name(call, place, "column_name")
+    for keyword in call.keywords:
+        value = literal(keyword.value)
+        if keyword.arg == "nullable" and value is not None:
+            yield Action("optional" if value else "required", "table", name, column)
+        elif keyword.arg == "type_":
+            yield Action("type", "table", name, column, type=_alchemy(keyword.value))
+        elif keyword.arg == "server_default":
+            yield set_default(name, column_with_default(column, None if value is False else keyword.value))
+    new_name = literal(argument(call, -1, "new_column_name"))
+    if new_name:
+        yield Action("rename column", "table", name, column, str(new_name).lower())
+
+
+def _create(call: ast.Call, table: str) -> Iterator[Action]:
+    name, place = _place(call, table)
+    columns = [arg for arg in call.args[place:] if isinstance(arg, ast.Call) and method_name(arg) == "Column"]
+    generated = any(isinstance(node, ast.Starred) for node in call.args)
+    definitions = tuple(map(_column, columns))
+    yield Action("create", "table", name, columns=definitions, open=generated, what=GENERATED if generated else "")
+
+
+def _drop_table(call: ast.Call, table: str) -> Iterator[Action]:
+    yield Action("drop", "table", _place(call, table)[0])
+
+
+def _rename(call: ast.Call, table: str) -> Iterator[Action]:
+    yield Action("rename", "table", written_name(call, 0, "old_table_name"), to=written_name(call, 1, "new_table_name"))
+
+
+_OPERATIONS: dict[str, Callable[[ast.Call, str], Iterator[Action]]] = {
+    "add_column": _add,
+    "drop_column": _drop,
+    "alter_column": _alter,
+    "create_table": _create,
+    "drop_table": _drop_table,
+    "rename_table": _rename,
+}
+
+
+def comments(text: str) -> Iterator[tuple[str, int]]:
+    """Return the text and line number of each comment that has its own line."""
+    for number, line in enumerate(text.split("\n"), 1):
+        if "#" in line and (match := _COMMENT.match(line)) is not None:
+            yield match[1], number

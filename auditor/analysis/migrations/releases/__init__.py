@@ -1,0 +1,1 @@
+"""Determine what each release removed from the schema, and whether the previous release used it."""

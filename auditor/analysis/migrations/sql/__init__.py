@@ -1,0 +1,1 @@
+"""Read SQL statements in the dialects of several databases."""

@@ -1,0 +1,1 @@
+"""Determine who can use the secrets, cloud roles and machine accounts of a job."""

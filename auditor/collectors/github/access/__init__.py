@@ -1,0 +1,1 @@
+"""Read the accounts, teams and Apps that have access to an organization or repository."""

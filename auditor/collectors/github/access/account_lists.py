@@ -1,0 +1,105 @@
+"""Read the accounts, second factors and Apps of an organization, and the deploy keys and invitations of a repository
+(GitHub Docs, REST, "Organizations", "Deploy keys" and "Repository invitations")."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from functools import partial
+
+from msgspec.structs import replace
+
+from auditor.collectors.github.access.members import Members
+from auditor.collectors.github.credentials.granting import MEMBERS
+from auditor.collectors.github.repository import GithubRepository
+from auditor.model.facts import account_lists as facts
+from auditor.model.facts.settings import InstalledApps
+from auditor.model.record import Fact
+from auditor.readers.http.errors import RequestError
+from auditor.readers.text.json_locations import ResponseDocument
+
+_WRITES = frozenset({"contents", "administration", "organization_administration"})
+_MANAGED = "The identity provider of the enterprise decides whether managed users need a second factor."
+_REQUIRE = "Require two-factor authentication in the organization, or use the token of an owner or of a GitHub App."
+
+
+def select(
+    repository: GithubRepository, read_apps: Callable[[], InstalledApps], *, with_organization: bool
+) -> Iterator[tuple[str, str, Callable[[], Fact]]]:
+    """Yield the type and ID of each fact, and the function that reads it or raises RequestError."""
+    yield "writing_keys", f"{repository.name}#access", partial(_read_keys, repository)
+    yield "invitations", f"{repository.name}#access", partial(_read_invitations, repository)
+    if with_organization:
+        identity, members = facts.accounts_id(repository.name), Members(repository)
+        yield "second_factors", identity, partial(_read_second_factors, members)
+        yield "writing_apps", identity, partial(_select_apps, read_apps)
+        if not repository.is_personal:
+            yield "organization_accounts", identity, partial(_read_accounts, members)
+
+
+def _read_keys(repository: GithubRepository) -> facts.WritingKeys:
+    keys = [
+        facts.WritingKey(
+            title=str(key.get("title") or key["id"]),
+            added_by=str(key.get("added_by") or ""),
+            last_used=str(key.get("last_used") or "")[:10],
+            at=at,
+        )
+        for at, key in repository.writing_keys()
+    ]
+    return facts.WritingKeys(at=repository.key_pages[0].at(), origin="live", keys=keys)
+
+
+def _read_invitations(repository: GithubRepository) -> facts.Invitations:
+    pages = list(repository.pages("/invitations", needs="Administration: read", page="/settings/access"))
+    entries = [entry for page in pages for entry in page.value if entry["invitee"] and not entry.get("expired")]
+    roles = sorted((str(entry["invitee"]["login"]), entry["permissions"]) for entry in entries)
+    return facts.Invitations(
+        at=pages[0].at(),
+        origin="live",
+        writers=[login for login, role in roles if role not in {"read", "triage"}],
+        administrators=[login for login, role in roles if role == "admin"],
+    )
+
+
+def _select_apps(read_apps: Callable[[], InstalledApps]) -> facts.WritingApps:
+    installed = read_apps()
+    apps = [replace(app, writes=writes) for app in installed.apps if (writes := sorted(_WRITES & {*app.writes}))]
+    return facts.WritingApps(at=installed.at, origin="live", apps=apps)
+
+
+def _list_accounts(members: Members, **parameters: str) -> list[ResponseDocument]:
+    api, path = members.repository.api, f"/orgs/{members.owner}"
+    lists = ("members", "outside_collaborators")
+    return [page for name in lists for page in api.shared_pages(f"{path}/{name}", needs=MEMBERS, **parameters)]
+
+
+def _read_accounts(members: Members) -> facts.OrganizationAccounts:
+    pages = _list_accounts(members)
+    numbers = {str(user["login"]).lower(): int(user["id"]) for page in pages for user in page.value}
+    return facts.OrganizationAccounts(at=pages[0].at(), origin="live", numbers=numbers)
+
+
+def _read_second_factors(members: Members) -> facts.SecondFactors:
+    """Return the accounts without a second factor. The location is the setting, so that no excerpt shows a login."""
+    if members.repository.is_personal:
+        raise RequestError("GitHub shows second factors only for the accounts of an organization.")
+    api, key = members.repository.api, "two_factor_requirement_enabled"
+    organization = api.get(f"/orgs/{members.owner}")
+    if api.host.endswith(".ghe.com"):
+        raise RequestError(_MANAGED, source=organization.source)
+    if organization.value.get(key) is True:
+        return facts.SecondFactors(at=organization.at(key), origin="live", required=True)
+    if error := members.explain_hidden():
+        raise error
+    if any("_" in user["login"] for user in members.owner_pages()[0].value):  # as in `ana_my-org`
+        raise RequestError(_MANAGED, source=organization.source)
+    try:
+        pages = _list_accounts(members, filter="2fa_disabled")
+    except RequestError as error:
+        if error.status not in {403, 422} or error.is_stopped:
+            raise
+        reason = "GitHub does not show this token which accounts have no second factor."
+        raise RequestError(reason, api.mark_access_hint(_REQUIRE), source=error.source) from None
+    logins = sorted({str(user["login"]).lower() for page in pages for user in page.value})
+    at = organization.at(key)
+    return facts.SecondFactors(at=at, origin="live", required=False, disabled=len(logins), logins=logins)

@@ -1,0 +1,1 @@
+"""Select the credentials for GitHub, and check their permissions and rate limits."""

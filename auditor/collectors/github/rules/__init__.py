@@ -1,0 +1,1 @@
+"""Read the rules of branches and tags, and who can bypass them."""

@@ -1,0 +1,239 @@
+"""Read branch rules from the rulesets of a repository or organization (GitHub Docs, REST, "Rules"). GitHub selects the
+rules of a branch, so no pattern is matched here."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from auditor.collectors.github.api import encode_path
+from auditor.collectors.github.credentials.granting import ENTERPRISE_OWNER, is_missing_in_plan
+from auditor.collectors.github.repository import GithubRepository, build_gaps
+from auditor.collectors.github.rules.rule_types import (
+    ALL_REQUIREMENTS,
+    PUSHERS,
+    AppliedRule,
+    BypassActor,
+    BypassDoubt,
+    list_requirements,
+    reporting_app,
+)
+from auditor.model import Gap
+from auditor.model.facts.hosting import BranchRule, RequiredCheck, Reviews, Way
+from auditor.model.place import At
+from auditor.readers.http.errors import RequestError
+from auditor.readers.text import redact
+from auditor.readers.text.json_locations import ResponseDocument
+from auditor.readers.text.regex import compile_lazily
+
+_NEEDS_BYPASS = {"Repository": "Administration: write", "Organization": "Administration: write (of the organization)"}
+"""GitHub omits `bypass_actors` if the account cannot change the ruleset, which differs from an empty list. No
+permission of a token shows those of an enterprise."""
+_ACTORS = {
+    "OrganizationAdmin": "organization owners",
+    "EnterpriseOwner": "enterprise owners",
+    "DeployKey": "deploy keys",
+}
+"""Actors that exist only once, independently of their ID."""
+_ALL_FILES = compile_lazily(r"/?(?:\*\*/)*\*\*?")
+"""File patterns that match all files, or all whose names do not start with a dot. GitHub does not document which."""
+_WAYS: dict[str, Way] = {"always": "always", "pull_request": "pull requests", "exempt": "unseen"}
+_ROLES = {1: "read", 2: "maintain", 3: "triage", 4: "write", 5: "admin"}
+_WRITERS = {1, 3, 4}
+"""Roles that include every account with write access."""
+
+
+def group_rules(repository: GithubRepository, branch: str) -> dict[int, list[tuple[ResponseDocument, int]]]:
+    """Return for each ruleset of a branch the response and index of its rules. Raises RequestError."""
+    rules: dict[int, list[tuple[ResponseDocument, int]]] = {}
+    for page in repository.pages(
+        f"/rules/branches/{encode_path(branch)}", needs="Metadata: read", page=f"/rules?ref=refs/heads/{branch}"
+    ):
+        repository.rule_locations.setdefault(branch, page.at())
+        for number, rule in enumerate(page.value):
+            rules.setdefault(int(rule["ruleset_id"]), []).append((page, number))
+    return rules
+
+
+def read(repository: GithubRepository, branch: str) -> Iterator[AppliedRule | Gap]:
+    """Yield one rule for each ruleset, and gaps for a ruleset that may not apply. Raises RequestError."""
+    for identity, locations in sorted(group_rules(repository, branch).items()):
+        try:
+            detail: ResponseDocument | RequestError = read_ruleset(repository, identity)
+        except RequestError as error:
+            detail = error
+        if isinstance(detail, ResponseDocument) and detail.value.get("enforcement", "active") != "active":
+            reason = f"GitHub lists the rules of ruleset {identity} as active, but its status is {detail.value['enforcement']}."
+            yield from build_gaps(
+                ("branch_rule", "bypass"),
+                f"{repository.name}@{branch}",
+                RequestError(reason, "Run the command again.", source=detail.source),
+            )
+        else:
+            yield build_rule(f"{repository.name}@{branch}", identity, locations, detail)
+
+
+def build_rule(
+    branch: str, identity: int, locations: list[tuple[ResponseDocument, int]], detail: ResponseDocument | RequestError
+) -> AppliedRule:
+    """Build the rule of one ruleset for a branch.
+
+    `locations`: the response and index of each of its entries. `detail`: the ruleset, which contains the bypass list.
+    """
+    name, let_off, doubt = read_bypass_list(detail, identity)
+    page, first_index = locations[0]
+    rule = BranchRule(at=page.at(first_index), origin="live", branch=branch, name=name, **_build_rule_fields(locations))
+    additional = {(PUSHERS, identity) for page, number in locations if page.value[number].get("type") == "update"}
+    team_approvals = max(_team_approvals(locations), default=0)
+    return AppliedRule(
+        f"{branch}#ruleset {identity}",
+        rule,
+        frozenset(list_requirements(rule)) | additional,
+        let_off,
+        doubt,
+        team_approvals,
+    )
+
+
+def read_bypass_list(
+    detail: ResponseDocument | RequestError, identity: int
+) -> tuple[str, tuple[BypassActor, ...], BypassDoubt | None]:
+    """Return the name of a ruleset, and its bypass actors or why they are unknown."""
+    if isinstance(detail, RequestError):
+        return f"ruleset {identity}", (), BypassDoubt(detail.reason, detail.hint)
+    kind = detail.value.get("source_type", "Repository")
+    owner_suffix = f" of {detail.value.get('source')}" if kind != "Repository" else ""
+    name = redact.remove_secrets(f"ruleset {detail.value.get('name') or identity}{owner_suffix}")
+    actors = detail.value.get("bypass_actors")
+    # An empty list is incomplete if the account of the token itself can bypass the ruleset.
+    if isinstance(actors, list) and (actors or detail.value.get("current_user_can_bypass") in {None, "never"}):
+        return name, tuple(list_bypass_actors(detail)), None
+    return (
+        name,
+        (),
+        BypassDoubt(
+            f"GitHub shows the bypass list of {name} only to accounts that can change it.",
+            needs=_NEEDS_BYPASS.get(kind, ENTERPRISE_OWNER),
+        ),
+    )
+
+
+def list_rulesets(repository: GithubRepository, target: str, page: str = "") -> list[dict[str, Any]]:
+    """Return the rulesets for branches or tags, also inactive ones and those of the organization. Raises RequestError."""
+    try:
+        pages = repository.pages(
+            "/rulesets", needs="Metadata: read", page=page, includes_parents="true", targets=target
+        )
+        return [entry for response in list(pages) for entry in response.value]
+    except RequestError as error:
+        if is_missing_in_plan(error):
+            return []
+        raise
+
+
+def list_active(repository: GithubRepository, target: str) -> list[int]:
+    """Return the IDs of the active rulesets for branches or tags. Raises RequestError."""
+    entries = repository.once(f"rulesets {target}", lambda: list_rulesets(repository, target, page="/settings/rules"))
+    return [int(one["id"]) for one in entries if one.get("enforcement") == "active" and one.get("target") == target]
+
+
+def read_ruleset(repository: GithubRepository, identity: int) -> ResponseDocument:
+    """Return a complete ruleset. Raises RequestError."""
+    path, page = f"/rulesets/{identity}", f"/rules/{identity}"
+    return repository.once(
+        path, lambda: repository.get(path, needs="Metadata: read", page=page, includes_parents="true")
+    )
+
+
+def read_condition(detail: ResponseDocument) -> dict[str, Any]:
+    """Return the condition `ref_name` of a ruleset that is listed as active. Raises RequestError."""
+    condition = (detail.value.get("conditions") or {}).get("ref_name")
+    if not isinstance(condition, dict) or detail.value.get("enforcement", "active") != "active":
+        raise RequestError(
+            "GitHub does not return the refs of a ruleset, or returns contradictory data about its status.",
+            source=detail.source,
+        )
+    return condition
+
+
+def requires_teams(parameters: dict[str, Any]) -> bool:
+    """Return whether a rule for pull requests requires approvals of certain teams."""
+    return any(team.get("minimum_approvals") != 0 for team in parameters.get("required_reviewers") or [])
+
+
+def _build_rule_fields(locations: list[tuple[ResponseDocument, int]]) -> dict[str, Any]:
+    """Return the fields of a BranchRule. Unknown types of rules are ignored, because they can only add requirements."""
+    fields: dict[str, Any] = {"reviews": [], "checks": [], "workflows": []}
+    for page, number in locations:
+        rule = page.value[number]
+        parameters = rule.get("parameters") or {}
+        match rule.get("type"):
+            case "pull_request":
+                fields["reviews"].append(build_reviews(parameters, page.at(number)))
+                if requires_teams(parameters):
+                    fields["required_teams"] = True
+            case "merge_queue":  # only accepts pull requests, and has its own merge method
+                fields["reviews"].append(Reviews(approvals=0, at=page.at(number)))
+                fields["merge_queue"] = str(parameters.get("merge_method") or "merge").lower()
+            case "required_status_checks":
+                for index, check in enumerate(parameters.get("required_status_checks") or []):
+                    at = page.at(number, "parameters", "required_status_checks", index)
+                    fields["checks"].append(
+                        RequiredCheck(name=str(check["context"]), app=reporting_app(check.get("integration_id")), at=at)
+                    )
+            case "workflows":
+                fields["workflows"] += [
+                    redact.remove_secrets(str(workflow["path"])) for workflow in parameters.get("workflows") or []
+                ]
+            case "required_linear_history":
+                fields["linear_history"] = True
+            case "non_fast_forward":
+                fields["blocks_force_push"] = True
+            case "deletion":
+                fields["blocks_deletion"] = True
+    return fields
+
+
+def build_reviews(parameters: dict[str, Any], at: At) -> Reviews:
+    """Return the requirements of a rule for pull requests."""
+    restriction = parameters.get("dismissal_restriction") or {}
+    roles = {
+        int(actor.get("id") or 0)
+        for actor in restriction.get("allowed_actors") or []
+        if actor.get("type") == "RepositoryRole"
+    }
+    return Reviews(
+        approvals=int(parameters.get("required_approving_review_count") or 0),
+        code_owners=parameters.get("require_code_owner_review") is True,
+        dismisses_stale=parameters.get("dismiss_stale_reviews_on_push") is True,
+        last_push=parameters.get("require_last_push_approval") is True,
+        dismissal_restricted=restriction.get("enabled") is True and not roles & _WRITERS,
+        merge_methods=[str(method) for method in parameters.get("allowed_merge_methods") or []],
+        at=at,
+    )
+
+
+def list_bypass_actors(detail: ResponseDocument) -> Iterator[BypassActor]:
+    """Yield the actors that can bypass a ruleset. An unknown bypass mode counts as the most permissive one."""
+    for number, actor in enumerate(detail.value["bypass_actors"]):
+        way = _WAYS.get(actor.get("bypass_mode") or "always", "always")
+        yield BypassActor(_actor_name(actor), way, ALL_REQUIREMENTS, detail.at("bypass_actors", number))
+
+
+def _actor_name(actor: dict[str, Any]) -> str:
+    identity, actor_type = actor.get("actor_id"), str(actor.get("actor_type"))
+    match actor_type:
+        case "RepositoryRole":
+            return f"role {_ROLES.get(identity or 0, identity)}"
+        case "Team" | "User" | "Integration":
+            return f"{ {'Integration': 'app'}.get(actor_type, actor_type.lower()) } {identity}"
+    return _ACTORS.get(actor_type) or (f"{actor_type} {identity}" if identity else actor_type)
+
+
+def _team_approvals(locations: list[tuple[ResponseDocument, int]]) -> Iterator[int]:
+    """Yield the number of approvals of each team that may be required for all files."""
+    for page, number in locations:
+        for reviewer in (page.value[number].get("parameters") or {}).get("required_reviewers") or []:
+            patterns = reviewer["file_patterns"]
+            if any(map(_ALL_FILES.fullmatch, patterns)) and not any(pattern.startswith("!") for pattern in patterns):
+                yield int(reviewer["minimum_approvals"])

@@ -1,0 +1,1 @@
+"""Find the tools that deploy a chart, and the values that they pass to it."""

@@ -1,0 +1,262 @@
+"""Find the charts of a repository that commands in pipelines and scripts deploy, and their values.
+
+The commands are found by their text, without the jobs and conditions around them. They show which values replace those
+of the chart. Scripts can contain embedded data, so searching a line takes time in proportion to its length.
+"""
+
+from __future__ import annotations
+
+import re
+import shlex
+from collections.abc import Iterable, Iterator
+from fnmatch import fnmatchcase
+from os.path import lexists, normpath
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from msgspec import Struct
+from msgspec.structs import replace
+
+from auditor.analysis.vocabulary.stages import names_other_environment, names_production
+from auditor.collectors.helm import PLACEHOLDER_DIGEST
+from auditor.collectors.helm.defaults import NOT_VALUES, has_image_name, is_production_name
+from auditor.collectors.helm.deployments.deliveries import Delivery
+from auditor.collectors.helm.value_entries import POST_RENDERED, UNREAD_VALUES
+from auditor.discovery.base import File
+from auditor.readers.text import redact
+from auditor.readers.text.regex import compile_lazily
+
+if TYPE_CHECKING:
+    from auditor.analysis.steps.options import Options
+
+_SCRIPTS = frozenset({".sh", ".bash", ".mk", ".ps1", ".just"})
+_SCRIPT_NAMES = compile_lazily(
+    r"(?i)makefile|jenkinsfile(?:\..*)?|.*\.jenkinsfile|justfile|taskfile\.ya?ml|skaffold\.ya?ml"
+)
+_PIPELINE = compile_lazily(
+    r"/(?:\.github/(?:workflows|actions)/.*|\.gitlab-ci\.yml|\.gitlab/.*|\.circleci/.*|azure-pipelines.*|\.azure-pipelines/.*"
+    r"|bitbucket-pipelines\.yml|\.buildkite/.*|cloudbuild.*|buildspec.*|\.tekton/.*|\.travis\.yml|\.drone\.yml|\.woodpecker.*)$"
+)
+_EXPRESSION = compile_lazily(r"\$\{\{([^{}]*)\}\}")
+_COMMAND = compile_lazily(
+    r"\bhelm3?[ \t]+(?:(?:secrets|-[\w-]+(?:[= ](?!secrets\b)[^\s-]\S*)?)[ \t]+){0,20}(?:upgrade|install)\b[^\n;&|]*"
+)
+_CONTINUATION = compile_lazily(r"(?<![ \t])[ \t]*(?:\\\r?\n|\r?\n(?=[ \t]+--?[a-zA-Z]))[ \t]*")
+"""A line break within a command: after a backslash, or before an option, as in folded YAML text."""
+_CHART_SETTING = compile_lazily(
+    r"^[ \t-]*chart[-_]?(?:path|folder|dir)?[ \t]*:[ \t]*[\"']?((?:[\w.${}-]+)?/[\w./${}-]+)",
+    re.MULTILINE | re.IGNORECASE,
+)
+"""The chart in a step that deploys it without a command, such as an action or Skaffold."""
+_LOCAL_CLUSTER = compile_lazily(
+    r"\bkind create cluster\b|helm/kind-action|\bk3d cluster create\b|\bminikube start\b|setup-minikube"
+)
+"""The creation of a cluster for tests."""
+_EDITOR = compile_lazily(r"\b(?:yq|sed)\b")
+_PATH = compile_lazily(r"[\w./${}-]+")
+_COMMIT = compile_lazily(
+    r"^(?>[^\n]*?\bgit\b)[^\n]*\b(?:commit|push)\b|create-pull-request|git-auto-commit|add-and-commit", re.MULTILINE
+)
+_VALUES_PATTERN = compile_lazily(r"(?!/|.*\.\.)[\w./-]{1,200}\*[\w./-]{0,200}")
+_REFERENCE = compile_lazily(r"\$\{[^{}]*\}|\$\([^()]*\)|\$\w+|<[\w-]+>")
+_DIGEST = compile_lazily(r"digest|sha256", re.IGNORECASE)
+_TAG = compile_lazily(
+    r"tag|version|(?<!256)\bsha\b|(?:git|github|head|short)[._]sha|commit|ref|run_|build|release|revision",
+    re.IGNORECASE,
+)
+_IMAGE_KEY = compile_lazily(r"image|tag|digest|sha\b|version|registry|repository", re.IGNORECASE)
+_LOGIN_KEY = compile_lazily(r"(?i)(?:credentials?|secrets?|registry)[._]?(?:password|token|email)$|pullsecrets?$")
+_REPOSITORY_KEY = compile_lazily(r"(?:repository|registry|repo|name)$", re.IGNORECASE)
+_IMAGE_NAME_KEY = compile_lazily(r"image[._]?(?:repository|repo|name)$", re.IGNORECASE)
+_PARENTS = compile_lazily(r"^(?:\.{0,2}(?:/|$))+")
+_ASSIGNMENT = compile_lazily(r"(?<![\w.-])([A-Z][A-Z0-9_]*+)(?:: +|\+?=)(?=[\"']?([^\s\"']{0,300}))")
+_VALUES_VARIABLE = compile_lazily(r"( (?:-f|--values)[ =]\"?)\$(?:\{(?:env\.)?(\w+)\}|(\w+))")
+_REUSED = ("--reuse-values", "--reset-then-reuse-values")
+
+
+class ChartCommand(Struct, frozen=True):
+    """A command that deploys a chart, or that changes its values before a deployment."""
+
+    chart: str
+    """The path of the chart, or of its values file, as written. `*` stands for variables."""
+    file: Path
+    """The file with the command."""
+    options: Options | None
+    """The options of `helm`, None for a command that changes values."""
+    is_beside_tests: bool = False
+    """Whether the file also creates a cluster for tests. The command then counts only if a name indicates
+    production."""
+
+
+def is_script(file: File) -> bool:
+    """Return whether a file contains commands."""
+    is_named = _SCRIPT_NAMES.fullmatch(file.name) or _PIPELINE.search(f"/{file.relative}")
+    return file.suffix in _SCRIPTS or bool(is_named) or (not file.suffix and file.name.startswith("deploy"))
+
+
+def find_commands(data: bytes, path: Path) -> Iterator[ChartCommand]:
+    """Yield the commands that deploy charts from a folder."""
+    if b"helm" not in data:
+        return
+    from auditor.analysis.steps.options import Options
+    from auditor.analysis.tools.hooks.helm import helm_images
+    from auditor.collectors.helm.deployments.action_charts import find_action_arguments
+
+    text = _CONTINUATION.sub(" ", data.decode("utf-8", "replace"))
+    is_beside_tests = _LOCAL_CLUSTER.search(text) is not None
+    text = _EXPRESSION.sub(lambda match: "${" + re.sub(r"\s+", "", match[1]) + "}", text)
+    text = _fill_values_variables(text)
+    commands = [command for line in _COMMAND.findall(text) if (command := _parse_command(line, path)) is not None]
+    yield from (replace(command, is_beside_tests=is_beside_tests) for command in commands)
+    actions = find_action_arguments(data)
+    for chart in _CHART_SETTING.findall(text):
+        unknown = Options(values={_REUSED[0]: [""]}, positional=["upgrade", "$"])
+        options = helm_images.parse_options(actions[chart].pop(0)) if actions.get(chart) else unknown
+        yield ChartCommand(_REFERENCE.sub("*", chart), path, options, is_beside_tests)
+    if commands and not _COMMIT.search(text):  # otherwise, the repository contains the changed values
+        yield from (ChartCommand(_REFERENCE.sub("*", file), path, None) for file in _find_edited_values(text))
+
+
+def _fill_values_variables(text: str) -> str:
+    """Replace the variables after `--values` to which the file assigns only one path."""
+    paths: dict[str, str] = {}
+    for name, value in _ASSIGNMENT.findall(text) if _VALUES_VARIABLE.search(text) else ():
+        paths[name] = value if paths.get(name, value) == value and value.endswith((".yaml", ".yml")) else ""
+    return _VALUES_VARIABLE.sub(
+        lambda match: match[1] + path if (path := paths.get(match[2] or match[3])) else match[0], text
+    )
+
+
+def _find_edited_values(text: str) -> Iterator[str]:
+    """Yield the first values file after each command that edits files."""
+    for arguments in _EDITOR.split(text)[1:]:
+        for path in _PATH.findall(arguments.partition("\n")[0]):
+            name = path.rpartition("/")[2]
+            if "values" in name and name.endswith((".yaml", ".yml")):
+                yield path
+                break
+
+
+def _parse_command(line: str, path: Path) -> ChartCommand | None:
+    from auditor.analysis.tools.hooks.helm import helm_images
+
+    try:
+        words = shlex.split(line, comments=True)
+    except ValueError:  # a quote that belongs to the surrounding text
+        words = line.replace('"', " ").replace("'", " ").split()
+    options = helm_images.parse_options([word for word in words[1:] if word != "secrets"])
+    names = 0 if options.has("-g", "--generate-name") else 1
+    chart = options.positional[names + 1] if len(options.positional) > names + 1 else ""
+    if not chart or "://" in chart or options.has("--repo") or options.is_on("--dry-run"):
+        return None
+    return ChartCommand(_REFERENCE.sub("*", chart), path, options)
+
+
+def build_deliveries(chart: Path, commands: Iterable[ChartCommand], root: Path) -> list[Delivery]:
+    """Return how commands deploy a chart, except to other environments than production."""
+    relative = chart.relative_to(root).as_posix()
+    edited = {command.file for command in commands if command.options is None and _matches(command, f"{relative}/*")}
+    deliveries = [
+        _build_delivery(chart, command, command.options, root, is_edited=command.file in edited)
+        for command in commands
+        if command.options is not None and _matches(command, relative)
+    ]
+    deliveries = [delivery for delivery in deliveries if delivery.production is not False]
+    # A second name for the same values would report each workload twice.
+    releases = {tuple(each.values): each.release for each in deliveries if each.release}
+    return [replace(each, release=each.release or releases.get(tuple(each.values), "")) for each in deliveries]
+
+
+def _matches(command: ChartCommand, path: str) -> bool:
+    """Return whether a path as written in a command can be this path. It can be relative to any parent folder."""
+    written = _PARENTS.sub("", normpath(command.chart))
+    if command.options is None:  # a values file in or beside the chart
+        folder = path.removesuffix("/*")
+        return fnmatchcase(f"{folder}/values.yaml", f"*{written}") or fnmatchcase(written, f"*{folder}/*")
+    return bool(written.strip("*/")) and (fnmatchcase(path, written) or fnmatchcase(path, f"*/{written}"))
+
+
+def _build_delivery(chart: Path, command: ChartCommand, options: Options, root: Path, *, is_edited: bool) -> Delivery:
+    from auditor.analysis.tools.hooks.helm import helm_settings
+
+    file = command.file
+    release, namespace = options.positional[1], options.last("--namespace")
+    names = [options.last("--kube-context"), namespace, release, *options.all("-f", "--values"), file.stem]
+    production = is_production_name(re.split(r"[/.]", " ".join(names).replace(" ", "/")))
+    if production is None and (command.is_beside_tests or names_other_environment(file.stem)):
+        production = False
+    values = [value.removeprefix("./") for value in options.all("-f", "--values")]
+    values = [_choose_production_file(value, root) for value in values]
+    folder = _working_folder(chart, command, values, root)
+    files = [path for name in values if (path := Path(normpath(folder / name))).is_relative_to(root)]
+    settings: dict[str, str] = {}
+    is_unknown = (
+        is_edited or options.has("--set-file", "--set-json") or any(_REFERENCE.search(value) for value in values)
+    )
+    for part in (part for text in options.all("--set", "--set-string") for part in helm_settings.split_settings(text)):
+        key, _, value = part.partition("=")
+        if _REPOSITORY_KEY.search(key) and _REFERENCE.search(value):
+            if _IMAGE_NAME_KEY.search(key) and not has_image_name(key.strip(), [chart / "values.yaml", *files]):
+                settings[key.strip()] = "IMAGE"  # a valid name could count as that of another publisher
+            continue  # otherwise, the repository of the chart's own values stands for it
+        known = _known_value(key, value)
+        if known is None and _IMAGE_KEY.search(key) and not _LOGIN_KEY.search(key):
+            is_unknown = True
+        if known is not None and not redact.is_secret_setting(key, known):
+            settings[key.strip()] = known
+    if options.has("--post-renderer"):
+        values = [f"{UNREAD_VALUES}{file.name}{POST_RENDERED}"]
+    elif is_unknown or options.has(*_REUSED):  # values files override the values of the previous release
+        values = [f"{UNREAD_VALUES}{file.name}, which sets them when it runs", *(() if is_unknown else values)]
+    return Delivery(
+        chart,
+        folder,
+        values,
+        settings,
+        "" if _REFERENCE.search(release) else release,
+        "" if _REFERENCE.search(namespace) else namespace,
+        file,
+        production,
+    )
+
+
+def _choose_production_file(path: str, root: Path) -> str:
+    """Return the only values file for production that a path such as `values-$STAGE.yaml` matches, otherwise the path."""
+    pattern, count = _REFERENCE.subn("*", path)
+    if count != 1 or not _VALUES_PATTERN.fullmatch(pattern):
+        return path
+    start, _, end = pattern.partition("*")
+    names = [file.relative_to(root).as_posix() for file in root.glob(pattern) if file.suffix in {".yaml", ".yml"}]
+    parts = {name: name.removeprefix(start).removesuffix(end) for name in names}
+    matching = [name for name, part in parts.items() if names_production(part) and not NOT_VALUES.search(part)]
+    return matching[0] if len(matching) == 1 else path
+
+
+def _working_folder(chart: Path, command: ChartCommand, values: list[str], root: Path) -> Path:
+    """Return the folder from which the path in a command leads to the chart, if the values files are there too."""
+    for folder in (folder for folder in chart.parents if folder.is_relative_to(root)):
+        if (
+            values
+            and Path(normpath(folder / command.chart)) == chart
+            and all(lexists(folder / name) for name in values)
+        ):
+            return folder
+    return root
+
+
+def _known_value(key: str, value: str) -> str | None:
+    """Return a value with examples instead of variables, None if it is unknown whether they contain a digest.
+
+    After `@`, only a digest is valid. The names of other variables show whether they contain a tag.
+    """
+    reference = _REFERENCE.search(value)
+    if reference is None:
+        return value
+    if "@" in value[: reference.start()] or _DIGEST.search(key):
+        prefix = "" if value[: reference.start()].endswith("sha256:") or "sha" in key.lower() else "sha256:"
+        return f"{value[: reference.start()]}{prefix}{PLACEHOLDER_DIGEST}"
+    repository, colon, tag = value.rpartition(":")
+    names = " ".join(_REFERENCE.findall(tag))
+    if _DIGEST.search(names) or not (colon or _TAG.search(names)):
+        return None
+    return _REFERENCE.sub("image", repository) + colon + _REFERENCE.sub("1.0.0", tag)

@@ -1,0 +1,81 @@
+"""Find the charts of a repository that kustomizations render, and their values."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from os.path import normpath, relpath
+from pathlib import Path
+
+from auditor.analysis.kubernetes.definitions import without_definitions
+from auditor.analysis.kubernetes.objects import Object
+from auditor.analysis.kubernetes.releases import releases
+from auditor.analysis.kubernetes.values import items
+from auditor.collectors.helm.defaults import folder_names, is_production_name
+from auditor.collectors.helm.deployments.deliveries import CHART_FILE, Delivery
+from auditor.collectors.helm.deployments.gitops import flatten_settings, layer_settings
+from auditor.collectors.helm.value_entries import MAX_VALUES_SIZE
+from auditor.readers.text import files
+from auditor.readers.text.document import Document
+from auditor.readers.text.yaml import Node, TextError, is_template, parse
+
+_CHART_KEYS = (b"helmChart", b"HelmChartInflationGenerator")
+_GENERATOR = "HelmChartInflationGenerator"
+
+
+def find_kustomize_charts(data: bytes, path: Path, root: Path) -> Iterator[Delivery]:
+    """Yield the charts below `root` that a kustomization or its generator renders. Raises TextError for invalid
+    YAML."""
+    if not any(mark in data and mark in without_definitions(data) for mark in _CHART_KEYS):
+        return
+    try:
+        documents = parse(data)
+    except TextError:
+        if is_template(data):
+            return
+        raise
+    for document in documents:
+        chart_home = document.text_at("helmGlobals", "chartHome")
+        nodes = [*items(document, "helmCharts"), *items(document, "helmChartInflationGenerator")]
+        for node in [document] if document.text_at("kind") == _GENERATOR else nodes:
+            folder = _chart_folder(node, path.parent, node.text_at("chartHome") or chart_home or "charts")
+            if folder.is_relative_to(root) and (folder / CHART_FILE).is_file():
+                yield _build_delivery(node, folder, document.text_at("namespace"), path, root)
+
+
+def _chart_folder(node: Node, base: Path, chart_home: str) -> Path:
+    """Return the folder of a chart, which may have been downloaded earlier."""
+    # upstream: kubernetes-sigs/kustomize api/internal/builtins/HelmChartInflationGenerator.go, since 5.0
+    name, version = (
+        node.text_at(key) or node.text_at(old_key)
+        for key, old_key in (("name", "chartName"), ("version", "chartVersion"))
+    )
+    download_folder = f"{name}-{version}" if version and (node.text_at("repo") or node.text_at("chartRepo")) else ""
+    return Path(normpath(base / chart_home / download_folder / name))
+
+
+def _build_delivery(node: Node, folder: Path, namespace: str, path: Path, root: Path) -> Delivery:
+    """Build the deployment of a chart. Values files are applied before or after the values in the kustomization; the
+    later ones win."""
+    (release,) = releases(Object("", "", _GENERATOR, namespace, "", node, Document("", "", b"")), [])
+    values: list[str] = []
+    settings: dict[str, str] = {}
+    for kind, layer in release.layers:
+        if kind == "beside":
+            file = Path(normpath(path.parent / layer.text))
+            values.append(relpath(file, root))
+            overridden = _read_value_names(file, root)
+            settings = {name: value for name, value in settings.items() if name.partition("[")[0] not in overridden}
+        else:
+            settings |= layer_settings(kind, layer, {})
+    production = is_production_name([release.namespace, release.name, *folder_names(path.parent, root)])
+    return Delivery(folder, root, values, settings, release.name, release.namespace, path, production)
+
+
+def _read_value_names(file: Path, root: Path) -> set[str]:
+    """Return the values that a values file sets. Return an empty set if it cannot be read; the chart's own gap reports
+    that."""
+    try:
+        documents = parse(files.read(file, root=root, limit=MAX_VALUES_SIZE))
+    except (files.Unreadable, TextError):
+        return set()
+    return {name.partition("[")[0] for document in documents[:1] for name, _ in flatten_settings(document.plain(), "")}

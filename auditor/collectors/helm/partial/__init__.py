@@ -1,0 +1,1 @@
+"""Determine what a chart contains if Helm cannot render it."""

@@ -1,0 +1,394 @@
+"""Determines how Argo CD and Flux change objects when they apply a folder."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from os.path import normpath
+from pathlib import Path
+
+from msgspec.structs import replace
+
+from auditor.analysis.kubernetes.definitions import parse_manifest
+from auditor.analysis.kubernetes.installation import CHART
+from auditor.analysis.kubernetes.names import possible_paths
+from auditor.analysis.kubernetes.objects import WORKLOADS, Object
+from auditor.analysis.scope.declared import is_other_environment
+from auditor.analysis.vocabulary.stages import (
+    may_be_product_name,
+    names_other_environment,
+)
+from auditor.collectors.kubernetes.manifests.delivery.applied_folders import (
+    BASES,
+    DELIVERING,
+    AppliedFolders,
+    may_deliver,
+)
+from auditor.collectors.kubernetes.manifests.delivery.delivered_folders import (
+    UNREAD,
+    Delivery,
+    deliveries,
+    deploys_previews,
+)
+from auditor.collectors.kubernetes.manifests.delivery.substitution import Variables
+from auditor.collectors.kubernetes.manifests.delivery.suspension import find_suspension
+from auditor.collectors.kubernetes.manifests.delivery.unapplied_folders import (
+    UnappliedFolders,
+    find_commented_folders,
+    is_replaced,
+)
+from auditor.collectors.kubernetes.manifests.delivery.unread_folders import unread_policies
+from auditor.collectors.kubernetes.manifests.delivery.variables import VariableSources
+from auditor.collectors.kubernetes.manifests.kustomize.building import (
+    Build,
+    Cluster,
+    Step,
+    Steps,
+    Way,
+    kustomization_of,
+)
+from auditor.collectors.kubernetes.manifests.kustomize.built_objects import built_objects
+from auditor.collectors.kubernetes.manifests.kustomize.changes import Change
+from auditor.collectors.kubernetes.manifests.kustomize.kustomization import read_kustomization
+from auditor.collectors.kubernetes.manifests.kustomize.transforming import NAMESPACED
+from auditor.collectors.kubernetes.read_objects import read_objects
+from auditor.readers.folders import parents_of
+from auditor.readers.text import files
+from auditor.readers.text.document import Document
+from auditor.readers.text.yaml import TextError
+
+
+class DeliveredFolders(AppliedFolders):
+    """The changes that Argo CD and Flux make to the files of a build. `paths`: the manifests that may contain their
+    objects."""
+
+    def __init__(self, build: Build, paths: list[Path]) -> None:
+        super().__init__(build)
+        self._root = build.context.root.absolute()
+        self._of: dict[Path, list[Delivery]] = {}
+        self._applying: dict[Path, list[Delivery]] = {}
+        self._edits: dict[Delivery, list[Step]] = {}
+        self._variables = VariableSources(build.pending, build.context)
+        self._substitutions: dict[Delivery, list[Step]] = {}
+        self._other_names: dict[Delivery, bool | None] = {}
+        self._aside: dict[Delivery, bool] = {}
+        self._clusters: dict[Delivery, frozenset[Cluster]] = {}
+        self._lost: list[tuple[Step, list[Path]]] = []
+        """Possible changes to images by files that could not be read, with the affected folders."""
+        self._commented: set[Path] = set()
+        delivering = list(self._objects(paths))
+        if delivering or any(obj.kind == CHART for obj in build.found.objects):
+            from auditor.collectors.kubernetes.manifests.chart_objects import add_rendered_objects
+
+            delivering = add_rendered_objects(delivering, build.found, build.context)
+        self._sources = [obj for obj in delivering if obj.kind == "GitRepository"]
+        self._suspensions: dict[Delivery, str] = {}
+        folders = {path.parent.absolute() for path in (*build.done, *build.pending)} if delivering else set[Path]()
+        for delivery in deliveries(delivering, build.context, sorted(folders)):
+            self._of.setdefault(delivery.folder, []).append(delivery)
+            build.found.applied.setdefault(delivery.by.at(), []).append(delivery.folder)
+        self._unapplied = UnappliedFolders(self._of, self._commented, build)
+        built = {path.absolute(): path for path in build.done}
+        for folder in self._of:
+            if (path := kustomization_of(self._root / folder)) is not None and path in built:
+                build.build(built[path])
+        self._reaches_production = any(
+            not build.aside(folder) and not self._has_other_names(delivery)
+            for folder, folder_deliveries in self._of.items()
+            for delivery in folder_deliveries
+        )
+        self.build_applied_bases()
+        self._add_unread_policies()
+
+    def _add_unread_policies(self) -> None:
+        """Add a gap for each applied folder with policies that are not configured."""
+        build = self._build
+        build.found.unread += unread_policies(
+            [delivery for folder_deliveries in self._of.values() for delivery in folder_deliveries],
+            self._sources,
+            (*build.done, *build.pending),
+            lambda delivery: self._is_other_environment(delivery, Way((), delivery.folder)),
+            build.context,
+        )
+
+    def _objects(self, paths: list[Path]) -> Iterator[Object]:
+        """Return the objects through which Argo CD and Flux deploy others."""
+        build = self._build
+        for path in paths:
+            data: bytes | None = None
+            try:
+                data = files.read(path, root=build.context.root, is_tracked=False)
+                if not may_deliver(path, data):
+                    continue
+                document = build.context.document(path)
+                self._commented |= find_commented_folders(data, build.context.place_of(path).root.absolute())
+                objects = [obj for node in parse_manifest(data) for obj in read_objects(node, document)]
+            except (files.Unreadable, TextError):  # reported when the file is read
+                self._record_unread(path, data)
+                continue
+            for obj in objects:
+                if obj.kind in DELIVERING:
+                    self._add_image_sources(build.ways.get(path, ()))
+                    yield from (
+                        reached for reached, _ in built_objects(obj, build.ways.get(path) or [Way((), path.parent)])
+                    )
+
+    def _record_unread(self, path: Path, data: bytes | None) -> None:
+        """Record a file that could not be read and may change images. If it cannot be parsed, the paths in its text
+        show the affected folders. Otherwise it may affect any folder."""
+        if path.is_symlink():
+            return
+        context = self._build.context
+        home = context.place_of(path).root.absolute()
+        folders = [home] if data is None else [Path(normpath(home / word)) for word in possible_paths(data)]
+        reason = "it may set images, and it could not be read"
+        document = Document(context.mention(path).source, context.uri(path), b"")
+        self._lost.append(((document, Change(reason, 0, WORKLOADS, only_images=True)), folders))
+
+    def ways(self, path: Path) -> list[Way]:
+        """Return all ways in which the objects of a file or kustomization reach a cluster."""
+        build = self._build
+        listed = build.ways.get(path) or build.uses.get(path)
+        file_ways = listed or [Way((), path.parent, build.aside(path.parent))]
+        ends = [end for way in file_ways for end in self._apply_deliveries(way, is_listed=bool(listed))]
+        if not listed or not self._reaches_production:
+            return ends
+        applied = {
+            root for end in ends if not end.other_environment and self._is_delivered(root := end.root.absolute())
+        }
+        return [
+            replace(end, other_environment=True, unapplied=not applied) if self._is_unapplied(end, applied) else end
+            for end in ends
+        ]
+
+    def _is_delivered(self, root: Path) -> bool:
+        return bool(self._deliveries(root, is_listed=True))
+
+    def _is_unapplied(self, way: Way, applied: set[Path]) -> bool:
+        """Return whether nothing applies a base or component, or an overlay whose file production gets from the folders
+        `applied`."""
+        root = way.root.absolute()
+        if way.other_environment or self._is_delivered(root):
+            return False
+        is_part = way.root in self._build.components or root.name in BASES
+        environments = self._build.environments
+        is_only_production = environments.is_other(root) is False and all(
+            environments.is_other(folder) is None for folder in applied
+        )
+        is_overlay = is_replaced(root, applied) and not is_only_production and not environments.is_listed(root)
+        return (is_part or is_overlay) and self._unapplied.is_unnamed(root)
+
+    def delivers(self, ways: Iterable[Way]) -> bool:
+        """Return whether Argo CD or Flux applies one of these folders."""
+        return any(way.root.absolute() in self._of for way in ways)
+
+    def omits(self, ways: Iterable[Way]) -> bool:
+        """Return whether Argo CD or Flux would be expected to apply these folders, but applies none of them."""
+        return all(
+            way.unapplied
+            or self._unapplied.is_left_out(root := way.root.absolute())
+            or self._unapplied.is_disabled(root)
+            for way in ways
+        )
+
+    def find_suspension(self, obj: Object, ways: list[Way]) -> str:
+        """Return why production may not get the current version of an object, "" if it does."""
+        production = [way for way in ways if not way.other_environment] or ways
+        return find_suspension(obj, self._sources) or next((way.suspension for way in production if way.suspension), "")
+
+    def _suspension_of(self, delivery: Delivery) -> str:
+        """Return why a delivery is not reconciled. Objects that apply it in turn can be suspended, or suspend it with a
+        patch."""
+        if delivery not in self._suspensions:
+            self._suspensions[delivery] = ""  # ends the recursion if the object applies itself
+            file = self._build.context.root / delivery.by.document.uri
+            patched = [obj for obj, _ in built_objects(delivery.by, self._outer_edits(delivery))]
+            ways = self.ways(file)
+            reasons = (self.find_suspension(obj, ways) for obj in patched or [delivery.by])
+            self._suspensions[delivery] = next(filter(None, reasons), "")
+        return self._suspensions[delivery]
+
+    def _is_left_out(self, ways: list[Way]) -> bool:
+        return all(self._unapplied.is_left_out(way.root.absolute()) for way in ways)
+
+    def _is_explained_by_delivery(self, folder: Path) -> bool:
+        delivered = self._deliveries(folder.absolute(), is_listed=True)
+        return bool(delivered) and (not self._build.aside(folder) or any(map(self._has_other_names, delivered)))
+
+    def _apply_deliveries(self, way: Way, *, is_listed: bool) -> Iterator[Way]:
+        applicable = self._deliveries(way.root.absolute(), is_listed=is_listed)
+        for delivery in applicable:
+            is_other = self._is_other_environment(delivery, way)
+            clusters = self._clusters_of(delivery) or self._cluster_in_path(way.root)
+            steps, suspension = self._with_edits(way, delivery), self._suspension_of(delivery)
+            yield Way(steps, way.root, is_other, clusters, suspension, delivered=delivery.folder)
+        if not applicable:
+            unread_changes = [
+                step for step, folders in self._lost if any(map(way.root.absolute().is_relative_to, folders))
+            ]
+            yield replace(
+                way,
+                steps=(*way.steps, *unread_changes[:1]),
+                other_environment=way.other_environment
+                or (
+                    self._unapplied.is_disabled(way.root.absolute())
+                    and not self._build.environments.is_listed(way.root)
+                ),
+                clusters=self._cluster_in_path(way.root),
+            )
+
+    def _clusters_of(self, delivery: Delivery) -> frozenset[Cluster]:
+        """Return the clusters to which a delivery applies a folder: its destination, or the clusters that get the
+        delivering object itself."""
+        if delivery.destination:
+            return frozenset({("destination", delivery.destination)})
+        if delivery not in self._clusters:
+            self._clusters[delivery] = frozenset()  # ends the recursion if the object applies itself
+            outer = self.ways(self._build.context.root / delivery.by.document.uri)
+            self._clusters[delivery] = frozenset(cluster for way in outer for cluster in way.clusters)
+        return self._clusters[delivery]
+
+    def _deliveries(self, root: Path, *, is_listed: bool) -> list[Delivery]:
+        """Return the deliveries that apply a folder, as a kustomization or as separate files."""
+        if not self._of or (not is_listed and self._build.kustomization_of(root) is not None):
+            return []
+        if root not in self._applying:
+            above = [
+                delivery
+                for folder in parents_of(root)
+                if folder in self._of and kustomization_of(folder) is None
+                for delivery in self._of[folder]
+                if delivery.below
+            ]
+            self._applying[root] = [*self._of.get(root, ()), *above]
+        return self._applying[root]
+
+    def _with_edits(self, way: Way, delivery: Delivery) -> Steps:
+        """Return the changes of a way together with those that the delivery adds to the kustomization.
+
+        Only replacements and transformers follow the images. An added entry of `images` replaces one with the same name,
+        and Argo CD sorts the entries.
+        """
+        kustomization = self._build.kustomization_of(way.root)
+        uri = self._build.context.uri(kustomization) if kustomization is not None else ""
+        steps, images, last = list[Step](), dict[str, Step](), list[Step]()
+        edits = self._kustomization_edits(delivery)
+        may_change_sources = any(change.patch is not None or change.replacing is not None for _, change in edits)
+        for document, change in way.steps:
+            if change.follows_images and document.uri == uri:
+                is_unknown = may_change_sources and change.replacement is not None
+                last.append((document, replace(change, replacement=None) if is_unknown else change))
+            elif change.replacing is not None and document.uri == uri:
+                images[change.replacing.name] = document, change
+            else:
+                steps.append((document, change))
+        new_images = {
+            change.replacing.name: (document, change) for document, change in edits if change.replacing is not None
+        }
+        steps += [step for step in edits if step[1].replacing is None]
+        images |= new_images
+        names = sorted(images) if new_images and delivery.by.kind != "Kustomization" else list(images)
+        return (*steps, *(images[name] for name in names), *last, *self._substitution(delivery))
+
+    def _substitution(self, delivery: Delivery) -> list[Step]:
+        """Return the replacement of variables, which is Flux's last change."""
+        if delivery not in self._substitutions:
+            self._substitutions[delivery] = []  # ends the recursion if the object applies itself
+            variables = self._variables_of(delivery) if delivery.by.kind == "Kustomization" else None
+            reason = f"Kustomization `{delivery.by.name}` replaces variables"
+            change = Change(reason, delivery.by.node.line, substitution=variables)
+            self._substitutions[delivery] = [(delivery.by.document, change)] if variables is not None else []
+        return self._substitutions[delivery]
+
+    def _variables_of(self, delivery: Delivery) -> Variables | None:
+        """Return the variables of a Kustomization, after the changes by the Kustomizations that apply it in turn. If
+        these are unknown, they may define more variables."""
+        ways = self._outer_edits(delivery)
+        results = list(built_objects(delivery.by, ways))
+        if not ways or (len(results) == 1 and not results[0][1]):
+            return self._variables.variables(results[0][0] if results else delivery.by)
+        variables = self._variables.variables(delivery.by)
+        return None if variables is None else replace(variables, complete=False)
+
+    def _outer_edits(self, delivery: Delivery) -> list[Way]:
+        """Return the changes to a delivering object by the deliveries of production that apply it in turn."""
+        file = self._build.context.root / delivery.by.document.uri
+        return [
+            Way((*self._kustomization_edits(outer), *self._substitution(outer)), way.root)
+            for way in self._build.ways.get(file) or [Way((), file.parent)]
+            for outer in self._deliveries(way.root.absolute(), is_listed=file in self._build.ways)
+            if outer.by is not delivery.by and not self._is_other_environment(outer, way)
+        ]
+
+    def _kustomization_edits(self, delivery: Delivery) -> list[Step]:
+        """Return the changes that a delivery adds to the kustomization."""
+        if delivery not in self._edits:
+            document, context = delivery.by.document, self._build.context
+            file = delivery.folder / "kustomization.yaml"
+            edits = read_kustomization(file, document, [delivery.edits], context)
+            steps = [step for folder in edits.components for step in self._build.component_steps(folder, file)]
+            self._add_image_sources([Way(tuple(steps), delivery.folder)])
+            steps += [(document, change) for change in edits.changes if not change.adds_objects]
+            unread_file = delivery.edits.get(UNREAD)
+            if unread_file is not None:
+                reason = "it may set images, and it could not be read"
+                steps.append(
+                    (
+                        Document(unread_file.source, unread_file.text, b""),
+                        Change(reason, 0, WORKLOADS, only_images=True),
+                    )
+                )
+            if delivery.namespace:
+                reason = f"{delivery.by.kind} `{delivery.by.name}` sets the namespace"
+                line = delivery.by.node.line
+                steps.append(
+                    (
+                        document,
+                        Change(reason, line, NAMESPACED, new_namespace=delivery.namespace, only_without_namespace=True),
+                    )
+                )
+            self._edits[delivery] = steps
+        return self._edits[delivery]
+
+    def _has_other_names(self, delivery: Delivery) -> bool | None:
+        """Return whether a delivery itself shows another environment than production, None if it shows none."""
+        if delivery not in self._other_names:
+            names = [name for name in delivery.names if not may_be_product_name(name)]
+            self._other_names[delivery] = deploys_previews(delivery.by) or is_other_environment(
+                names, self._build.context.scope, self._build.cluster
+            )
+        return self._other_names[delivery]
+
+    def _is_deployed_like_original(self, delivery: Delivery, folder: Path) -> bool:
+        """Return whether a folder such as `dev-portal` beside `portal` is another application instead of a copy: an
+        object of production applies it, or it goes to the same cluster and namespace as the other folder."""
+        environments = self._build.environments
+        copies = environments.copies_in(folder)
+        if not copies:
+            return False
+        if environments.is_other((self._build.context.root / delivery.by.document.uri).parent) is False:
+            return not names_other_environment(delivery.namespace)
+        originals = [original.absolute() for copy in copies if (original := environments.original_of(copy))]
+        return delivery.namespace != "" and any(
+            (other.destination, other.namespace) == (delivery.destination, delivery.namespace)
+            and not self._has_other_names(other)
+            for applied, others in self._of.items()
+            if any(map(applied.is_relative_to, originals))
+            for other in others
+        )
+
+    def _is_other_environment(self, delivery: Delivery, way: Way) -> bool:
+        """Return whether a delivery belongs to another environment than production. This depends on its names, those of
+        the folder, and the object that deploys the delivery itself."""
+        build = self._build
+        aside = self._has_other_names(delivery)
+        if aside is not None:
+            return aside
+        if way.other_environment:
+            return not self._is_deployed_like_original(delivery, way.root)
+        if build.environments.is_other(way.root) is False:
+            return False
+        if delivery not in self._aside:
+            self._aside[delivery] = False  # ends the recursion if the object applies itself
+            outer = self.ways(build.context.root / delivery.by.document.uri)
+            self._aside[delivery] = bool(outer) and all(outer_way.other_environment for outer_way in outer)
+        return self._aside[delivery]

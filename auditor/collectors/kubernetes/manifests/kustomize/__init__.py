@@ -1,0 +1,1 @@
+"""Read kustomizations, and apply their changes to objects."""

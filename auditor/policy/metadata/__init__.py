@@ -1,0 +1,1 @@
+"""Read and cache the METADATA of policies."""

@@ -1,0 +1,1 @@
+"""Add descriptions, steps and examples to results."""
