@@ -14,7 +14,7 @@ from typing import Any
 import msgspec
 
 from auditor.analysis.vocabulary.stages import resembles_production, undeclared_reason
-from auditor.collectors.github.access.people import People, is_machine_account
+from auditor.collectors.github.accounts.people import People, is_machine_account
 from auditor.collectors.github.api import encode_path
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap
 from auditor.model.facts.hosting import DeploymentReview, Environment

@@ -9,8 +9,8 @@ from typing import Any
 
 import msgspec
 
-from auditor.collectors.github.access import account_lists
-from auditor.collectors.github.access.permissions import list_keys
+from auditor.collectors.github.accounts import account_lists
+from auditor.collectors.github.accounts.permissions import list_keys
 from auditor.collectors.github.api import Api, encode_path
 from auditor.collectors.github.credentials.granting import is_missing_in_plan
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap

@@ -9,8 +9,8 @@ from typing import Any, TypeVar
 from urllib.parse import urlsplit
 
 from auditor.analysis.scope.declared import matches_any
-from auditor.collectors.github.access import collaborators
-from auditor.collectors.github.access.collaborators import Collaborators
+from auditor.collectors.github.accounts import collaborators
+from auditor.collectors.github.accounts.collaborators import Collaborators
 from auditor.collectors.github.api import Api, encode_path
 from auditor.model import Fact, Gap
 from auditor.model.place import At

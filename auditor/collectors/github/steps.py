@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import TypeVar
 
 from auditor.collectors.github import REPOSITORY_KINDS, archives, changes, deployments, environments, owners, settings
-from auditor.collectors.github.access import permissions, teams
+from auditor.collectors.github.accounts import permissions, teams
 from auditor.collectors.github.api import Api
 from auditor.collectors.github.credentials.auth import TOKENS
 from auditor.collectors.github.repositories import ConfiguredRepository, excluded_note, find_error

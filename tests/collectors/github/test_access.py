@@ -12,8 +12,8 @@ from auditor import config
 from auditor import evidence as documents
 from auditor.collect.baseline_evidence.document import LocalScope, select_facts, with_gaps
 from auditor.collectors.github import Config
-from auditor.collectors.github.access import collaborators
-from auditor.collectors.github.access.members import Members
+from auditor.collectors.github.accounts import collaborators
+from auditor.collectors.github.accounts.members import Members
 from auditor.collectors.github.credentials import preflight
 from auditor.evidence.consistency import inconsistencies
 from auditor.model.gap import contains_kind

@@ -11,7 +11,7 @@ from typing import Any
 
 from msgspec import structs
 
-from auditor.collectors.github.access.people import is_machine_account
+from auditor.collectors.github.accounts.people import is_machine_account
 from auditor.collectors.github.changes.access import RECENT_DAYS, WriteAccess
 from auditor.collectors.github.changes.activity import BranchUpdate
 from auditor.collectors.github.changes.pulls import Pull, find_base_merges

@@ -12,7 +12,7 @@ from typing import Any
 import msgspec
 
 from auditor.collectors.github import environments
-from auditor.collectors.github.access.people import People, is_machine_account
+from auditor.collectors.github.accounts.people import People, is_machine_account
 from auditor.collectors.github.deployments import records
 from auditor.collectors.github.deployments.commits import CommitGraph
 from auditor.collectors.github.deployments.gates import Gate, find_approvals

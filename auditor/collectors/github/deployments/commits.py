@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from auditor.collectors.github import moment
-from auditor.collectors.github.access.people import is_machine_account
+from auditor.collectors.github.accounts.people import is_machine_account
 from auditor.collectors.github.changes.connection import read_pages
 from auditor.collectors.github.changes.history import NEEDS
 from auditor.collectors.github.repository import GithubRepository

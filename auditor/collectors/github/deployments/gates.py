@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from auditor.collectors.github.access.people import People
+from auditor.collectors.github.accounts.people import People
 from auditor.collectors.github.deployments.grouping import Group
 from auditor.collectors.github.deployments.runs import Review, WorkflowRun
 from auditor.model.facts.deployments import GateBypass

@@ -6,7 +6,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from auditor.collectors.github import environments, moment
-from auditor.collectors.github.access.people import People
+from auditor.collectors.github.accounts.people import People
 from auditor.collectors.github.deployments import Draft, add_commits, add_run, previous_commit, records
 from auditor.collectors.github.deployments.gates import Gate
 from auditor.collectors.github.deployments.grouping import Group, group_records

@@ -9,7 +9,7 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.collectors.github import moment
-from auditor.collectors.github.access.people import bypass_fact, bypass_facts, name_actor
+from auditor.collectors.github.accounts.people import bypass_fact, bypass_facts, name_actor
 from auditor.collectors.github.credentials.granting import is_missing_in_plan
 from auditor.collectors.github.deployments.records import RETENTION_DAYS
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap, build_gaps

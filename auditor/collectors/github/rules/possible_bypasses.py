@@ -9,7 +9,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any, get_args
 
-from auditor.collectors.github.access.people import People, name_actor
+from auditor.collectors.github.accounts.people import People, name_actor
 from auditor.collectors.github.repository import GithubRepository
 from auditor.collectors.github.rules import classic
 from auditor.collectors.github.rules.bypasses import find_bypasses

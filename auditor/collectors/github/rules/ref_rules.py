@@ -14,7 +14,7 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from auditor.collectors.github.access.people import name_actor
+from auditor.collectors.github.accounts.people import name_actor
 from auditor.collectors.github.credentials.granting import is_missing_in_plan
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap
 from auditor.collectors.github.rules import classic, rulesets

@@ -6,7 +6,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from auditor.collectors.github.access.people import bypass_facts
+from auditor.collectors.github.accounts.people import bypass_facts
 from auditor.collectors.github.repository import GithubRepository, Item, build_gaps
 from auditor.collectors.github.rules import rulesets
 from auditor.collectors.github.rules.rule_types import AppliedRule

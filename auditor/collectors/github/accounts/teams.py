@@ -10,7 +10,7 @@ import contextlib
 from collections.abc import Iterator
 
 from auditor.collectors.github import environments
-from auditor.collectors.github.access.people import People
+from auditor.collectors.github.accounts.people import People
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap
 from auditor.model.facts.hosting import Team
 from auditor.model.record import ORGANIZATION

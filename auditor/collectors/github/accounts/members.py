@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Any
 
-from auditor.collectors.github.access.collaborators import ADMIN, MAINTAIN, WRITE, Collaborators
+from auditor.collectors.github.accounts.collaborators import ADMIN, MAINTAIN, WRITE, Collaborators
 from auditor.collectors.github.api import encode_path
 from auditor.collectors.github.credentials.granting import MEMBERS
 from auditor.collectors.github.repository import GithubRepository

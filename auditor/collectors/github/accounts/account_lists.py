@@ -8,7 +8,7 @@ from functools import partial
 
 from msgspec.structs import replace
 
-from auditor.collectors.github.access.members import Members
+from auditor.collectors.github.accounts.members import Members
 from auditor.collectors.github.credentials.granting import MEMBERS
 from auditor.collectors.github.repository import GithubRepository
 from auditor.model.facts import account_lists as facts

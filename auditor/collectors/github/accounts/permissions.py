@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from auditor.collectors.github.access.collaborators import ADMIN, MAINTAIN, WRITE
-from auditor.collectors.github.access.members import Members
+from auditor.collectors.github.accounts.collaborators import ADMIN, MAINTAIN, WRITE
+from auditor.collectors.github.accounts.members import Members
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap
 from auditor.collectors.github.rules.bypasses import DEPLOY_KEYS
 from auditor.model.facts.hosting import DeployKey, RepositoryAccess

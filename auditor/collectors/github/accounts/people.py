@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from typing import Any
 
-from auditor.collectors.github.access.collaborators import ADMIN, MAINTAIN, WRITE
-from auditor.collectors.github.access.members import Members
+from auditor.collectors.github.accounts.collaborators import ADMIN, MAINTAIN, WRITE
+from auditor.collectors.github.accounts.members import Members
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap
 from auditor.collectors.github.rules.bypasses import DEPLOY_KEYS, ROLES, Users, find_bypasses
 from auditor.collectors.github.rules.rule_types import AppliedRule, BypassActor
