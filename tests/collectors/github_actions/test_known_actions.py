@@ -12,7 +12,10 @@ import yaml
 from auditor.analysis.steps.context import Actions, JobContext, Reference, find_variables
 from auditor.analysis.steps.files.workspace import Workspace
 from auditor.analysis.steps.scripts.scripts import run_script
+from auditor.analysis.tools.loading import Tool
+from auditor.analysis.tools.schema import Description, Rule
 from auditor.collectors.github_actions.known_actions import run_action
+from auditor.collectors.github_actions.known_actions.described import match_step, record_call
 from auditor.collectors.github_actions.known_actions.notifications import is_notification
 from auditor.collectors.github_actions.known_actions.step import ActionStep, Start
 from auditor.evidence.context import CollectContext
@@ -140,6 +143,31 @@ def test_effects(case, create_context):
     assert differences(expected, actual) == []
     unexpected = [name for name in (*FIELDS, "unknown") if name not in expected and name != "checks" and actual[name]]
     assert unexpected == []
+
+
+def record_row(rule, context, inputs, env=()):
+    """Record a step in line 1 with a row. Each input has its own line."""
+    texts = {name: Text(value, At(source="w", line=line)) for line, (name, value) in enumerate(inputs.items(), 2)}
+    step = ActionStep("acme/ship", "v1", 1, texts, context, At(source="w", line=1), env=env)
+    record_call(match_step(Tool("ship", Description(actions={step.name: rule})), step.name, step), step)
+    return context.actions.touches
+
+
+@pytest.mark.parametrize(
+    ("template", "expected"), [("", ["DEPLOY_TOKEN", "SSH_KEY"]), ("{$KEY}", ["SSH_KEY"]), ("login", ["AWS_KEY"])]
+)
+def test_a_row_without_credentials_uses_the_secrets_of_its_step(template, expected, create_context):
+    """A variable that only the job sets is not passed to this action in particular."""
+    context = create_context(variables={"KEY": "${{ secrets.SSH_KEY }}", "OTHER": "${{ secrets.KUBE_CONFIG }}"})
+    run_steps([{"uses": "azure/login@v3", "with": {"creds": "${{ secrets.AWS_KEY }}"}}], context)
+    rule = Rule(effect="deploy", credentials=template)
+    touches = record_row(rule, context, {"token": "${{ secrets.DEPLOY_TOKEN }}"}, env=["KEY"])
+    assert [touch.credential for touch in touches] == expected
+
+
+def test_the_image_of_a_row_has_the_line_of_its_input(create_context):
+    (touch,) = record_row(Rule(effect="deploy", images="{Image}"), create_context(), {"app": "a", "image": "shop:1"})
+    assert (touch.at.line, [image.at.line for image in touch.images]) == (1, [3])
 
 
 VALUES = (
