@@ -6,7 +6,6 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from auditor.analysis.tools.validation import check_tools
 from auditor.collect import document, settings, steps
 from auditor.collect.moved_sources import explain_missing_paths
 from auditor.collect.plan import Plan
@@ -83,7 +82,7 @@ def _context(
             "policies": configuration.policies,
             "configuration": [] if configuration.path is None else _configuration_files(configuration),
         },
-        tools=check_tools(configuration.tools),
+        tools=settings.declared_tools(configuration),
         period=_audit_period(tasks, as_of),
         products=frozenset(task.collector.PRODUCT for task in tasks),
         older=bool(settings.parameter(settings.OLDER_PARAMETER, configuration.resolved, library)),

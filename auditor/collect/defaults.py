@@ -16,10 +16,10 @@ from msgspec.structs import replace
 from auditor import collectors, config
 from auditor.analysis.production.mentions import UNDECLARED, Mentions
 from auditor.analysis.scope.declared import find_job_declaration
-from auditor.analysis.tools.validation import check_tools
 from auditor.collect.discover import DiscoveryResult, notes, sources
 from auditor.collect.repositories import find_repositories, repository_at
 from auditor.collect.runner import Task, create_tasks, find_file_server
+from auditor.collect.settings import declared_tools
 from auditor.config import Configuration, baseline
 from auditor.config.tools import ToolFile
 from auditor.evidence.collected import Output
@@ -226,9 +226,7 @@ def _pipeline_facts(
     tasks = create_tasks(configuration)
     run = [task for task in tasks if "job" in task.kinds]
     places = find_repositories(configuration.root, ORGANIZATION, [(task.collector, task.options) for task in run])
-    context = CollectContext(
-        configuration.root, "", configuration.scope, places, tools=check_tools(configuration.tools)
-    )
+    context = CollectContext(configuration.root, "", configuration.scope, places, tools=declared_tools(configuration))
     if answers is not None:
         context = replace(context, answers=answers, file_server=find_file_server(tasks, answers))
     if cache is not None:

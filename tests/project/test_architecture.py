@@ -7,6 +7,7 @@ import re
 import subprocess
 import sys
 import textwrap
+from collections import Counter
 
 import grimp
 import pytest
@@ -118,7 +119,7 @@ def test_a_small_audit_loads_little(tmp_path):
         "helm_python",
         "tarfile",
         "auditor.analysis.migrations.folder_facts",
-        "auditor.analysis.migrations.dialects",
+        "auditor.analysis.migrations.sql.dialects",
         "auditor.analysis.migrations.steps",
         "auditor.collectors.kubernetes.kyverno",
         "auditor.collectors.terraform.collecting",
@@ -190,54 +191,45 @@ IMPORTS = {
     "analysis.kinds": "all",
     "analysis.kubernetes": "manifests kustomize chart",
     "analysis.kubernetes.(helm_release|helmfile.*|partial_templates|template_.*)": "",
-    "analysis.kubernetes.(embedded_applications|generators|releases)": "",
+    "analysis.kubernetes.template_functions": "chart",
     "analysis.migrations": "migrations",
     "analysis.migrations.(__init__|presence)": "all",
-    "analysis.migrations.(documents|repository_reader|topics)": WITH_SOURCES,
-    "analysis.migrations.policy_sentences": "documents",
+    "analysis.migrations.(documents|policy_sentences|repository_reader|topics)": WITH_SOURCES,
     "analysis.oidc_subjects": "terraform",
     "analysis.(people|steps|tools)": "workflow gocdnext",
     "analysis.tools.hooks.helm.helm.*": "",
-    "analysis.(__init__|production|vocabulary)": "all",
-    "analysis.vocabulary.(purposes|secrets)": "workflow gocdnext",
+    "analysis.(__init__|production|scope|vocabulary)": "all",
+    "analysis.vocabulary.secrets": "workflow gocdnext",
     "analysis.rollouts.(__init__|past_runs)": "manifests kustomize chart",
     "collect.resolve": "workflow gocdnext",
     "collect.resolve.(__init__|audited|gaps|hosting)": "all",
     "collect.resolve.(charts|chart_ownership)": "chart",
-    "collect.resolve.(environment_gates|services.workflow_credentials)": "workflow",
+    "collect.resolve.(environment_gates|services.credentials.workflow_credentials)": "workflow",
     "collect.resolve.images": "manifests kustomize",
     "collect.resolve.(oidc_tokens|pull_request_trusts|role_exposures|role_users|trusted_branches)": "terraform",
     "collect.resolve.server_gates": "",
     "collect.resolve.services.ci_server": "gocdnext",
-    "collect.resolve.services.(bot_updates|cluster_access|code_owners|gitops)": "",
-    "collect.resolve.services.environments": "workflow",
     "collect.resolve.uncertain_scope": "workflow gocdnext terraform",
     "collectors": "",
     "collectors.github_actions": "workflow",
     "collectors.gocdnext": "gocdnext",
-    "collectors.gocdnext.plugin_steps": "",
     "collectors.helm": "chart",
-    "collectors.helm.(action_charts|gitops|helmfile.*|kustomize_charts|terraform_charts)": "",
+    "collectors.helm.deployments.(action_charts|helmfile.*|terraform_charts)": "",
     "collectors.kubernetes": "manifests kustomize",
     "collectors.kubernetes.(admission|builtin|connaisseur|gitops|helmfile_values|kyverno|live|matching|people|sigstore)": "",
-    "collectors.kubernetes.(builtin|kyverno|sigstore).(__init__|kinds|installation)": "manifests kustomize",
-    "collectors.kubernetes.image_updaters": "",
-    "collectors.kubernetes.manifests.(chart_objects|chart_values|engine_charts|installing|skaffold)": "",
-    "collectors.kubernetes.manifests.(delivered_.*|substitution|suspension|un.*_folders|variable.*)": "",
-    "collectors.kubernetes.manifests.(changes|kustomization|patches|replacement.*|selecting|transforming)": "kustomize",
+    "collectors.kubernetes.(builtin|kyverno|sigstore).(__init__|controller|kinds|installation)": "manifests kustomize",
+    "collectors.kubernetes.manifests.(chart_objects|chart_values|engine_charts|installing)": "",
     "collectors.terraform": "terraform",
-    "collectors.terraform.(azure|gcp|google_cel|published_modules)": "",
     r"collectors.(__init__|\w+.__init__|repository|schedule)": "all",
     "collectors.((github_actions|gocdnext|terraform).discovery|(helm|kubernetes).presence)": "all",
     "collectors.kubernetes.namespace_marks": "all",
-    "collectors.repository.(codeowners|foreign_teams|owner_file|owner_lookup)": "documents",
-    "collectors.repository.renovate": "",
-    "policy.(baseline|change_text|deployment_text|drift|image_text)": "",
-    "readers.(git.commits|git_example|http|oci|text.cel)": "",
-    "readers.http.(__init__|response_store)": "all",  # each context has the options of the store
+    "collectors.repository.(codeowners|foreign_teams|owner_file|owner_lookup|renovate)": WITH_SOURCES,
+    "policy.baseline": "",
+    "readers.(git.commits|git_example|http|oci)": "",
+    "readers.http.(__init__|address|errors|response_store)": "all",  # each context has the options of the store
     "readers.github_expressions": "workflow",
     "readers.shell": "workflow gocdnext",
-    "readers.text.hcl": "terraform",
+    "readers.text.(cel|hcl)": "terraform",
     "runs": "",
 }
 """Pattern for packages or modules -> the repositories that import them. The last matching pattern applies."""
@@ -265,6 +257,13 @@ def test_an_absent_source_imports_only_its_registration_and_detection(tmp_path, 
     allowed = {each for each, users in IMPORTS.items() if {kind, "all"} & set(users.split())}
     assert [name for name, each in patterns.items() if each not in allowed] == []
     assert allowed <= set(patterns.values())
+
+
+def test_a_folder_has_at_most_35_modules():
+    """A reader can see at a glance what a folder contains. Group the modules of a larger one by their job."""
+    sizes = Counter(str(path.parent.relative_to(ROOT)) for path in ROOT.glob("auditor/**/*.py"))
+    assert sizes["auditor/cli"] > 1
+    assert {folder: size for folder, size in sizes.items() if size > 35} == {}
 
 
 def test_top_level_folders_are_the_agreed_ones():

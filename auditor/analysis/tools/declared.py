@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import functools
 import posixpath
 from collections.abc import Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
@@ -65,7 +64,7 @@ class DeclaredTools:
     """The descriptions of an audit."""
 
     def __init__(self, declared: Iterable[DeclaredTool] = ()) -> None:
-        self.tools = list(map(_load, declared))
+        self.tools = list(map(UserTool, declared))
         programs = [(program.split(), tool) for tool in self.tools for program in tool.description.programs]
         self._programs = sorted(programs, key=lambda each: (-len(each[0]), "/" not in each[0][0]))
         self.names = frozenset(posixpath.basename(words[0]) for words, _ in programs)
@@ -87,9 +86,6 @@ class DeclaredTools:
             if fnmatchcase(name, key.rstrip("/")) and name.startswith(".") == key.startswith(".")
         ]
         return min(matching, key=lambda each: "*" in each[1], default=None)
-
-
-_load = functools.lru_cache(maxsize=1024)(UserTool)
 
 
 def skip_interpreter(words: Sequence[str]) -> list[str]:

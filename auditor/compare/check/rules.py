@@ -16,9 +16,9 @@ import msgspec
 from msgspec import Struct
 
 from auditor import collectors, config
-from auditor.analysis.tools.validation import check_tools
 from auditor.collect.repositories import find_repositories
 from auditor.collect.runner import create_tasks
+from auditor.collect.settings import declared_tools
 from auditor.config import Configuration, baseline
 from auditor.config.tools import find_files, list_patterns
 from auditor.errors import ConfigurationError
@@ -68,7 +68,7 @@ def read_rules(side: Side) -> Rules:
             baseline.load(path)
             return Rules(None, [path.relative_to(side.top)], baselines=[path.relative_to(side.top)])
         configuration = config.load(path)
-        check_tools(configuration.tools)
+        declared_tools(configuration)
         if not configuration.sources and not configuration.omits_sources:
             # a comparison without any result would look as if the change was harmless
             raise config.missing_sources(path)

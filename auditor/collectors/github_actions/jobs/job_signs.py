@@ -8,6 +8,7 @@ from pathlib import PurePosixPath
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.context import Clues, JobContext, Login, remove_marks
 from auditor.analysis.steps.effects.clues import MAX_ARGUMENTS, list_settings
+from auditor.analysis.tools.suggestions import TARGET_INPUTS
 from auditor.analysis.vocabulary.purposes import names_cleanup, names_deployment
 from auditor.analysis.vocabulary.secrets import is_for_hosting
 from auditor.analysis.vocabulary.stages import names_production, names_stage
@@ -19,7 +20,6 @@ from auditor.collectors.github_actions.events.events import Event
 from auditor.collectors.github_actions.events.pipelines import Pipeline, list_excluded_branches
 from auditor.collectors.github_actions.jobs.runners import has_own_runner
 from auditor.collectors.github_actions.jobs.targets import (
-    TARGET_INPUTS,
     find_target,
     names_environment_input,
     uses_input,
