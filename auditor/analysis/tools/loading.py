@@ -116,6 +116,13 @@ def find_program(program: str) -> Tool | None:
     return catalog.load(catalog.programs[program]) if program in catalog.programs else None
 
 
+def require_program(program: str) -> Tool:
+    """Return the built-in tool of a program that a hook names."""
+    tool = find_program(program)
+    assert tool is not None, program
+    return tool
+
+
 def find_key(variable: str) -> Tool | None:
     """Return the built-in tool that reads its key from a variable."""
     catalog = _load_catalog()

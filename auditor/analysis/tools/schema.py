@@ -24,7 +24,7 @@ Trait = Literal[
     "hosting", "linter", "named_actions", "package_program", "previews", "remote_commands", "remote_requests", "rolls_back",
     "tags_only", "test_runner", "verbs", "writes_deploy",
 ]  # fmt: skip
-"""A property of the programs of a tool. docs/contributing/tools.md describes each one."""
+"""A property of the programs of a tool. The table in CONTRIBUTING.md describes each one."""
 Switches = Annotated[str, Meta(pattern=r"^([^\s=]+=\S+( |$))*$")]
 """Tests such as `dry-run=true $MODE=plan` for inputs and variables, of which one must hold. A value matches one word of
 the input, and `*` matches any text."""
@@ -101,7 +101,7 @@ class Rule(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, omit_d
     stores: str = ""
     """Template for the addresses to which it writes files."""
     hook: str = ""
-    """Built-in tools only: `MODULE.FUNCTION` that records the step, or returns False to continue with this row."""
+    """Built-in tools only: `MODULE.FUNCTION` that runs first. CONTRIBUTING.md describes when this row still applies."""
     deployment_hook: str = ""
     """Built-in tools only: function that adds the images in other files to a deployment."""
     builds_hook: str = ""

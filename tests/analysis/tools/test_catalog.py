@@ -2,16 +2,18 @@
 
 from collections import Counter
 from pathlib import Path
+from typing import get_args
 
 import msgspec
 import pytest
 
 from auditor.analysis.steps.files.workspace import Workspace
 from auditor.analysis.tools import loading, summary, templates
-from auditor.analysis.tools.schema import Description
+from auditor.analysis.tools.schema import ActionTrait, Description, Trait
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
 from auditor.readers.text.word_lists import parse_table
+from tests.auditing import ROOT
 
 FILES = [Path(path) for path in loading.list_files()]
 TOOLS = [loading.Tool(file.stem, msgspec.convert(parse_table(file.read_bytes()), Description)) for file in FILES]
@@ -71,3 +73,9 @@ def test_each_placeholder_of_a_command_has_a_value():
 
 def test_each_tool_that_describes_commands_has_an_example():
     assert [tool.name for tool in TOOLS if tool.description.commands and not tool.description.examples] == []
+
+
+def test_the_guide_for_contributors_explains_each_trait_and_list():
+    used = {name.partition(" of ")[0] for tool in TOOLS for name in tool.description.lists}
+    guide = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8")
+    assert [name for name in (*get_args(Trait), *get_args(ActionTrait), *used) if f"`{name}`" not in guide] == []

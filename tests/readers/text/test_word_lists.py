@@ -23,7 +23,8 @@ def test_each_data_file_belongs_to_a_module():
     folders = ("analysis", "collect", "collectors", "readers")
     files = {path for folder in folders for path in PACKAGE.glob(f"{folder}/**/*.yaml")}
     tables = {PACKAGE / "collectors/github_actions/parsing/schema.yaml"}
-    tables |= {PACKAGE / "analysis" / name for name in ("tools/catalog/clouds/aws.yaml", "vocabulary/secrets.yaml")}
+    tables.add(PACKAGE / "analysis/vocabulary/secrets.yaml")
+    tables |= set(PACKAGE.glob("analysis/tools/catalog/*/*.yaml"))
     tables.add(PACKAGE / "readers/shell/runners/script_tables.yaml")
     tables.add(PACKAGE / "analysis/migrations/builders/frameworks.yaml")
     assert set(MODULES) == files - tables
@@ -34,7 +35,7 @@ def test_lists_are_sorted_explained_and_used(path):
     """A new word has one place in its list, so that two changes cannot add it twice."""
     text = path.read_text(encoding="utf-8")
     keys = [key.value for key, _ in yaml.compose(text, yaml.BaseLoader).value]
-    assert set(keys) == set(re.findall(r'\.(?:words|mapping)\("(\w+)"\)', "".join(MODULES[path])))
+    assert set(keys) == set(re.findall(r'(?<!tool)\.(?:words|mapping)\("(\w+)"\)', "".join(MODULES[path])))
     for key, node in yaml.compose(text, yaml.BaseLoader).value:
         entries = [entry[0] if isinstance(node, yaml.MappingNode) else entry for entry in node.value]
         words = [entry.value for entry in entries]

@@ -14,12 +14,10 @@ from auditor.analysis.steps.effects.attesting import (
     record_signature,
 )
 from auditor.analysis.steps.images.digest_origin import image_origin
+from auditor.analysis.tools.loading import require_program
 from auditor.readers.shell.state import Command
-from auditor.readers.text.word_lists import WordLists
 
-_LISTS = WordLists(__file__, "signing.yaml")
-
-_COSIGN = _LISTS.words("cosign_options")
+_COSIGN = require_program("cosign").options
 _KMS = ("awskms://", "gcpkms://", "azurekms://", "hashivault://", "k8s://", "pkcs11:")
 
 

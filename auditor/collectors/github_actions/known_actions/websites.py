@@ -8,7 +8,7 @@ from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.interpreting import interpret
 from auditor.analysis.steps.context import Clues
 from auditor.analysis.steps.effects.deployments import record_touch
-from auditor.analysis.tools.loading import find_program
+from auditor.analysis.tools.loading import require_program
 from auditor.analysis.vocabulary.purposes import stages_of_arguments, stages_of_name, stages_of_title
 from auditor.analysis.vocabulary.stages import ends_with_other_environment, names_other_environment
 from auditor.collectors.github_actions.known_actions.deploying import find_images, record_change
@@ -45,9 +45,7 @@ def _may_run_for(step: ActionStep, *branches: str) -> bool:
 def deploy_to_vercel(step: ActionStep) -> None:
     """Record `amondnet/vercel-action`. An expression among the arguments can contain `--prod`."""
     text = step.value("vercel-args") or step.value("now-args")
-    tool = find_program("vercel")
-    assert tool is not None
-    arguments = options.parse(split_words(text), tool.options)
+    arguments = options.parse(split_words(text), require_program("vercel").options)
     target = arguments.last("--target")
     unknown = next((word for word in arguments.positional if word.startswith("$")), "")
     environment = target or step.value("custom-environment") or step.value("target") or unknown or "preview"

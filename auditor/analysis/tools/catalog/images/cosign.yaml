@@ -1,5 +1,10 @@
 # Cosign
 programs: [cosign]
 hook: signing.cosign
+values:
+  other: --annotations --attachment --certificate --certificate-chain --certificate-identity
+    --certificate-identity-regexp --certificate-oidc-issuer --certificate-oidc-issuer-regexp --fulcio-url
+    --identity-token --key --oidc-issuer --output --output-certificate --output-signature --payload --policy --predicate
+    --registry-password --registry-username --rekor-url --slot --timeout --type -a -o -t
 examples:
   cosign sign --yes acme/shop:1: {effect: sign}

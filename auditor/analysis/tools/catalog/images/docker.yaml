@@ -7,6 +7,10 @@ lists:
   subcommands of service: inspect list logs ls ps
   subcommands of stack: config list ls ps services
 defaults: {platform: other, waits: with --wait}
+values:
+  other: --add-host --annotation --attest --authfile --build-arg --build-context --builder --cache-from --cache-to
+    --cert-dir --creds --digestfile --file --format --iidfile --isolation --label --load-name --memory --metadata-file
+    --network --output --platform --progress --provenance --sbom --secret --ssh --tag --target -f -m -o -t
 actions:
   docker/build-push-action:
     hook: building.build_and_push

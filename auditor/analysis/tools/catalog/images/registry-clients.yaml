@@ -1,5 +1,8 @@
 # Clients that copy and tag images
 programs: [crane, gcrane, oras, regctl, skopeo]
 hook: docker.images.crane
+values:
+  other: --authfile --creds --dest-creds --dest-tls-verify --digestfile --format --jobs --multi-arch --platform
+    --retry-times --src-creds --src-tls-verify -j
 examples:
   crane ls acme/shop: {effect: none}

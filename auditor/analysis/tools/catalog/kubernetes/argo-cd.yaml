@@ -5,6 +5,14 @@ key_platform: kubernetes
 hook: kubectl.cluster.argocd
 traits: [changes_services, deploying_options, named_actions, rolls_back]
 lists: {subcommands: account app cert completion context gpg login logout relogin repo}
+values:
+  other: --auth-token --dest-namespace --grpc-web-root-path --helm-set --helm-set-string --kustomize-image --label
+    --operation-timeout --output --parameter --plugin-env --project --resource --retry-limit --revision --selector
+    --server --server-crt --timeout --values -l -o -p
+commands:
+  app create, app set, app sync: deploy
+  app rollback: rollback
+  app actions, app delete, app patch, app terminate-op, app unset: change
 actions:
   clowdhaus/argo-cd-action: {runs: "argocd {command} {options}"}
 examples:

@@ -9,6 +9,10 @@ lists:
     init inspect install kubeconform kubeval lint list ls nexus-push package plugin pull push registry repo rollback s3
     schema search secrets show status template test uninstall unittest upgrade verify
   subcommands of secrets: clean dec decrypt dep dependency dir edit enc encrypt kubeval lint template unittest view
+values:
+  other: --ca-file --cert-file --description --history-max --key-file --keyring --kube-apiserver --kube-token --labels
+    --output --password --post-renderer --repo --set --set-file --set-json --set-literal --set-string --timeout
+    --username --values --version -f -l -o
 actions:
   helm/chart-releaser-action: {hook: releasing.release_charts, disabled_by: install_only=*}
   stefanprodan/helm-gh-pages: upload_chart

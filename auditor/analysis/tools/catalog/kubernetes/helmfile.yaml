@@ -7,6 +7,10 @@ lists:
   applying: apply sync template
   subcommands: apply build cache deps destroy diff fetch init lint list print-env repos show-dag status sync template test
     write-values
+commands:
+  apply, sync: deploy
+  delete, destroy: change
+  diff, status: observe
 actions:
   helmfile/helmfile-action:
     {runs: "helmfile {helmfile-args}", env: {KUBECONFIG: helmfile-kubeconfig-context}, folder: helmfile-workdirectory}

@@ -4,6 +4,14 @@ key_platform: kubernetes
 hook: kubectl.cluster.kubectl
 traits: [changes_services, deploying_options, named_actions]
 lists: {applying: apply create env patch replace}
+values:
+  other: --cascade --container --docker-password --docker-server --docker-username --field-manager --field-selector
+    --filename --for --from-env-file --from-file --from-literal --grace-period --image --kustomize --output --overrides
+    --patch --patch-file --replicas --request-timeout --restart --revision --selector --since --tail --timeout
+    --timeout-seconds --to-revision --type -c -f -k -l -o -p
+commands:
+  rollout undo: rollback
+  rollout pause, rollout restart, rollout resume: change
 actions:
   actions-hub/kubectl: {runs: "kubectl {args}"}
   azure/k8s-create-secret: {runs: "kubectl create secret generic {secret-name} --namespace={namespace:default}"}

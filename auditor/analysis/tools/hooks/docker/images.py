@@ -20,16 +20,15 @@ from auditor.analysis.steps.images.images import (
 from auditor.analysis.steps.inputs.sources import list_layer_caches
 from auditor.analysis.tools.hooks.docker import compose
 from auditor.analysis.tools.hooks.docker.containers import RunTool, parse_start, record_container, record_service
+from auditor.analysis.tools.loading import require_program
 from auditor.model.facts.actions import Check
 from auditor.readers.shell.state import Command
 from auditor.readers.text.images import split
-from auditor.readers.text.word_lists import WordLists
 
-_LISTS = WordLists(__file__, "images.yaml")
-_KANIKO = _LISTS.words("kaniko_options")
+_KANIKO = require_program("kaniko").options
 
-_BUILD = _LISTS.words("build_options")
-_COPY = _LISTS.words("copy_options")
+_BUILD = require_program("docker").options
+_COPY = require_program("crane").options
 _STARTS = frozenset({"create", "deploy", "scale", "up", "update"})
 _GLOBAL = frozenset({"--config", "-H", "--host", "--context", "-c", "--log-level"})
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from itertools import pairwise
 
 from msgspec import UNSET
@@ -27,6 +26,8 @@ from auditor.analysis.tools.hooks.kubectl import kube_contexts, migration_jobs
 from auditor.analysis.tools.hooks.kubectl.cluster_options import ALIASES, CONNECTION, HELM
 from auditor.analysis.tools.hooks.kubectl.generated_manifests import find_generator
 from auditor.analysis.tools.hooks.kubectl.progressive_delivery import may_have_rollouts
+from auditor.analysis.tools.loading import require_program
+from auditor.analysis.tools.matching import match_words
 from auditor.analysis.vocabulary.purposes import stages_of_name
 from auditor.model.facts.actions import ImageSetting
 from auditor.readers.shell.printed import BLANK
@@ -40,8 +41,8 @@ from auditor.words import clip
 
 _LISTS = WordLists(__file__, "cluster.yaml")
 
-_KUBECTL = CONNECTION | _LISTS.words("kubectl_options")
-_ARGOCD = _LISTS.words("argocd_options")
+_KUBECTL = CONNECTION | require_program("kubectl").options
+_ARGOCD = require_program("argocd").options
 _KUBECTL_READS = _LISTS.words("kubectl_reads")
 _WITHOUT_PODS = _LISTS.words("resources_without_pods")
 _TASKS = frozenset({"cj", "cronjob", "cronjobs", "job", "jobs"})
@@ -49,10 +50,7 @@ _MATCHED_TEXT = compile_lazily(r"\\\d")  # in the replacement of `sed`
 _KUBECTL_LOCAL = frozenset(
     {"login", "logout", "whoami", "config", "version", "kustomize", "completion", "plugin", "options", "help", "krew"}
 )
-_ROLLOUT_VERBS = {"undo": "rollback", "restart": "change", "pause": "change", "resume": "change"}
 _READING_VERBS = _LISTS.words("reading_verbs")
-_ARGO_VERBS = _LISTS.mapping("argo_rollouts_effects")
-_ARGOCD_VERBS = _LISTS.mapping("argocd_effects")
 
 
 def record_deployment(
@@ -98,9 +96,10 @@ def record_deployment(
     )
 
 
-def _find_effect(verb: str, effects: Mapping[str, str], command: Command, context: JobContext) -> str:
+def _find_effect(program: str, verb: str, command: Command, context: JobContext) -> str:
     """Return the known effect of a verb. Record the command as unknown if no list contains the verb. A variable or
     the value of an unlisted option can precede a verb that only reads."""
+    effects = {words[-1]: rules[0].effect for words, rules in require_program(program).commands}
     may_be_value = "$" in verb or any(one.startswith("-") and two == verb for one, two in pairwise(command.words))
     verbs = command.words if may_be_value and effects.keys().isdisjoint(command.words) else [verb]
     if verb and verb not in effects and _READING_VERBS.isdisjoint(verbs):
@@ -163,7 +162,7 @@ def kubectl(command: Command, context: JobContext) -> None:
         generated = _apply_generated(arguments, command, context)
         effect, images = generated or _effect_and_images(verb, operands, arguments, command, context)
     elif verb == "rollout":
-        effect = _find_effect("".join(operands[:1]), _ROLLOUT_VERBS, command, context)
+        effect = _find_effect("kubectl", "".join(operands[:1]), command, context)
         waits = "deployment" if operands[:1] == ["status"] and arguments.last("--watch", "-w") != "false" else ""
     elif verb == "patch":
         effect, images = _images_from_patch(arguments, command, context)
@@ -319,7 +318,7 @@ def _record_argo_rollouts(command: Command, context: JobContext, arguments: Opti
         command,
         context,
         arguments,
-        _find_effect(verb, _ARGO_VERBS, command, context),
+        _find_effect("argo-rollouts", verb, command, context),
         "argo-rollouts",
         images=images,
         name=name,
@@ -356,7 +355,7 @@ def argocd(command: Command, context: JobContext) -> None:
             for value in arguments.all("--kustomize-image")
             if (image := kustomize_image(command, value, context)) is not None
         ]
-        verb = _find_effect(arguments.positional[1], _ARGOCD_VERBS, command, context)
+        verb = _find_effect("argocd", arguments.positional[1], command, context)
         if arguments.positional[1] == "set":
             context.actions.image_settings += images
         elif arguments.positional[1] == "sync":
@@ -386,15 +385,8 @@ def helmfile(command: Command, context: JobContext) -> None:
         HELM | {"-e", "--environment", "--file", "--selector", "--args", "--state-values-set"},
         aliases=ALIASES,
     )
-    verb = {
-        "apply": "deploy",
-        "sync": "deploy",
-        "destroy": "change",
-        "delete": "change",
-        "diff": "observe",
-        "status": "observe",
-    }.get(arguments.verb, "")
-    if not verb:
+    verb = match_words(require_program("helmfile"), arguments.positional, ()).rule.effect
+    if verb == "unknown":
         return
     images = assigned_images(command, arguments.all("--set", "--state-values-set"), context)
     images = images or _images_of_unread_files(arguments.all("-f", "--file") or ["helmfile.yaml"], command)
