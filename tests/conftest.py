@@ -14,7 +14,7 @@ import hypothesis
 import pytest
 
 from auditor.readers.text import times
-from tests import groups, real
+from tests import groups, real, speedups
 from tests.recorder import Recorder
 
 if TYPE_CHECKING:
@@ -28,6 +28,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 def pytest_configure(config: pytest.Config) -> None:
     config.pluginmanager.register(groups)
+    config.pluginmanager.register(speedups)
     if config.option.record:
         config.pluginmanager.register(
             Recorder(Path(config.option.record).absolute(), getattr(config, "workerinput", {}).get("workerid", "gw0"))
