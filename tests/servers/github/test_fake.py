@@ -7,8 +7,8 @@ import tarfile
 from dataclasses import replace
 from urllib.parse import quote, urlsplit
 
+import msgspec
 import pytest
-import yaml
 
 from tests import answering, auditing
 from tests.servers.github import compliant, history, rest, shapes
@@ -263,7 +263,7 @@ BROKEN = {"attack-neither-on-nor-off", "attack-no-list"}
 def test_recorded_answers_are_such_as_github_gives(folder):
     """Responses in fixtures can omit keys, but must not contain values that GitHub's description does not allow."""
     path = folder / answering.NAME
-    answers = yaml.safe_load(path.read_text() if path.exists() else auditing.changed_file(folder, answering.NAME))
+    answers = msgspec.yaml.decode(path.read_text() if path.exists() else auditing.changed_file(folder, answering.NAME))
     for request, answer in answers.items():
         found = rest.find(*request.partition("?")[0].split(" ", 1))
         if found and not (isinstance(answer, dict) and set(answer) == {"status", "body"}):

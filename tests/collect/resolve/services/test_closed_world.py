@@ -29,6 +29,8 @@ UNRESOLVED = [
     {"origin": "registry", "name": "ghcr.io/my-org/unread:1", "source": "ghcr.io/my-org/unread"},
 ]
 RESOLVED = [{"origin": "pinned"}, {"origin": "ref"}, {"origin": "ref", "repository": "actions/checkout", "ref": "v5"}]
+WORLDS = 4
+"""For each unresolved origin, there are worlds with zero to three jobs that build for the production job."""
 
 
 @pytest.fixture(scope="module")
@@ -41,10 +43,10 @@ def compliant(tmp_path_factory):
     ]
 
 
-def create_inputs(identity, job, random):
-    """Return a production job and up to three jobs that build for it -> the fields of their inputs, which are all safe."""
+def create_inputs(identity, job, random, builders):
+    """Return a production job and the jobs that build for it -> the fields of their inputs, which are all safe."""
     inputs = {identity: []}
-    for number in range(random.randint(0, 3)):
+    for number in range(builders):
         builder = f"{job.pipeline}/build-{number}"
         inputs[random.choice(sorted(inputs))].append({"origin": "job", "source": builder})
         inputs[builder] = []
@@ -65,18 +67,19 @@ def least(evidence, job, inputs, kind):
     return count_again(evidence, job=jobs)[0][PAY].least
 
 
-@pytest.mark.parametrize("seeds", [range(50), pytest.param(range(50, 5050), marks=pytest.mark.slow)], ids=str)
-def test_an_input_that_cannot_be_resolved_never_passes(compliant, seeds):
-    for seed in seeds:
-        random = Random(seed)
-        evidence = random.choice(compliant)
-        ((identity, job),) = evidence.job.items()
-        inputs = create_inputs(identity, job, random)
+@pytest.mark.parametrize("system", [0, 1], ids=["github_actions", "gocdnext"])
+@pytest.mark.parametrize("kind", get_args(InputType))
+def test_an_input_that_cannot_be_resolved_never_passes(compliant, system, kind):
+    """Each unresolved origin replaces one input of a safe world."""
+    evidence = compliant[system]
+    ((identity, job),) = evidence.job.items()
+    for seed in range(WORLDS * len(UNRESOLVED)):
+        random = Random(f"{system} {kind} {seed}")
         # An image is deployed, so it is an input only of the production job.
-        kind = random.choice([kind for kind in get_args(InputType) if kind != "image" or len(inputs) == 1])
+        inputs = create_inputs(identity, job, random, builders=0 if kind == "image" else seed % WORLDS)
         assert least(evidence, job, inputs, kind) == 2, seed
         fields = random.choice(list(inputs.values()))
-        fields[random.randrange(len(fields))] = random.choice(UNRESOLVED)
+        fields[random.randrange(len(fields))] = UNRESOLVED[seed // WORLDS]
         assert least(evidence, job, inputs, kind) == 1, seed
 
 
