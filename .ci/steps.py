@@ -12,8 +12,9 @@ import tempfile
 import time
 import zipfile
 from collections import Counter
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import contextmanager, nullcontext
 from pathlib import Path
 
 import outcomes
@@ -31,7 +32,7 @@ OTHER_GROUPS = {
 GROUPS = (*DEFAULT_GROUPS, *OTHER_GROUPS)
 SMALL_PROGRAMS = ("opa", "jq", "helm", "kustomize", "actionlint", "cosign", "minio", "docker-registry", "postgres")
 PYTHON = "optimized-python"
-"""The version of `python3` in a build that is faster than those of pyenv. The tests can run without it."""
+"""The minor version of `python3` in a build that is faster than those of pyenv. The tests can run without it."""
 PROGRAMS = {
     "lint": ("opa",),
     "core": (*SMALL_PROGRAMS, PYTHON),
@@ -45,6 +46,8 @@ PROGRAMS = {
 PROGRAM_GROUPS = ("cluster", "browser", "rollouts", "kyverno")
 BARE_PACKAGES = ("bash", "coreutils", "dash", "findutils", "git", "grep", "gzip", "sed", "tar", "util-linux")
 """Debian's packages with the programs of a user who has no developer tools."""
+BYTES_IN_MEMORY = 12 * 1024**3
+"""The room from which on the temporary files of tests are kept in memory."""
 PYTHON_EXAMPLE = "tests/api/test_python_api.py::test_the_documented_example_writes_the_same_report_as_the_command"
 
 
@@ -201,7 +204,9 @@ class Run:
 
     def pytest_groups(self, name: str, folder: Path, groups: Sequence[str], *options: str) -> None:
         command = [".venv/bin/pytest", "-n", "auto", "--durations=10", f"--groups={','.join(groups)}", *options]
-        self.pytest(name, command, folder, groups, env=os.environ)
+        # Only the tests of `core` create enough files to wait for the disk.
+        with folder_in_memory() if name == "core" else nullcontext() as temporary:
+            self.pytest(name, command, folder, groups, env=os.environ | ({"TMPDIR": temporary} if temporary else {}))
 
     def pytest(
         self,
@@ -235,6 +240,19 @@ class Run:
         for problem in self.problems[:100]:
             print(f"FAILED {problem}")
         print(f"{len(self.passed)} passed, {len(self.problems)} failed")
+
+
+@contextmanager
+def folder_in_memory(parent: str = "/dev/shm") -> Iterator[str | None]:
+    """Yield a folder for temporary files in memory. None if there is too little room, or if programs cannot run there."""
+    memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
+    is_usable = os.access(parent, os.W_OK) and not os.statvfs(parent).f_flag & os.ST_NOEXEC
+    if not is_usable or min(memory, shutil.disk_usage(parent).free) < BYTES_IN_MEMORY:
+        yield None
+        return
+    with tempfile.TemporaryDirectory(dir=parent, ignore_cleanup_errors=True) as folder:
+        Path(folder).chmod(0o1777)  # like /tmp, because PostgreSQL runs as another user
+        yield folder
 
 
 def install(name: str) -> None:

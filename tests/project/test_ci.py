@@ -127,6 +127,17 @@ def test_each_selected_test_that_did_not_pass_is_a_problem(tmp_path):
     assert recorded.setup >= 0.2 or recorded.never_quick
 
 
+def test_temporary_files_are_in_memory_only_if_there_is_room(monkeypatch, tmp_path):
+    """The folder is removed afterwards, because it would occupy the memory."""
+    for parent, needed in ((tmp_path, 2**60), (tmp_path / "missing", 1)):
+        monkeypatch.setattr(steps, "BYTES_IN_MEMORY", needed)
+        with steps.folder_in_memory(str(parent)) as folder:
+            assert folder is None
+    with steps.folder_in_memory(str(tmp_path)) as folder:
+        assert [str(path) for path in tmp_path.iterdir()] == [folder]
+    assert not list(tmp_path.iterdir())
+
+
 def test_a_run_without_a_record_is_a_problem(tmp_path):
     assert outcomes.check(tmp_path, ["core"], [], []).problems == ["pytest did not collect any tests."]
 
