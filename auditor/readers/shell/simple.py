@@ -38,7 +38,6 @@ from auditor.readers.shell.state import (
     TaskShell,
 )
 from auditor.readers.shell.tree import ShellError
-from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
@@ -581,13 +580,8 @@ def _change_folder(words: list[str], state: State) -> None:
 
 def _find_script(state: State, path: str) -> Script | None:
     """Return a script in the current folder, otherwise in the repository, because the folder can be wrong."""
-    try:
-        script = state.find_script(posixpath.join(state.folder, path)) if state.folder else None
-        script = script or state.find_script(path)
-    except Unreadable:
-        if path.rpartition("/")[2] not in state.repository.described:
-            raise
-        return None
+    script = state.find_script(posixpath.join(state.folder, path)) if state.folder else None
+    script = script or state.find_script(path)
     is_generated = script and path.rsplit("/", 1)[-1] in _BUILD_WRAPPERS and _WRAPPER.search(script.text)
     return None if is_generated else script
 

@@ -293,6 +293,11 @@ def test_the_files_are_hashed_sources_that_no_cache_outlives(tmp_path):
     assert configuration_files(auditing.project(tmp_path).configuration)["tools/ship.yaml"] == NONE
 
 
+def test_workers_receive_the_descriptions(tmp_path):
+    collect(tmp_path, "./bin/ship --env production")
+    assert [each.unread for each in auditing.collect(tmp_path, jobs=2).job.values()] == [[]]
+
+
 def test_the_files_need_a_code_owner(tmp_path):
     describe(tmp_path, SHIP, "sources: {repository: {path: .}}\n")
     write_file(tmp_path, "CODEOWNERS", "/auditor.yaml @my-org/security\n")

@@ -38,6 +38,7 @@ from auditor.model.place import At
 from auditor.readers.shell.run import run_once
 from auditor.readers.shell.state import Command, Constants, Repository, Script, State
 from auditor.readers.shell.tree import ShellError
+from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
@@ -73,7 +74,12 @@ def run_script(
 
     def read_script(path: str) -> Script | None:
         context.actions.unreadable_script = path
-        script = (find_script or context.find_script)(path)
+        try:
+            script = (find_script or context.find_script)(path)
+        except Unreadable:
+            if path.rpartition("/")[2] not in context.workspace.tools.names:
+                raise
+            script = None  # it is an unknown program, to which the description of the user can apply
         context.actions.unreadable_script = ""
         return script
 

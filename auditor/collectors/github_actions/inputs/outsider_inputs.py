@@ -116,7 +116,7 @@ class OutsiderInputs(Struct):
         elif _dispatches_for_members(action):
             return
         elif not (is_declared or known_actions.is_known(action.name)) and _may_expose_secret(step, action, lookup):
-            hint = "Review what the action does with the event, and declare it under `actions` in auditor.yaml."
+            hint = "Review what the action does with the event, and describe it under `tools` in auditor.yaml."
             self._note_unread(action.name, step.at, hint, audience)
             self._note_unread_after_label(action.name, step.at, hint, code)
 

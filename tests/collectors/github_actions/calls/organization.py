@@ -85,14 +85,16 @@ class Organization:
             git(clone, "tag", tag)
         return git(clone, "rev-parse", "HEAD").strip()
 
-    def collect(self, workflow=None, sources='github_actions: {path: "*/.github/workflows"}', repositories="", **store):
+    def collect(
+        self, workflow=None, sources='github_actions: {path: "*/.github/workflows"}', repositories="", tools="", **store
+    ):
         """Return the evidence, after adding a workflow to `my-org/web`."""
         if workflow is not None:
             self.commit("web", {".github/workflows/release.yml": workflow})
         scope = "scope: {production: {namespaces: [prod], environments: [production, prod]}}"
         scope = scope.replace("]}}", f"], repositories: [{repositories}]}}}}") if repositories else scope
         (self.folder / "auditor.yaml").write_text(
-            f"organization: my-org\n{scope}\nsources:\n{textwrap.indent(sources, '  ')}\n"
+            f"organization: my-org\n{scope}\nsources:\n{textwrap.indent(sources, '  ')}\ntools: [{tools}]\n"
         )
         answers = ResponseStore(self.folder / ".responses", **store)
         configuration = config.load(self.folder / "auditor.yaml")

@@ -248,6 +248,15 @@ github: {{repositories: [my-org/api], files: true, api_url: "{github.url}"}}"""
     assert not [gap for gap in evidence.gaps if gap.kind == "pipeline"]
 
 
+def test_descriptions_apply_to_repositories_without_a_checkout(organization, github):
+    history.repository(github.world, "my-org/api", {".github/workflows/a.yml": using("{run: bin/ship prod}").encode()})
+    evidence = organization.collect(
+        sources=f'github: {{repositories: [my-org/api], files: true, api_url: "{github.url}"}}',
+        tools='{programs: [./bin/ship], defaults: {effect: deploy, cluster: "{1}"}}',
+    )
+    assert targets(evidence.job["my-org/api#a.yml/deploy"]) == [("deploy", "", "prod")]
+
+
 def declaring(actions):
     return f'github_actions: {{path: "*/.github/workflows", actions: {actions}}}'
 

@@ -1,8 +1,8 @@
-"""`auditor explain --command`, and the examples of descriptions in `auditor doctor`."""
+"""`auditor explain --command`, and the descriptions of users in `auditor doctor` and `auditor diff`."""
 
 import pytest
 
-from tests.analysis.tools.own_tools import SHIP, describe
+from tests.analysis.tools.own_tools import SHIP, collect, describe
 
 
 def test_a_built_in_row_without_a_configuration(auditor):
@@ -52,3 +52,10 @@ def test_invalid_arguments(auditor, arguments):
 def test_doctor_checks_the_examples(auditor, tmp_path):
     describe(tmp_path, SHIP + "examples:\n  bin/ship --env qa: {environment: production}\n")
     assert "✕ tools/ship.yaml:5: the example has the effect {effect: deploy" in auditor("doctor", "--offline").out
+
+
+def test_diff_names_an_edited_description_as_the_cause(auditor, tmp_path):
+    for name, description in (("old", SHIP), ("new", 'programs: [./bin/ship]\ncommands: {"*": none}')):
+        collect(tmp_path, "./bin/ship --env production", description)
+        (tmp_path / f"{name}.json").write_text(auditor("audit", "--offline", "--format", "json").out)
+    assert "Weaker rules: `tools/ship.yaml" in auditor("diff", "old.json", "new.json").out
