@@ -18,7 +18,7 @@ from auditor.analysis.vocabulary.stages import (
     names_production,
     resembles_production,
 )
-from auditor.analysis.vocabulary.words import WordGroups, split_words, translate
+from auditor.analysis.vocabulary.words import WordGroups, normalize, split_words, translate
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_arguments, cache_by_text
 from auditor.readers.text.word_lists import WordLists
@@ -127,7 +127,7 @@ def _is_deployment_word(word: str) -> bool:
 
 def mentions(text: str, *purposes: Purpose) -> bool:
     """Return whether a text contains a word for one of the purposes, even as part of a longer word or beside other work."""
-    return _STEMS.occur_in(text, *purposes)
+    return _STEMS.occur_in(normalize(text.upper()), *purposes)
 
 
 @cache_by_text

@@ -1,14 +1,21 @@
 # Words for environments, in lowercase. Only whole words count. Keep each list sorted.
 
+# Words for production.
 production: [prd, prod, production]
 
 # Words for production that also occur in the names of products, such as `live-chat`.
 production_or_product: [live, mainnet]
 
-# The common words for other environments. They also count in tags and in the names of secrets.
-# `policies/lib/stages.rego` has the same words.
+# The next three lists have the common words for other environments. These also count in tags and in the names of
+# secrets. `policies/lib/stages.rego` has the same words.
+
+# Words for development. The default branch of a repository can have such a name.
 development: [dev, develop, development]
+
+# Words for the last environment before production.
 staging: [preprd, preprod, preproduction, stage, staging, stg]
+
+# Words for tests and previews.
 testing: [nonprod, preview, qa, sandbox, test, testing, uat]
 
 # Further words for other environments. They count in the names of environments, folders, jobs and steps.

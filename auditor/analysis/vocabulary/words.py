@@ -40,10 +40,9 @@ def translate(text: str) -> str:
     return _FOREIGN_WORD.sub(lambda match: f" {match.lastgroup} ", text)
 
 
-@cache_by_text
 def _mark_boundaries(text: str) -> str:
-    """Return a text in the form in which groups list their words: `^_API_TOKEN_$` for `api-token`."""
-    return f"^_{_BOUNDARY.sub('_', text.upper())}_$"
+    """Return a text in the form in which groups list their words: `^_API_TOKEN_$` for `api_token`."""
+    return f"^_{text.upper()}_$"
 
 
 class Condition(Struct, frozen=True, forbid_unknown_fields=True):
@@ -69,7 +68,8 @@ class Condition(Struct, frozen=True, forbid_unknown_fields=True):
 class WordGroups:
     """Named groups of words in uppercase, which also count inside longer words, as `DOCKER` does in `DOCKERHUB_TOKEN`.
 
-    `_` stands for the start or end of a word, `^_` for the start of the text, and `_$` for its end.
+    `_` stands for the start or end of a word, `^_` for the start of the text, and `_$` for its end. Only
+    underscores separate words, so `other/github-action` has no word `_GITHUB_`. For other separators, use `normalize`.
     """
 
     def __init__(self, groups: Mapping[str, list[str | Condition]]) -> None:

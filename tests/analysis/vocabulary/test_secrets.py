@@ -35,7 +35,8 @@ def test_clouds_and_clusters(name, cloud, cluster, infrastructure):
     ("name", "may_deploy"),
     [
         ("DOCKERHUB_TOKEN", False),
-        ("github-token", False),
+        ("GITHUB_TOKEN", False),
+        ("other/github-action", True),
         ("HEX_API_KEY", False),
         ("SIGNATURE_HEX", True),
         ("PGP_KEY", False),
