@@ -23,6 +23,7 @@ from auditor.cli import common, options, terminal
 from auditor.config.baseline import quote
 from auditor.errors import UsageError
 from auditor.model.control import PEOPLE_CONTROL, Control
+from auditor.model.evidence import Evidence
 from auditor.model.report import Report, Result
 from auditor.policy import catalogue
 from auditor.policy.ci_examples import select_examples
@@ -87,6 +88,8 @@ def command(
 
     With FILE:LINE, as printed in a report, the output is every finding at this location.
 
+    With production and a part of a job's name, the output is why the job counts as production, or why it does not.
+
     With release-workflow and a section, such as sign, the output is this part of a complete release workflow.
     """
     if control == "release-workflow":
@@ -97,13 +100,18 @@ def command(
     if document is not None and demo:
         raise UsageError("--report and --demo cannot be combined.", "Remove one of the options.")
     runtime, location = common.open_runtime(demo=demo, controls=controls), _parse_location(control)
+    if control == "production":
+        from auditor.cli.production_reasons import explain_jobs
+
+        explain_jobs(_find_evidence(document, store, runtime), subject)
+        return 0
     if _NUMBER.fullmatch(control):
         if subject:
             raise UsageError(
                 f"{control}: a number cannot be combined with SUBJECT.", f"Run `auditor explain {control}`."
             )
-        report = (_audit("", runtime) if document is None else _read_report(document, store, "", runtime))[0]
-        return _explain_entry(mark_existing(report), int(control), waiver)
+        audit = _audit("", runtime) if document is None else _read_report(document, store, "", runtime)
+        return _explain_entry(mark_existing(audit.report), int(control), waiver, audit.evidence)
     if location is not None and subject:
         raise UsageError(f"{control}: a location cannot be combined with SUBJECT.", f"Run `auditor explain {control}`.")
     if control == PEOPLE_CONTROL and not (subject or waiver):
@@ -112,7 +120,7 @@ def command(
         common.print_document([terminal.encode_for_stdout(_explain_control(control, runtime)).encode()])
         return 0
     identity = "" if location is not None else control
-    report, identity, root = (
+    report, identity, root, evidence = (
         _audit(identity, runtime) if document is None else _read_report(document, store, identity, runtime)
     )
     report = mark_existing(report)
@@ -133,10 +141,39 @@ def command(
             text.show_paths(report, row, console)
         else:
             text.show_results(report, results, console)
+    _explain_production(evidence, results)
     return 0
 
 
-def _explain_entry(report: Report, number: int, waiver: bool) -> int:
+class _Audit(NamedTuple):
+    """A new or saved audit."""
+
+    report: Report
+    control: str
+    """ID of the requested control in the report. Empty if none is requested."""
+    root: Path
+    """The folder that paths in the report are relative to."""
+    evidence: Evidence | None
+    """None for a saved report."""
+
+
+def _find_evidence(document: Path | None, store: str | None, runtime: Runtime) -> Evidence:
+    """Return the evidence of a new audit or of a run. Raises UsageError for a report, which contains no jobs."""
+    if document is None:
+        return collect_project(load_project(None, runtime), runtime, probe=False)
+    if (run := lookup.find_run(document, store, runtime)) is None:
+        raise UsageError(f"{document}: a report does not contain the jobs.", "Remove --report, or use it with a run.")
+    return run.evidence
+
+
+def _explain_production(evidence: Evidence | None, results: list[Result]) -> None:
+    if evidence is not None and evidence.job:
+        from auditor.cli.production_reasons import explain_results
+
+        explain_results(evidence, results)
+
+
+def _explain_entry(report: Report, number: int, waiver: bool, evidence: Evidence | None) -> int:
     """Print an entry of "Fix first", or the waivers for its findings. Raises UsageError if there is no such entry."""
     entries = rank(report)
     if not entries and report.exit_code == 4:
@@ -156,13 +193,14 @@ def _explain_entry(report: Report, number: int, waiver: bool) -> int:
         return _print_waivers(report, entries[number - 1].results)
     with terminal.console() as console:
         text.show_entry(report, entries[number - 1], console)
+    _explain_production(evidence, entries[number - 1].results)
     return 0
 
 
 def _list_services(document: Path | None, store: str | None, runtime: Runtime) -> int:
     """Print the explanation of the control that counts people, and the number of each service."""
     common.print_document([terminal.encode_for_stdout(_explain_control(PEOPLE_CONTROL, runtime) + "\n").encode()])
-    report, _, _ = (
+    report, *_ = (
         _audit(PEOPLE_CONTROL, runtime) if document is None else _read_report(document, store, PEOPLE_CONTROL, runtime)
     )
     if not report.services:
@@ -193,9 +231,8 @@ def _resolve_id(control: str, controls: Mapping[str, Control]) -> str:
     return identity
 
 
-def _read_report(document: Path, store: str | None, control: str, runtime: Runtime) -> tuple[Report, str, Path]:
-    """Return a saved report, the ID of the control in it, and the current folder. The ID can be empty."""
-
+def _read_report(document: Path, store: str | None, control: str, runtime: Runtime) -> _Audit:
+    """Return a saved report."""
     report = lookup.find_report(document, store, runtime)
     if control and control not in report.controls:
         control = _resolve_id(control, load_policies([]).controls)
@@ -204,17 +241,17 @@ def _read_report(document: Path, store: str | None, control: str, runtime: Runti
             f"{document}: the report does not include {control}",
             "Run the audit without --control, or without --report.",
         )
-    return report, control, current_folder()
+    return _Audit(report, control, current_folder(), None)
 
 
-def _audit(control: str, runtime: Runtime) -> tuple[Report, str, Path]:
-    """Return a new report, the ID of the control, and the folder that paths in the report are relative to. If the
-    control does not exist, this is an error before the audit starts."""
+def _audit(control: str, runtime: Runtime) -> _Audit:
+    """Return a new audit. If the control does not exist, this is an error before the audit starts."""
     project = load_project(None, runtime)
     control = _resolve_id(control, project.library.controls) if control else ""
     probe = click.get_current_context().params["probe"]
-    report = run_policies(collect_project(project, runtime, probe=probe), project.library, runtime)
-    return report, control, current_folder() if runtime.demo else project.configuration.root
+    evidence = collect_project(project, runtime, probe=probe)
+    report = run_policies(evidence, project.library, runtime)
+    return _Audit(report, control, current_folder() if runtime.demo else project.configuration.root, evidence)
 
 
 def _match_subject(results: list[Result], subject: str) -> list[Result]:

@@ -13,7 +13,7 @@ import msgspec
 from msgspec import Struct
 
 from auditor.compare.pipelines import find_siblings, match_pipelines
-from auditor.compare.renames import Leaves, find_successors, leaves
+from auditor.compare.renames import EXPLANATIONS, Leaves, find_successors, leaves
 from auditor.evidence.compressed import has_same_record, list_different
 from auditor.model import pipeline_ids
 from auditor.model.comparison import FactChange
@@ -391,9 +391,9 @@ def _common_words(old: dict[str, Any], new: dict[str, Any]) -> dict[str, str]:
 
 
 def _drop_locations(value: Any) -> Any:
-    """Return plain data without its locations."""
+    """Return plain data without its locations and explanations."""
     if isinstance(value, dict):
-        return {key: _drop_locations(item) for key, item in value.items() if key != "at"}
+        return {key: _drop_locations(item) for key, item in value.items() if key not in EXPLANATIONS}
     return [_drop_locations(item) for item in value] if isinstance(value, list) else value
 
 

@@ -15,6 +15,8 @@ MIN_SIMILARITY = 0.5
 """Minimum share of common values."""
 MAX_PAIRS = 200_000
 """Maximum number of comparisons. After that, any new fact of the same container counts as the successor."""
+EXPLANATIONS = frozenset({"at", "production_reason"})
+"""Fields at any depth that only show where a value comes from. A difference in them is no change."""
 _IGNORED_FIELDS = frozenset({"at", "origin", "name"})
 """Fields that do not identify a fact."""
 
@@ -25,7 +27,7 @@ def leaves(value: Any, path: str = "") -> Iterator[tuple[str, str]]:
     """Yield the path and text of each value, without locations and empty values."""
     if isinstance(value, dict):
         for key, item in value.items():
-            if key != "at":
+            if key not in EXPLANATIONS:
                 yield from leaves(item, f"{path}.{key}" if path else key)
     elif isinstance(value, list):
         for item in value:

@@ -2,11 +2,16 @@
 
 from __future__ import annotations
 
-from typing import Literal, NamedTuple
+from typing import Literal
 
-from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns
+from msgspec import Struct
+
+from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns, Word
+from auditor.analysis.scope.declared import on_production
+from auditor.analysis.steps.context import Clues
 from auditor.analysis.tools.loading import has_trait
 from auditor.analysis.vocabulary.purposes import (
+    Stage,
     names_deployment,
     names_other_work,
     names_publication,
@@ -28,21 +33,50 @@ OUTPUTS = "(?:_site|build|dist|out|public)"
 _FILLS_BUCKET = compile_lazily(rf"sync (?:-\S+ ){{0,4}}(?:\S{{1,200}}/)?{OUTPUTS}/? (?:gs|s3)://[\w.-]+/?(?: |$)")
 """The output of a build becomes the content of a whole bucket, as for a site."""
 PAGES_TOOLS = frozenset({"gh-pages", "github-pages"})
-Status = Literal["declared", "named", "assumed", "handover", "unnamed", "question", "unlikely", "apart", "other"]
-"""`handover`: it is assumed to change production, because nothing else does.
-`apart`: it is assumed not to change production, because other jobs do. `unlikely`: it probably does not
-change production, and its job gets one question."""
+_BYPRODUCT = compile_lazily(
+    r"(?:aws s3|gcloud storage|gsutil) (?:cp|r?sync) (?:\./)?"
+    r"(?:\.\w*cache|coverage|htmlcov|(?:allure|coverage|playwright|test)-(?:reports?|results))/? "
+    r"|aws (?:cloudwatch put-metric-data|ecr create-repository) |gcloud (?:artifacts repositories create|firebase test) "
+    r"|aws (?:bedrock-runtime invoke-model|sagemaker-runtime invoke-endpoint) "
+)
+Sign = Literal["declared", "production", "other", "unnamed", "unclear"]
+"""What the declarations and names of a job show about one of its changes. `other`: another stage, or no deployment;
+`unnamed`: a deployment without a stage word; `unclear`: the signs are incomplete or contradict each other."""
+Result = Literal["declared", "named", "assumed", "question", "assumed_no", "no"]
+"""Whether a change belongs to production. The first three results mean that it does."""
 
 
-class Change(NamedTuple):
+class Change(Struct):
+    """An entry of `touches`, with what the rules read about it."""
+
     job: JobSigns
     number: int
     """Its position in the `touches` of the job."""
-    status: Status
+    touch: Touch
+    scope: Scope
+    sign: Sign = "unclear"
+    stage: Stage | None = None
+    """The stage that the nearest name indicates."""
+    word: Word = Word()
+    """The word for this stage."""
+    is_side_site: bool = False
+    """Whether it deploys the main site of another project than the production jobs."""
+    result: Result | None = None
+    """The result of its rule. It is set only once."""
 
     @property
-    def touch(self) -> Touch:
-        return self.job.context.actions.touches[self.number]
+    def clues(self) -> Clues:
+        return self.job.clues(self.touch.at)
+
+    @property
+    def declaration(self) -> str:
+        """Whether `auditor.yaml` lists or excludes its job."""
+        return self.job.declaration(self.scope)
+
+    @property
+    def is_in_scope(self) -> bool:
+        """Whether the configured or inferred scope contains the target or the credential of a change."""
+        return self.touch.verb != "observe" and on_production(self.touch, self.scope)
 
 
 def has_declared_targets(scope: Scope) -> bool:
@@ -119,3 +153,10 @@ def _migrates_with_identity(touch: Touch, job: JobSigns) -> bool:
 
 def _is_for_migrations(job: JobSigns) -> bool:
     return "migrat" in job.names[0].lower() and not any(map(names_other_work, job.names))
+
+
+def is_byproduct(touch: Touch, job: JobSigns) -> bool:
+    """Return whether a change only stores a cache, report or metric, prepares a registry, queries a model, or
+    runs tests."""
+    variants = job.clues(touch.at).variants if touch.verb == "change" else ()
+    return bool(variants) and all(_BYPRODUCT.match(" ".join(words)) for words in variants)

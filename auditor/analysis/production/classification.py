@@ -1,7 +1,8 @@
-"""Classify the changes of a job by declarations and names, without regard to other jobs."""
+"""Read the sign of each change: what the declarations and the names in its job show about its stage."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from itertools import pairwise
 
@@ -10,21 +11,17 @@ from msgspec.structs import replace
 from auditor.analysis.production.changes import (
     PAGES_TOOLS,
     Change,
-    Status,
+    Sign,
     has_access,
     has_declared_targets,
-    has_production_credential,
     is_deployment,
     list_credentials,
 )
-from auditor.analysis.production.other_stages import (
-    is_preview,
-    publishes_documentation,
-)
-from auditor.analysis.production.signs import JobSigns
-from auditor.analysis.scope.declared import list_targets, matches_any, on_production
+from auditor.analysis.production.other_stages import is_preview, publishes_documentation
+from auditor.analysis.production.signs import JobSigns, Word, find_word
+from auditor.analysis.scope.declared import list_targets, matches_any
+from auditor.analysis.steps.context import Actions
 from auditor.analysis.steps.effects.deployment_repository import may_be_deployed
-from auditor.analysis.tools.loading import is_deployment_tool
 from auditor.analysis.vocabulary.purposes import (
     Stage,
     names_deployment,
@@ -32,191 +29,211 @@ from auditor.analysis.vocabulary.purposes import (
     names_image_cleanup,
     names_maintenance,
     names_other_work,
+    stages_of_arguments,
     stages_of_name,
     stages_of_title,
 )
 from auditor.analysis.vocabulary.secrets import may_deploy_with
 from auditor.analysis.vocabulary.stages import (
+    DISTINCT_WORDS,
+    ends_with_other_environment,
+    may_be_product_name,
     names_other_environment,
     names_production,
     resembles_production,
 )
+from auditor.analysis.vocabulary.words import split_words
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch
 from auditor.readers.text.regex import compile_lazily
 
-_REGISTRIES = frozenset({"acr", "artifacts", "codeartifact", "ecr", "ecr-public", "registry"})
-_UPLOADS_INSTALLER = compile_lazily(
-    r"(?i)\b(?:gsutil|s3|storage) cp (?:(?!://| -).){0,300}"
-    r"(?:\.(?:aab|apk|appimage|dmg|ipa|msix?|pkg|vsix)|(?:installer|setup)[^/]{0,80}\.(?:exe|run)) (?:\$|gs://|s3://)"
-)
 _LOGIN_URL = compile_lazily(r"^https?://\S+/(?:tokens?|login|access_tokens?)/?$")
+_DOMAIN = compile_lazily(r"(://(?:[\w-]+\.){0,5})([\w-]+\.[a-z]+)(?![\w.-])")
+"""A registered domain that can be named after its owner, such as `acme-dev.com`."""
+_PHASE = compile_lazily(r"(?i)(?<! to)(?<! on) stage$")
+NAME = compile_lazily(r"\w[\w-]*")
 
 
-def classify_job(job: JobSigns, scope: Scope) -> Iterator[Change]:
-    """Yield the changes of a job. A change without a target, or in their namespace, has the stage of the deployments in
-    its job. In a job that is named after production, one of its deployments goes there."""
-    touches = job.context.actions.touches
-    if not touches:
-        return iter(())
-    statuses = {number: _classify(touch, job, scope) for number, touch in enumerate(touches)}
-    places = [(touch.tool, touch.environment, touch.namespace, touch.cluster, touch.credential) for touch in touches]
-    possible = {places[number]: status for number, status in statuses.items() if status in {"named", "unnamed"}}
-    for number, touch in enumerate(touches):  # the title of a step cannot separate changes of one space
-        if statuses[number] == "other" and touch.verb == "deploy" and touch.environment != job.context.environment:
-            statuses[number] = possible.get(places[number], "other")
-    stages = {
-        statuses[number] for number, touch in enumerate(touches) if is_deployment(touch, job) and not touch.commits
-    }
-    if stages & {"declared", "named"} and "other" not in stages:  # the job has only one target
-        for number, touch in enumerate(touches):
-            if statuses[number] == "unnamed" and not (list_targets(touch) or touch.commits):
-                statuses[number] = "named"
-    deployed = {number: touch for number, touch in enumerate(touches) if touch.verb == "deploy" and not touch.commits}
-    if deployed and all(statuses[number] == "other" for number in deployed):
-        namespaces = {touch.namespace for touch in deployed.values()} - {"", None}
-        for number, touch in enumerate(touches):
-            if statuses[number] == "unnamed" and touch.namespace in namespaces and not touch.commits:
-                statuses[number] = "other"
-    is_named = any(stages_of_title(name) == {"production"} for name in job.names)
-    is_copied = {stage for name in job.pipeline_names for stage in stages_of_title(name)} == {"other"}
-    if set(statuses.values()) == {"other"} and is_named and not is_copied:
-        for number, touch in enumerate(touches):
-            is_explained = list_targets(touch) or job.declaration(scope) or _deletes_images(touch, job)
-            if is_deployment(touch, job) and not is_explained:
-                statuses[number] = "named" if has_production_credential(touch, job) else "question"
-    is_settled = (
-        has_declared_targets(scope) or job.declaration(scope) or any(is_deployment(touch, job) for touch in touches)
-    )
-    if set(statuses.values()) == {"other"} and not is_settled:
-        for number, touch in enumerate(touches):
-            if _is_unexplained(touch, job) or _restarts_service(touch, job):
-                statuses[number] = "question"
-    return (Change(job, number, status) for number, status in statuses.items())
+def read_changes(job: JobSigns, scope: Scope) -> list[Change]:
+    """Return the changes of a job with their signs. Changes with the same target have the same sign."""
+    changes = [Change(job, number, touch, scope) for number, touch in enumerate(job.context.actions.touches)]
+    for change in changes:
+        change.stage, change.word = _find_stage(change)
+        change.sign = _find_sign(change)
+    for change, model in _find_models(changes) if len(changes) > 1 else ():
+        change.sign = "production" if model.sign == "declared" else model.sign
+        change.stage, change.word = model.stage, model.word
+    return changes
 
 
-def _deletes_images(touch: Touch, job: JobSigns) -> bool:
-    """Return whether a change only cleans up a registry."""
-    is_cleanup = any(names_image_cleanup(name, job.clues(touch.at).arguments) for name in job.names)
-    return is_cleanup and touch.verb == "change" and touch.tool != "ssh"
+def _find_models(changes: list[Change]) -> Iterator[tuple[Change, Change]]:
+    """Yield each change of a job that has the target of another one, with this other change."""
+    places = [(t.tool, t.environment, t.namespace, t.cluster, t.credential) for t in (each.touch for each in changes)]
+    possible = {places[each.number]: each for each in changes if each.sign in {"production", "unnamed"}}
+    for each in changes:  # the title of a step cannot separate the deployments to one place
+        is_own = each.touch.verb == "deploy" and each.touch.environment != each.job.context.environment
+        if each.sign == "other" and is_own and (model := possible.get(places[each.number])):
+            yield each, model
+    direct = [each for each in changes if not each.touch.commits]
+    by_sign = {each.sign: each for each in direct if is_deployment(each.touch, each.job)}
+    if "other" not in by_sign and (model := by_sign.get("production") or by_sign.get("declared")):
+        yield from ((each, model) for each in direct if each.sign == "unnamed" and not list_targets(each.touch))
+    deployments = [each for each in direct if each.touch.verb == "deploy"]
+    if all(each.sign == "other" for each in deployments):
+        by_namespace = {each.touch.namespace: each for each in deployments if each.touch.namespace}
+        unnamed = (each for each in direct if each.sign == "unnamed")
+        yield from ((each, model) for each in unnamed if (model := by_namespace.get(each.touch.namespace or "")))
 
 
-def _restarts_service(touch: Touch, job: JobSigns) -> bool:
-    """Return whether a deployment tool restarts a service of an unnamed stage."""
-    if {"ps:restart", "restart"}.isdisjoint(job.clues(touch.at).arguments):
-        return False
-    if touch.verb != "change" or not is_deployment_tool(touch.tool) or job.is_for_requests or is_preview(touch, job):
-        return False
-    is_explained = any(map(names_other_work, job.telling_names))
-    is_elsewhere = _find_target_stage(touch) == "other" or job.is_elsewhere(touch.at)
-    return bool(list_credentials(touch, job)) and not (is_explained or is_elsewhere)
-
-
-def _is_unexplained(touch: Touch, job: JobSigns) -> bool:
-    """Return whether a job for releases changes a cloud or platform, and no name shows the purpose or the target."""
-    clues = job.clues(touch.at)
-    if touch.verb != "change" or touch.tool == "curl" or not job.is_releasing:
-        return False
-    is_elsewhere = _find_target_stage(touch) == "other" or job.is_elsewhere(touch.at)
-    is_for_packages = bool(job.context.actions.uploads) or not _REGISTRIES.isdisjoint(clues.arguments)
-    is_for_packages |= _UPLOADS_INSTALLER.search(" ".join([touch.tool, *clues.arguments])) is not None
-    return bool(list_credentials(touch, job)) and not (is_elsewhere or is_for_packages or _is_other_work(touch, job))
-
-
-def _classify(touch: Touch, job: JobSigns, scope: Scope) -> Status:
-    """Apply the rules that need no other job."""
-    declaration, is_declared = job.declaration(scope), has_declared_targets(scope)
+def _find_stage(change: Change) -> tuple[Stage | None, Word]:
+    """Return the stage in the target of a change, or else in the nearest name. Staging can use a cluster that is named
+    after production."""
+    touch, job = change.touch, change.job
     if touch.verb == "observe":
-        return "question" if touch.namespace is None and is_declared and not declaration else "other"
-    if declaration == "production":
+        return None, Word()
+    for names in ({"environment": touch.environment, "namespace": touch.namespace or ""}, {"cluster": touch.cluster}):
+        if stages := [(stage, part) for part, name in names.items() for stage in stages_of_name(name)]:
+            stage, part = max(stages)  # production counts more
+            return stage, Word(find_word(names[part], stage), part, job.locations.get(part))
+    if job.environment_stage:
+        return job.environment_stage, Word(found_in="variables")
+    if touch.commits or touch.tool in PAGES_TOOLS:
+        return next(((stage, job.find_named_word(stage)) for stage in sorted(job.named_stages)), (None, Word()))
+    namespaces = [value for option, value in pairwise(change.clues.arguments) if option in {"--namespace", "-n"}]
+    is_shown = bool(namespaces) and all("$" not in name and names_other_environment(name) for name in namespaces)
+    return job.find_stage_word(touch.at, has_unknown_value=touch.namespace is None and not is_shown)
+
+
+def _find_sign(change: Change) -> Sign:
+    touch, job = change.touch, change.job
+    if touch.verb == "observe":
+        return "other"
+    if change.declaration == "production":
         return "declared"
-    if matches_any(scope.production.secrets, touch.credential) or (is_declared and on_production(touch, scope)):
-        return "question" if touch.namespace is None else "declared"
-    if _deletes_images(touch, job):
+    has_listed_key = matches_any(change.scope.production.secrets, touch.credential)
+    if has_listed_key or (has_declared_targets(change.scope) and change.is_in_scope):
+        return "unclear" if touch.namespace is None else "declared"
+    is_elsewhere = change.declaration or has_listed_stage(change) or deploys_preview(change)
+    if is_elsewhere or deletes_images(change) or has_own_cluster(change):
         return "other"
-    if declaration or (job.context.actions.has_own_cluster and not list_credentials(touch, job)):
-        return "other"
-    if matches_any(scope.stage.environments, touch.environment) and not names_production(touch.namespace or ""):
-        return "other"
-    targets = list_targets(touch)
-    if not is_declared and is_preview(touch, job):
-        return "other"
-    is_possible = job.clues(touch.at).is_possible
-    may_be_production = is_possible and bool(job.context.actions.possible_targets or not job.is_elsewhere(touch.at))
-    if touch.namespace is None and (is_declared or touch.commits or may_be_production):
-        return "question"
-    if matches_any(scope.stage.namespaces, touch.namespace or ""):
-        return "other"
-    if is_declared and targets:
-        return "question" if any(map(resembles_production, targets)) else "other"
-    return _classify_by_names(touch, job)
+    if _has_unknown_namespace(change):
+        return "unclear"
+    if has_unlisted_target(change):
+        return "unclear" if any(map(resembles_production, list_targets(touch))) else "other"
+    if touch.commits and not has_target_stage(change):
+        return _read_commit(touch, job)
+    if touch.tool in PAGES_TOOLS and not has_target_stage(change):
+        return _read_site(touch, job)
+    if lacks_access(change):
+        is_possible = touch.verb != "migrate" and (change.stage == "production" or is_deployment(touch, job))
+        return "unclear" if is_possible else "other"
+    if touch.tool == "curl" and (sign := _read_request(change)):
+        return sign
+    if _has_copied_name(change):
+        return "unclear"
+    return change.stage or ("unnamed" if is_deployment(touch, job) else "other")
 
 
-def _classify_by_names(touch: Touch, job: JobSigns) -> Status:
-    stage, arguments = _find_target_stage(touch) or job.environment_stage, job.clues(touch.at).arguments
-    if stage is None and touch.tool == "wrangler" and "pages" in arguments and job.is_for_requests:
-        return "other"  # the default branch of the deployment is that of the pull request
-    if stage is None and touch.commits:
-        return _classify_commit(touch, job)
-    if stage is None and touch.tool in PAGES_TOOLS:  # the site can be the application or its documentation
-        is_named = job.named_stages == {"production"} and not any(
-            map(names_documentation, [*job.names, *job.pipeline_names])
-        )
-        is_possible = job.is_releasing and (is_named or not job.is_for_documentation) and not job.is_elsewhere(touch.at)
-        return "other" if not is_possible else "named" if is_named else "unnamed"
-    if stage is None:
-        namespaces = [value for option, value in pairwise(arguments) if option in {"--namespace", "-n"}]
-        is_shown = bool(namespaces) and all("$" not in name and names_other_environment(name) for name in namespaces)
-        stage = job.find_stage(touch.at, has_unknown_value=touch.namespace is None and not is_shown)
-        has_target = touch.verb == "deploy" and bool(list_targets(touch))
-        if stage != "other" and not (has_target or has_access(touch, job)):
-            is_possible = touch.verb != "migrate" and (stage == "production" or is_deployment(touch, job))
-            return "question" if is_possible else "other"
-    if touch.tool == "curl" and touch.verb == "change" and _only_logs_in(arguments):
-        return "other"
-    if stage == "production" and touch.tool == "curl" and not _requests_deployment(touch, job):
-        return "other" if _is_other_work(touch, job) else "question"  # a request can also report an event
-    if stage == "production" and _purges_cdn(arguments) and job.named_stages == {"other"} and not job.has_gate:
-        return "apart"  # stages can share a CDN
-    if stage == "other" and _has_copied_name(touch, job):
-        return "question"
-    if stage is not None:
-        return "named" if stage == "production" else "other"
-    if is_deployment(touch, job):
-        return "unnamed"
-    is_request = touch.tool == "curl" and job.is_releasing and may_deploy_with(touch.credential)
-    return "question" if is_request and not _is_other_work(touch, job) else "other"
+def has_target_stage(change: Change) -> bool:
+    """Return whether the environment, namespace or cluster of a change names a stage."""
+    return any(map(stages_of_name, list_targets(change.touch))) or change.job.environment_stage is not None
 
 
-def _has_copied_name(touch: Touch, job: JobSigns) -> bool:
+def has_listed_stage(change: Change) -> bool:
+    """Return whether `scope.stage` lists the target of a change."""
+    stage, namespace = change.scope.stage, change.touch.namespace or ""
+    is_listed = matches_any(stage.environments, change.touch.environment) and not names_production(namespace)
+    return is_listed or matches_any(stage.namespaces, namespace)
+
+
+def has_unlisted_target(change: Change) -> bool:
+    """Return whether a change has a target, and `scope.production` lists only others."""
+    return has_declared_targets(change.scope) and bool(list_targets(change.touch))
+
+
+def _has_unknown_namespace(change: Change) -> bool:
+    """Return whether a namespace that the files do not contain can decide about a change."""
+    touch, job = change.touch, change.job
+    if touch.namespace is not None:
+        return False
+    is_possible = change.clues.is_possible and (job.context.actions.possible_targets or not job.is_elsewhere(touch.at))
+    return bool(has_declared_targets(change.scope) or touch.commits or is_possible)
+
+
+def deletes_images(change: Change) -> bool:
+    """Return whether a change only cleans up a registry."""
+    is_change = change.touch.verb == "change" and change.touch.tool != "ssh"
+    return is_change and any(names_image_cleanup(name, change.clues.arguments) for name in change.job.names)
+
+
+def has_own_cluster(change: Change) -> bool:
+    """Return whether a change has no credential, and its job starts a cluster."""
+    return change.job.context.actions.has_own_cluster and not list_credentials(change.touch, change.job)
+
+
+def deploys_preview(change: Change) -> bool:
+    """Return whether a change is for one pull request. Cloudflare Pages uses the branch of a pull request by default."""
+    touch, job = change.touch, change.job
+    is_branch = touch.tool == "wrangler" and job.is_for_requests and "pages" in change.clues.arguments
+    is_inferred = not has_declared_targets(change.scope)
+    return (is_branch and not has_target_stage(change)) or (is_inferred and is_preview(touch, job))
+
+
+def lacks_access(change: Change) -> bool:
+    """Return whether a change has neither a known target nor access to another system."""
+    touch = change.touch
+    has_target = has_target_stage(change) or (touch.verb == "deploy" and list_targets(touch))
+    is_known = has_target or change.stage == "other" or touch.commits or touch.tool in PAGES_TOOLS
+    return not (is_known or has_access(touch, change.job))
+
+
+def _has_copied_name(change: Change) -> bool:
     """Return whether only the name of a job indicates another stage, although it deploys releases to an environment."""
+    touch, job = change.touch, change.job
     is_release = touch.verb == "deploy" and bool(job.context.environment) and {"tag", "release"} >= set(job.causes)
-    if not is_release or _find_target_stage(touch) or job.environment_stage:
+    if change.stage != "other" or not is_release or has_target_stage(change):
         return False
     return replace(job, names=[]).find_stage(touch.at) is None
 
 
-def _classify_commit(touch: Touch, job: JobSigns) -> Status:
-    """Classify a commit by the names of its job. Manifests can correct this, in `collect/resolve/commit_targets.py`."""
+def _read_request(change: Change) -> Sign | None:
+    """Return the sign of an HTTP request that is not known to deploy. It can also log in, or report an event."""
+    touch, job = change.touch, change.job
+    if touch.verb == "change" and _only_logs_in(change.clues.arguments):
+        return "other"
+    if change.stage is None:
+        is_open = not is_deployment(touch, job) and job.is_releasing and may_deploy_with(touch.credential)
+    else:
+        is_open = change.stage == "production" and not _requests_deployment(touch, job)
+    return ("other" if is_other_work(touch, job) else "unclear") if is_open else None
+
+
+def _read_site(touch: Touch, job: JobSigns) -> Sign:
+    """Return the sign of a site on GitHub Pages, which can be the application or its documentation."""
+    is_named = job.named_stages == {"production"} and not any(
+        map(names_documentation, [*job.names, *job.pipeline_names])
+    )
+    is_possible = job.is_releasing and (is_named or not job.is_for_documentation) and not job.is_elsewhere(touch.at)
+    return "other" if not is_possible else "production" if is_named else "unnamed"
+
+
+def _read_commit(touch: Touch, job: JobSigns) -> Sign:
+    """Return the sign of a commit. The manifests that it changes count more, see `collect/resolve/commit_targets.py`."""
     commit = touch.commits[0]
     if (list_targets(touch) and not job.has_gate) or commit.repository.endswith(".wiki"):
         return "other"
     names = [*job.clues(touch.at).titles, *job.names, *job.pipeline_names]
     is_named = any(map(names_deployment, names))
     if len(job.named_stages) == 1 and (is_named or touch.images) and not job.has_gate:
-        return "named" if job.named_stages == {"production"} else "other" if job.is_elsewhere(touch.at) else "unnamed"
+        return (
+            "production" if job.named_stages == {"production"} else "other" if job.is_elsewhere(touch.at) else "unnamed"
+        )
     is_other = job.named_stages == {"other"} or (job.branches and all(map(names_other_environment, job.branches)))
     if (is_other and job.is_elsewhere(touch.at)) or (publishes_documentation(job) and not touch.images):
-        return "unlikely"
+        return "unclear"
     has_manifests = touch.images or any(file.endswith((".yaml", ".yml")) for file in commit.files)
     may_deploy = is_named or has_manifests or job.has_gate or may_be_deployed(commit.repository)
-    return "unnamed" if may_deploy or "production" in job.named_stages else "unlikely"
-
-
-def _purges_cdn(arguments: list[str]) -> bool:
-    words = set(arguments[:5])
-    is_cdn = not words.isdisjoint({"afd", "cdn", "cloudfront", "url-maps"})
-    return is_cdn and not words.isdisjoint({"create-invalidation", "invalidate-cdn-cache", "purge"})
+    return "unnamed" if may_deploy or "production" in job.named_stages else "unclear"
 
 
 def _only_logs_in(arguments: list[str]) -> bool:
@@ -225,7 +242,7 @@ def _only_logs_in(arguments: list[str]) -> bool:
     return bool(urls) and all(map(_LOGIN_URL.search, urls))
 
 
-def _is_other_work(touch: Touch, job: JobSigns) -> bool:
+def is_other_work(touch: Touch, job: JobSigns) -> bool:
     """Return whether the name of a step or job shows that a change is no deployment."""
     return any(
         names_other_work(name) or names_maintenance(name) for name in job.clues(touch.at).titles + job.telling_names
@@ -239,8 +256,43 @@ def _requests_deployment(touch: Touch, job: JobSigns) -> bool:
     return touch.verb == "deploy" or bool(touch.environment) or any(map(names_deployment, names))
 
 
-def _find_target_stage(touch: Touch) -> Stage | None:
-    """Return what the names of a target indicate. Staging can use a cluster that is named after production."""
-    stages = stages_of_name(touch.environment) | stages_of_name(touch.namespace or "")
-    stages = stages or stages_of_name(touch.cluster)
-    return "production" if "production" in stages else "other" if stages else None
+def ignore_weak_words(changes: list[Change]) -> list[Change]:
+    """Return the changes of a repository in which all names suggest other stages, without the words that have a second
+    meaning. "Deploy Stage" can name a phase of the pipeline, and `demo` a product."""
+    jobs = {change.job.identity: change for change in changes}.values()
+    renamed = [(each.job, replace(each.job, names=[_PHASE.sub("", name) for name in each.job.names])) for each in jobs]
+    changes = [replace(change, job=job) for job, phase in renamed for change in read_changes(phase, changes[0].scope)]
+    return [replace(change, sign=_read_only_target(change)) for change in changes]
+
+
+def _read_only_target(change: Change) -> Sign:
+    touch, job = change.touch, change.job
+    if change.sign != "other" or touch.verb != "deploy" or not job.is_releasing or change.declaration:
+        return change.sign
+    if touch.environment == job.default_branch and stages_of_arguments(change.clues.settings) == {"production"}:
+        return "unnamed"  # the only environment is named after the default branch
+    names = list(filter(stages_of_name, list_targets(touch)))
+    if not names and _has_stage_only_in_domain(touch, job):
+        return "unnamed"
+    is_product = bool(names) and all(map(may_be_product_name, names))
+    if not names and "other" not in {stage for name in job.pipeline_names for stage in stages_of_title(name)}:
+        words = [word for word in change.clues.arguments if stages_of_arguments([word])]
+        is_product = bool(words) and all(
+            NAME.fullmatch(word) and not ends_with_other_environment(word) for word in words
+        )
+    if touch.environment or not is_product:
+        return "other"
+    return "unnamed" if names or job.named_stages == {"production"} else "unclear"
+
+
+def _has_stage_only_in_domain(touch: Touch, job: JobSigns) -> bool:
+    """Return whether only the registered domain in a URL names another stage. It can be the name of the owner."""
+    clues = job.clues(touch.at)
+    renamed = replace(clues, arguments=[_DOMAIN.sub(_remove_domain, word) for word in clues.arguments])
+    context = replace(job.context, actions=Actions(clues={touch.at: renamed}))
+    return renamed != clues and replace(job, context=context).find_stage(touch.at) is None
+
+
+def _remove_domain(url: re.Match[str]) -> str:
+    """Return the start of a URL without its registered domain, unless the domain has a word such as `staging`."""
+    return url[1] if DISTINCT_WORDS.isdisjoint(split_words(url[2])) else url[0]

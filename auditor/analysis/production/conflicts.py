@@ -1,67 +1,109 @@
-"""Record a question for a job that does not count as production, although one of its commands points there."""
+"""Find the changes whose sign is contradicted by another name in their job or pipeline."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-
-from auditor.analysis.production.changes import has_declared_targets, is_deployment
-from auditor.analysis.production.questions import record_possible_change, record_question
+from auditor.analysis.production.changes import (
+    Change,
+    has_declared_targets,
+    has_production_credential,
+    is_deployment,
+    list_credentials,
+)
+from auditor.analysis.production.classification import NAME, deletes_images, is_other_work
+from auditor.analysis.production.other_stages import is_preview
 from auditor.analysis.production.signs import JobSigns
-from auditor.analysis.scope.declared import on_production
+from auditor.analysis.scope.declared import list_targets
+from auditor.analysis.tools.loading import is_deployment_tool
 from auditor.analysis.vocabulary.purposes import (
-    names_backup,
+    Stage,
     names_other_work,
-    names_test,
     stages_of_arguments,
     stages_of_name,
-    stages_of_secret,
+    stages_of_title,
 )
-from auditor.analysis.vocabulary.secrets import may_deploy_with, names_database_login
-from auditor.analysis.vocabulary.stages import mentions_production
-from auditor.model.configuration import Scope
-from auditor.model.facts.actions import Touch, UnknownCommand
+from auditor.analysis.vocabulary.stages import ends_with_other_environment, mentions_production, names_production
+from auditor.model.facts.actions import Touch
+from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
 
+_REGISTRIES = frozenset({"acr", "artifacts", "codeartifact", "ecr", "ecr-public", "registry"})
+_UPLOADS_INSTALLER = compile_lazily(
+    r"(?i)\b(?:gsutil|s3|storage) cp (?:(?!://| -).){0,300}"
+    r"(?:\.(?:aab|apk|appimage|dmg|ipa|msix?|pkg|vsix)|(?:installer|setup)[^/]{0,80}\.(?:exe|run)) (?:\$|gs://|s3://)"
+)
 _BUILD_MODE = compile_lazily(r"^--prod|\.env\.prod|\$")
 """Words that name production in other stages too, or whose value is unknown."""
 _BUILD_OPTION = compile_lazily(r"--build-target")
 _ANGULAR_OPTION = compile_lazily(r"--build-target|--configuration")
-_SCRIPT = compile_lazily(r"\.(?:[cm]?[jt]s|php|py|rb|sh)(?: |$)")
 
 
-def ask_about_conflicts(jobs: Sequence[JobSigns], scope: Scope) -> None:
-    """Record a question for each job that deploys to production from another environment, or runs a task with the
-    credential of a production database. Declared targets do not show which database a secret belongs to."""
-    for job in jobs:
-        actions = job.context.actions
-        if not (actions.touches or actions.unknown_effects or job.context.environment):
-            continue
-        changes = [touch for touch in actions.touches if touch.verb != "observe"]
-        is_asked = job.question or not actions.unknown_lists.keys().isdisjoint({"touches", "touches.production"})
-        if is_asked or job.declaration(scope) or any(on_production(touch, scope) for touch in changes):
-            continue
-        if stages_of_name(job.context.environment) == {"other"}:
-            if not has_declared_targets(scope):
-                _ask_about_arguments(job, changes)
-        elif not (changes or actions.has_services) and _is_task(job):
-            _ask_about_database(job)
+def has_production_job_name(change: Change) -> bool:
+    """Return whether a deployment has no target, and its job is named after production, unlike its pipeline."""
+    touch, job = change.touch, change.job
+    is_named = any(stages_of_title(name) == {"production"} for name in job.names) and _find_pipeline_stages(job) != {
+        "other"
+    }
+    return (
+        is_named
+        and is_deployment(touch, job)
+        and not (list_targets(touch) or change.declaration or deletes_images(change))
+    )
 
 
-def _is_task(job: JobSigns) -> bool:
-    return {"manual", "schedule"} >= set(job.causes) or _is_for_other_events(job)
+def has_production_pipeline_name(change: Change) -> bool:
+    """Return whether a job deploys releases in a pipeline that is named after production."""
+    is_release = change.touch.verb == "deploy" and change.job.is_releasing and not change.declaration
+    return is_release and not has_declared_targets(change.scope) and _find_pipeline_stages(change.job) == {"production"}
 
 
-def _is_for_other_events(job: JobSigns) -> bool:
-    """Return whether only events such as a comment or a label on an issue start a job."""
-    return not job.is_releasing and {"call", "pull_request", "schedule"}.isdisjoint(job.causes)
+def _find_pipeline_stages(job: JobSigns) -> set[Stage]:
+    return {stage for name in job.pipeline_names for stage in stages_of_title(name)}
 
 
-def _ask_about_arguments(job: JobSigns, changes: list[Touch]) -> None:
-    for touch in changes:
-        if not touch.commits and is_deployment(touch, job) and _names_only_production(touch, job):
-            reason = f"The job uses environment `{job.context.environment}`, but `{touch.tool}` names production."
-            record_possible_change(job, touch, reason)
-            return
+def confirms_pipeline_name(change: Change) -> bool:
+    """Return whether a credential or branch also names production, or the other stage is no clear target. A promotion can
+    name its source, the names of variables are often copied, and a word within a name can belong to the product."""
+    touch, job, clues = change.touch, change.job, change.clues
+    has_branch = all(map(names_production, job.branches or [job.default_branch])) and not list_targets(touch)
+    is_promotion = any(title.startswith("promote ") and " to " not in title for title in map(str.lower, clues.titles))
+    words = [word for word in (*clues.arguments, *clues.settings) if stages_of_arguments([word]) == {"other"}]
+    names = [*list_targets(touch), *NAME.findall(" ".join(map(mask_references, words)))]
+    is_other = any(stages_of_title(title) == {"other"} for title in (*clues.titles, *job.names))
+    is_other |= any(map(ends_with_other_environment, names))
+    return has_production_credential(touch, job) or has_branch or is_promotion or not is_other
+
+
+def is_unexplained(change: Change) -> bool:
+    """Return whether a job without deployments restarts a service, or changes a cloud or platform for a release, and
+    no name shows the purpose or the target."""
+    touch, job, arguments = change.touch, change.job, change.clues.arguments
+    if touch.verb != "change" or change.declaration or has_declared_targets(change.scope) or change.stage == "other":
+        return False
+    if job.is_elsewhere(touch.at) or any(is_deployment(each, job) for each in job.context.actions.touches):
+        return False
+    is_restart = not {"ps:restart", "restart"}.isdisjoint(arguments) and is_deployment_tool(touch.tool)
+    is_restart &= not (job.is_for_requests or is_preview(touch, job) or any(map(names_other_work, job.telling_names)))
+    is_for_packages = bool(job.context.actions.uploads) or not _REGISTRIES.isdisjoint(arguments)
+    is_for_packages |= _UPLOADS_INSTALLER.search(" ".join([touch.tool, *arguments])) is not None
+    is_release = job.is_releasing and not (touch.tool == "curl" or is_for_packages or is_other_work(touch, job))
+    return (is_restart or is_release) and bool(list_credentials(touch, job))
+
+
+def purges_shared_cdn(change: Change) -> bool:
+    """Return whether a job for another stage clears the cache of a CDN, which stages can share."""
+    words = set(change.clues.arguments[:5])
+    is_cdn = not words.isdisjoint({"afd", "cdn", "cloudfront", "url-maps"})
+    is_purge = not words.isdisjoint({"create-invalidation", "invalidate-cdn-cache", "purge"})
+    return is_cdn and is_purge and change.job.named_stages == {"other"} and not change.job.has_gate
+
+
+def has_production_arguments(change: Change) -> bool:
+    """Return whether a job has the environment of another stage, but a deployment names only production."""
+    touch, job = change.touch, change.job
+    if stages_of_name(job.context.environment) != {"other"} or change.declaration or has_declared_targets(change.scope):
+        return False
+    is_asked = "touches" in job.context.actions.unknown_lists
+    return not (is_asked or touch.commits) and is_deployment(touch, job) and _names_only_production(touch, job)
 
 
 def _names_only_production(touch: Touch, job: JobSigns) -> bool:
@@ -75,25 +117,3 @@ def _names_only_production(touch: Touch, job: JobSigns) -> bool:
     others = (word for before, word in pairs if not (option.fullmatch(before) or option.match(word)))
     words = (word if word[:1] == "-" or mentions_production(word) else "" for word in others)
     return bool(stages_of_arguments("" if _BUILD_MODE.search(word) else word for word in words))
-
-
-def _ask_about_database(job: JobSigns) -> None:
-    for effect in reversed(job.context.actions.unknown_effects):
-        for secret in sorted(job.clues(effect.at).credentials):
-            is_for_database = names_database_login(secret) or "SERVICE_ROLE" in secret.upper()
-            if is_for_database and may_deploy_with(secret) and _may_write(effect, secret, job):
-                record_question(job, job.ask(f"{effect.message}, and the job receives {secret}", effect.at))
-                return
-
-
-def _may_write(effect: UnknownCommand, secret: str, job: JobSigns) -> bool:
-    """Return whether a command may change the production database. A script such as `fetch.py` can store its results.
-    A secret without a stage counts only for scheduled tasks and those for issues, if their names show no other work."""
-    names = [effect.command, *job.clues(effect.at).titles, *job.telling_names]
-    if "@" in effect.command.partition(" ")[0] or any(names_test(name) or names_backup(name) for name in names):
-        return False
-    if stages := stages_of_secret(secret):
-        is_task = _SCRIPT.search(effect.command) is not None or not names_other_work(effect.command)
-        return stages == {"production"} and is_task
-    is_task = "schedule" in job.causes or _is_for_other_events(job)
-    return is_task and not (job.is_elsewhere(effect.at) or any(map(names_other_work, names)))

@@ -32,7 +32,7 @@ def mark_other_options(changes: Sequence[Change], scope: Scope) -> list[Assumed]
         return []
     fixed = [change for change in changes if _is_fixed_production(change, scope)]
     targets = {name.lower() for change in fixed for name in list_targets(change.touch)}
-    named = [change for change in fixed if change.status != "unnamed"]
+    named = [change for change in fixed if change.sign != "unnamed"]
     keys = {name for change in named for name in list_credentials(change.touch, change.job)}
     declared = [*scope.production.environments, *scope.production.namespaces, *scope.production.clusters]
     parts = targets | {part for name in targets for part in re.split(r"[-_.]", name)}
@@ -76,22 +76,33 @@ def _list_changed(touch: Touch) -> list[str]:
 def _is_fixed_production(change: Change, scope: Scope) -> bool:
     """Return whether a change has a fixed target, and is named production or made only for releases."""
     job, touch = change.job, change.touch
-    if job.selection is not None or touch.verb == "observe" or touch.commits or not list_targets(touch):
+    if (
+        job.selection is not None
+        or change.is_side_site
+        or touch.verb == "observe"
+        or touch.commits
+        or not list_targets(touch)
+    ):
         return False
     is_release = not {"tag", "release"}.isdisjoint(job.causes) and {"tag", "release", "manual"}.issuperset(job.causes)
-    return change.status in {"declared", "named"} or (
-        change.status == "unnamed" and (is_release or on_production(touch, scope))
+    return change.sign in {"declared", "production"} or (
+        change.sign == "unnamed" and (is_release or on_production(touch, scope))
     )
 
 
-def apply_selection(change: Change) -> Change:
-    """Return a change with another status if only options for other environments cause it."""
+def is_other_option(change: Change) -> bool:
+    """Return whether the target of a change is an option for another environment."""
     selection, targets = change.job.selection, list_targets(change.touch)
-    if selection is None or change.status not in {"named", "unnamed"}:
-        return change
-    if selection.is_elsewhere:
-        is_certain = all(names_other_environment(name) or name in {"alpha", "beta"} for name in selection.secrets)
-        is_certain = is_certain or selection.omits_production
-        return change._replace(status="apart" if is_certain else "unlikely") if change.status == "unnamed" else change
-    is_other = not selection.others.isdisjoint(targets) and not any(map(names_production, targets))
-    return change._replace(status="other") if is_other else change
+    if selection is None or selection.is_elsewhere or change.sign not in {"production", "unnamed"}:
+        return False
+    return not selection.others.isdisjoint(targets) and not any(map(names_production, targets))
+
+
+def has_only_other_options(change: Change, *, is_certain: bool) -> bool:
+    """Return whether only options for other environments start an unnamed deployment. `is_certain`: their names show
+    this, or another job offers production in addition."""
+    selection = change.job.selection
+    if selection is None or change.sign != "unnamed" or not selection.is_elsewhere:
+        return False
+    are_named = all(names_other_environment(name) or name in {"alpha", "beta"} for name in selection.secrets)
+    return not is_certain or are_named or selection.omits_production

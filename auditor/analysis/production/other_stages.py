@@ -7,7 +7,6 @@ from itertools import pairwise
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.operations import mark_stored_archives
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.scope.declared import list_targets, on_production
 from auditor.analysis.steps.effects.clues import MAX_ARGUMENTS
@@ -122,7 +121,7 @@ def publishes_documentation(job: JobSigns) -> bool:
 def remove_weak_signs(jobs: Sequence[JobSigns], *, has_declared_targets: bool) -> set[tuple[str, At]]:
     """Remove what suggests production from the changes of jobs that are named after another purpose. A setting such as
     `PROD_CLIENT_ID` gives no access, and each project of a host has a main site, also the one for staging. Return
-    the job and location of each deployment to such a site, and of each upload that another job deploys."""
+    the job and location of each deployment to such a site."""
     jobs = [job for job in jobs if job.context.actions.touches]
     for job in jobs:
         job.context.actions.touches[:] = [_apply_site_stage(touch, job) for touch in job.context.actions.touches]
@@ -133,7 +132,7 @@ def remove_weak_signs(jobs: Sequence[JobSigns], *, has_declared_targets: bool) -
         for touch in () if job.identity in side_ids else job.context.actions.touches:
             if touch.verb == "deploy" and not job.is_elsewhere(touch.at, touch.environment):
                 sites.setdefault(_describe_site(touch, job), set()).add(_find_project(touch, job))
-    side_sites = set() if has_declared_targets else mark_stored_archives(jobs)
+    side_sites = set()
     for job in side_jobs:
         touches = job.context.actions.touches
         for index, touch in enumerate(touches):

@@ -7,8 +7,11 @@ from itertools import islice
 
 from msgspec.structs import replace
 
-from auditor.analysis.production.changes import Change
+from auditor.analysis.production.changes import PAGES_TOOLS, Change, is_deployment
+from auditor.analysis.production.comparison import Repository
+from auditor.analysis.production.other_stages import are_side_branches, publishes_documentation
 from auditor.analysis.production.signs import JobSigns
+from auditor.analysis.production.unread_steps import has_unread_deployment
 from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.steps.images.passed_tags import find_requested_tag
 from auditor.analysis.vocabulary.purposes import names_deployment, names_publication
@@ -41,9 +44,49 @@ def list_jobs_without_handover(jobs: Sequence[JobSigns]) -> list[JobSigns]:
     return [job for job in jobs if job.context.environment or job.identity not in followed]
 
 
-def record_pushed_image(job: JobSigns) -> range:
-    """Record the deployment of an image that a job pushes for its own organization, in a repository without other
-    deployments. Return the positions of the new changes."""
+def list_pulled_images(repository: Repository, scope: Scope) -> list[Change]:
+    """Record and return the deployments of pushed images, if the repository deploys nothing else. The answer to the
+    question about another job keeps them."""
+    changes = (each for each in repository.changes if each.touch.tool not in PAGES_TOOLS)
+    deployments = (each for each in changes if each.touch.verb == "deploy" or repository.is_open(each))
+    if any(_may_use_image(each) or not _is_answer(each) for each in deployments):
+        return []
+    doubted = (job.context.actions for job in repository.jobs if "touches" in job.context.actions.unknown_lists)
+    if any(effect.runs == "deployment" for actions in doubted for effect in actions.unknown_effects):
+        return []
+    jobs = (job for job in list_jobs_without_handover(repository.jobs) if _is_release(job, scope))
+    return [change for job in jobs for change in _record_pushed_image(job, scope)]
+
+
+def _is_answer(change: Change) -> bool:
+    """Return whether a change is production only because `scope.production.jobs` lists its job. A deployment that
+    `auditor` finds without this entry ends the assumption in both cases."""
+    touch, job = change.touch, change.job
+    if change.declaration != "production" or change.is_in_scope:
+        return False
+    if touch.commits:
+        return job.named_stages != {"production"}
+    if touch.unread:
+        is_named_call = job.is_unread_deployment and any(map(names_deployment, [*job.names, *job.pipeline_names]))
+        return not (is_named_call or has_unread_deployment(job))
+    return not is_deployment(touch, job)
+
+
+def _may_use_image(change: Change) -> bool:
+    """Return whether a change may deploy a pushed image, so that the push itself is no deployment."""
+    touch, job = change.touch, change.job
+    is_pushed = job.context.actions.publishes or any(each.pushed_images for each in job.context.earlier_jobs.values())
+    return bool(touch.commits or touch.images or is_pushed) or any(map(names_deployment, job.names))
+
+
+def _is_release(job: JobSigns, scope: Scope) -> bool:
+    """Return whether a job runs for the default branch, a release branch, a tag, a release or a manual start."""
+    is_other = are_side_branches(job.branches) or job.is_for_feature_branches or job.named_stages == {"other"}
+    return job.is_releasing and not (is_other or job.declaration(scope) or publishes_documentation(job))
+
+
+def _record_pushed_image(job: JobSigns, scope: Scope) -> list[Change]:
+    """Record and return the deployment of an image that a job pushes for its own organization."""
     context = job.context
     touches, first = context.actions.touches, len(context.actions.touches)
     images = [image for image in context.actions.publishes if not names_other_environment(image.tag)]
@@ -55,12 +98,12 @@ def record_pushed_image(job: JobSigns) -> range:
         record_touch(
             context, image.at, "deploy", PULLED_IMAGE, credentials=credentials, images=[setting], platform="containers"
         )
-    return range(first, len(touches))
+    return [Change(job, number, touches[number], scope) for number in range(first, len(touches))]
 
 
-def record_moved_tags(jobs: Sequence[JobSigns], production: Sequence[Change], scope: Scope) -> Iterator[JobSigns]:
+def record_moved_tags(jobs: Sequence[JobSigns], production: Sequence[Change], scope: Scope) -> Iterator[Change]:
     """Record a change of production for each job that only copies an image of an earlier run to a mutable tag which
-    production runs. Yield these jobs."""
+    production runs. Yield these changes."""
     for job in jobs:
         context, actions = job.context, job.context.actions
         copies = [each for each in actions.publishes if each.tag_kind == "moving" and each.source.kind == "tag"]
@@ -71,8 +114,7 @@ def record_moved_tags(jobs: Sequence[JobSigns], production: Sequence[Change], sc
         moved = (each for each in copies if any(_pulls(change, each, job) for change in production))
         for image in islice(moved, 1):
             record_touch(context, image.at, "change", PULLED_IMAGE, credentials=_list_push_credentials(job))
-            actions.touches[:] = [replace(touch, production="assumed") for touch in actions.touches]
-            yield job
+            yield from (Change(job, number, touch, scope) for number, touch in enumerate(actions.touches))
 
 
 def _pulls(change: Change, image: Publish, publisher: JobSigns) -> bool:

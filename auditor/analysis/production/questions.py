@@ -6,11 +6,11 @@ the job. The other controls have no result for it if another job deploys.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Container, Sequence
+from collections.abc import Container, Sequence
 
-from auditor.analysis.production.changes import has_declared_targets
+from auditor.analysis.production.changes import PAGES_TOOLS, Change, has_declared_targets
+from auditor.analysis.production.comparison import Repository
 from auditor.analysis.production.pushed_images import list_jobs_without_handover
-from auditor.analysis.production.side_work import is_side_work
 from auditor.analysis.production.signs import JobSigns, Question
 from auditor.analysis.production.unread_purposes import is_production_deployment
 from auditor.analysis.scope.declared import list_targets
@@ -19,22 +19,33 @@ from auditor.analysis.steps.context import UnknownList
 from auditor.analysis.steps.effects.clues import list_settings
 from auditor.analysis.steps.job_fields import find_unknown_publication
 from auditor.analysis.vocabulary.purposes import (
+    names_backup,
+    names_cleanup,
     names_deployment,
     names_other_work,
     names_start_of_deployment,
+    names_test,
     stages_of_arguments,
+    stages_of_name,
+    stages_of_secret,
     stages_of_title,
 )
-from auditor.analysis.vocabulary.secrets import is_for_image_registry
-from auditor.analysis.vocabulary.stages import names_other_environment, names_production
+from auditor.analysis.vocabulary.secrets import is_for_image_registry, may_deploy_with, names_database_login
+from auditor.analysis.vocabulary.stages import (
+    names_other_environment,
+    names_production,
+    resembles_production,
+    undeclared_reason,
+)
 from auditor.model.configuration import Scope
-from auditor.model.facts.actions import PossibleChange, Touch
+from auditor.model.facts.actions import PossibleChange, Touch, UnknownCommand
 from auditor.model.place import At
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
 from auditor.readers.text.regex import compile_lazily
 
 _POSSIBLE_CHANGES: dict[str, PossibleChange] = {"deploy": "deploy", "migrate": "migrate"}
+_SCRIPT = compile_lazily(r"\.(?:[cm]?[jt]s|php|py|rb|sh)(?: |$)")
 _CONFIGURATIONS = (".hcl", ".json", ".toml", ".yaml", ".yml")
 _IMAGE_BUILD = compile_lazily(r"(?im)^[^#\n]{0,500}?(?:(?:container|docker)file|\bdocker\b(?![./-]))")
 
@@ -88,16 +99,6 @@ def limit_unread_steps(jobs: Sequence[JobSigns], scope: Scope, *, has_deployment
         if job.identity not in kept:
             unknown = job.context.actions.unknown_lists
             unknown["touches.production"] = unknown.pop("touches")
-
-
-def dismiss_side_jobs(jobs: Sequence[JobSigns], production_credentials: Collection[str]) -> list[JobSigns]:
-    """Remove the question about each job whose unknown commands nothing connects with production. Return these jobs."""
-    doubted = filter(_has_only_doubted_steps, jobs)
-    dismissed = [job for job in doubted if all(is_side_work(job, at, production_credentials) for at in job.doubted)]
-    for job in dismissed:
-        del job.context.actions.unknown_lists["touches"]
-        job.context.actions.possible_changes = []
-    return dismissed
 
 
 def ask_about_images(jobs: Sequence[JobSigns]) -> None:
@@ -250,3 +251,89 @@ def _has_only_doubted_steps(job: JobSigns) -> bool:
 def _can_deploy(job: JobSigns) -> bool:
     changes = job.context.actions.possible_changes
     return not changes or "deploy" in changes
+
+
+def ask_about_databases(jobs: Sequence[JobSigns], scope: Scope) -> None:
+    """Record a question for each job that only runs a task with the credential of a production database. Declared targets
+    do not show which database a secret belongs to."""
+    for job in (job for job in jobs if job.context.actions.unknown_effects):
+        actions = job.context.actions
+        is_explained = actions.has_services or any(touch.verb != "observe" for touch in actions.touches)
+        if is_explained or job.question or "touches" in actions.unknown_lists or job.declaration(scope):
+            continue
+        is_task = {"manual", "schedule"} >= set(job.causes) or _is_for_other_events(job)
+        if is_task and stages_of_name(job.context.environment) != {"other"}:
+            _ask_about_database(job)
+
+
+def _is_for_other_events(job: JobSigns) -> bool:
+    """Return whether only events such as a comment or a label on an issue start a job."""
+    return not job.is_releasing and {"call", "pull_request", "schedule"}.isdisjoint(job.causes)
+
+
+def _ask_about_database(job: JobSigns) -> None:
+    for effect in reversed(job.context.actions.unknown_effects):
+        for secret in sorted(job.clues(effect.at).credentials):
+            is_for_database = names_database_login(secret) or "SERVICE_ROLE" in secret.upper()
+            if is_for_database and may_deploy_with(secret) and _may_write(effect, secret, job):
+                record_question(job, job.ask(f"{effect.message}, and the job receives {secret}", effect.at))
+                return
+
+
+def _may_write(effect: UnknownCommand, secret: str, job: JobSigns) -> bool:
+    """Return whether a command may change the production database. A script such as `fetch.py` can store its results.
+    A secret without a stage counts only for scheduled tasks and those for issues, if their names show no other work."""
+    names = [effect.command, *job.clues(effect.at).titles, *job.telling_names]
+    if "@" in effect.command.partition(" ")[0] or any(names_test(name) or names_backup(name) for name in names):
+        return False
+    if stages := stages_of_secret(secret):
+        is_task = _SCRIPT.search(effect.command) is not None or not names_other_work(effect.command)
+        return stages == {"production"} and is_task
+    is_task = "schedule" in job.causes or _is_for_other_events(job)
+    return is_task and not (job.is_elsewhere(effect.at) or any(map(names_other_work, names)))
+
+
+def is_one_question(change: Change, repository: Repository) -> bool:
+    """Return whether a change with an unknown target gives only one question. Unless other jobs change production, the
+    controls for deployments would then have no result at all."""
+    touch, job = change.touch, change.job
+    if (
+        not repository.is_complete
+        or change.is_in_scope
+        or has_declared_targets(change.scope)
+        or _commits_manifests(job)
+    ):
+        return False
+    if job.context.identity_tokens:  # a gocdnext server does not show them, so its results depend on this change
+        return False
+    is_likely = bool(touch.images and job.is_releasing) or job.find_stage(touch.at) == "production"
+    if touch.namespace is None and is_likely:  # only an unknown value separates it from a production deployment
+        return False
+    is_cleanup = touch.verb == "change" and not job.runs_for_pushes and any(map(names_cleanup, job.names))
+    return repository.has_named or bool(repository.assumed) or is_cleanup
+
+
+def _commits_manifests(job: JobSigns) -> bool:
+    """Return whether a job may commit to a GitOps repository, whose manifests can show the target."""
+    touches = job.context.actions.touches
+    return any(touch.images or commit.repository.count("/") < 2 for touch in touches for commit in touch.commits)
+
+
+def describe_doubt(touch: Touch, job: JobSigns) -> str:
+    """Return why the target of a change is unknown."""
+    targets = list_targets(touch)
+    if touch.namespace is None and job.clues(touch.at).is_possible and touch.tool != "curl":
+        return f"A condition with an unknown result decides whether `{touch.tool}` changes production."
+    if touch.namespace is None:
+        return "The namespace is set by a value that the files do not contain."
+    if touch.commits and touch.commits[0].repository:
+        return f"It is unknown whether the commit to {touch.commits[0].repository} changes production."
+    if touch.tool in PAGES_TOOLS:
+        return "It is unknown whether the site on GitHub Pages is production or only documentation."
+    if name := next(filter(resembles_production, targets), ""):
+        return undeclared_reason(name)
+    if touch.tool == "curl" and not targets:
+        return "It is unknown whether the request with `curl` changes production."
+    if targets:
+        return f"It is unknown whether `{targets[0]}`, which `{touch.tool}` changes, is production."
+    return f"It is unknown whether `{touch.tool}` changes production, because no name shows its target."

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from typing import Literal, NamedTuple
 
 from msgspec import Struct
@@ -24,10 +24,12 @@ from auditor.analysis.vocabulary.purposes import (
 )
 from auditor.analysis.vocabulary.secrets import is_for_infrastructure
 from auditor.analysis.vocabulary.stages import has_production_twin, names_stage, production_counterparts
+from auditor.analysis.vocabulary.words import split_words, translate
 from auditor.model.configuration import Scope
 from auditor.model.evidence import Assumed, declare_job
 from auditor.model.place import At
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.text_cache import cache_by_arguments
 
 TYPED_COMMAND = "a command from an input"
 """The tool of a change whose command the person who starts the job types."""
@@ -42,6 +44,24 @@ _REQUEST_VALUE = compile_lazily(
     r"(?:-[\w-]+=)?\$\{\{ *github\.(?:event\.(?:number|pull_request\.[\w.]+)|head_ref) *\}\}"
 )
 _RELEASING = frozenset({"manual", "push", "tag", "upstream", "poll", "dispatch", "release"})
+
+
+class Word(NamedTuple):
+    """The word that decides about a change, as in `ProductionReason`."""
+
+    text: str = ""
+    found_in: str = ""
+    at: At | None = None
+
+
+class _Names(NamedTuple):
+    """The names of one type around a command."""
+
+    stages: set[Stage]
+    """The stages that they indicate."""
+    found_in: str
+    texts: Iterable[str] = ()
+    read: Callable[[str], set[Stage]] = stages_of_name
 
 
 class Question(NamedTuple):
@@ -87,6 +107,8 @@ class JobSigns(Struct, kw_only=True):
     own_names: Collection[str] = ()
     """The ID and title of the job, if another job calls it."""
     pipeline_names: list[str]
+    locations: Mapping[str, At] = {}
+    """A value of `ProductionReason.found_in` -> its location. Other words have the location of their command."""
     is_called_for_other_stage: bool = False
     """Whether the inputs from its caller name another stage. They count more than the names of the pipeline."""
     causes: Collection[str]
@@ -264,15 +286,31 @@ class JobSigns(Struct, kw_only=True):
         The nearest name decides. If names indicate both kinds and no other name decides, production counts.
         `has_unknown_value`: the target can have another value than those in the arguments.
         """
-        is_mixed = False
-        for stages in self._list_stages(at, has_unknown_value=has_unknown_value):
-            if len(stages) == 1:
-                return min(stages)
-            is_mixed |= bool(stages)
-        return "production" if is_mixed else None
+        return self.find_stage_word(at, has_unknown_value=has_unknown_value)[0]
 
-    def _list_stages(self, at: At, *, has_unknown_value: bool) -> Iterator[set[Stage]]:
-        """Yield the kinds of environments that each name around a command indicates, the nearest first."""
+    def find_stage_word(self, at: At, *, has_unknown_value: bool = False) -> tuple[Stage | None, Word]:
+        """Return the result of `find_stage`, and the word that causes it."""
+        found = None
+        for names in self._list_names(at, has_unknown_value=has_unknown_value):
+            if len(names.stages) == 1:
+                found = names
+                break
+            found = found or (names if names.stages else None)
+        if found is None:
+            return None, Word()
+        stage: Stage = "production" if "production" in found.stages else "other"
+        text = next((text for text in found.texts if stage in found.read(text)), "")
+        return stage, Word(find_word(text, stage), found.found_in, self.locations.get(found.found_in, at))
+
+    def find_named_word(self, stage: Stage) -> Word:
+        """Return the word for a stage in the names of the job, or else in those of its pipeline."""
+        for found_in, names in (("job name", self.names), ("pipeline name", self.pipeline_names)):
+            for name in (name for name in names if stage in stages_of_title(name)):
+                return Word(find_word(name, stage), found_in, self.locations.get(found_in))
+        return Word()
+
+    def _list_names(self, at: At, *, has_unknown_value: bool) -> Iterator[_Names]:
+        """Yield the names around a command, the nearest first."""
         clues = self.clues(at)
         comparison = _COMPARISON if self.is_for_requests else _EXCLUSION
         arguments = [comparison.sub("", word) if "=" in word else word for word in clues.arguments]
@@ -281,34 +319,54 @@ class JobSigns(Struct, kw_only=True):
         if "pm2" in arguments[:2] and self.named_stages == {"other"}:  # staging also runs Node.js in this mode
             arguments = [word for word in arguments if word != "production"]
 
-        def find_certain(words: Iterable[str]) -> set[Stage]:
+        def read_values(found_in: str, words: list[str]) -> _Names:
             stages = stages_of_arguments(words)
             is_doubtful = "other" in stages and (has_unknown_value or _has_counterpart(clues.variants))
-            return stages - {"other"} if is_doubtful else stages
+            return _Names(
+                stages - {"other"} if is_doubtful else stages, found_in, words, lambda word: stages_of_arguments([word])
+            )
 
-        yield find_certain(_IMAGE_TAG.sub("", word) if "-$" in word else word for word in arguments)
+        def read_lists(found_in: str, names: Collection[str]) -> _Names:
+            return _Names(_agree(list(map(stages_of_name, names))), found_in, names)
+
+        yield read_values("arguments", [_IMAGE_TAG.sub("", word) if "-$" in word else word for word in arguments])
         logins = [login.role for login in self.context.actions.logins]
-        yield {"other"} if clues.roles and all(has_production_twin(role, logins) for role in clues.roles) else set()
+        if clues.roles and all(has_production_twin(role, logins) for role in clues.roles):
+            yield _Names({"other"}, "cloud role", sorted(clues.roles))
         keys = [stages_of_secret(name) for name in clues.credentials if is_for_infrastructure(name)]
-        has_copied_title = _agree(keys) == {"other"} and self.named_stages == {"other"}
-        yield set() if has_copied_title else _unite(map(stages_of_title, clues.titles))
+        if not (_agree(keys) == {"other"} and self.named_stages == {"other"}):  # otherwise, the title is a copy
+            yield _Names(_unite(map(stages_of_title, clues.titles)), "step name", clues.titles, stages_of_title)
         choices = () if self.context.environment in self.choices else self.choices  # it is the selected option
         has_branch = any("ref_name" in word.lower() for word in arguments)  # the branch selects the target
-        yield _unite(map(stages_of_name, [*choices, *(self.branches if has_branch else ())])) & {"production"}
-        yield _unite(map(stages_of_title, self.names))
-        yield find_certain(clues.settings)
-        roles = self._find_role_stages(at)
-        yield roles & {"other"}  # a pipeline for staging can also read from production
-        yield self._find_pipeline_stages()
-        yield find_certain(arguments)
-        yield _agree(list(map(stages_of_name, choices)))
-        yield _agree(list(map(stages_of_name, self.branches)))
+        for names in (read_lists("choices", choices), read_lists("branches", self.branches if has_branch else ())):
+            yield names._replace(stages=names.stages & {"production"})
+        yield _Names(_unite(map(stages_of_title, self.names)), "job name", self.names, stages_of_title)
+        yield read_values("variables", clues.settings)
+        roles = _Names(self._find_role_stages(at), "cloud role", sorted(clues.roles), stages_of_role)
+        yield roles._replace(stages=roles.stages & {"other"})  # a pipeline for staging can also read from production
+        if self.is_called_for_other_stage:
+            yield _Names({"other"}, "inputs")
+        yield _Names(self._find_pipeline_stages(), "pipeline name", self.pipeline_names, stages_of_title)
+        yield read_values("arguments", arguments)
+        yield read_lists("choices", choices)
+        yield read_lists("branches", self.branches)
         yield roles
         credentials = [stages_of_secret(name) for name in clues.credentials]
-        yield set() if len(_unite(credentials)) > 1 else _agree(credentials)
-        yield _agree(list(map(stages_of_name, self.tags)))
-        yield self._find_runner_stages(at)
-        yield {"other"} if self.removes_previews and self._may_remove(at) else set()
+        if len(_unite(credentials)) == 1:
+            yield _Names(_agree(credentials), "secrets", sorted(clues.credentials), stages_of_secret)
+        yield read_lists("tags", self.tags)
+        yield _Names(self._find_runner_stages(at), "runner labels", self.runner_labels)
+        if self.removes_previews and self._may_remove(at):
+            yield _Names({"other"}, "triggers")
+
+
+@cache_by_arguments
+def find_word(text: str, stage: Stage) -> str:
+    """Return the last word for a stage in a text, such as `prod` or `pre-prod`. The rest of the text can be secret."""
+    words = split_words(translate(text))
+    pairs = ["-".join(words[index : index + 2]) for index in range(len(words) - 1)]
+    found = [word for word in words if stages_of_name(word) == {stage}]
+    return (found or [pair for pair in pairs if stages_of_name(pair) == {stage}] or [""])[-1]
 
 
 def describe_answer(job: str) -> str:

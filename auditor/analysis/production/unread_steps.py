@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from auditor.analysis.production.changes import list_credentials
-from auditor.analysis.production.operations import is_byproduct
+from auditor.analysis.production.changes import is_byproduct, list_credentials
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.unread_purposes import (
     ACTION,

@@ -22,7 +22,7 @@ from auditor.analysis.vocabulary.stages import names_other_environment, names_pr
 from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.collect.resolve.gaps import GapIndex, build_gap
 from auditor.model.configuration import Scope
-from auditor.model.facts.actions import Commit, Touch
+from auditor.model.facts.actions import Commit, ProductionReason, Touch
 from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap
 from auditor.readers.text.images import split
@@ -77,7 +77,7 @@ def resolve_commit_targets(
                 if is_approved and not find_job_declaration(identity, repositories.scope):
                     reason = "It is unknown whether Argo CD or Flux deploys the commit before a later job applies it."
                     yield build_gap("job.touches.production", identity, touch.at, reason, describe_answer(identity))
-            touches.append(resolved)
+            touches.append(_explain(resolved, touch, repositories.scope))
         if unknown is not None or all(touch.namespace is not None for touch in touches):
             index.take(UNKNOWN_TARGET, identity)
         if unknown is not None:
@@ -86,6 +86,19 @@ def resolve_commit_targets(
             yield unknown
         yield identity, replace(job, touches=touches)
     index.remove_taken()
+
+
+def _explain(resolved: Touch, touch: Touch, scope: Scope) -> Touch:
+    """Return a commit with the row of the production table for its files, if they change its result."""
+
+    def find_rule(each: Touch) -> str:
+        if each.verb != "observe" and on_production(each, scope):
+            return "production-files"
+        return "unknown-files" if each.namespace is None else "other-files"
+
+    if (rule := find_rule(resolved)) == find_rule(touch):
+        return resolved
+    return replace(resolved, production_reason=ProductionReason(rule=rule, at=touch.at))
 
 
 def _list_applying_jobs(identity: str, commit: Touch, facts: Mapping[str, Any], scope: Scope) -> list[Job]:

@@ -27,7 +27,7 @@ from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.collect.resolve.commit_targets import UNKNOWN_TARGET
 from auditor.collect.resolve.gaps import GapIndex, build_gap
 from auditor.collect.resolve.hosting import PULL_REQUEST
-from auditor.model.facts.actions import Dispatch, ImageSetting, Touch, Trace, UnknownCommand
+from auditor.model.facts.actions import Dispatch, ImageSetting, ProductionReason, Touch, Trace, UnknownCommand
 from auditor.model.facts.inputs import Input
 from auditor.model.facts.pipelines import Job, Pipeline, Start
 from auditor.model.gap import Gap
@@ -302,7 +302,14 @@ def _mark_unknown(
 ) -> Iterator[tuple[str, Job] | Gap]:
     """Yield a sender with a change of an unknown target. `is_question`: it gets only one open question instead."""
     touch = Touch(
-        verb="change", tool=dispatch.event, namespace=None, environment="", cluster="", credential="", at=dispatch.at
+        verb="change",
+        tool=dispatch.event,
+        namespace=None,
+        environment="",
+        cluster="",
+        credential="",
+        at=dispatch.at,
+        production_reason=ProductionReason(rule="unknown-step", at=dispatch.at),
     )
     unread = [*job.unread, UnknownCommand(message=reason, at=dispatch.at, command=dispatch.event, runs="deployment")]
     if job.gates == [identity + PULL_REQUEST] and job.approved is not None:  # the review does not cover the dispatch

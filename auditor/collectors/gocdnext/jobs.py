@@ -152,6 +152,10 @@ def _describe_job(job: Job, context: JobContext, pipeline_context: PipelineConte
         context=context,
         names=[job.name],
         pipeline_names=[pipeline_context.pipeline.name],
+        locations={
+            "job name": pipeline_context.locate(job.at),
+            "pipeline name": pipeline_context.locate(pipeline_context.pipeline.at),
+        },
         causes=pipeline_context.causes,
         branches=pipeline_context.branches,
         has_deploying_neighbor=bool(deploying - {job.name}),

@@ -209,6 +209,19 @@ class Wrapper(Record, frozen=True, kw_only=True):
     """Whether the command starts with the name of the tool."""
 
 
+class ProductionReason(Record, frozen=True, kw_only=True):
+    """The reason why an action counts as a change of production, or why it does not."""
+
+    rule: str
+    """Name of the row in the table of "What counts as production", such as `production-word`."""
+    word: str | UnsetType = UNSET
+    """The word or name that decides, such as `prod`. Missing if the row needs none."""
+    found_in: str | UnsetType = UNSET
+    """The part of the job that decides, such as `environment`, `arguments` or `job name`. Missing if there is none."""
+    at: At
+    """Location of this part, or else of the action."""
+
+
 class Touch(Record, frozen=True, kw_only=True):
     """An action on an external system, such as a deployment or a database migration."""
 
@@ -278,6 +291,9 @@ class Touch(Record, frozen=True, kw_only=True):
     `scope.production.jobs` lists the job; `named`: a name in or around the command indicates production; `assumed`: the
     events and credentials of the job do. Missing in all other cases. A gap for this field asks whether a job changes
     production, although nothing suggests this and other jobs deploy there."""
+    production_reason: ProductionReason | UnsetType = UNSET
+    """Why the action is a change of production or not. It only explains the other fields. Missing in the evidence of
+    earlier versions."""
     folder: str | UnsetType = UNSET
     """Folder that Terraform applies, relative to the repository. It ends with `*` if the folders below it are included.
     Missing for other actions."""

@@ -19,7 +19,7 @@ from auditor.analysis.vocabulary.purposes import (
 from auditor.analysis.vocabulary.secrets import is_for_git_host, is_harmless
 from auditor.analysis.vocabulary.stages import ends_with_other_environment, ends_with_production
 from auditor.model.configuration import Scope
-from auditor.model.facts.actions import Credential, Dispatch, ImageSetting, Touch
+from auditor.model.facts.actions import Credential, Dispatch, ImageSetting, ProductionReason, Touch
 from auditor.readers.text.references import mask_references
 
 
@@ -38,6 +38,9 @@ def list_dispatch_targets(job: JobSigns, scope: Scope) -> Iterator[Touch]:
             yield replace(
                 touch,
                 production="declared" if declaration else "named",
+                production_reason=ProductionReason(
+                    rule="listed-job" if declaration else "named-dispatch", at=dispatch.at
+                ),
                 unread=True,
                 images=_list_images(dispatch),
                 access=_list_tokens(dispatch, job),

@@ -80,6 +80,8 @@ def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> Job
             PurePosixPath(workflow.path).stem,
             *([workflow.name] if workflow.name != workflow.path else []),
         ],
+        locations={"job name": lookup.node.job.at, "pipeline name": workflow.at}
+        | ({"environment": lookup.node.job.environment.name.at} if lookup.node.job.environment is not None else {}),
         is_called_for_other_stage=is_called_for_other_stage(nodes, lookup),
         causes={
             "push" if event.merged else _CAUSES.get(event.name, event.cause)

@@ -1,0 +1,103 @@
+"""The part of `auditor explain` that shows why a job counts as production, or why it does not."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from auditor.analysis.production.rules import RULES
+from auditor.analysis.scope.declared import on_production
+from auditor.cli import terminal
+from auditor.errors import UsageError
+from auditor.model.evidence import Evidence
+from auditor.model.facts.actions import ProductionReason
+from auditor.model.gap import Gap
+from auditor.model.place import At
+from auditor.model.record import group_by, prefixes
+from auditor.model.report import Result
+from auditor.reports.common.words import one_line
+from auditor.words import plural
+
+MOST_JOBS = 5
+"""Maximum number of jobs to explain below a finding."""
+_QUESTIONS = frozenset({"job.touches", "job.touches.namespace", "job.touches.production"})
+"""The kinds of gaps that can leave it unknown whether a job changes production."""
+
+
+def explain_jobs(evidence: Evidence, name: str) -> None:
+    """Print the reasons for each job whose ID contains a name. Raises UsageError if there is none."""
+    jobs = [identity for identity in sorted(evidence.job) if name in one_line(identity)]
+    if not jobs:
+        raise UsageError(
+            f"There is no job `{name}`." if name else "The audit found no job.",
+            "To list the jobs, run `auditor explain production`."
+            if name
+            else "Run the command in a repository with pipelines.",
+        )
+    questions = _list_questions(evidence)
+    _print((identity, list(_describe_job(evidence, identity, questions))) for identity in jobs)
+
+
+def explain_results(evidence: Evidence, results: Iterable[Result]) -> None:
+    """Print the reason for each job of these results that changes production or may do so."""
+    subjects = (next((name for name in prefixes(each.subject) if name in evidence.job), "") for each in results)
+    questions = _list_questions(evidence)
+    jobs = [
+        (identity, sentence)
+        for identity in filter(None, dict.fromkeys(subjects))
+        if not (sentence := next(_describe_job(evidence, identity, questions))).startswith("Not ")
+    ]
+    more = f"To explain {plural(len(jobs) - MOST_JOBS, 'more job')}, run `{terminal.explain_command()} production`."
+    entries = [(identity, [sentence]) for identity, sentence in jobs[:MOST_JOBS]]
+    if entries:
+        _print([("", []), *entries, *([(more, [])] if jobs[MOST_JOBS:] else [])])
+
+
+def _list_questions(evidence: Evidence) -> dict[str, list[Gap]]:
+    return group_by((gap for gap in evidence.gaps if gap.kind in _QUESTIONS), lambda gap: gap.path)
+
+
+def _describe_job(evidence: Evidence, identity: str, questions: dict[str, list[Gap]]) -> Iterator[str]:
+    """Yield one sentence for each reason: those for production, or else the questions, or else those against it."""
+    touches, gaps = evidence.job[identity].touches or [], questions.get(identity, [])
+    changes = [touch for touch in touches if touch.verb != "observe"]
+    production = [touch for touch in changes if on_production(touch, evidence.scope)]
+    label = "Production job" if production else "Open question" if gaps else "Not a production job"
+    reasons = [each.production_reason for each in production or changes or touches if each.production_reason]
+    if label == "Open question":
+        reasons = [each for each in reasons if each.rule in RULES and RULES[each.rule].result == "question"]
+    if reasons:
+        yield from (f"{label}: {_describe(each, evidence)}" for each in _select_first(reasons))
+    elif production or (changes and not gaps):
+        yield f"{label}. The evidence of an earlier version does not contain the reason."
+    elif gaps:
+        at = At(source=gaps[0].source, line=gaps[0].line)
+        yield f"{label}: {_describe(ProductionReason(rule='unknown-step', at=at), evidence)}"
+    else:
+        yield f"{label}: no step is known or likely to change another system."
+
+
+def _select_first(reasons: list[ProductionReason]) -> list[ProductionReason]:
+    return [alike[0] for alike in group_by(reasons, lambda each: (each.rule, each.word)).values()]
+
+
+def _describe(reason: ProductionReason, evidence: Evidence) -> str:
+    """Return the condition of a row, with the name of the row, the deciding word and its location."""
+    rule, word, source = RULES.get(reason.rule), reason.word or "", evidence.sources.get(reason.at.source)
+    details = [f"row `{reason.rule}`"]
+    details += [f"{f'`{word}` in' if word else 'by'} the {reason.found_in}"] if reason.found_in else []
+    details += [f"{source.uri}:{reason.at.line}".removesuffix(":0")] if source is not None else []
+    return f"{rule.describe(word) if rule else 'a later version has decided this'} ({', '.join(details)})."
+
+
+def _print(entries: Iterable[tuple[str, list[str]]]) -> None:
+    from rich.text import Text
+
+    from auditor.reports.text import lines
+
+    rows = [
+        lines.Line(Text(one_line(text), "" if number else "bold"), 2 if number else 0, 2, keeps_code=True)
+        for title, sentences in entries
+        for number, text in enumerate([title, *sentences])
+    ]
+    with terminal.console() as console:
+        lines.show(rows, console, lines.width_of(console))
