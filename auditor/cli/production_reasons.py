@@ -57,7 +57,8 @@ def _list_questions(evidence: Evidence) -> dict[str, list[Gap]]:
 
 
 def _describe_job(evidence: Evidence, identity: str, questions: dict[str, list[Gap]]) -> Iterator[str]:
-    """Yield one sentence for each reason: those for production, or else the questions, or else those against it."""
+    """Yield one sentence for each reason: those for production, or else the questions, or else those against it.
+    The text of an open question comes last."""
     touches, gaps = evidence.job[identity].touches or [], questions.get(identity, [])
     changes = [touch for touch in touches if touch.verb != "observe"]
     production = [touch for touch in changes if on_production(touch, evidence.scope)]
@@ -74,6 +75,7 @@ def _describe_job(evidence: Evidence, identity: str, questions: dict[str, list[G
         yield f"{label}: {_describe(ProductionReason(rule='unknown-step', at=at), evidence)}"
     else:
         yield f"{label}: no step is known or likely to change another system."
+    yield from (f"{gap.reason} {gap.hint}".strip() for gap in gaps[:1])
 
 
 def _select_first(reasons: list[ProductionReason]) -> list[ProductionReason]:

@@ -70,18 +70,15 @@ class Repository:
     @cached_property
     def has_named(self) -> bool:
         """Whether a deployment is known to go to production."""
-        return not self.is_complete or any(
-            is_deployment(each.touch, each.job) for each in filter(_ends_assumptions, self.named)
-        )
+        named = filter(_ends_assumptions, self.named)
+        return not self.is_complete or any(is_deployment(each.touch, each.job) for each in named)
 
     @cached_property
     def has_application(self) -> bool:
         """Whether a job for releases deploys something other than documentation, and names no stage."""
-        unnamed = (each for each in self._select_deployments({"unnamed"}) if each.touch.verb == "deploy")
-        return any(
-            each.job.is_releasing and each.touch.tool not in PAGES_TOOLS and not is_side_job(each.job)
-            for each in unnamed
-        )
+        unnamed = (each for each in self._select_deployments({"unnamed"}) if each.touch.tool not in PAGES_TOOLS)
+        jobs = (each.job for each in unnamed if each.touch.verb == "deploy")
+        return any(job.is_releasing and not is_side_job(job) for job in jobs)
 
     @cached_property
     def credentials(self) -> set[str]:
@@ -106,14 +103,14 @@ class Repository:
         return {each.job.pipeline for each in self._select_deployments({"assumed_no", "no", "other"})}
 
     @cached_property
-    def named_deployments(self) -> list[Change]:
-        """The deployments whose names indicate production."""
-        return self._select_deployments({"named", "production"})
+    def runs(self) -> set[tuple[str, str]]:
+        """The pipeline and condition of each job with a deployment whose names indicate production."""
+        return {(each.job.pipeline, each.job.condition) for each in self._select_deployments({"named", "production"})}
 
     @cached_property
     def tools(self) -> set[str]:
         """The tools of these deployments."""
-        return {each.touch.tool for each in self.named_deployments}
+        return {each.touch.tool for each in self._select_deployments({"named", "production"})}
 
     @cached_property
     def gated_tools(self) -> set[str]:
@@ -174,11 +171,7 @@ def starts_production_job(change: Change, repository: Repository) -> bool:
 def precedes_production(change: Change, repository: Repository) -> bool:
     """Return whether a job deploys to another environment before production, and only its pipeline names production."""
     touch, job = change.touch, change.job
-    if (
-        not job.context.environment
-        or touch.tool not in repository.gated_tools
-        or job.identity not in repository.preceding
-    ):
+    if not (job.context.environment and touch.tool in repository.gated_tools and job.identity in repository.preceding):
         return False
     if any(map(names_production, list_targets(touch))) or MAY_BE_PRODUCTION.search(job.context.environment):
         return False
@@ -243,13 +236,9 @@ def deploys_each_push(change: Change, repository: Repository) -> bool:
 
 def is_last_commit(change: Change, repository: Repository) -> bool:
     """Return whether a job commits to the same repository as a job for another stage, and no job names production."""
-    commits, is_open = change.touch.commits, change.job.is_releasing and not change.touch.environment
-    return (
-        bool(commits)
-        and is_open
-        and not repository.has_named
-        and commits[0].repository in repository.stage_repositories
-    )
+    touch, is_last = change.touch, change.job.is_releasing and not repository.has_named
+    is_shared = any(commit.repository in repository.stage_repositories for commit in touch.commits[:1])
+    return is_last and is_shared and not touch.environment
 
 
 def commits_after_approval(change: Change, repository: Repository) -> bool:
@@ -302,8 +291,7 @@ def is_other_component(change: Change, repository: Repository) -> bool:
     if touch.commits or has_target or touch.tool in PAGES_TOOLS or job.pipeline in repository.stage_pipelines:
         return False
     is_before = not repository.preceding.isdisjoint({job.identity, job.identity.rpartition(" (")[0]})
-    runs = ((each.job.pipeline, each.job.condition) for each in repository.named_deployments)
-    is_together = _has_same_push(change, repository) or (job.pipeline, job.condition) in runs
+    is_together = _has_same_push(change, repository) or (job.pipeline, job.condition) in repository.runs
     has_tests = any(check.of == "tests" and check.at.line >= touch.at.line for check in job.context.actions.checks)
     if touch.verb != "deploy" and (has_tests or any(map(names_other_work, job.telling_names))):
         return False
@@ -335,10 +323,8 @@ def repeats_tool(change: Change, repository: Repository) -> bool:
 
 def _has_same_push(change: Change, repository: Repository) -> bool:
     """Return whether a push starts both a production job and the deployment of another application."""
-    job = change.job
-    if _list_pushed_branches(job).isdisjoint(repository.branches) or any(
-        job.pipeline == each.job.pipeline for each in repository.named
-    ):
+    is_started = not _list_pushed_branches(change.job).isdisjoint(repository.branches)
+    if not is_started or any(change.job.pipeline == each.job.pipeline for each in repository.named):
         return False
     return _find_application(change).rpartition("-")[0] not in repository.applications
 
@@ -351,9 +337,8 @@ def _selects_other_environment(change: Change, repository: Repository) -> bool:
     is_selected = bool(options & _ENVIRONMENT_OPTIONS) and "$" not in touch.environment
     is_selected = bool(job.context.environment) or (is_selected and not MAY_BE_PRODUCTION.search(touch.environment))
     is_tenant = len(repository.counterparts) > 1 and job.has_gate and job.is_releasing
-    return (
-        is_selected and touch.tool in repository.gated_tools and not (is_tenant or _has_same_push(change, repository))
-    )
+    is_gated = touch.tool in repository.gated_tools
+    return is_selected and is_gated and not (is_tenant or _has_same_push(change, repository))
 
 
 def _find_application(change: Change) -> str:

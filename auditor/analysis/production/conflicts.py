@@ -40,14 +40,9 @@ _ANGULAR_OPTION = compile_lazily(r"--build-target|--configuration")
 def has_production_job_name(change: Change) -> bool:
     """Return whether a deployment has no target, and its job is named after production, unlike its pipeline."""
     touch, job = change.touch, change.job
-    is_named = any(stages_of_title(name) == {"production"} for name in job.names) and _find_pipeline_stages(job) != {
-        "other"
-    }
-    return (
-        is_named
-        and is_deployment(touch, job)
-        and not (list_targets(touch) or change.declaration or deletes_images(change))
-    )
+    if list_targets(touch) or change.declaration or _find_pipeline_stages(job) == {"other"} or deletes_images(change):
+        return False
+    return any(stages_of_title(name) == {"production"} for name in job.names) and is_deployment(touch, job)
 
 
 def has_production_pipeline_name(change: Change) -> bool:

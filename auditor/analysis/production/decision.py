@@ -85,9 +85,8 @@ def _record(match: Match, repository: Repository) -> None:
     """Store the result in the entry of `touches`. The namespace of a change with an unknown target is None."""
     change, rule, word = match
     job, result = change.job, rule.result
-    cause = ProductionReason(
-        rule=rule.name, word=word.text or UNSET, found_in=word.found_in or UNSET, at=word.at or change.touch.at
-    )
+    at = word.at or change.touch.at
+    cause = ProductionReason(rule=rule.name, word=word.text or UNSET, found_in=word.found_in or UNSET, at=at)
     touch = replace(change.touch, namespace=change.touch.namespace or "", production_reason=cause)
     if result == "question":
         reason = questions.describe_doubt(change.touch, job)
@@ -96,7 +95,7 @@ def _record(match: Match, repository: Repository) -> None:
         else:
             job.question = job.question or job.ask(reason, touch.at)
             touch = replace(touch, namespace=None)
-    if result == "declared" or result == "named" or result == "assumed":  # noqa: PLR1714 - mypy narrows only these
+    if result in {"declared", "named", "assumed"}:
         touch = add_committed_image(touch, job)
         touch = touch if change.is_in_scope else replace(touch, production=result)
     elif touch.namespace is not None and is_shared_staging(touch, job):
@@ -112,9 +111,8 @@ def _list_assumptions(match: Match) -> Iterator[Assumed]:
         value = "it is assumed not to change production, because other jobs deploy there"
         yield Assumed(what=f"other stage in {job.identity}", value=value, line=job.setting("jobs"))
     if rule.result == "assumed" and not change.is_in_scope:
-        yield Assumed(
-            what=PRODUCTION_JOB + job.identity, value=rule.describe(word.text), line=job.setting("excluded_jobs")
-        )
+        value = rule.describe(word.text)
+        yield Assumed(what=PRODUCTION_JOB + job.identity, value=value, line=job.setting("excluded_jobs"))
     if touch.unread and (change.is_in_scope or rule.result in {"named", "assumed"}) and not change.declaration:
         value = f"{_name_program(touch.program or touch.tool)} is assumed to deploy. {change.clues.hint}".strip(". ")
         yield Assumed(what=f"deployment in {job.identity}", value=value, line=job.setting("excluded_jobs"))

@@ -10,7 +10,7 @@ import re
 from collections.abc import Sequence
 
 from auditor.analysis.production.changes import Change, list_credentials
-from auditor.analysis.scope.declared import list_targets, matches_any, on_production
+from auditor.analysis.scope.declared import list_targets, matches_any
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.model.configuration import Scope
 from auditor.model.evidence import Assumed
@@ -30,7 +30,7 @@ def mark_other_options(changes: Sequence[Change], scope: Scope) -> list[Assumed]
     jobs = {change.job.identity: (change.job, change.job.selection) for change in changes if change.job.selection}
     if not jobs:
         return []
-    fixed = [change for change in changes if _is_fixed_production(change, scope)]
+    fixed = list(filter(_is_fixed_production, changes))
     targets = {name.lower() for change in fixed for name in list_targets(change.touch)}
     named = [change for change in fixed if change.sign != "unnamed"]
     keys = {name for change in named for name in list_credentials(change.touch, change.job)}
@@ -73,21 +73,14 @@ def _list_changed(touch: Touch) -> list[str]:
     return [name for name in (touch.environment, touch.namespace) if name and touch.verb != "observe"]
 
 
-def _is_fixed_production(change: Change, scope: Scope) -> bool:
+def _is_fixed_production(change: Change) -> bool:
     """Return whether a change has a fixed target, and is named production or made only for releases."""
     job, touch = change.job, change.touch
-    if (
-        job.selection is not None
-        or change.is_side_site
-        or touch.verb == "observe"
-        or touch.commits
-        or not list_targets(touch)
-    ):
+    if job.selection or change.is_side_site or touch.verb == "observe" or touch.commits or not list_targets(touch):
         return False
     is_release = not {"tag", "release"}.isdisjoint(job.causes) and {"tag", "release", "manual"}.issuperset(job.causes)
-    return change.sign in {"declared", "production"} or (
-        change.sign == "unnamed" and (is_release or on_production(touch, scope))
-    )
+    is_likely = change.sign == "unnamed" and (is_release or change.is_in_scope)
+    return is_likely or change.sign in {"declared", "production"}
 
 
 def is_other_option(change: Change) -> bool:

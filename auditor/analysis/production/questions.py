@@ -297,12 +297,7 @@ def is_one_question(change: Change, repository: Repository) -> bool:
     """Return whether a change with an unknown target gives only one question. Unless other jobs change production, the
     controls for deployments would then have no result at all."""
     touch, job = change.touch, change.job
-    if (
-        not repository.is_complete
-        or change.is_in_scope
-        or has_declared_targets(change.scope)
-        or _commits_manifests(job)
-    ):
+    if change.is_in_scope or has_declared_targets(change.scope) or _commits_manifests(job):
         return False
     if job.context.identity_tokens:  # a gocdnext server does not show them, so its results depend on this change
         return False
@@ -310,7 +305,7 @@ def is_one_question(change: Change, repository: Repository) -> bool:
     if touch.namespace is None and is_likely:  # only an unknown value separates it from a production deployment
         return False
     is_cleanup = touch.verb == "change" and not job.runs_for_pushes and any(map(names_cleanup, job.names))
-    return repository.has_named or bool(repository.assumed) or is_cleanup
+    return repository.is_complete and (repository.has_named or bool(repository.assumed) or is_cleanup)
 
 
 def _commits_manifests(job: JobSigns) -> bool:

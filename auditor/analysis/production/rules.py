@@ -53,18 +53,14 @@ class Match(NamedTuple):
 def _find_target(change: Change) -> Word:
     """Return the name by which the scope contains a change, or else its first target."""
     touch, scope = change.touch, change.scope.production
-    names = [
-        (touch.namespace, "namespace", scope.namespaces),
-        (touch.environment, "environment", scope.environments),
-        (touch.cluster, "cluster", [*scope.environments, *scope.clusters]),
-        (touch.credential, "credentials", scope.secrets),
-    ]
-    found = [
-        (not matches_any(globs, name), Word(name, part, change.job.locations.get(part)))
-        for name, part, globs in names
-        if name
-    ]
-    return min(found, key=lambda pair: pair[0])[1] if found else Word()
+    names = {
+        "namespace": (touch.namespace or "", scope.namespaces),
+        "environment": (touch.environment, scope.environments),
+        "cluster": (touch.cluster, [*scope.environments, *scope.clusters]),
+        "credentials": (touch.credential, scope.secrets),
+    }
+    words = [Word(name, part, change.job.locations.get(part)) for part, (name, _) in names.items() if name]
+    return max(words, key=lambda word: matches_any(names[word.found_in][1], word.text), default=Word())
 
 
 def _is_job_elsewhere(change: Change, repository: Repository) -> bool:
@@ -222,10 +218,9 @@ def apply_rules(jobs: Sequence[JobSigns], changes: list[Change], *, is_complete:
 
 def _match(rules: Sequence[Rule], change: Change, repository: Repository) -> Match | None:
     """Return the first row that applies. A target in the scope is production, although its namespace can be unknown."""
-    impossible = (
-        {"no", "assumed_no", "question" if change.touch.namespace is not None else ""} if change.is_in_scope else ()
-    )
+    is_in_scope = change.is_in_scope
+    impossible = {"no", "assumed_no", *(() if change.touch.namespace is None else ["question"])}
     for rule in rules:
-        if rule.result not in impossible and (word := rule.applies(change, repository)):
+        if not (is_in_scope and rule.result in impossible) and (word := rule.applies(change, repository)):
             return Match(change, rule, word if isinstance(word, Word) else Word())
     return None

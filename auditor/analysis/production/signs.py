@@ -280,16 +280,13 @@ class JobSigns(Struct, kw_only=True):
         is_local = any(each.at == at for each in self.context.actions.local_changes)
         return _unite(map(stages_of_name, self.runner_labels)) if is_local else set()
 
-    def find_stage(self, at: At, *, has_unknown_value: bool = False) -> Stage | None:
-        """Return the kind of environment that the command at a location, or the names around it, indicate.
-
-        The nearest name decides. If names indicate both kinds and no other name decides, production counts.
-        `has_unknown_value`: the target can have another value than those in the arguments.
-        """
-        return self.find_stage_word(at, has_unknown_value=has_unknown_value)[0]
+    def find_stage(self, at: At) -> Stage | None:
+        """Return the stage that the command at a location, or the names around it, indicate."""
+        return self.find_stage_word(at)[0]
 
     def find_stage_word(self, at: At, *, has_unknown_value: bool = False) -> tuple[Stage | None, Word]:
-        """Return the result of `find_stage`, and the word that causes it."""
+        """Return the stage in the nearest name, and its word. If names indicate both kinds and no other name decides,
+        production counts. `has_unknown_value`: the target can have another value than those in the arguments."""
         found = None
         for names in self._list_names(at, has_unknown_value=has_unknown_value):
             if len(names.stages) == 1:
