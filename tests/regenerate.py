@@ -22,6 +22,7 @@ from auditor.model import Report
 from auditor.policy import catalogue, evaluation
 from auditor.reports import text as terminal
 from tests import answering, auditing, command_table, fact_table, key_table, moved_pages, trap_table
+from tests.analysis.production import table as production_table
 from tests.cluster import demo as demo_cluster
 from tests.readers.oci import recipes
 
@@ -136,6 +137,7 @@ def files(what: str) -> dict[Path, str]:
             **trap_table.files(),
             ROOT / "README.md": readme(),
             **moved_pages.files(),
+            production_table.PAGE: production_table.page(),
             ROOT / "docs/reference/commands.md": command_table.page(),
             ROOT / "docs/reference/configuration.md": key_table.page(),
             ROOT / "docs/reference/controls.md": controls(),

@@ -50,26 +50,7 @@ def test_an_image_is_deployed_if_the_same_push_starts_a_deployment(tmp_path, on,
     assert controls(tmp_path, status, "image") >= PROOFS
 
 
-@pytest.mark.parametrize(
-    ("action", "secret", "status"),
-    [
-        ("acme/coderefs-action@v1", "ACME_TOKEN", "no"),
-        ("acme/upload-openapi-spec@v1", "ACME_API_KEY", "no"),
-        ("zorkhq/zork-action@v1", "ZORK_TOKEN", "unknown"),
-        ("acme/portainer-stack-update@v1", "ACME_TOKEN", "unknown"),
-        ("acme/coderefs-action@v1", "DATABASE_URL", "unknown"),
-        ("acme/coderefs-action@v1", "FLY_API_TOKEN", "unknown"),
-    ],
-)
-def test_an_action_that_names_its_work_for_another_service(tmp_path, action, secret, status):
-    write(tmp_path, {"deploy": PRODUCTION})
-    write(tmp_path, {"go": job(step(action, secret))}, MAIN, "other")
-    assert statuses(tmp_path)["go"] == status
-    assumed = [item.what for item in auditing.audit(tmp_path).assumed]
-    assert any(what.endswith("other.yml/go") for what in assumed) == (status == "no")
-
-
-def test_such_an_action_is_a_question_if_no_job_deploys(tmp_path):
+def test_an_unknown_action_with_a_key_is_a_question_if_no_job_deploys(tmp_path):
     write(tmp_path, {"go": job(step("acme/coderefs-action@v1", "ACME_TOKEN"))})
     assert statuses(tmp_path) == {"go": "unknown"}
 

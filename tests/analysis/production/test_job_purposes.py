@@ -11,14 +11,6 @@ from tests.analysis.tools.actions import action
 from tests.workflows import SERVER, job, statuses, step, write
 
 
-@pytest.mark.parametrize(("event", "is_rollout"), [("workflow_dispatch", False), ("push", True)])
-def test_an_operation_needs_an_approval_but_no_smoke_test(tmp_path, event, is_rollout):
-    write(tmp_path, {"ship": PRODUCTION})
-    write(tmp_path, {"copy": job(step("transfer --to prod", KEY))}, on=event, file="data")
-    assert by_job(tmp_path, "duties.production_gated")["copy"] == "fail"
-    assert ("copy" in by_job(tmp_path, "rollouts.smoke_and_rollback")) is is_rollout
-
-
 def test_a_test_on_the_production_server_is_not_production(tmp_path):
     copy = step("rsync -a . app@shop.example:$FOLDER", "SSH_KEY", name="Deploy")
     write(tmp_path, {"integration-test": job(copy), "production": job(copy)})

@@ -83,7 +83,7 @@ def test_the_only_job(tmp_path, only, on, expected):
             "named",
         ),
         (call("task", env="staging", command="zork frob"), "workflow_dispatch", "no"),
-        (job(step("zork deploy \"${{ vars.ZONE != 'prod' }}\"")), "pull_request", "no"),
+        (job(step("zork deploy \"${{ vars.ZONE != 'prod' }}\"")), "pull_request", "unknown"),
     ],
 )
 def test_a_job_beside_production(tmp_path, other, on, expected):

@@ -1,4 +1,4 @@
-"""A handover counts as production if the repository deploys nothing else."""
+"""If a repository deploys nothing else, a pushed image can count as production, and another handover is a question."""
 
 from __future__ import annotations
 
@@ -39,11 +39,13 @@ HANDOVERS = [
     ("deploy", job(*commit("site", "cp -r ../dist/* .")), MAIN),
     ("ci", job(AWS, *IMAGE, FLUX), MAIN),
     ("ci", job(*IMAGE, FLUX), TAGS),
+    ("ci", job(*IMAGE, step("curl -X POST $DEPLOY_URL", "DEPLOY_URL")), MAIN),
+]
+PULLED_IMAGES = [
     ("ci", job(AWS, *push(f"{ECR}:latest")), MAIN),
     ("ci", job(AWS, *push(f"{ECR}:${{{{ github.sha }}}}")), MAIN),
     ("deploy", job(*push("shop.azurecr.io/web:${{ github.ref_name }}")), TAGS),
     ("ci", job(*push("europe-docker.pkg.dev/acme/apps/web:${{ github.sha }}")), MAIN),
-    ("ci", job(*IMAGE, step("curl -X POST $DEPLOY_URL", "DEPLOY_URL")), MAIN),
 ]
 PUBLICATIONS = [
     ("ci", job(*push("gcr.io/acme/tool:${{ github.ref_name }}")), TAGS),
@@ -77,25 +79,32 @@ PUBLICATIONS = [
 ]
 
 
-@pytest.mark.parametrize(("name", "content", "on"), HANDOVERS)
-def test_only_handover_gets_its_gate_and_number(tmp_path, name, content, on):
+@pytest.mark.parametrize(
+    ("name", "content", "on", "expected"),
+    [(*row, "unknown") for row in HANDOVERS] + [(*row, "assumed") for row in PULLED_IMAGES],
+)
+def test_only_handover_is_production_or_a_question(tmp_path, name, content, on, expected):
     write(tmp_path, {name: content}, on)
-    statuses = audit(tmp_path)
-    assert statuses["duties.production_gated"] == {"fail"}
-    assert statuses["credentials.workload_identity"] == {"fail"}
-    assert statuses["duties.two_people_at_least"] <= {"fail", "unknown"}
+    assert statuses(tmp_path) == {name: expected}
+
+
+def test_pulled_image_gets_its_gate_and_number(tmp_path):
+    write(tmp_path, {"ci": PULLED_IMAGES[0][1]})
+    found = audit(tmp_path)
+    assert found["duties.production_gated"] == found["credentials.workload_identity"] == {"fail"}
+    assert found["duties.two_people_at_least"] <= {"fail", "unknown"}
 
 
 @pytest.mark.parametrize(("name", "content", "on"), PUBLICATIONS)
 def test_publication_and_other_stage_are_no_production_deployment(tmp_path, name, content, on):
     write(tmp_path, {name: content}, on)
-    assert "fail" not in audit(tmp_path)["duties.production_gated"]
+    assert statuses(tmp_path)[name] in {"no", "unknown"}
 
 
 def test_script_that_is_named_like_the_deployment_of_a_production_job(tmp_path):
     script = step("bun run redeploy.ts --environment=production", "GPG_KEY")
     write(tmp_path, {"redeploy": job(script, environment="production")})
-    assert statuses(tmp_path) == {"redeploy": "scope"}
+    assert statuses(tmp_path) == {"redeploy": "unknown"}
     write(tmp_path, {"check": job(step("make test", "GPG_KEY"))}, "pull_request", "check")
     assert not audit(tmp_path)["pipelines.pr_never_publishes"].isdisjoint({"fail", "unknown"})
 
@@ -132,7 +141,7 @@ def test_question_leaves_out_controls_without_a_resource(tmp_path, handover):
 
 
 @pytest.mark.parametrize("has_migrations", [True, False])
-@pytest.mark.parametrize("handover", [dispatch("deploy.yml"), step("bun run ops/redeploy.ts", "GPG_KEY")])
+@pytest.mark.parametrize("handover", [dispatch("deploy.yml"), step("bun run ops/redeploy.ts", "ZORK_KEY")])
 def test_unread_deployment_may_run_the_migrations(tmp_path, handover, has_migrations):
     write(tmp_path, {"deploy-production": job(handover)})
     if has_migrations:
@@ -144,7 +153,7 @@ def test_unread_deployment_may_run_the_migrations(tmp_path, handover, has_migrat
 
 
 def test_unread_script_may_deploy_the_image_of_an_unread_build(tmp_path):
-    script = step("bun run redeploy.ts --environment=production", "GPG_KEY")
+    script = step("bun run redeploy.ts --environment=production", "ZORK_KEY")
     redeploy = job(script, environment="production", needs="image")
     write(tmp_path, {"image": job(step("bun run build.ts", "")), "redeploy": redeploy})
     found = audit(tmp_path)
@@ -153,10 +162,9 @@ def test_unread_script_may_deploy_the_image_of_an_unread_build(tmp_path):
 
 def test_key_and_its_passphrase_have_one_finding(tmp_path):
     keys = {name: f"${{{{ secrets.{name} }}}}" for name in ("GPG_PRIVATE_KEY", "GPG_PASSPHRASE")}
-    write(
-        tmp_path,
-        {"redeploy": job(step("bun run redeploy.ts --environment=production", "", env=keys), environment="production")},
-    )
+    redeploy = job(step("bun run redeploy.ts --environment=production", "", env=keys), environment="production")
+    write(tmp_path, {"redeploy": redeploy})
+    (tmp_path / "auditor.yaml").write_text("scope: {production: {jobs: [main.yml/redeploy]}}")
     write(tmp_path, {"check": job(step("make test", "", env=keys))}, "pull_request", "check")
     results = (each for each in auditing.audit(tmp_path).results if each.control == "credentials.scoped")
     assert [each.subject.rpartition("#")[2] for each in results if each.status != "pass"] == ["GPG_PRIVATE_KEY"]
@@ -169,10 +177,7 @@ ECR_PUSH = job(AWS, *push(f"{ECR}:latest"))
 @pytest.mark.parametrize(
     ("handover", "other", "before", "after"),
     [
-        (job(*IMAGE, *commit("cluster")), FLAGS, "assumed", "assumed"),
-        (job(*IMAGE, FLUX), FLAGS, "assumed", "assumed"),
         (ECR_PUSH, FLAGS, "assumed", "assumed"),
-        (job(*IMAGE, *commit("cluster")), job(*IMAGE, *commit("ops")), "assumed", "assumed"),
         (ECR_PUSH, job(step("flyctl deploy")), "no", "no"),
         (ECR_PUSH, job(step("zork deploy", "ZORK_TOKEN")), "no", "no"),
         (ECR_PUSH, job(*commit("cluster"), needs="ci"), "no", "no"),

@@ -38,7 +38,7 @@ SINGLE_JOBS = [
     ("deploy", job(step("docker push ghcr.io/acme/shop:$GITHUB_RUN_NUMBER")), "no"),
     ("build", job(step("dbt build --target prod")), "named"),
     ("build", job(step("dbt build --target dev")), "no"),
-    ("go", job(step("flux push artifact oci://ghcr.io/acme/manifests:production", "GHCR_TOKEN")), "assumed"),
+    ("go", job(step("flux push artifact oci://ghcr.io/acme/manifests:production", "GHCR_TOKEN")), "unknown"),
     ("go", job(step("nohup java -jar app.jar --profile=prod &", ""), **SERVER), "unknown"),
     ("go", job(step("someone/merge-branch@v1", "", **{"with": {"target_branch": "production"}})), "unknown"),
     ("go", job(step("someone/merge-branch@v1", "", **{"with": {"target_branch": "develop"}})), "no"),

@@ -57,7 +57,7 @@ def test_a_commit_has_each_stage_that_a_run_can_select(tmp_path, selection, way)
 @pytest.mark.parametrize(
     ("ref", "folder", "keys", "expected"),
     [
-        ("dev", "$(./find-folder)", {}, "assumed"),
+        ("dev", "$(./find-folder)", {}, "unknown"),
         ("dev", "$(./find-folder)", {"if": "github.ref_name == 'dev'"}, "no"),
         ("dev", "shop", {}, "no"),
         ("staging", "$(./find-folder)", {}, "no"),

@@ -229,24 +229,6 @@ def test_a_sqlite_file_on_a_temporary_runner_is_no_production_database(tmp_path,
 
 
 @pytest.mark.parametrize(
-    ("upload", "key", "is_stored"),
-    [
-        ("shop-$GITHUB_SHA.zip s3://shop-prod/", "shop-$VERSION.zip", True),
-        ("shop.zip s3://shop-prod/shop-$GITHUB_SHA.zip", "shop-$VERSION.zip", True),
-        ("shop.zip s3://shop-prod/", "shop.zip", False),
-        ("shop-$GITHUB_SHA.zip s3://downloads-prod/", "shop-$VERSION.zip", False),
-        ("plugin-$GITHUB_SHA.zip s3://shop-prod/", "shop-$VERSION.zip", False),
-        ("shop-$GITHUB_SHA.zip s3://shop-prod/\naws s3 cp latest.json s3://shop-prod/", "shop-$VERSION.zip", False),
-    ],
-)
-def test_an_archive_for_a_later_deployment_changes_no_service(tmp_path, upload, key, is_stored):
-    deploy = step(f"aws deploy create-deployment --s3-location bucket=shop-prod,key={key}", "AWS_SECRET_ACCESS_KEY")
-    write(tmp_path, {"ship": job(deploy, environment="production")}, "workflow_dispatch", "ship")
-    write(tmp_path, {"go": job(step(f"aws s3 cp {upload}", "AWS_SECRET_ACCESS_KEY"))})
-    assert (statuses(tmp_path)["go"] == "no") == is_stored
-
-
-@pytest.mark.parametrize(
     ("branch", "more", "is_other"),
     [
         ("main", [], True),

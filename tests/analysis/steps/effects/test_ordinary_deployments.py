@@ -256,7 +256,7 @@ def test_pages_with_documentation_are_not_production(tmp_path):
     assert statuses(tmp_path)["site"] == "no"
 
 
-@pytest.mark.parametrize(("file", "expected"), [("deploy-production", "fail"), ("deploy", "fail"), ("main", "unknown")])
+@pytest.mark.parametrize(("file", "expected"), [("deploy-production", "fail"), ("deploy", "unknown")])
 def test_a_commit_goes_to_production_if_the_workflow_is_named_so(tmp_path, file, expected):
     checkout = step("actions/checkout@v7", "", **{"with": {"repository": "my-org/site", "token": "${{ secrets.A }}"}})
     write(tmp_path, {"go": job(checkout, step("git commit -am build\ngit push", ""))}, file=file)

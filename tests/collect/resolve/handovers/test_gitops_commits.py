@@ -105,7 +105,7 @@ def test_code_owners_are_the_approvers(tmp_path, owners, status):
     [
         ("blue/pay.yaml", "prod", "fail"),
         ("blue/pay.yaml", "pay-dev", "absent"),
-        ("blue/pay.yaml", "pay", "fail"),
+        ("blue/pay.yaml", "pay", "unknown"),
     ],
 )
 def test_the_workloads_in_a_file_show_its_environment(tmp_path, file, namespace, status):
@@ -119,7 +119,7 @@ def test_the_workloads_in_a_file_show_its_environment(tmp_path, file, namespace,
     [
         ("overlays/staging/values.yaml", {}, "absent"),
         ("pre-prod/values.yaml", {}, "absent"),
-        ("blue/values.yaml", {}, "fail"),
+        ("blue/values.yaml", {}, "unknown"),
         ("blue/values.yaml", {"environments": ["green"]}, "unknown"),
         ("blue/values.yaml", {"environments": ["blue"]}, "fail"),
         ("prod-eu/values.yaml", {"environments": ["prod-*"]}, "fail"),
@@ -243,7 +243,7 @@ def test_a_replaced_production_file_counts_beside_an_edit_for_staging(tmp_path, 
 def test_an_unknown_program_can_promote_the_image_of_staging(tmp_path):
     commands = "yq -i '.image.tag = \"v2\"' apps/pay/values-stage.yaml\npython3 promote.py production\n"
     steps = CHECKOUT + script(commands + PUSH)
-    assert Audit(tmp_path, workflow(steps), answers=reviews(2)).status(GATED) == "fail"
+    assert Audit(tmp_path, workflow(steps), answers=reviews(2)).status(GATED) == "unknown"
 
 
 def test_a_copy_of_a_production_file_does_not_change_production(tmp_path):
