@@ -86,7 +86,7 @@ def keys() -> list[Key]:
             default = _default(fields[key]) if fields else ""
             yield Key(path, key, _type(properties[key], mappings[key]), default, " ".join(description.split()))
         for key in fields or properties:
-            if mappings[key]:
+            if mappings[key] and key != "tools":  # the guide for descriptions has their keys
                 yield from walk(*mappings[key])
 
     return list(walk("", {"$ref": "_Root"}))
@@ -118,6 +118,8 @@ def _mappings(path: str, schema: dict[str, Any]) -> Iterator[tuple[str, dict[str
 
 
 def _type(schema: dict[str, Any], mapping: tuple[str, Any] | None) -> str:
+    if mapping and mapping[0] == "tools[]" and "$ref" in schema:
+        return "[description](../guides/describe-tools.md)"
     if mapping and ("$ref" in schema or "properties" in schema):
         return f"[mapping](#{mapping[0].lower().translate(str.maketrans('', '', '.[]'))})"
     if "anyOf" in schema:

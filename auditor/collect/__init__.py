@@ -82,6 +82,7 @@ def _context(
             "policies": configuration.policies,
             "configuration": [] if configuration.path is None else _configuration_files(configuration),
         },
+        tools=settings.declared_tools(configuration),
         period=_audit_period(tasks, as_of),
         products=frozenset(task.collector.PRODUCT for task in tasks),
         older=bool(settings.parameter(settings.OLDER_PARAMETER, configuration.resolved, library)),
@@ -100,7 +101,8 @@ def _audit_period(tasks: list[Task], as_of: str) -> Period | None:
 
 
 def _configuration_files(configuration: Configuration) -> list[Path]:
-    """Return the configuration file and the baseline, if they exist."""
+    """Return the configuration file, the files with tools and the baseline, if they exist."""
     baseline = configuration.baseline.absolute()
     files = [configuration.root / configuration.path.name] if configuration.path else []
+    files += [configuration.root / file.name for file in configuration.tools if file.source is not None]
     return [*files, *([baseline] if baseline.is_file() else [])]

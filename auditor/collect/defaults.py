@@ -19,7 +19,9 @@ from auditor.analysis.scope.declared import find_job_declaration
 from auditor.collect.discover import DiscoveryResult, notes, sources
 from auditor.collect.repositories import find_repositories, repository_at
 from auditor.collect.runner import Task, create_tasks, find_file_server
+from auditor.collect.settings import declared_tools
 from auditor.config import Configuration, baseline
+from auditor.config.tools import ToolFile
 from auditor.evidence.collected import Output
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope, Stage
@@ -77,7 +79,9 @@ def with_detected_sources(configuration: Configuration) -> tuple[Configuration, 
     if not configuration.infers_scope:
         detected = config.from_sources(configuration.root, sources(discovered), configuration.scope)
         return replace(configuration, sources=detected.sources), notes(discovered)
-    detected = _configuration(configuration.root, _summarize(discovered, {}), declared=configuration.scope)
+    detected = _configuration(
+        configuration.root, _summarize(discovered, {}), declared=configuration.scope, tools=configuration.tools
+    )
     scope = config.complete_scope(configuration.scope, detected.scope)
     return replace(configuration, sources=detected.sources, scope=scope), [
         *_scope_assumptions(scope),
@@ -161,9 +165,10 @@ def _configuration(
     answers: ResponseStore | None = None,
     cache: CollectorCache | None = None,
     declared: Scope = UNDECLARED,
+    tools: Sequence[ToolFile] = (),
 ) -> Configuration:
     configuration = config.from_sources(root, found.sources, UNDECLARED)
-    read = _pipeline_facts(configuration, answers, cache)
+    read = _pipeline_facts(replace(configuration, tools=list(tools)), answers, cache)
     jobs = [
         _apply_exclusion(item[0], item[1], declared)
         for item in read
@@ -221,7 +226,7 @@ def _pipeline_facts(
     tasks = create_tasks(configuration)
     run = [task for task in tasks if "job" in task.kinds]
     places = find_repositories(configuration.root, ORGANIZATION, [(task.collector, task.options) for task in run])
-    context = CollectContext(configuration.root, "", configuration.scope, places)
+    context = CollectContext(configuration.root, "", configuration.scope, places, tools=declared_tools(configuration))
     if answers is not None:
         context = replace(context, answers=answers, file_server=find_file_server(tasks, answers))
     if cache is not None:
