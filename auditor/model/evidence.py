@@ -39,6 +39,8 @@ SCHEMA_VERSION = "1"
 
 PRODUCTION_JOB = "production job "
 """Start of `Assumed.what` for a job that is assumed to change production, before its ID."""
+ASSUMED_DEPLOYMENT = "deployment in "
+"""The same for a job in which an unknown step is assumed to deploy."""
 
 
 def declare_job(identity: str, key: str, *others: str) -> str:

@@ -59,3 +59,9 @@ def test_diff_names_an_edited_description_as_the_cause(auditor, tmp_path):
         collect(tmp_path, "./bin/ship --env production", description)
         (tmp_path / f"{name}.json").write_text(auditor("audit", "--offline", "--format", "json").out)
     assert "Weaker rules: `tools/ship.yaml" in auditor("diff", "old.json", "new.json").out
+
+
+def test_the_description_to_complete_is_in_the_explanation_and_not_on_the_first_screen(auditor, tmp_path):
+    collect(tmp_path, "./bin/ship --env production", "")
+    assert "programs:" not in auditor("audit", "--offline").out
+    assert '["./bin/ship"]' in auditor("explain", "--offline", "1").out

@@ -35,7 +35,7 @@ from auditor.analysis.production.signs import TYPED_COMMAND, JobSigns
 from auditor.analysis.production.stage_images import mark_stage_images
 from auditor.analysis.scope.declared import on_production
 from auditor.model.configuration import Scope
-from auditor.model.evidence import PRODUCTION_JOB, Assumed
+from auditor.model.evidence import ASSUMED_DEPLOYMENT, PRODUCTION_JOB, Assumed
 from auditor.model.facts.actions import ProductionReason
 
 
@@ -115,7 +115,7 @@ def _list_assumptions(match: Match) -> Iterator[Assumed]:
         yield Assumed(what=PRODUCTION_JOB + job.identity, value=value, line=job.setting("excluded_jobs"))
     if touch.unread and (change.is_in_scope or rule.result in {"named", "assumed"}) and not change.declaration:
         value = f"{_name_program(touch.program or touch.tool)} is assumed to deploy. {change.clues.hint}".strip(". ")
-        yield Assumed(what=f"deployment in {job.identity}", value=value, line=job.setting("excluded_jobs"))
+        yield Assumed(what=ASSUMED_DEPLOYMENT + job.identity, value=value, line=job.setting("excluded_jobs"))
 
 
 def _name_program(name: str) -> str:

@@ -77,7 +77,7 @@ def _all_lines(report: Report, width: int, explain: str = EXPLAIN) -> Iterator[l
 def show_entry(report: Report, entry: Priority, console: Console | lines.PlainOutput) -> None:
     """Print a numbered entry of the first screen with everything that the report contains about it."""
     width = lines.width_of(console)
-    lines.show(fixes.explanation(report, entry, width), console, width)
+    lines.show([*fixes.explanation(report, entry, width), *limits.assumed_steps(report, entry.results)], console, width)
 
 
 def show_results(report: Report, results: list[Result], console: Console | lines.PlainOutput) -> None:
@@ -91,6 +91,7 @@ def show_results(report: Report, results: list[Result], console: Console | lines
         groups.setdefault((*key, tuple(result.reasons)), []).append(result)
     for number, alike in enumerate(groups.values()):
         lines.show([*([lines.EMPTY] if number else []), *finding.details(report, alike, width)], console, width)
+    lines.show(limits.assumed_steps(report, results), console, width)
 
 
 def show_paths(report: Report, row: Row, console: Console | lines.PlainOutput) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from itertools import accumulate
 
 from rich.cells import cell_len
@@ -10,12 +10,12 @@ from rich.text import Text
 
 from auditor.discovery.unsupported_deployments import PARTLY_READ
 from auditor.model.control import PEOPLE_CONTROL
-from auditor.model.evidence import PRODUCTION_JOB
-from auditor.model.report import MissingProduction, Report, needs_unconfigured_source
+from auditor.model.evidence import ASSUMED_DEPLOYMENT, PRODUCTION_JOB
+from auditor.model.report import MissingProduction, Report, Result, needs_unconfigured_source
 from auditor.reports.common import repeated, services, unverified, view
 from auditor.reports.common.words import one_line, sentences
 from auditor.reports.text.fitting import Need, Part, height
-from auditor.reports.text.lines import Line
+from auditor.reports.text.lines import EMPTY, Line
 from auditor.words import inflect, plural, shorten_list
 
 MOST_CAUSES = 3
@@ -48,6 +48,14 @@ def parts(report: Report, width: int) -> Iterator[Part]:
     if states := [waiver.state for waiver in report.waivers if waiver.state in _INVALID_WAIVERS]:
         text = f"{plural(len(states), 'waiver')} ({', '.join(sorted(set(states)))}). For details, add -v."
         yield [(Need.CRITICAL, [Line(Text.assemble(("Not applied: ", "yellow"), text), 2, 2)])]
+
+
+def assumed_steps(report: Report, results: Iterable[Result]) -> list[Line]:
+    """Return how to describe the unknown steps that are assumed to deploy in the jobs of these results."""
+    topics = {ASSUMED_DEPLOYMENT + result.subject for result in results}
+    texts = [one_line(each.value) for each in report.assumed if each.what in topics]
+    assumed = [Line(Text.assemble(("Assumed: ", "yellow"), f"{text}."), 2, 2) for text in dict.fromkeys(texts)]
+    return [EMPTY, *assumed] if assumed else []
 
 
 def _not_evaluated(report: Report) -> Iterator[_Limit]:
@@ -109,7 +117,7 @@ def _assumed(report: Report) -> Iterator[_Limit]:
     if others := [assumption for assumption in assumed if not assumption.what.startswith(PRODUCTION_JOB)]:
         counted = plural(len(others), "undeclared setting")
         if len(others) == 1:
-            yield counted, one_line(f"{others[0].what}: {others[0].value}")
+            yield counted, one_line(f"{others[0].what}: {others[0].value.partition('. ')[0]}")
         else:
             yield (
                 counted,

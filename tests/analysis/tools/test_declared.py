@@ -293,7 +293,8 @@ def test_the_files_are_hashed_sources_that_no_cache_outlives(tmp_path):
     assert configuration_files(auditing.project(tmp_path).configuration)["tools/ship.yaml"] == NONE
 
 
-def test_workers_receive_the_descriptions(tmp_path):
+def test_workers_receive_the_descriptions(tmp_path, monkeypatch):
+    monkeypatch.setattr("auditor.collect.parallel.useful_jobs", lambda *_: 2)
     collect(tmp_path, "./bin/ship --env production")
     assert [each.unread for each in auditing.collect(tmp_path, jobs=2).job.values()] == [[]]
 
