@@ -9,7 +9,7 @@ from auditor.model.report import Report, Result
 from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.priorities import Priority
 from auditor.reports.common.services import Row
-from auditor.reports.text import finding, fixes, lines, summary
+from auditor.reports.text import finding, fixes, limits, lines, summary
 
 if TYPE_CHECKING:
     from rich.console import Console
