@@ -93,7 +93,7 @@ def skip_interpreter(words: Sequence[str]) -> list[str]:
     if words[0].rpartition("/")[2].rstrip("0123456789.") not in _INTERPRETERS:
         return []
     rest = words[1:]
-    while rest and (rest[0] in _INTERPRETER_WORDS or rest[0].startswith("--allow-")):
+    while rest and (rest[0] in _INTERPRETER_WORDS or rest[0].startswith(("--allow-", "--env-file="))):
         rest = rest[1:]
     return list(rest) if rest and not rest[0].startswith("-") and {".", "/"} & set(rest[0]) else []
 

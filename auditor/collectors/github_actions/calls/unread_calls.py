@@ -95,12 +95,13 @@ def record_unread_call(lookup: Lookup, job: JobSigns, scope: Scope) -> None:
     assert node.job.uses is not None
     name, at = node.job.uses.text.partition("@")[0], node.job.uses.at
     declared = _find_declaration(lookup, context, node.job.at)
-    if declared is not None and not known_actions.has_handler(name.lower()):
+    call = _describe_call(lookup, context, node.job.at)
+    if declared is not None:
         with declared.begin() as evaluated:
-            context.add_unknown_effect(node.problem, at, name[:200])
+            if not (known_actions.has_handler(call.name) and known_actions.run_action(call)):
+                context.add_unknown_effect(node.problem, at, name[:200])
         declared.record(evaluated)
         return
-    call = _describe_call(lookup, context, node.job.at)
     if known_actions.run_action(call):
         return
     context.add_unknown_effect(node.problem, at, node.job.uses.text[:200])
