@@ -15,6 +15,7 @@ import pytest
 
 from auditor import config
 from tests import key_table, moved_pages, sources
+from tests.analysis.production import table as production_table
 from tests.auditing import ROOT
 
 POINTERS = {ROOT / former for former in moved_pages.MOVED}
@@ -94,9 +95,10 @@ def test_troubleshooting_quotes_real_messages():
 
 
 def test_the_manual_has_at_most_25000_words():
-    """Code blocks count, generated pages do not. Before you add a paragraph, consider a docstring or `--help`."""
+    """Code blocks count, generated text does not. Before you add a paragraph, consider a docstring or `--help`."""
     pages = [ROOT / "README.md", *(PAGES - GENERATED)]
-    assert sum(len(page.read_text(encoding="utf-8").split()) for page in pages) <= 25_000
+    generated = len(production_table.rows().split())
+    assert sum(len(page.read_text(encoding="utf-8").split()) for page in pages) - generated <= 25_000
 
 
 def test_contents_and_navigation_list_each_page_once():

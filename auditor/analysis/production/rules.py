@@ -84,7 +84,7 @@ _DECLARATIONS_AND_CONFLICTS = (
          lambda c, _: c.sign == "declared" and _find_target(c)),
     Rule("excluded-job", "no", "`scope.production.excluded_jobs` lists the job",
          lambda c, _: c.declaration == "excluded"),
-    Rule("pulled-image", "assumed", "it hands a release over to another system, and no other job deploys this release",
+    Rule("pulled-image", "assumed", "it pushes an image that a platform probably pulls, and no job deploys",
          lambda c, _: c.touch.tool == PULLED_IMAGE and c.touch.verb == "deploy"),
     Rule("moved-tag", "assumed", "it moves the image tag that production pulls",
          lambda c, _: c.touch.tool == PULLED_IMAGE),

@@ -18,11 +18,15 @@ RESULTS = {
 }
 
 
-def page() -> str:
-    """Return the page with the current rows."""
-    before, _, rest = PAGE.read_text(encoding="utf-8").partition(HEADER)
-    rows = (
+def rows() -> str:
+    """Return the rows as Markdown."""
+    return "".join(
         f"| `{name}` | {rule.reason[0].upper()}{rule.reason[1:]}. | {RESULTS[rule.result]} |\n"
         for name, rule in RULES.items()
     )
-    return before + HEADER + "".join(rows) + "\n" + rest.partition("\n\n")[2]
+
+
+def page() -> str:
+    """Return the page with the current rows."""
+    before, _, rest = PAGE.read_text(encoding="utf-8").partition(HEADER)
+    return before + HEADER + rows() + "\n" + rest.partition("\n\n")[2]
