@@ -11,7 +11,7 @@ from auditor.collect.repositories import expand_subject as meant_subject
 from auditor.collect.repositories import repository_at
 from auditor.config import Configuration
 from auditor.errors import ConfigurationError, SettingError
-from auditor.model.configuration import Known, Resolved, Scope
+from auditor.model.configuration import DeclaredTool, Known, Resolved, Scope
 from auditor.model.evidence import Evidence
 from auditor.policy import selection, waivers
 from auditor.policy.library import Library, aliases
@@ -25,6 +25,15 @@ OLDER_PARAMETER = ("migrations.expand_contract", "older")
 def parameter(name: tuple[str, str], resolved: Resolved, library: Library) -> Any:
     """Return the value of a parameter, None if the control does not exist."""
     return resolve(library.controls, resolved.controls.parameters).get(name[0], {}).get(name[1])
+
+
+def declared_tools(configuration: Configuration) -> list[DeclaredTool]:
+    """Return the descriptions under `tools`. Raises ConfigurationError."""
+    if not configuration.tools:
+        return []
+    from auditor.analysis.tools.validation import check_tools
+
+    return check_tools(configuration.tools)
 
 
 def check_selection(chosen: Resolved, library: Library, path: Path | None = None) -> None:

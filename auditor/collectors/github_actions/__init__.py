@@ -67,7 +67,7 @@ class Config(Record, frozen=True, kw_only=True):
     actions: dict[str, DeclaredAction] = {}
     """What each action or called workflow does. The key is its name in `uses`, without `@REF`. A name can be a glob. A
     declaration applies only if `auditor` cannot determine the effect itself. You cannot declare the approval gates of a
-    called workflow, so they remain unknown."""
+    called workflow, so they remain unknown. The top-level key `tools` has more fields, and takes precedence."""
 
 
 def check(config: Config, node: Node) -> None:

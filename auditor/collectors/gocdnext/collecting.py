@@ -12,6 +12,7 @@ from auditor.analysis.production.decision import decide
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.commands.interpreting import values_reader
 from auditor.analysis.steps.files.workspace import Workspace
+from auditor.analysis.tools.declared import list_assumptions
 from auditor.collectors.gocdnext import FILE_KINDS, Config, Version, files
 from auditor.collectors.gocdnext.context import PipelineContext
 from auditor.collectors.gocdnext.files import PipelineFiles
@@ -110,6 +111,8 @@ def _collect_folder(
         analyzed.append((pipeline_context, analyze_jobs(pipeline_context)))
     workspace.memo.clear()  # its results refer to the workspace, so only the garbage collector would free them
     yield from decide([job for _, jobs in analyzed for job in jobs.values()], context.scope)
+    contexts = (job.context for _, jobs in analyzed for job in jobs.values())
+    yield from list_assumptions(use for each in contexts for use in each.actions.declared_uses)
     # A list is faster, because the processor then runs the same code for all facts in a row.
     yield from [item for pipeline_context, jobs in analyzed for item in _pipeline_facts(pipeline_context, jobs)]
 

@@ -10,7 +10,6 @@ from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.unread_ratings import UnreadStep
 from auditor.analysis.steps.context import Actions
 from auditor.analysis.steps.files.workspace import Workspace
-from auditor.collectors.github_actions import DeclaredAction
 from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.collectors.github_actions.calls.other_repositories import OtherRepositories
 from auditor.collectors.github_actions.jobs.job_outputs import (
@@ -35,7 +34,6 @@ class Repository(Struct, frozen=True, kw_only=True):
     locked: Callable[[str], Mapping[str, str]]
     """Returns, for the path of a workflow, the commits of its actions in the lockfile."""
     others: OtherRepositories
-    declared_actions: Mapping[str, DeclaredAction]
     finished: dict[str, list[Actions]] = {}
     """Path of an evaluated workflow -> the outputs and artifacts of its jobs, for workflows that run after it."""
     analyzed: dict[str, list[AnalyzedJob]] = {}
