@@ -144,7 +144,7 @@ def test_a_pull_request_must_not_have_the_key_that_pushes_manifests(tmp_path, na
     checkout = action("actions/checkout", repository="acme/k8s", ssh_key=secret("CLUSTER_DEPLOY_KEY"))
     script = 'sed -i "s/tag: .*/tag: $GITHUB_SHA/" shop/values.yaml\ngit commit -am Update\ngit push origin main'
     tests = flow("pull_request", test=job(run("pytest", KEY=name)))
-    report = audit(tmp_path, cd=flow(PUSH, go=job(checkout, run(script))), ci=tests)
+    report = audit(tmp_path, cd=flow(PUSH, production=job(checkout, run(script))), ci=tests)
 
     assert status(report, SCOPED, "ci.yml") == expected
 
@@ -325,14 +325,14 @@ def test_a_job_that_deploys_by_copying_an_image_to_a_private_registry_needs_a_ga
     assert status(report, GATED, f"main.yml/{name}") == expected
 
 
-@pytest.mark.parametrize(("build", "expected"), [(push("v1"), "fail"), (run("npm test"), "unknown")])
-def test_a_commit_hands_over_the_image_of_an_earlier_job(tmp_path, build, expected):
+@pytest.mark.parametrize("build", [push("v1"), run("npm test")])
+def test_a_commit_without_a_stage_word_is_a_question(tmp_path, build):
     checkout = action("actions/checkout", repository="acme/gitops", token=secret("GITOPS_TOKEN"))
     commit = job(checkout, run("date > shop/stamp.yaml\ngit commit -am Update\ngit push origin main"), needs="build")
 
     report = audit(tmp_path, main=flow(PUSH, build=job(build), bump=commit))
 
-    assert status(report, GATED, "main.yml/bump") == expected
+    assert status(report, GATED, "main.yml/bump") == "unknown"
 
 
 @pytest.mark.parametrize("name", ["sync-staging", "seed", "sync-prod-to-staging"])

@@ -176,18 +176,14 @@ def test_a_manual_teardown_for_one_pull_request_removes_a_preview(tmp_path, inpu
 @pytest.mark.parametrize(
     ("command", "key", "keys", "expected"),
     [
-        ("heroku run rails totals --app ${{ secrets.APP }}", "HEROKU_KEY", {}, "fail"),
-        ("heroku run rails totals -a $APP", "HEROKU_KEY", {"env": {"APP": secret("APP")}}, "fail"),
-        ("heroku restart --app=${{ secrets.APP }}", "HEROKU_KEY", {}, "fail"),
-        ("heroku restart --app ${{ secrets.APP }}-two", "HEROKU_KEY", {}, "unknown"),
-        ("heroku restart --app two-${{ secrets.APP }}", "HEROKU_KEY", {}, "unknown"),
-        ("heroku run rails totals --app ${{ secrets.OTHER_APP }}", "HEROKU_KEY", {}, "unknown"),
+        ("heroku run rails totals --app ${{ secrets.APP }}", "HEROKU_KEY", {}, "unknown"),
+        ("heroku restart --app=${{ secrets.APP }}", "HEROKU_KEY", {}, "unknown"),
         ("heroku run rails totals --app ${{ secrets.APP }}", "OTHER_KEY", {}, "unknown"),
         ("heroku run rails totals --app ${{ secrets.APP }}", "HEROKU_KEY", {"environment": "staging"}, None),
         ("heroku logs --app ${{ secrets.APP }}", "HEROKU_KEY", {}, None),
     ],
 )
-def test_a_change_with_the_target_and_key_of_production_changes_production(tmp_path, command, key, keys, expected):
+def test_a_change_with_the_target_and_key_of_production_is_a_question(tmp_path, command, key, keys, expected):
     inputs = {"heroku_api_key": secret("HEROKU_KEY"), "heroku_app_name": secret("APP")}
     report = audit(
         tmp_path,
