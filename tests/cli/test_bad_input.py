@@ -428,8 +428,9 @@ def _busy(process: str) -> bool:
         return False
 
 
-def test_a_full_disk_leaves_the_old_report(here):
+def test_a_full_disk_leaves_the_old_report(here, monkeypatch: pytest.MonkeyPatch):
     """What cannot be written whole is not written: exit code 2, the old reports, and nothing half-written beside them."""
+    monkeypatch.setenv("PYTHONDONTWRITEBYTECODE", "1")  # the limit would truncate byte code that other tests import
     folder = here()
     for name in ("report.html", "report.json"):
         (folder / name).write_text("old")
