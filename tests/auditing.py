@@ -5,7 +5,7 @@ from __future__ import annotations
 import atexit
 import functools
 import shutil
-from collections.abc import Iterable, Mapping
+from collections.abc import Container, Iterable, Mapping
 from pathlib import Path
 from types import MappingProxyType
 from typing import Any
@@ -65,12 +65,15 @@ def project(folder: Path) -> Project:
     return Project(configuration, library(*configuration.policies), assumed)
 
 
-def collect(folder: Path, *, as_of: str = AS_OF, jobs: int = 0, **settings: Any) -> Evidence:
-    """Return the evidence of a folder, with the recorded responses in it. Probes run if auditor.yaml declares them."""
+def collect(
+    folder: Path, *, as_of: str = AS_OF, jobs: int = 0, responses: ResponseStore | None = None, **settings: Any
+) -> Evidence:
+    """Return the evidence of a folder, with `responses` or those that are recorded in it. Probes run if auditor.yaml
+    declares them."""
     path = folder / "auditor.yaml"
     notes = settings.pop("notes", [])
     with api.Runtime(as_of=as_of, jobs=jobs, on_note=notes.append) as runtime, memo.share_caches():
-        runtime.responses = answering.recorded(folder) or ResponseStore(default_folder())
+        runtime.responses = responses or answering.recorded(folder) or ResponseStore(default_folder())
         return collect_project(
             project(folder), runtime, **{"probe": path.exists() and b"probe:" in path.read_bytes(), **settings}
         )
@@ -95,18 +98,25 @@ def demo(otherwise: Mapping[str, Any] = MappingProxyType({})) -> Evidence:
         return api.collect(None, runtime)
 
 
+@functools.cache
+def _controls_naming(kind: str, folders: tuple[Path, ...]) -> list[str]:
+    controls = library(*folders).controls
+    return [name for name, control in controls.items() if not kind or contains_kind(control.kinds(), kind)]
+
+
 def evaluation(
     evidence: Evidence,
     engine: str = "embedded",
     folders: tuple[Path, ...] = (),
     policies: Policies | None = None,
     kind: str = "",
+    without: Container[str] = (),
 ) -> Evaluation:
     """What the controls answer; of a kind of fact, those that name it: no other sees such a fact (the lint holds them
-    to that). Of a field, those that name it."""
+    to that). Of a field, those that name it. `without`: IDs of controls to omit."""
     known = library(*folders).controls
     parameters = resolve(known, evidence.configuration.controls.parameters)
-    asked = {name: control for name, control in known.items() if not kind or contains_kind(control.kinds(), kind)}
+    asked = {name: known[name] for name in _controls_naming(kind, folders) if name not in without}
     in_production = controls_of_production(asked.values(), library(*folders).rules)
     policies = policies or loaded(evidence, engine, folders)
     return ask(evidence, asked, policies, parameters, in_production=in_production, jobs=1)

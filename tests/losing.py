@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable
+from collections.abc import Container, Iterable, Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 from unittest import mock
@@ -16,11 +17,11 @@ Rows = dict[tuple[str, str, str], str]
 """(control, aspect, subject) -> status."""
 
 
-def rows(evidence: Evidence, kind: str = "") -> Rows:
-    """Of all controls, or of those that name a kind of fact or a field."""
+def rows(evidence: Evidence, kind: str = "", without: Container[str] = ()) -> Rows:
+    """Return the results of all controls, or of those that name a fact type or a field. `without`: controls to omit."""
     return {
         (results.control.id, results.aspect, row.subject): "waived" if waiver is not None else row.status
-        for results in auditing.evaluation(evidence, kind=kind).results
+        for results in auditing.evaluation(evidence, kind=kind, without=without).results
         for row, waiver in results.rows
     }
 
@@ -42,18 +43,32 @@ def greened(
     settled: Container[str] = ("pass", "not_applicable"),
 ) -> list[tuple[object, ...]]:
     """What passes, or does not apply, or has another status that is `settled`, only once one of the files cannot be read, or is no text."""
-    wrong: list[tuple[object, ...]] = []
+    return [
+        (victim.name, *trouble)
+        for victim in victims
+        for trouble in broken(before, rows_without(folder, victim, how))
+        if trouble[2] in settled
+    ]
+
+
+def rows_without(folder: Path, victim: Path, how: str = "unreadable") -> Rows:
+    """Return the results of a folder in which one file cannot be read, or is not text."""
     real = files.read
-    for victim in victims:
 
-        def read(path: Path, *, victim: Path = victim, **settings: Any) -> bytes:
-            if Path(path).absolute() == victim.absolute():
-                if how == "unreadable":
-                    raise files.Unreadable("permission denied")
-                return b"\xff\xfe\xff not text \xc3\x28"
-            return real(path, **settings)
+    def read(path: Path, **settings: Any) -> bytes:
+        if Path(path).absolute() == victim.absolute():
+            if how == "unreadable":
+                raise files.Unreadable("permission denied")
+            return b"\xff\xfe\xff not text \xc3\x28"
+        return real(path, **settings)
 
-        with mock.patch.object(files, "read", read):
-            after = rows(auditing.collect(folder))
-        wrong += [(victim.name, *trouble) for trouble in broken(before, after) if trouble[2] in settled]
-    return wrong
+    with mock.patch.object(files, "read", read):
+        return rows(auditing.collect(folder))
+
+
+@contextmanager
+def record_reads() -> Iterator[set[Path]]:
+    """Collect the paths that `files.read` reads. For any other file, `rows_without` changes nothing."""
+    paths = set()
+    with files.watch_reading(lambda path, _: paths.add(Path(path).absolute())):
+        yield paths

@@ -190,19 +190,22 @@ def unnoticed(evidence: Evidence, kind: str) -> list[str]:
     return found
 
 
-def outcomes(evidence: Evidence, kind: str, name: str) -> tuple[dict[str, set[str]], set[str]]:
-    """What was done -> the controls that name the field and that it turned to fail, over all facts of the kind; and
-    those that the loss made unknown."""
+def outcomes(evidence: Evidence, kind: str, name: str) -> tuple[set[str], set[str]] | None:
+    """Return the controls that a mutant of the field makes fail, and those that its loss makes unknown. Return None if
+    the evidence has no value to mutate. A control that has failed is evaluated again only for losses."""
+    field, all_mutants = f"{kind}.{name}", list(mutants(evidence, kind, name))
+    if not all_mutants:
+        return None
     before = rows(evidence, kind)
-    turned: dict[str, set[str]] = defaultdict(set)
+    failing: set[str] = set()
     unknown: set[str] = set()
-    for mutant in mutants(evidence, kind, name):
-        how, after = mutant.how, rows(_with(evidence, kind, [mutant]), f"{kind}.{name}")
+    for mutant in all_mutants:
+        after = rows(_with(evidence, kind, [mutant]), field, without=() if mutant.how == LOST else failing)
         changed = {(row[0], status) for row, status in after.items() if before.get(row) != status}
-        if how == LOST:
+        if mutant.how == LOST:
             unknown |= {control for control, status in changed if status == "unknown"}
-        turned[how] |= {control for control, status in changed if status == "fail"}
-    return turned, unknown
+        failing |= {control for control, status in changed if status == "fail"}
+    return failing, unknown
 
 
 def strays(evidence: Evidence, kind: str, name: str) -> set[str]:
@@ -213,8 +216,8 @@ def strays(evidence: Evidence, kind: str, name: str) -> set[str]:
         together[mutant.how].append(mutant)
     found = set()
     for mine in together.values():
-        after = rows(_with(evidence, kind, mine), kind)
-        found |= {row[0] for row, status in after.items() if row[0] not in named and before.get(row) != status}
+        after = rows(_with(evidence, kind, mine), kind, without=named)
+        found |= {row[0] for row, status in after.items() if before.get(row) != status}
     return found
 
 

@@ -33,11 +33,12 @@ def losable(record: type) -> list[str]:
     return [name for name, kind in mutating.fields(record).items() if mutating.nullable(kind)]
 
 
-def losses(evidence: Evidence, kinds: set[str]) -> Iterator[tuple[str, Evidence]]:
+def losses(packed: Evidence, kinds: set[str]) -> Iterator[tuple[str, Evidence]]:
     """Every single loss: each fact of these kinds, each field of it, and each field of the records in its lists."""
     for kind in KINDS:
         if kind not in kinds or kind == "waiver":
             continue
+        evidence = msgspec.structs.replace(packed, **{kind: dict(getattr(packed, kind))})  # decode the facts once
         for identity, fact in getattr(evidence, kind).items():
             yield f"{kind} {identity}", without(evidence, kind, identity, None, kind)
             for field in mutating.fields(type(fact)):

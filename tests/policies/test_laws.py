@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from tests import auditing
-from tests.losing import SETTLED, greened, rows
+from tests.losing import SETTLED, greened, record_reads, rows
 from tests.policies.bases import BASES, name
 from tests.policies.laws import named_kinds, wrongly_settled
 
@@ -34,7 +34,10 @@ def test_an_unreadable_input_greens_nothing(base, how, tmp_path):
     """For each input file, made unreadable or undecodable: no pass and no not_applicable that was not there. Of traps,
     tests/policies/test_traps.py asks the same."""
     folder = auditing.lay(base, None, tmp_path / "tree")
-    wrong = greened(folder, inputs(folder), rows(auditing.collect(folder)), how)
+    paths = inputs(folder)
+    with record_reads() as read:
+        before = rows(auditing.collect(folder))
+    wrong = greened(folder, [path for path in paths if path in read], before, how)
     assert not wrong, "\n".join(map(str, wrong[:20])) + f"\n{len(wrong)} in all"
 
 

@@ -46,11 +46,11 @@ def test_a_broken_value_turns_the_controls_that_name_it(field):
     name it; what survives says why."""
     kind, name = field.split(".")
     about = table().get(field, {})
-    turned, unknown = mutating.outcomes(sound(), kind, name)
-    if not turned:
+    outcomes = mutating.outcomes(sound(), kind, name)
+    if outcomes is None:
         assert not about, f"the service has no {field}: take it from tests/policies/mutations.yaml"
         return
-    failing = set().union(*turned.values())
+    failing, unknown = outcomes
     assert sorted(failing) == about.get("fails", []), (
         f"unless a control broke, tests/policies/mutations.yaml is to say\n{field}:\n  fails: [{', '.join(sorted(failing))}]"
     )

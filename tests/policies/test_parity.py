@@ -1,5 +1,5 @@
 """Both engines give the same answers for every base, for the demo and in every policy test. tests/policies/test_traps.py compares
-them for every misconfiguration."""
+them for misconfigurations."""
 
 import json
 import os

@@ -3,20 +3,24 @@ one, see "Add a misconfiguration" in CONTRIBUTING.md."""
 
 from __future__ import annotations
 
+import functools
+import os
 import shutil
+import tempfile
 from pathlib import Path
 
 import msgspec
 import pytest
 from msgspec.structs import replace
 
-from auditor.model import Report
+from auditor.model import Evidence, Report
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.report import needs_unconfigured_source
-from tests import auditing, real
-from tests.losing import greened, rows
+from tests import answering, auditing, real
+from tests.losing import Rows, broken, record_reads, rows, rows_without
 from tests.parity import Comparison
 from tests.policies.bases import BASES, base_folder, base_report, name
+from tests.readers.oci import recipes
 
 TRAPS = sorted(path.parent for path in (auditing.FIXTURES / "traps").glob("*/*/trap.yaml"))
 OTHER_CAUSES = {
@@ -27,6 +31,8 @@ OTHER_CAUSES = {
     "gocdnext/server-alone-two-accounts": "no control evaluates whether one person has two accounts in a group",
 }
 """Traps in which one person is enough although the controls that close the path pass -> reason."""
+SETUP = {"auditor.yaml", answering.NAME, answering.CHANGES, recipes.NAME}
+"""Files that configure the audit or replace servers, and are not audited."""
 KEYS = {"title", "base", "fails", "unknown", "no_results", "reason", "first", "changes"}
 
 
@@ -82,6 +88,46 @@ def check_statements(path: Path, actual: dict, stated: dict, report: Report) -> 
         pytest.fail("\n".join([results, advice, *lines]), pytrace=False)
 
 
+def changed_paths(trap: Path) -> set[str]:
+    """Return the paths that a trap adds, changes or deletes."""
+    copied = {str(path.relative_to(trap)) for path in trap.rglob("*") if path.is_symlink() or not path.is_dir()}
+    return (copied | set(auditing.changes(trap))) - {"trap.yaml"}
+
+
+@functools.cache
+def base_rows_without(base: Path, path: str) -> Rows:
+    """Return the results of a base in which a file exists, but cannot be read."""
+    with tempfile.TemporaryDirectory() as temporary:
+        folder = base_folder(base, Path(temporary))
+        (folder / path).parent.mkdir(parents=True, exist_ok=True)
+        (folder / path).touch()
+        return rows_without(folder, folder / path)
+
+
+def passes_if_unreadable(base: Path, trap: Path, folder: Path, read: set[Path], evidence: Evidence) -> list[tuple]:
+    """Return the results that pass or do not apply only if a file of the trap cannot be read. `read`: the files that
+    were read for the evidence. Traps that change only the same file share one audit, unless its content also
+    reaches the evidence through Git or the run store."""
+    paths = changed_paths(trap)
+    victims = [folder / path for path in sorted(paths) if folder / path in read and Path(path).name not in SETUP]
+    before, found = rows(evidence) if victims else {}, []
+    for victim in victims:
+        has_other_reader = (folder / "store").exists() or any(folder.rglob(".git"))
+        is_shared = len(paths) == 1 and not victim.is_symlink() and not has_other_reader
+        after = base_rows_without(base, *paths) if is_shared else rows_without(folder, victim)
+        found += [(victim.name, *change) for change in broken(before, after) if change[2] in {"pass", "not_applicable"}]
+    return found
+
+
+@functools.cache
+def compared_traps() -> set[Path]:
+    """Return the traps that the other engines also evaluate: one for each combination of a base and failed controls."""
+    if os.environ.get("AUDITOR_COMPARE_ALL_TRAPS") == "1":
+        return set(TRAPS)
+    abouts = {trap: read_about(trap / "trap.yaml") for trap in TRAPS}
+    return set({(about.get("base"), *sorted(about.get("fails", ()))): trap for trap, about in abouts.items()}.values())
+
+
 @pytest.mark.parametrize("base", BASES, ids=name)
 def test_a_base_fails_nothing(base):
     """A base is compliant: it passes, and `base.yaml` states each failed control and each unknown result."""
@@ -130,15 +176,26 @@ def test_a_trap_turns_exactly_what_it_names(trap, tmp_path, comparison):
     base = auditing.FIXTURES / "base" / about["base"]
     before = base_report(base)
     folder = auditing.lay(base, trap, tmp_path / "tree")
-    evidence = auditing.consistent_evidence(folder)
-    report = auditing.judge(evidence, policies=comparison.recorder(name(trap), evidence))
+    with record_reads() as read:
+        evidence = auditing.consistent_evidence(folder)
+    recorder = comparison.recorder(name(trap), evidence) if trap in compared_traps() else None
+    report = auditing.judge(evidence, policies=recorder)
     actual = changed_controls(before, report, set(about["fails"]))
     check_statements(trap / "trap.yaml", actual, {key: set(about.get(key, ())) for key in actual}, report)
     assert name(trap) in OTHER_CAUSES or not unexplained_services(report)
     assert not auditing.controls_with(report, "error")
-    names = {str(path.relative_to(trap)) for path in trap.rglob("*")} | set(auditing.changes(trap))
-    own = [path for name in sorted(names) if (path := folder / name).is_file() and path.name != "auditor.yaml"]
-    assert not greened(folder, own, rows(evidence) if own else {})
+    assert not passes_if_unreadable(base, trap, folder, read, evidence)
+
+
+def test_a_trap_cannot_pass_because_its_file_is_unreadable(tmp_path):
+    """The check finds results that pass only without the file, here because the evidence has lost its jobs."""
+    base, traps = auditing.FIXTURES / "base/gocdnext-0.93", auditing.changing(".gocdnext/prod.yaml", "gocdnext/*")
+    trap = next(trap for trap in traps if changed_paths(trap) == {".gocdnext/prod.yaml"})
+    folder = auditing.lay(base, trap, tmp_path / "tree")
+    with record_reads() as read:
+        evidence = auditing.collect(folder)
+    assert not passes_if_unreadable(base, trap, folder, read, evidence)
+    assert passes_if_unreadable(base, trap, folder, read, replace(evidence, job={}, pipeline={}))
 
 
 def test_a_trap_says_what_it_is():
