@@ -1,4 +1,4 @@
-"""A pytest plugin that removes costs that are the same in many tests: loading policies and templates, and `fsync`."""
+"""A pytest plugin that removes costs that are the same in many tests: loading policies, templates and charts, and `fsync`."""
 
 from __future__ import annotations
 
@@ -7,19 +7,34 @@ import functools
 import os
 import threading
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
+from pathlib import Path
 from types import CodeType
 from typing import Any
 
 import jinja2
 import pytest
 
+from auditor.collectors.helm import render
+from auditor.policy import library
 from auditor.policy.engine import Answers, Outcome, Policies
 from auditor.policy.engine.embedded import EmbeddedEngine, EmbeddedPolicies
 from auditor.reports.html import templates
 
 OWN_ENGINE = ("tests/browser/", "tests/policy/", "tests/workers/")
 """The folders whose tests start a new engine for each audit, because they test how it starts and ends."""
+SHARED_INPUTS = (
+    "tests/cli/",
+    "tests/collectors/github",
+    "tests/collectors/gocdnext/",
+    "tests/compare/",
+    "tests/policies/",
+    "tests/reports/",
+)
+"""The paths whose tests share the built-in library and rendered charts, because they do not test how these load."""
 MAX_KEPT_POLICIES = 4
+_load_library, _render_with_sdk = library.load, render.render_with_sdk
+_built_in_library = functools.cache(library.load)
+_renderings: dict[str, render.RenderResult] = {}
 _load, _environment = EmbeddedEngine.load, templates.environment
 _kept: dict[tuple[int, Hashable], EmbeddedPolicies] = {}
 """Process ID and arguments -> loaded policies, the least recently used first."""
@@ -73,9 +88,26 @@ def _close_oldest(keep: int = 0) -> None:
         _kept.pop(key).close()
 
 
+def load_library_once(folders: Iterable[Path] = ()) -> library.Library:
+    """Replace `library.load`, so that the built-in policies are read once. Custom policies are read each time."""
+    folders = list(folders)
+    return _load_library(folders) if folders else _built_in_library()
+
+
+def render_once(request: render.Request, packages: Path) -> render.RenderResult:
+    """Replace `render.render_with_sdk`, so that equal charts with equal values are rendered once."""
+    key = render._cache_key(request)
+    if key not in _renderings:
+        _renderings[key] = _render_with_sdk(request, packages)
+    return _renderings[key]
+
+
 @pytest.hookimpl(tryfirst=True)  # before the fixtures
 def pytest_runtest_setup(item: pytest.Item) -> None:
     EmbeddedEngine.load = _load if item.nodeid.startswith(OWN_ENGINE) else load_once
+    is_shared = item.nodeid.startswith(SHARED_INPUTS)
+    library.load = load_library_once if is_shared else _load_library
+    render.render_with_sdk = render_once if is_shared else _render_with_sdk
 
 
 class CompiledTemplates(jinja2.BytecodeCache):

@@ -260,16 +260,20 @@ def test_no_refused_answer_settles_anything(trap, refusal, tmp_path):
     about = msgspec.yaml.decode((trap / "trap.yaml").read_bytes())
     folder = auditing.lay(auditing.FIXTURES / "base" / about["base"], trap, tmp_path / "tree")
     answers = msgspec.yaml.decode((folder / "answers.yaml").read_bytes())
-    before = settled(auditing.collect(folder))
-    wrong = []
+    responses = answering.recorded(folder)
+    before = settled(auditing.collect(folder, responses=responses))
+    wrong, changed = [], 0
     for question in answers:
         refused = {"status": refusal[0], "body": {"message": refusal[1]}}
-        (folder / "answers.yaml").write_bytes(msgspec.yaml.encode({**answers, question: refused}))
-        after = settled(auditing.collect(folder))
+        answering.keep(responses, {question: refused})
+        after = settled(auditing.collect(folder, responses=responses))
+        answering.keep(responses, {question: answers[question]})
+        changed += after != before
         wrong += [
             (question, *row, before.get(row), status) for row, status in after.items() if before.get(row) != status
         ]
     assert not wrong, "\n".join(map(str, wrong[:20]))
+    assert 0 < changed < len(answers)
 
 
 def test_rules_of_one_branch_say_nothing_of_another(collected):

@@ -9,6 +9,7 @@ import pytest
 
 from auditor.model.gap import contains_kind
 from auditor.policy import assemble
+from auditor.policy.overview import overview_of
 from auditor.policy.parameters import resolve
 from auditor.reports.common.sarif_model import upload_check
 from tests import auditing
@@ -21,11 +22,13 @@ def test_missing_evidence_closes_no_alert() -> None:
     still in the file, or there is no file."""
     evidence, controls = auditing.demo(), auditing.library().controls
     parameters = resolve(controls, evidence.configuration.controls.parameters)
+    overview = overview_of(evidence)  # its sources and hashes do not affect which results are listed
 
     def judged(document, kind: str):
         affected = {name: control for name, control in controls.items() if contains_kind(control.kinds(), kind)}
+        evaluation = auditing.evaluation(document, kind=kind)
         return assemble.report(
-            document, auditing.evaluation(document, kind=kind), affected, parameters, engine={}, policies_sha256=""
+            document, evaluation, affected, parameters, engine={}, policies_sha256="", overview=overview
         )
 
     before = functools.cache(lambda kind: judged(evidence, kind))

@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from graphql import (
+    DocumentNode,
     FieldNode,
     GraphQLError,
     GraphQLResolveInfo,
@@ -33,6 +34,12 @@ def schema() -> GraphQLSchema:
     return build_schema(text, assume_valid=True, assume_valid_sdl=True, no_location=True)
 
 
+@functools.lru_cache(maxsize=256)
+def _parse_and_validate(query: str) -> tuple[DocumentNode, list[GraphQLError]]:
+    document = parse(query)
+    return document, validate(schema(), document)
+
+
 class NotServed(Exception):
     """The fake server does not support a field that GitHub has."""
 
@@ -48,10 +55,9 @@ def answer(call: Call, quota: dict[str, int], most: int) -> tuple[dict[str, Any]
     """
     asked = call.body or {}
     try:
-        document = parse(asked.get("query") or "")
+        document, wrong = _parse_and_validate(asked.get("query") or "")
     except GraphQLError as error:
         return _failed(error), 1
-    wrong = validate(schema(), document)
     if wrong:
         return _failed(*wrong), 1
     variables = asked.get("variables") or {}

@@ -24,7 +24,7 @@ _ONLY_FROM_PARENT = ("deploy", "cluster", "outputs", "id_tokens", "agent", "reso
 _MAPS = ("settings", "with", "variables")
 
 
-class _Loader(yaml.SafeLoader):
+class _Loader(yaml.CSafeLoader):
     """Keeps all scalars except null as text."""
 
     yaml_implicit_resolvers: ClassVar[dict[Any, Any]] = {  # type: ignore[misc]
