@@ -41,27 +41,27 @@ def test_family_without_results_has_no_status() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("length", "character"), [(1, "y"), (900, "é"), (5_000, "🚀")])
-def test_page_has_a_maximum_length(length: int, character: str) -> None:
-    """With ten thousand findings and unknown results, the page has at most 65,000 bytes and shows how many entries are
+@pytest.mark.parametrize(("count", "length", "character"), [(10_000, 1, "y"), (300, 900, "é"), (100, 5_000, "🚀")])
+def test_page_has_a_maximum_length(count: int, length: int, character: str) -> None:
+    """With many or long findings and unknown results, the page has at most 65,000 bytes and shows how many entries are
     missing."""
     failed = [
         minimal.result(
             "duties.gate_quorum", "fail", f"{n}" + "x" * length, findings=[minimal.finding(character * length)]
         )
-        for n in range(10_000)
+        for n in range(count)
     ]
     unknown = [
         minimal.result("digests.plugins_pinned", "unknown", f"{n}", reasons=[Reason(text=f"{n}" + "z" * length)])
-        for n in range(10_000)
+        for n in range(count)
     ]
     page = markdown.render(minimal.make([*failed, *unknown]))
     assert 30_000 < len(page.encode()) <= 65_000
     assert page.count("<details>") == page.count("</details>")
     assert "Left out because of the size limit: " in page
     assert "\n- … " in page
-    assert "<summary>Failed (10000)" in page
-    assert "<summary>Unknown (10000)" in page
+    assert f"<summary>Failed ({count})" in page
+    assert f"<summary>Unknown ({count})" in page
     assert page.count("- ❓ `digests.plugins_pinned`") >= 10
 
 

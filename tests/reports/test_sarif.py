@@ -1,5 +1,6 @@
 from __future__ import annotations
 
+import json
 from types import SimpleNamespace
 from urllib.parse import unquote
 
@@ -34,15 +35,15 @@ def test_every_log_is_valid(report) -> None:
 
 
 @pytest.mark.slow
-def test_five_thousand_results_are_valid() -> None:
+def test_more_than_five_thousand_results_are_kept() -> None:
     """The full profile has no size limit."""
     results = [
         minimal.result(
             "digests.plugins_pinned", "fail", f"{minimal.REPOSITORY}#p/{n}", findings=[minimal.finding(line=n + 2)]
         )
-        for n in range(5_000)
+        for n in range(5_001)
     ]
-    assert len(run(minimal.make(results))["results"]) == 5_000
+    assert len(json.loads(sarif.render(minimal.make(results)))["runs"][0]["results"]) == 5_001
 
 
 def test_kind_and_level_match_the_status() -> None:

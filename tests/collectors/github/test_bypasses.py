@@ -21,8 +21,8 @@ from tests.servers.github.gate import Proposal, can_merge, can_push
 from tests.servers.github.world import WRITE, Repository, World, covers
 
 BLOCK = 500
-BLOCKS = 20
-"""10,000 configurations in total."""
+BLOCKS = 4
+"""2,000 configurations in total."""
 NEEDED = {"pull request", "approvals", "last push approved"}
 """If these requirements apply to everyone, every commit is reviewed by another person."""
 

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from auditor.collectors.repository import owner_lookup
 from auditor.collectors.repository.codeowners import Match, is_owner, parse
 from auditor.collectors.repository.locations import classify_candidates, list_candidates
 from auditor.collectors.repository.owner_lookup import OwnerLookup, TooManyComparisons
@@ -177,10 +178,10 @@ def test_listing_reads_only_where_it_may_be(tmp_path: Path) -> None:
     assert list_candidates(tmp_path) == [".github/CODEOWNERS", "docs/CODEOWNERS"]
 
 
-@pytest.mark.slow
-def test_hostile_files_end() -> None:
-    """A file of the maximum size with a wildcard on each line does not take long."""
-    owners = parse(b"?*?*?*x\n" * 390_000)
+def test_hostile_files_end(monkeypatch) -> None:
+    """A wildcard on each line reaches the limit of comparisons. The file and the limit have 1% of their maximum."""
+    monkeypatch.setattr(owner_lookup, "MAX_COMPARISONS", owner_lookup.MAX_COMPARISONS // 100)
+    owners = parse(b"?*?*?*x\n" * 3_900)
     with pytest.raises(TooManyComparisons):
         OwnerLookup(owners).find_distinct(f"d{at}/" + "y" * 200 for at in range(1000))
 

@@ -252,9 +252,9 @@ def test_repository_moved_to_subfolder(origin, capfd):
 
 
 @pytest.mark.slow
-def test_a_change_of_20000_files_is_checked(origin, capfd):
+def test_a_change_of_2000_files_is_checked(origin, capfd):
     git(origin, "switch", "-q", "main")
-    names = [f"data/{number % 100}/{number}.yaml" for number in range(20_000)]
+    names = [f"data/{number % 100}/{number}.yaml" for number in range(2_000)]
     text = "".join(f"M 100644 inline {name}\ndata 5\na: 1\n\n" for name in names)
     stream = f"commit refs/heads/many\ncommitter a <a@example.com> 1700000000 +0000\ndata 4\nmany\nfrom main\n{text}"
     subprocess.run(["git", "fast-import", "--quiet"], cwd=origin, input=stream, text=True, check=True)

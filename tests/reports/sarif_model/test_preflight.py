@@ -28,7 +28,7 @@ def place(log: dict) -> dict:
 
 def noise(log: dict) -> None:
     source = random.Random(1)
-    log["runs"][0]["properties"]["noise"] = "".join(source.choices("0123456789abcdef", k=21_000_000))
+    log["runs"][0]["properties"]["noise"] = "".join(source.choices("0123456789abcdef", k=210_000))
 
 
 SPOILT = {
@@ -63,10 +63,10 @@ def test_rendered_file_passes() -> None:
     preflight.check(json.dumps(GOOD))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", SPOILT)
-def test_each_check_finds_its_problem(name: str) -> None:
+def test_each_check_finds_its_problem(name: str, monkeypatch) -> None:
     """The message contains the name of the check."""
+    monkeypatch.setattr(preflight, "MOST_BYTES", preflight.MOST_BYTES // 100)
     log = copy.deepcopy(GOOD)
     SPOILT[name](log)
     with pytest.raises(EvidenceError, match=f"preflight {name}: "):
