@@ -14,14 +14,15 @@ from typing import Any
 import jinja2
 import pytest
 
+from auditor import sources
 from auditor.collectors.helm import render
 from auditor.policy import library
 from auditor.policy.engine import Answers, Outcome, Policies
 from auditor.policy.engine.embedded import EmbeddedEngine, EmbeddedPolicies
 from auditor.reports.html import templates
 
-OWN_ENGINE = ("tests/browser/", "tests/policy/", "tests/workers/")
-"""The folders whose tests start a new engine for each audit, because they test how it starts and ends."""
+OWN_ENGINE = ("tests/browser/", "tests/cli/test_bad_input.py::test_a_policy_", "tests/policy/", "tests/workers/")
+"""The tests that start a new engine for each audit, because they test how it starts and ends."""
 SHARED_INPUTS = (
     "tests/cli/",
     "tests/collectors/github",
@@ -33,7 +34,7 @@ SHARED_INPUTS = (
 """The paths whose tests share the built-in library and rendered charts, because they do not test how these load."""
 MAX_KEPT_POLICIES = 4
 _load_library, _render_with_sdk = library.load, render.render_with_sdk
-_built_in_library = functools.cache(library.load)
+_built_in_library = functools.cache(lambda readers: _load_library())
 _renderings: dict[str, render.RenderResult] = {}
 _load, _environment = EmbeddedEngine.load, templates.environment
 _kept: dict[tuple[int, Hashable], EmbeddedPolicies] = {}
@@ -91,7 +92,7 @@ def _close_oldest(keep: int = 0) -> None:
 def load_library_once(folders: Iterable[Path] = ()) -> library.Library:
     """Replace `library.load`, so that the built-in policies are read once. Custom policies are read each time."""
     folders = list(folders)
-    return _load_library(folders) if folders else _built_in_library()
+    return _load_library(folders) if folders else _built_in_library(repr(sources.readers()))  # tests add sources
 
 
 def render_once(request: render.Request, packages: Path) -> render.RenderResult:
