@@ -43,7 +43,7 @@ def record_command(command: Command, context: JobContext) -> None:
         options.parse(command.words[1:], _OPTIONS | tool.options),
     )
     rule, words = call.rule, arguments.positional
-    if rule.effect == "none" or _note_login(command, arguments, context):
+    if _note_login(command, arguments, context):
         return
     if arguments.has("--help") or _sends_notification(command, context):
         return
@@ -118,7 +118,7 @@ def _note_login(command: Command, arguments: options.Options, context: JobContex
 def _find_verb(call: Call, command: Command, words: list[str], context: JobContext) -> str:
     """Return the effect of a command. If it has none, record whether it is unknown."""
     if call.rule.is_described:
-        return call.rule.effect
+        return call.rule.effect.removeprefix("none")
     has_verbs = call.tool.has("verbs")
     operands = list_operands(command)[len(call.key.split()) :] if call.rule.effect == "group" else words
     verb = verbs.find_effect(call.tool, command, operands) if has_verbs else ""
