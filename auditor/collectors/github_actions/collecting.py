@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Mapping
-from functools import partial
+from functools import cache, partial
 from itertools import islice
 from pathlib import Path
 
@@ -37,7 +37,6 @@ from auditor.collectors.github_actions.parsing.workflow import (
     split_reference,
 )
 from auditor.collectors.github_actions.parsing.workflow_files import WorkflowFiles, read_workflows
-from auditor.collectors.github_actions.steps.job_files import JobFiles
 from auditor.evidence import other_side
 from auditor.evidence.context import CollectContext
 from auditor.model import Fact, Gap
@@ -196,9 +195,7 @@ def _analyze_workflow(
         files.repository.default_branch,
         host=files.repository.remote.partition("/")[0],
         has_callers=has_callers,
-        files=JobFiles(
-            workspace=repository.workspace, find_own_action=repository.find_action, others=repository.others
-        ),
+        files=repository.create_files(),
         budget=budget,
     )
     pipelines = {_pipeline_id(repository.name, file_name, pipeline): pipeline for pipeline in divided}
@@ -234,11 +231,9 @@ def _count_test_pairs(pipeline: Pipeline, jobs: list[AnalyzedJob]) -> int:
 
 def _find_own_path(reference: str, hosted_name: str, others: OtherRepositories) -> str:
     """Return the path of a workflow that its own repository calls by its full name, "" for other references."""
-    parts = split_reference(reference)
-    is_own = (
-        parts is not None and parts[0].repository.lower() == hosted_name.lower() and others.is_checked_out(parts[0])
-    )
-    return parts[1] if parts is not None and is_own else ""
+    if (parts := split_reference(reference)) is None:
+        return ""
+    return parts[1] if parts[0].repository.lower() == hosted_name.lower() and others.is_checked_out(parts[0]) else ""
 
 
 def _find_workflow(own: Mapping[str, Workflow], others: OtherRepositories, reference: str) -> Workflow | None:
@@ -268,15 +263,13 @@ def _repository(files: WorkflowFiles, config: Config, others: OtherRepositories,
     workspace = Workspace(roots, context)
     if config.actions:
         workspace.tools = DeclaredTools([*context.tools, translate_actions(config.actions)])
-    found: dict[str, Action | None] = {}
 
+    @cache
     def find_action(folder: str) -> Action | None:
-        if folder not in found:
-            try:
-                found[folder] = read_action(workspace, folder)
-            except Unreadable:
-                found[folder] = None
-        return found[folder]
+        try:
+            return read_action(workspace, folder)
+        except Unreadable:
+            return None
 
     return Repository(
         name=files.repository.name,
@@ -336,19 +329,17 @@ def _file_facts(
             sentence(f"It is unknown whether GitHub accepts this setting: {unclear.message}"),
             hint="Check the run history of the workflow on GitHub.",
         )
-    yield (
-        identity,
-        facts.PipelineFile(
-            at=document.at(),
-            version="github.com",
-            product=PRODUCT,
-            pipeline=pipeline,
-            generated_from=file.generated_from,
-            refused=refused,
-            ignored=_remarks(file.ignored),
-            refused_if_read_only=_remarks(file.refused_if_read_only) or UNSET,
-        ),
+    fact = facts.PipelineFile(
+        at=document.at(),
+        version="github.com",
+        product=PRODUCT,
+        pipeline=pipeline,
+        generated_from=file.generated_from,
+        refused=refused,
+        ignored=_remarks(file.ignored),
+        refused_if_read_only=_remarks(file.refused_if_read_only) or UNSET,
     )
+    yield identity, fact
 
 
 def _remarks(diagnostics: list[Diagnostic]) -> list[Remark]:

@@ -10,7 +10,14 @@ Values may be partially known: `evaluate` returns all values that an expression 
 """
 
 from auditor.readers.github_expressions.evaluate import ANY_STATUS, ReadContext, Status, evaluate
-from auditor.readers.github_expressions.parse import Expression, ExpressionError, parse, references, uses_status
+from auditor.readers.github_expressions.parse import (
+    Expression,
+    ExpressionError,
+    list_paths,
+    parse,
+    references,
+    uses_status,
+)
 from auditor.readers.github_expressions.templates import (
     Condition,
     evaluate_condition,
@@ -50,6 +57,7 @@ __all__ = [
     "fill_values",
     "find_expressions",
     "known",
+    "list_paths",
     "parse",
     "parse_condition",
     "references",

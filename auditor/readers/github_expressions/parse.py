@@ -326,6 +326,14 @@ def references(expression: Expression) -> list[tuple[str, ...]]:
     return list(dict.fromkeys(paths))
 
 
+def list_paths(text: str) -> list[tuple[str, ...]]:
+    """Return the `references` of the text between `${{` and `}}`, [] if it is invalid."""
+    try:
+        return references(parse(text))
+    except ExpressionError:
+        return []
+
+
 def uses_status(expression: Expression) -> bool:
     """Return whether the expression calls `success()`, `failure()`, `cancelled()` or `always()`."""
     return any(isinstance(node, Call) and node.name in STATUS_FUNCTIONS for node in walk(expression))

@@ -1,8 +1,10 @@
 """The kinds of runs of a workflow, and the context `github` in them."""
 
+from functools import partial
+
 import pytest
 
-from auditor.collectors.github_actions.events.event_context import github_context
+from auditor.collectors.github_actions.events.event_context import look_up_github
 from auditor.collectors.github_actions.events.event_types import EVENT_TYPES
 from auditor.collectors.github_actions.events.events import list_events
 from auditor.collectors.github_actions.parsing.schema import load_schema
@@ -139,14 +141,14 @@ def test_a_run_after_another_workflow(names, expected):
 def test_the_context_github(on, path, expected):
     """An object that the payload of the event does not contain is null."""
     (event,) = events_of(on)
-    look_up = github_context(event, "my-org/shop", "trunk")
+    look_up = partial(look_up_github, event=event, repository="my-org/shop", default_branch="trunk")
     assert list(look_up(tuple(path.split("."))).options) == expected
 
 
 def test_the_server_is_unknown_for_another_host():
     (event,) = events_of("workflow_dispatch")
-    assert github_context(event, "my-org/shop", "main", "git.example.com")(("server_url",)).texts is None
-    assert github_context(event, "my-org/shop", "main", "github.com")(("server_url",)).texts == ("https://github.com",)
+    assert look_up_github(("server_url",), event, "my-org/shop", "main", "git.example.com").texts is None
+    assert look_up_github(("server_url",), event, "my-org/shop", "main", "github.com").texts == ("https://github.com",)
 
 
 def test_the_schema_contains_each_event_of_the_table():

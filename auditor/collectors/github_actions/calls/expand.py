@@ -43,6 +43,11 @@ class JobNode(Struct, frozen=True, kw_only=True):
         return self.job.uses is not None
 
     @property
+    def chain(self) -> tuple[JobNode, ...]:
+        """The job and the jobs that call it, the nearest first."""
+        return (self,) if self.caller is None else (self, *self.caller.chain)
+
+    @property
     def inherited_env(self) -> Mapping[str, Text]:
         """The variables that the job receives from its workflow. A job that calls a workflow receives none."""
         return {} if self.is_call else self.workflow.env

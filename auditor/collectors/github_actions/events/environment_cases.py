@@ -51,13 +51,10 @@ def list_run_cases(lookup: Lookup) -> list[Event]:
 
 def _list_texts(start: JobNode) -> Iterator[str]:
     """Yield the environment of a job, and the inputs, matrices and conditions of the job and its callers."""
-    node: JobNode | None = start
-    while node is not None:
-        job = node.job
+    for job in (node.job for node in start.chain):
         legs = (*job.matrix.legs, job.matrix.computed) if job.matrix is not None else ()
         texts = [job.environment and job.environment.name, *job.inputs.values(), job.condition]
         yield from (text.text for text in (*texts, *(each for leg in legs for each in leg.values())) if text)
-        node = node.caller
 
 
 def _list_tests(text: str) -> Iterator[_Test]:
@@ -73,7 +70,7 @@ def _divide_event(event: Event, test: _Test, run: RunContext) -> list[Event]:
         refs = (replace(event, refs=known(ref)) for ref in event.refs.options)
         return [part for each in refs for part in _divide_event(each, test, run)]
     path = _REF if test.path == ("event", "ref") and event.name == "push" else test.path
-    values = [part for each in replace(run, events=(event,)).github(path).options for part in _divide_value(each, test)]
+    values = [part for each in run.select(event).github(path).options for part in _divide_value(each, test)]
     return [_assume(event, path, value) for value in values] if len(values) > 1 else [event]
 
 

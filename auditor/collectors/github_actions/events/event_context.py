@@ -2,41 +2,32 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-
 from auditor.collectors.github_actions.events.event_types import PAYLOAD_KEYS, find_event_type
-from auditor.collectors.github_actions.events.events import Event
+from auditor.collectors.github_actions.events.events import REQUEST_EVENTS, Event
 from auditor.readers.filter_patterns import list_filter_values
 from auditor.readers.github_expressions import ANY_TEXT, UNKNOWN, Prefix, Value, Values, known
 from auditor.readers.github_expressions.values import NONEMPTY_TEXT
 
-_REQUEST_EVENTS = frozenset({"pull_request", "pull_request_target"})
 _PRERELEASES = {"prereleased": (True,), "released": (False,)}
 """Activity type -> `github.event.release.prerelease`."""
 _REF_TYPES = {"heads": "branch", "pull": "branch", "tags": "tag"}
 """Folder in `refs` -> `github.ref_type`."""
 
 
-def github_context(
-    event: Event, repository: str, default_branch: str, host: str = ""
-) -> Callable[[tuple[str, ...]], Values]:
-    """Return a function that looks up a path in the context `github`, without the first part. `repository`: OWNER/NAME.
+def look_up_github(path: tuple[str, ...], event: Event, repository: str, default_branch: str, host: str = "") -> Values:
+    """Return the value at a path in the context `github`, without the first part. `repository`: OWNER/NAME.
     `host`: the host of its remote. Both are "" if they are unknown."""
-
-    def look_up(path: tuple[str, ...]) -> Values:
-        names = tuple(map(str.lower, path))
-        if names in event.values:
-            return event.values[names]
-        if names[:1] == ("event",):
-            return _event_value(event, names[1:], repository, default_branch)
-        return _run_value(names[0], event, repository, host) if len(names) == 1 else UNKNOWN
-
-    return look_up
+    names = tuple(map(str.lower, path))
+    if names in event.values:
+        return event.values[names]
+    if names[:1] == ("event",):
+        return _event_value(event, names[1:], repository, default_branch)
+    return _run_value(names[0], event, repository, host) if len(names) == 1 else UNKNOWN
 
 
 def _run_value(name: str, event: Event, repository: str, host: str) -> Values:
     """Return a member of the context `github` other than `event`."""
-    if name == "base_ref" and event.name in _REQUEST_EVENTS:
+    if name == "base_ref" and event.name in REQUEST_EVENTS:
         return list_filter_values(event.trigger.branches)
     if name in {"head_ref", "base_ref"}:
         return ANY_TEXT if _may_contain(event, "pull_request") else known("")
@@ -117,7 +108,7 @@ def _event_value(event: Event, path: tuple[str, ...], repository: str, default_b
             return known(False)
         case ("pull_request", "merged") if event.merged is not None:
             return known(event.merged)
-        case ("pull_request", "base", "ref") if event.name in _REQUEST_EVENTS:
+        case ("pull_request", "base", "ref") if event.name in REQUEST_EVENTS:
             return list_filter_values(event.trigger.branches)
         case ("workflow_run", "head_branch") if event.name == "workflow_run" and event.trigger.branches:
             return list_filter_values(event.trigger.branches)

@@ -91,7 +91,7 @@ class EventScripts(Struct):
         self.undecided += self.varying if self.varying and any(map(_selects_environment, nodes.values())) else []
         names = {name for job in self.undecided for name in event.trigger.inputs if uses_input(job, name)}
         events = list_cases(event, names) if self.undecided else []
-        cases = [self.evaluate(nodes, replace(context, events=(case,)), only_jobs=True)[0] for case in events]
+        cases = [self.evaluate(nodes, context.select(case), only_jobs=True)[0] for case in events]
         readers = {name.lower(): node for name, node in nodes.items()} if cases else {}
         for key in (key for case in cases[:1] for key in case if "#needs." in key and key not in outputs):
             values = unite(case.get(key, UNKNOWN) for case in cases)
@@ -112,7 +112,7 @@ class EventScripts(Struct):
         """Return the known outputs of steps and jobs for `Event.outputs`, and a summary of the jobs in `summarized`.
         `only_jobs`: skip the steps of jobs that have no outputs and do not select an environment."""
         outputs, summaries = dict[str, Values](), dict[str, Summary]()
-        context = replace(context, events=(replace(context.events[0], outputs=outputs),))
+        context = context.select(replace(context.events[0], outputs=outputs))
         list_outputs = cache(lambda name: list(_list_job_outputs(nodes[name], context, nodes)))
         for node in sort_jobs(nodes):
             lookup = Lookup(run=context, node=node, env=(node.job.env, node.workflow.env))
@@ -142,11 +142,7 @@ class EventScripts(Struct):
             lookup = Lookup(run=context, node=node, env=(step.env,))  # earlier steps can replace other variables
             self.files.clear()
             state = None if can_be_skipped(step, lookup) else self.run_script(step.run, "", lookup, CertainValues())
-            if (
-                state is not None
-                and not (state.unread or state.unread_code)
-                and has_always_failed(state, step.run.text)
-            ):
+            if state and not (state.unread or state.unread_code) and has_always_failed(state, step.run.text):
                 return True
         return False
 
@@ -411,9 +407,8 @@ def _list_job_outputs(
         if texts and _is_selecting(name, texts):
             yield name, texts
     for called in (nodes[name] for name in node.called if name in nodes):
-        trigger = called.workflow.trigger("workflow_call")
-        if trigger is not None and called.job.condition is None and not called.needs:
+        passed = called.workflow.outputs
+        if called.job.condition is None and not called.needs:
             for output, values in _list_job_outputs(called, context, nodes):
                 reference = f"${{{{jobs.{called.job.id}.outputs.{output}}}}}"
-                passed = (name for name, text in trigger.outputs.items() if "".join(text.text.split()) == reference)
-                yield from ((name, values) for name in passed)
+                yield from ((name, values) for name, text in passed.items() if "".join(text.text.split()) == reference)

@@ -34,27 +34,19 @@ class EventType(Struct, frozen=True):
 
 
 UNKNOWN_EVENT = EventType("event", ANY_TEXT, None)
+_PLAIN_EVENT = EventType("event", _DEFAULT_BRANCH)
 EVENT_TYPES = {
-    "branch_protection_rule": EventType("event", _DEFAULT_BRANCH),
-    "check_run": EventType("event", _DEFAULT_BRANCH),
-    "check_suite": EventType("event", _DEFAULT_BRANCH),
+    **dict.fromkeys(("branch_protection_rule", "check_run", "check_suite", "delete", "discussion"), _PLAIN_EVENT),
+    **dict.fromkeys(("fork", "gollum", "image_version", "label", "milestone", "page_build"), _PLAIN_EVENT),
+    **dict.fromkeys(("public", "status", "watch"), _PLAIN_EVENT),
     "create": EventType("event", _BRANCH_OR_TAG),
-    "delete": EventType("event", _DEFAULT_BRANCH),
     # The ref is empty for the deployment of a commit.
     "deployment": EventType("event", ANY_TEXT, ("deployment", "workflow_run")),
     "deployment_status": EventType("event", ANY_TEXT, ("deployment", "deployment_status", "workflow_run")),
-    "discussion": EventType("event", _DEFAULT_BRANCH),
     "discussion_comment": EventType("event", _DEFAULT_BRANCH, ("comment",)),
-    "fork": EventType("event", _DEFAULT_BRANCH),
-    "gollum": EventType("event", _DEFAULT_BRANCH),
-    "image_version": EventType("event", _DEFAULT_BRANCH),
     "issue_comment": EventType("comment", _DEFAULT_BRANCH, ("comment", "issue")),
     "issues": EventType("event", _DEFAULT_BRANCH, ("issue",)),
-    "label": EventType("event", _DEFAULT_BRANCH),
     "merge_group": EventType("pull_request", _QUEUE, ("merge_group",)),
-    "milestone": EventType("event", _DEFAULT_BRANCH),
-    "page_build": EventType("event", _DEFAULT_BRANCH),
-    "public": EventType("event", _DEFAULT_BRANCH),
     "pull_request": EventType("pull_request", _MERGE, ("pull_request",)),
     "pull_request_review": EventType("comment", _MERGE, ("pull_request", "review")),
     "pull_request_review_comment": EventType("comment", _MERGE, ("pull_request", "comment")),
@@ -65,8 +57,6 @@ EVENT_TYPES = {
     "release": EventType("tag", TAG, ("release",)),
     "repository_dispatch": EventType("dispatch", _DEFAULT_BRANCH, ("client_payload",)),
     "schedule": EventType("schedule", _DEFAULT_BRANCH, ("schedule",)),
-    "status": EventType("event", _DEFAULT_BRANCH),
-    "watch": EventType("event", _DEFAULT_BRANCH),
     # A called workflow has the event of its caller.
     "workflow_call": EventType("call", ANY_TEXT, None),
     "workflow_dispatch": EventType("manual", ANY_TEXT, ("inputs",)),

@@ -20,7 +20,7 @@ from auditor.readers.github_expressions import ANY_TEXT, Values, known
 
 _MAX_CHAIN = 3
 """GitHub starts at most this number of workflows after each other with `workflow_run`."""
-_REQUEST_EVENTS = frozenset({"pull_request", "pull_request_target"})
+REQUEST_EVENTS = frozenset({"pull_request", "pull_request_target"})
 _TYPES_OF_REQUESTS = ("opened", "synchronize", "reopened")
 _ONLY_OPEN = frozenset(
     {*_TYPES_OF_REQUESTS, "ready_for_review", "converted_to_draft", "enqueued", "auto_merge_enabled"}
@@ -82,7 +82,7 @@ def list_unusual_events(workflow: Workflow, others: Workflows, *, has_callers: b
     for trigger in workflow.triggers:
         if find_event_type(trigger.event).refs is None:  # a clone does not always show the true default branch
             yield from _list_trigger_events(trigger, others, "")
-        elif trigger.event in _REQUEST_EVENTS and (types := [name for name in trigger.types if name not in _ONLY_OPEN]):
+        elif trigger.event in REQUEST_EVENTS and (types := [name for name in trigger.types if name not in _ONLY_OPEN]):
             yield _as_merged(_build_event(trigger, ""), types)  # such as a label that is added after the merge
         elif trigger.event == "workflow_call" and not has_callers:
             yield _build_event(trigger, "")
@@ -108,7 +108,7 @@ def _list_trigger_events(trigger: Trigger, others: Workflows, default_branch: st
     elif event.name == "create":
         yield replace(event, refs=BRANCH)
         yield replace(event, cause="tag", label="create tag", refs=TAG)
-    elif event.name in _REQUEST_EVENTS:
+    elif event.name in REQUEST_EVENTS:
         yield from _list_requests(event)
     elif event.name == "workflow_run":
         yield from _list_later_runs(event, others)

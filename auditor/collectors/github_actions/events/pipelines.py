@@ -100,7 +100,7 @@ def divide(
         is_target = event.name == "pull_request_target" and not event.merged
         summaries: dict[str, Summary] = {}
         if scripts is not None and signatures[run.signature] > 1:  # only the commands can tell these events apart
-            summaries = scripts.evaluate(nodes, replace(context, events=(event,)), run.jobs)[1]
+            summaries = scripts.evaluate(nodes, context.select(event), run.jobs)[1]
         commands = tuple(map(summaries.get, run.jobs))
         groups.setdefault((run.signature, commands, is_target, has_own_tags and event.cause), []).append(run)
     groups = {key: group for key, group in groups.items() if not all(_is_incidental_tag(run, runs) for run in group)}
@@ -113,7 +113,7 @@ def divide(
     for members in groups.values():
         events = tuple(run.event for run in members)
         label = ", ".join(dict.fromkeys(event.label for event in events)) if len(groups) > 1 else ""
-        pipelines.append(Pipeline(label=label, graph=JobGraph(members[0].jobs, replace(context, events=events))))
+        pipelines.append(Pipeline(label=label, graph=JobGraph(members[0].jobs, context.select(*events))))
     if sum(len(each.graph.preceding_jobs(job)) for each in pipelines for job in each.graph.nodes) > MAX_PAIRS:
         raise TooLargeError(f"it has more than {MAX_PAIRS:,} pairs of jobs of which one waits for the other")
     return pipelines
@@ -143,8 +143,8 @@ def _list_runs(
 
     def evaluate(event: Event) -> _Run:
         if scripts is not None:
-            event = scripts.add_outputs(nodes, replace(context, events=(event,)))
-        single = replace(context, events=(event,))
+            event = scripts.add_outputs(nodes, context.select(event))
+        single = context.select(event)
         jobs = graph.running_jobs(single)
         if scripts is not None and scripts.has_several_events:
             jobs = _omit_rejected_jobs(jobs, JobGraph(nodes, single), scripts)
@@ -175,7 +175,7 @@ def list_excluded_branches(pipeline: Pipeline, job: str) -> list[str]:
     """Return the branches that a `push` trigger names, but for which a job is skipped."""
     graph = pipeline.graph
     runs = {
-        name: replace(graph.run, events=(replace(event, refs=known(f"refs/heads/{name}")),))
+        name: graph.run.select(replace(event, refs=known(f"refs/heads/{name}")))
         for event in pipeline.events
         if event.name == event.cause == "push" and len(event.trigger.branches) > 1
         for name in event.trigger.branches

@@ -8,18 +8,14 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps.context import GithubWrite, JobContext
 from auditor.analysis.steps.effects.github_writes import AGENT
-from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.collectors.github_actions.events.events import Event
 from auditor.collectors.github_actions.parsing.workflow import Step
 from auditor.collectors.github_actions.values.conditions import is_possible
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.readers.github_expressions import (
     ANY_STATUS,
-    ExpressionError,
     Values,
-    evaluate_condition,
     known,
-    parse_condition,
 )
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
@@ -47,7 +43,7 @@ def pushes_to_request(write: GithubWrite, step: Step, lookup: Lookup, context: J
 def _can_run(step: Step, event: Event, lookup: Lookup) -> bool:
     """Return whether a step can run for an event. A push is that of a branch with a pull request."""
     event = replace(event, refs=known("refs/heads/a-change")) if _is_any_branch(event) else event
-    lookup = replace(lookup, run=replace(lookup.run, events=(event,)))
+    lookup = replace(lookup, run=lookup.run.select(event))
     return all(is_possible(condition, inner, ANY_STATUS) for condition, inner in _list_conditions(step, lookup))
 
 
@@ -55,11 +51,9 @@ def _list_conditions(step: Step, lookup: Lookup) -> Iterator[tuple[Text, Lookup]
     """Yield the conditions of a step, its job and the calling jobs, each with its contexts."""
     if step.condition is not None:
         yield step.condition, lookup
-    node: JobNode | None = lookup.node
-    while node is not None:
+    for node in lookup.node.chain:
         if node.job.condition is not None:
             yield node.job.condition, Lookup(run=lookup.run, node=node)
-        node = node.caller
 
 
 def _is_any_branch(event: Event) -> bool:
@@ -71,14 +65,13 @@ def _is_any_branch(event: Event) -> bool:
 def list_bots(step: Step, lookup: Lookup, *, is_update: bool) -> list[str]:
     """Return the update bots that the conditions of a step or job name and accept. `is_update`: whether the action of the
     step is made for Dependabot."""
-    conditions = [(condition.text, inner) for condition, inner in _list_conditions(step, lookup)]
-    texts = [*(text for text, _ in conditions), *(other.uses.text for other in lookup.node.job.steps if other.uses)]
-    texts += [step.run.text] if step.run is not None else []
-    named = " ".join([*texts, "dependabot" if is_update else ""]).lower()
+    conditions = list(_list_conditions(step, lookup))
+    parts = [*(condition for condition, _ in conditions), *(other.uses for other in lookup.node.job.steps), step.run]
+    named = " ".join([*(part.text for part in parts if part), "dependabot" if is_update else ""]).lower()
     return [bot for bot, word in _BOTS.items() if word in named and all(_accepts(*each, bot) for each in conditions)]
 
 
-def _accepts(condition: str, lookup: Lookup, bot: str) -> bool:
+def _accepts(condition: Text, lookup: Lookup, bot: str) -> bool:
     """Return whether a condition can be true for a pull request of a bot."""
 
     def read_context(path: tuple[str, ...]) -> Values:
@@ -86,7 +79,4 @@ def _accepts(condition: str, lookup: Lookup, bot: str) -> bool:
         is_actor = names[-1] in {"actor", "triggering_actor"} or names[-2:] in {("user", "login"), ("actor", "login")}
         return known(bot) if names[0] == "github" and is_actor else lookup(path)
 
-    try:
-        return evaluate_condition(parse_condition(condition), read_context, ANY_STATUS).can_be(True)
-    except ExpressionError:
-        return True
+    return is_possible(condition, read_context, ANY_STATUS)

@@ -11,8 +11,13 @@ from auditor.collectors.github_actions.credentials.secrets import find_secrets
 from auditor.collectors.github_actions.events.event_scripts import EventScripts
 from auditor.collectors.github_actions.jobs.analyzed import AnalyzedJob, Repository
 from auditor.collectors.github_actions.parsing.workflow import Job, Step
-from auditor.collectors.github_actions.steps.job_files import JobFiles
-from auditor.collectors.github_actions.values.conditions import FAILED, can_be_skipped, is_possible, list_side_pushes
+from auditor.collectors.github_actions.values.conditions import (
+    FAILED,
+    can_be_skipped,
+    is_possible,
+    list_side_pushes,
+    reacts_to_failure,
+)
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
@@ -22,8 +27,7 @@ _REFERENCE = compile_lazily(r"\$\{\{ *(inputs|secrets|vars)\.([\w-]+) *\}\}")
 
 def mark_side_branches(job: AnalyzedJob, repository: Repository) -> None:
     """Record the side branches for which a job certainly gets each secret and input."""
-    files = JobFiles(workspace=repository.workspace, find_own_action=repository.find_action, others=repository.others)
-    scripts, branches = EventScripts(files, has_several_events=False), dict[str, str]()
+    scripts, branches = EventScripts(repository.create_files(), has_several_events=False), dict[str, str]()
     for pattern, lookup in list_side_pushes(job.lookup):
         for text in _list_texts(scripts, lookup) if _always_starts(scripts, lookup) else ():
             if _is_fixed(text, lookup):
@@ -38,7 +42,7 @@ def _list_texts(scripts: EventScripts, lookup: Lookup) -> Iterator[Text]:
     shared = list({**lookup.node.inherited_env, **job.env}.values())
     for step in job.steps:
         is_stopped = is_stopped or _rejects(scripts, replace(job, steps=(step,)), lookup)
-        if is_stopped and not (step.condition and is_possible(step.condition, lookup, FAILED)):
+        if is_stopped and not reacts_to_failure(step, lookup):
             continue
         if step.uses is None or not step.uses.text.startswith("actions/"):
             yield from shared

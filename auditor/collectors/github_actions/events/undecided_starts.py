@@ -34,7 +34,7 @@ _CHANGED_FILES = compile_lazily(
 
 def find_undecided_jobs(graph: JobGraph, files: JobFiles) -> set[str]:
     """Return the jobs that such a script can skip for each event of pull requests."""
-    runs = [replace(graph.run, events=(event,)) for event in graph.run.events if event.cause == "pull_request"]
+    runs = [graph.run.select(event) for event in graph.run.events if event.cause == "pull_request"]
     skipped = [set(_list_skipped(graph, _Outputs(graph.nodes, run, files))) for run in runs]
     return set.intersection(*skipped) if skipped else set()
 
@@ -47,12 +47,8 @@ def _list_skipped(graph: JobGraph, outputs: _Outputs) -> Iterator[str]:
     values = list(dict.fromkeys(["", "true", "false", *_EXCLUDED.findall(conditions)]))
     for value in values[:_MAX_VALUES] if keys else ():
         chosen = {key: known(value) for key in keys if value in (outputs.run.output(key).texts or (value,))}
-        run = replace(outputs.run, events=(replace(event, outputs={**event.outputs, **chosen}),))
+        run = outputs.run.select(replace(event, outputs={**event.outputs, **chosen}))
         yield from graph.nodes.keys() - graph.running_jobs(run).keys()
-
-
-def _has_credential(step: Step) -> bool:
-    return any(_CREDENTIAL.search(part.text) for part in (step.run, *step.inputs.values(), *step.env.values()) if part)
 
 
 class _Outputs(Struct):
@@ -75,7 +71,8 @@ class _Outputs(Struct):
     def guards_credentials(self, node: JobNode) -> bool:
         """Return whether undecided outputs can skip each step of a job that receives a credential."""
         job = node.job
-        conditions = [step.condition.text if step.condition else "" for step in job.steps if _has_credential(step)]
+        steps = [step for step in job.steps if any(map(_CREDENTIAL.search, step.texts))]
+        conditions = [step.condition.text if step.condition else "" for step in steps]
         if not conditions or not all(map(_OUTPUT.search, conditions)) or permissions_of(node).allows_write("id-token"):
             return False
         lookup = Lookup(run=self.run, node=node, env=(job.env, node.inherited_env))
@@ -83,7 +80,7 @@ class _Outputs(Struct):
             return False
         return not any(_CREDENTIAL.search(text.text) for layer in lookup.env for text in layer.values()) and all(
             can_be_skipped(step, lookup) and "script" in self._find_origins(condition, node, 0)
-            for step, condition in zip(filter(_has_credential, job.steps), conditions, strict=True)
+            for step, condition in zip(steps, conditions, strict=True)
         )
 
     def _find_origins(self, text: str, node: JobNode, level: int) -> set[str]:

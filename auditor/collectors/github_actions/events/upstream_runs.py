@@ -69,16 +69,12 @@ def _runs_after(name: str, result: str, node: JobNode, graph: JobGraph) -> bool:
         for event in graph.run.events
         if event.name == "workflow_run"
     )
-    other = JobGraph(graph.nodes, replace(graph.run, events=events))
-    return other.evaluate(node, ANY_STATUS).can_be(True) and (
-        node.caller is None or _runs_after(name, result, node.caller, graph)
-    )
+    other = JobGraph(graph.nodes, graph.run.select(*events))
+    return all(other.evaluate(each, ANY_STATUS).can_be(True) for each in node.chain)
 
 
 def _uses_tested_commit(node: JobNode) -> bool:
     """Return whether a step uses the commit or the artifacts of the other run."""
-    job = node.job
-    values = [*job.env.values(), *job.inputs.values()]
-    values += [value for step in job.steps for value in (*step.inputs.values(), *step.env.values())]
-    texts = [value.text for value in values] + [step.run.text for step in job.steps if step.run is not None]
+    texts = [value.text for value in (*node.job.env.values(), *node.job.inputs.values())]
+    texts += [text for step in node.job.steps for text in step.texts]
     return any("workflow_run.head_" in text or "workflow_run.id" in text for text in texts)

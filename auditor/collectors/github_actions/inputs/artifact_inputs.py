@@ -72,7 +72,7 @@ def _list_upstream_events(job: AnalyzedJob, graph: JobGraph) -> Iterator[Event]:
     """Yield an event for each trigger of the other workflow after which the job can run."""
     for event in (event for event in graph.run.events if event.name == "workflow_run"):
         for single in [replace(event, upstream=(name,)) for name in event.upstream] or [event]:
-            if job.node.id in graph.running_jobs(replace(graph.run, events=(single,))):
+            if job.node.id in graph.running_jobs(graph.run.select(single)):
                 yield single
 
 

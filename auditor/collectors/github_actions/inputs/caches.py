@@ -55,18 +55,15 @@ def _restores_cache(step: ActionStep) -> bool:
     return (is_named and not step.is_enabled("lookup-only")) or "type=gha" in step.value("set")
 
 
-def _list_modes(node: JobNode | None) -> Iterator[str]:
-    """Yield `cache-mode` of a job and of the jobs that call it, each of which limits it."""
-    while node is not None:
-        if (mode := node.job.cache_mode or node.workflow.cache_mode) is not None:
-            yield mode.text.strip()
-        node = node.caller
+def _list_modes(node: JobNode) -> set[str]:
+    """Return `cache-mode` of a job and of the jobs that call it, each of which limits it."""
+    return {mode.text.strip() for each in node.chain if (mode := each.job.cache_mode or each.workflow.cache_mode)}
 
 
 def writes_cache(lookup: Lookup, *, for_outsiders: bool = False) -> bool:
     """Return whether a run of a job can write the caches of the default branch. Its code needs no cache step for this.
     `for_outsiders`: only for the events that a person without write access can cause."""
-    modes, run = set(_list_modes(lookup.node)), lookup.run
+    modes, run = _list_modes(lookup.node), lookup.run
     is_allowed = bool(modes) or run.host not in {"", "github.com"}
     return modes.isdisjoint({"none", "read"}) and any(
         (is_allowed or event.name in _WRITING_EVENTS) and _runs_for_default_branch(event, run.default_branch)

@@ -17,16 +17,15 @@ from auditor.analysis.steps.scripts.traced_values import (
 )
 from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.collectors.github_actions.events.events import Event
+from auditor.collectors.github_actions.values.conditions import is_possible
 from auditor.collectors.github_actions.values.lookup import Lookup, Path
 from auditor.model.place import At
 from auditor.readers.github_expressions import (
     ANY_STATUS,
-    ExpressionError,
     Values,
-    evaluate_condition,
     known,
-    parse_condition,
 )
+from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 
 _OWN = compile_lazily(
@@ -170,11 +169,8 @@ def list_source_branches(lookup: Lookup) -> list[str]:
 
 def needs_new_release(lookup: Lookup, nodes: Mapping[str, JobNode]) -> bool:
     """Return whether a job is skipped unless a tool such as release-please has created a release in the run."""
-    node = lookup.node
-    while not node.workflow.has_output_conditions:
-        if node.caller is None:
-            return False
-        node = node.caller
+    if not any(node.workflow.has_output_conditions for node in lookup.node.chain):
+        return False
     return any(
         not _can_run(lookup, {match[0].lower(): known("")}, "needs.")
         for text, position in list_conditions(lookup.node, lookup)
@@ -246,9 +242,6 @@ def _can_run(lookup: Lookup, fields: Mapping[str, Values], word: str = "workflow
         def read(path: Path, position: Lookup = position) -> Values:
             return fields.get(".".join(path).lower()) or position(path)
 
-        try:
-            if word in text and not evaluate_condition(parse_condition(text), read, ANY_STATUS).can_be(True):
-                return False
-        except ExpressionError:
-            continue
+        if word in text and not is_possible(Text(text, position.node.job.at), read, ANY_STATUS):
+            return False
     return True

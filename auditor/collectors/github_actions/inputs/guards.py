@@ -17,7 +17,11 @@ from auditor.collectors.github_actions.inputs.outsider_context import Outsider
 from auditor.collectors.github_actions.jobs.legs import environment_names
 from auditor.collectors.github_actions.jobs.outcomes import JobGraph, Simulation
 from auditor.collectors.github_actions.parsing.workflow import Step
-from auditor.collectors.github_actions.values.conditions import FAILED, can_be_skipped, is_possible, may_run
+from auditor.collectors.github_actions.values.conditions import (
+    can_be_skipped,
+    may_run,
+    reacts_to_failure,
+)
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.readers.github_expressions import known
 from auditor.readers.text.regex import compile_lazily
@@ -101,7 +105,7 @@ def list_closed_events(pipeline: Pipeline, job: str, visits: list[Visit]) -> lis
     graph = pipeline.graph
     manual = [event for event in pipeline.events if event.name == "workflow_dispatch"]
     if manual:
-        run = replace(graph.run, events=(replace(manual[0], refs=known("refs/heads/a-change")),))
+        run = graph.run.select(replace(manual[0], refs=known("refs/heads/a-change")))
         closed.update(() if job in graph.running_jobs(run) else ["workflow_dispatch"])
     return sorted(closed)
 
@@ -164,7 +168,7 @@ class Guards(Struct):
             inner = lookup.enter(self.visits[index].graph.run)
             if step.condition is not None and _compares_head(step.condition.text, self.visits[index]):
                 self._doubt(index, step.at.line, lookup)
-            after_failure = step.condition is not None and is_possible(step.condition, inner, FAILED)
+            after_failure = reacts_to_failure(step, inner)
             if after_failure if index in self._failed else may_run(step, inner):
                 audience[index] = self._started[index]
         return audience

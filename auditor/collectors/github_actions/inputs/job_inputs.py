@@ -60,9 +60,7 @@ def _list_origins(owner: AnalyzedJob, others: EarlierJobs, text: str) -> Iterato
     if "GITHUB_EVENT_PATH" in text and (field := _EVENT_FIELD.search(text)):
         text += f"${{{{ github.event{field[1]} }}}}"
     for job in (owner, *reversed(others.list_preceding(owner) if "steps." in text else [])):
-        node = job.node
-        while node.caller is not None and "inputs." in text:
-            node = node.caller
+        node = job.node.chain[-1] if "inputs." in text else job.node
         yield from list_origins(Text(text, job.node.job.at), replace(job.lookup, node=node))
 
 
@@ -79,10 +77,9 @@ def _refine(inputs: list[Input], run: Run, verified: list[str]) -> Iterator[Inpu
 def _list_code_inputs(node: JobNode, images: Iterable[JobImage]) -> Iterator[Input]:
     """Yield the actions of a job, and the workflows of other repositories that contain it."""
     used = [image for image in images if image.role in {"action", "workflow"} and not local_path(image.reference)]
-    while (caller := node.caller) is not None:
+    for caller in node.chain[1:]:
         if caller.job.uses is not None and not local_path(caller.job.uses.text):
             used.append(referenced_code(caller.job.uses, "workflow"))
-        node = caller
     return map(describe_code, used)
 
 
@@ -123,7 +120,6 @@ def _expand_call(name: str, nodes: Mapping[str, JobNode]) -> Iterator[str]:
     if not called:
         yield name
         return
-    trigger = nodes[called[0]].workflow.trigger("workflow_call")
-    for text in trigger.outputs.values() if trigger is not None else ():
+    for text in nodes[called[0]].workflow.outputs.values():
         for other in _select_jobs(text, called):
             yield from _expand_call(other, nodes)

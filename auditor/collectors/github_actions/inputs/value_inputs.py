@@ -324,8 +324,7 @@ def keep_outputs(
 def keep_call_outputs(lookup: Lookup, nodes: Mapping[str, JobNode]) -> None:
     """Keep the outputs of the workflow that a job calls."""
     for called in [nodes[name] for name in lookup.node.called if name in nodes][:1]:
-        trigger = called.workflow.trigger("workflow_call")
-        keep_outputs(f"outputs#{lookup.node.id}", trigger.outputs if trigger else {}, replace(lookup, node=called))
+        keep_outputs(f"outputs#{lookup.node.id}", called.workflow.outputs, replace(lookup, node=called))
 
 
 def uses_request(inputs: Iterable[Input], lookup: Lookup) -> bool:
@@ -348,12 +347,10 @@ def has_dispatched_request(inputs: Iterable[Input]) -> bool:
 
 def _list_earlier_checks(lookup: Lookup) -> Iterator[tuple[str, Traced]]:
     """Yield the origins that a needed job has checked, if its failure prevents this job."""
-    node: JobNode | None = lookup.node
-    while node is not None:
+    for node in lookup.node.chain:
         if node.job.condition is None or not ignores_results(node.job.condition.text):
             for need in node.needs:
                 yield from lookup.traced.get(f"{need}#checked", {}).items()
-        node = node.caller
 
 
 def _parse_assignments(output: Output) -> dict[str, Traced]:

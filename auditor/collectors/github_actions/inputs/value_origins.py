@@ -55,17 +55,13 @@ def trace(text: Text, lookup: Lookup, run: RunContext | None = None) -> Traced:
     """Return the values of a text for all events of the job. `run`: the runs that decide `&&` and `||`."""
     if "${{" not in text.text:
         return plain(text.text)
-    value = either([_Tracer(run).trace_text(text, single) for single in split_events(lookup)])
+    events = lookup.run.events
+    singles = [lookup] if len(events) == 1 else [replace(lookup, run=lookup.run.select(event)) for event in events]
+    value = either([_Tracer(run).trace_text(text, single) for single in singles])
     if not (value.origins and (checked := lookup.traced.get(f"{lookup.node.id}#checked"))):
         return value
     origins = (replace(origin, form="word") if origin.name in checked else origin for origin in value.origins)
     return Traced(value.texts, tuple(origins))
-
-
-def split_events(lookup: Lookup) -> list[Lookup]:
-    """Return the contexts for each event."""
-    events = lookup.run.events
-    return [lookup] if len(events) == 1 else [replace(lookup, run=replace(lookup.run, events=(e,))) for e in events]
 
 
 class _Tracer:

@@ -16,6 +16,7 @@ from auditor.collectors.github_actions.jobs.job_outputs import (
     Variant,
 )
 from auditor.collectors.github_actions.parsing.workflow import Action, Workflow
+from auditor.collectors.github_actions.steps.job_files import JobFiles
 from auditor.collectors.github_actions.steps.steps import StepReader
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.model.configuration import Scope
@@ -38,6 +39,10 @@ class Repository(Struct, frozen=True, kw_only=True):
     """Path of an evaluated workflow -> the outputs and artifacts of its jobs, for workflows that run after it."""
     analyzed: dict[str, list[AnalyzedJob]] = {}
     """Path of an evaluated workflow -> its jobs in all pipelines."""
+
+    def create_files(self) -> JobFiles:
+        """Return the file system of a job without checkouts."""
+        return JobFiles(workspace=self.workspace, find_own_action=self.find_action, others=self.others)
 
     def locked_actions(self, workflow: Workflow) -> Mapping[str, str]:
         """Return the commits of a workflow's actions, from the lockfile of the repository that contains it."""

@@ -61,7 +61,7 @@ def mark_bypassed_steps(
             reasons |= {at: f"`{switch}` can skip the step" for at in own.scans if at not in reasons}
         for later in job.list_after_failure(own):
             # A step that runs only after a failure rolls back or keeps the image for an analysis.
-            is_regular = later.step.condition and is_possible(later.step.condition, later.lookup, SUCCEEDED)
+            is_regular = is_possible(later.step.condition, later.lookup, SUCCEEDED)
             for index in later.publishes:
                 image = actions.publishes[index]
                 for at in own.scans.intersection(image.follows) if is_regular else ():
@@ -149,7 +149,7 @@ class _Steps:
 
         failed.lookup.run.budget.spend(len(self._continuing))
         for later in (each for each in self._continuing if each.position > failed.position):
-            if later.step.condition and is_possible(later.step.condition, partial(read, later), FAILED):
+            if is_possible(later.step.condition, partial(read, later), FAILED):
                 started.add(later.step.id)
                 if later.publishes:
                     yield later

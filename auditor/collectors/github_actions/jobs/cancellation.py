@@ -5,7 +5,6 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from auditor.analysis.steps.context import Actions
-from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.collectors.github_actions.parsing.workflow import Concurrency
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.model.facts.actions import HOSTS, Touch
@@ -18,7 +17,7 @@ _REF = compile_lazily(r"github\.ref(?:_name)?\b")
 
 def mark_cancelled_waiting(actions: Actions, lookup: Lookup) -> None:
     """Mark deployments and commands that wait for a rollout as unable to fail the job if the next run can cancel them."""
-    if actions.touches and any(_cancels(concurrency, position) for concurrency, position in _list_groups(lookup)):
+    if actions.touches and _can_be_cancelled(lookup):
         actions.touches = [
             replace(touch, fails=False, why=touch.why or REASON, cause=touch.cause if touch.why else "cancelled")
             if (touch.verb == "observe" and touch.waits) or _starts_rollout(touch)
@@ -33,17 +32,12 @@ def _starts_rollout(touch: Touch) -> bool:
     return touch.verb == "deploy" and not (is_hosted or touch.commits)
 
 
-def _list_groups(lookup: Lookup) -> list[tuple[Concurrency, Lookup]]:
-    """Return the concurrency groups of a job, its workflow, and the jobs and workflows that call it."""
-    groups: list[tuple[Concurrency, Lookup]] = []
-    node: JobNode | None = lookup.node
-    while node is not None:
-        position = replace(lookup, node=node)
-        groups += [
-            (group, position) for group in (node.job.concurrency, node.workflow.concurrency) if group is not None
-        ]
-        node = node.caller
-    return groups
+def _can_be_cancelled(lookup: Lookup) -> bool:
+    """Return whether a concurrency group of a job, its workflow or their callers cancels it."""
+    groups = (
+        (group, node) for node in lookup.node.chain for group in (node.job.concurrency, node.workflow.concurrency)
+    )
+    return any(group is not None and _cancels(group, replace(lookup, node=node)) for group, node in groups)
 
 
 def _cancels(concurrency: Concurrency, lookup: Lookup) -> bool:

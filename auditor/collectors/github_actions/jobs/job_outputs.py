@@ -91,10 +91,8 @@ def _list_texts(node: JobNode) -> list[str]:
 
 def _identify_leg(lookup: Lookup) -> str:
     """Return a text that differs for each job of a matrix, also if the matrix belongs to a calling job."""
-    legs, caller = [lookup.leg], lookup.node.caller
-    while caller is not None:
-        legs += caller.job.matrix.legs if caller.job.matrix is not None else ()
-        caller = caller.caller
+    matrices = (caller.job.matrix for caller in lookup.node.chain[1:])
+    legs = [lookup.leg, *(leg for matrix in matrices if matrix is not None for leg in matrix.legs)]
     return " ".join(repr({key: text.text for key, text in leg.items()}) for leg in legs)
 
 
@@ -194,15 +192,12 @@ def call_outputs(
     node: JobNode, nodes: Mapping[str, JobNode], pipeline: str, done: Mapping[str, Actions], workspace: Workspace
 ) -> Actions:
     """Return the outputs of a called workflow. `done`: what its jobs pass on, by their IDs."""
-    called = next((nodes[name].workflow for name in node.called if name in nodes), None)
-    trigger = called.trigger("workflow_call") if called is not None else None
+    outputs = next((nodes[name].workflow.outputs for name in node.called if name in nodes), {})
     context = JobContext(identity="", variables={}, workspace=workspace, earlier_jobs=done)
     context.references = reference_finder(f"{pipeline}/{node.id}", context)
-    outputs = trigger.outputs if trigger is not None else {}
     values = {name: text.text for name, text in outputs.items()}
-    passed = {name: output_origin(value, context) for name, value in values.items()}
     return Actions(
-        outputs=passed,
+        outputs={name: output_origin(value, context) for name, value in values.items()},
         tag_kinds=list_tag_kinds(values, context),
         tag_lists=list_passed_tags(values, context),
         tag_values={name: list_tag_values(text, context) for name, text in values.items()},

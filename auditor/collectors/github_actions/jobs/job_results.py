@@ -63,9 +63,6 @@ def list_ignored_failures(identity: str, graph: JobGraph) -> Iterator[str]:
 
 
 def _evaluates_results(job: Job) -> bool:
-    texts = [*job.env.values()]
-    for step in job.steps:
-        texts += [*step.env.values(), *step.inputs.values(), *([step.condition] if step.condition is not None else [])]
-        if step.run is not None and _RESULTS.search(step.run.text):
-            return True
-    return any(_RESULTS.search(text.text) for text in texts)
+    settings = [*job.env.values(), *(step.condition for step in job.steps)]
+    texts = [each.text for each in settings if each is not None] + [text for step in job.steps for text in step.texts]
+    return any(map(_RESULTS.search, texts))

@@ -63,9 +63,7 @@ _PAYLOAD_VALUE = compile_lazily(
 
 def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> JobSigns:
     """Return what shows whether a job changes production."""
-    nodes: list[JobNode] = [lookup.node]
-    while nodes[-1].caller is not None:
-        nodes.append(nodes[-1].caller)
+    nodes = list(lookup.node.chain)
     titles = [[node.job.id, *([lookup.fill(node.job.name.text)] if node.job.name else [])] for node in nodes]
     workflow, target = nodes[-1].workflow, find_target(lookup)
     if lookup.node.problem and len(pipeline.graph.nodes) == 1 and names_deployment(workflow.name):
@@ -194,8 +192,7 @@ def note_step(
     that earlier steps kept, such as an SSH key."""
     actions, places = context.actions, set(places)
     secrets = available_secrets(step, lookup) if places else set()
-    texts = [*step.env.values(), *step.inputs.values(), *([step.run] if step.run else ())] if secrets else []
-    passed = stored.union(*(find_secrets(text.text, lookup) for text in texts))
+    passed = stored.union(*(find_secrets(text, lookup) for text in step.texts if secrets))
     roles = _list_current_roles(actions.logins) if places else set()
     for at in places:
         clues = actions.clues.setdefault(at, Clues())

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-import msgspec
+from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.production.mentions import UNDECLARED
@@ -93,7 +93,6 @@ from auditor.collectors.github_actions.jobs.selections import (
 )
 from auditor.collectors.github_actions.jobs.targets import find_target_input, name_target
 from auditor.collectors.github_actions.jobs.unread_tags import note_possible_tags
-from auditor.collectors.github_actions.steps.job_files import JobFiles
 from auditor.collectors.github_actions.steps.steps import StepReader
 from auditor.collectors.github_actions.steps.weakening import count_actions
 from auditor.collectors.github_actions.values.conditions import list_side_pushes
@@ -203,7 +202,7 @@ def _analyze(
         read_values=repository.read_values,
     )
     context.references = reference_finder(identity, context)
-    files = JobFiles(workspace=repository.workspace, find_own_action=repository.find_action, others=repository.others)
+    files = repository.create_files()
     context.find_script, context.find_own_path = files.find_script, files.find_own_path
     context.actions.has_services = any(role == "service" for role, _ in node.job.images)
     context.actions.has_identity = permissions_of(node).allows_write("id-token")
@@ -282,11 +281,8 @@ def _tag_variables(pipeline: Pipeline) -> dict[str, Any]:
     start the pipeline."""
     by_tag = {event.cause for event in pipeline.events} <= {"tag"}
     names = ("GITHUB_REF_NAME", "github.ref_name", "github.ref", "GITHUB_REF")
-    return (
-        TAG_VARIABLES
-        | dict.fromkeys(names, "release" if by_tag else "moving")
-        | {"github.event.release.tag_name": "release"}
-    )
+    refs = dict.fromkeys(names, "release" if by_tag else "moving")
+    return TAG_VARIABLES | refs | {"github.event.release.tag_name": "release"}
 
 
 def job_facts(
@@ -326,8 +322,7 @@ def job_facts(
     _mark_last_tests(jobs, pipeline)
     _connect_rollbacks(jobs, pipeline)
     has_production = any(on_production(touch, scope) for job in jobs for touch in job.actions.touches)
-    files = JobFiles(workspace=repository.workspace, find_own_action=repository.find_action, others=repository.others)
-    undecided = undecided_starts.find_undecided_jobs(graph, files)
+    undecided = undecided_starts.find_undecided_jobs(graph, repository.create_files())
     for job in jobs:
         job.has_undecided_start = job.node.id in undecided
         publication = _classify_publication(job, pipeline, has_production=has_production)
@@ -345,7 +340,7 @@ def _convert_rollback_job(job: AnalyzedJob, pipeline: Pipeline) -> None:
             and any(map(_RESTORES.search, [*job.signs.names, *job.signs.clues(touch.at).titles]))
             and pipeline.graph.needs_failure(job.node.id)
         ):
-            touches[index] = msgspec.structs.replace(touch, verb="change" if touch.unread else "rollback", images=[])
+            touches[index] = replace(touch, verb="change" if touch.unread else "rollback", images=[])
 
 
 def _connect_rollbacks(jobs: list[AnalyzedJob], pipeline: Pipeline) -> None:
@@ -358,7 +353,7 @@ def _connect_rollbacks(jobs: list[AnalyzedJob], pipeline: Pipeline) -> None:
     handled = _find_handled_tests(jobs, rollbacks, pipeline)
     for job in jobs:
         if job.node.id in handled:
-            job.actions.smokes = [msgspec.structs.replace(smoke, rolls_back=True) for smoke in job.actions.smokes]
+            job.actions.smokes = [replace(smoke, rolls_back=True) for smoke in job.actions.smokes]
     if any(smoke.rolls_back for job in jobs for smoke in job.actions.smokes):
         from auditor.analysis.tools.hooks.ssh.server_rollbacks import mark_doubtful_rollbacks, mark_unsaved_rollbacks
 
@@ -434,7 +429,7 @@ def _build_job(
         yield from (job_gap(job.id, "inputs.outsiders", *doubt) for doubt in job.reader.outsiders.doubts[:1])
     secrets = [secret.name for secret in job.secrets]
     has_access = secrets or actions.logins or node.problem or list_token_writes(node) or not runner.is_hosted
-    possible = actions if has_access else msgspec.structs.replace(actions, possible_pushes=[])
+    possible = actions if has_access else replace(actions, possible_pushes=[])
     lists, gaps = action_fields(possible, job.id, at, secrets, publication=publication)
     yield from gaps
     if job.signs.question is not None and lists["touches"] is not None:
@@ -473,8 +468,8 @@ def _build_job(
         name=job.id.removeprefix(f"{identity}/"),
         runs_request_code=runs_request,
         fetches_request_code=fetches_request,
-        without_release=without_release or msgspec.UNSET,
-        possibly_without_release=possibly_without_release or msgspec.UNSET,
+        without_release=without_release or UNSET,
+        possibly_without_release=possibly_without_release or UNSET,
         stage="",
         needs=[f"{identity}/{name}" for name in node.needs if name in by_node],
         after=others.list_stopping_ids(job),
@@ -483,16 +478,16 @@ def _build_job(
         plugin="",
         environment=job.environment or "",
         unknown_environment=job.environment is None or bool(node.problem),
-        preview_environment=is_preview or msgspec.UNSET,
+        preview_environment=is_preview or UNSET,
         cluster="",
         docker=False,
         isolated=find_other_workflow(node, repository.name),
         images=job.reader.images,
-        runner_access=(lacks_login and has_own_runner(job.lookup)) or msgspec.UNSET,
+        runner_access=(lacks_login and has_own_runner(job.lookup)) or UNSET,
         secrets=job.secrets,
         authentication=authentication,
         unread=actions.unknown_effects,
-        possible_release=actions.possible_release or msgspec.UNSET,
+        possible_release=actions.possible_release or UNSET,
         **lists,
     )
     yield job.id, fact if repository.scope is UNDECLARED else _add_details(fact, job, others, pipeline, repository)
@@ -506,14 +501,13 @@ def _add_details(
     return replace(
         fact,
         check=_check_name(node),
-        has_dispatched_request=has_dispatched_request(actions.inputs) or msgspec.UNSET,
-        has_upstream_files=job.reader.has_upstream_files or msgspec.UNSET,
-        excludes_forks=node.id
-        not in pipeline.graph.running_jobs(msgspec.structs.replace(pipeline.graph.run, outsider=Outsider())),
-        closed_events=list_closed_events(pipeline, node.id, job.reader.outsiders.guards.visits) or msgspec.UNSET,
+        has_dispatched_request=has_dispatched_request(actions.inputs) or UNSET,
+        has_upstream_files=job.reader.has_upstream_files or UNSET,
+        excludes_forks=node.id not in pipeline.graph.running_jobs(replace(pipeline.graph.run, outsider=Outsider())),
+        closed_events=list_closed_events(pipeline, node.id, job.reader.outsiders.guards.visits) or UNSET,
         excluded_branches=list_excluded_branches(pipeline, node.id),
-        source_branches=list_source_branches(job.lookup) or msgspec.UNSET,
-        needs_release=(bool(actions.touches) and needs_new_release(job.lookup, pipeline.graph.nodes)) or msgspec.UNSET,
+        source_branches=list_source_branches(job.lookup) or UNSET,
+        needs_release=(bool(actions.touches) and needs_new_release(job.lookup, pipeline.graph.nodes)) or UNSET,
         token_writes=list_token_writes(node),
         ignored_failures=[
             other.id
@@ -521,17 +515,17 @@ def _add_details(
             for other in others.by_node.get(name, [])
         ],
         target_input="" if node.job.environment is not None else find_target_input(job.lookup),
-        target_key=(not node.job.environment and find_stage_key(node.job)) or msgspec.UNSET,
-        other_options=(fact.touches != [] and list_other_options(job.lookup)) or msgspec.UNSET,
-        runner=list(dict.fromkeys(label for labels in job.runners for label in labels)) or msgspec.UNSET,
-        writes_cache=writes_cache(job.lookup) or msgspec.UNSET,
-        outsiders_write_cache=writes_cache(job.lookup, for_outsiders=True) or msgspec.UNSET,
+        target_key=(not node.job.environment and find_stage_key(node.job)) or UNSET,
+        other_options=(fact.touches != [] and list_other_options(job.lookup)) or UNSET,
+        runner=list(dict.fromkeys(label for labels in job.runners for label in labels)) or UNSET,
+        writes_cache=writes_cache(job.lookup) or UNSET,
+        outsiders_write_cache=writes_cache(job.lookup, for_outsiders=True) or UNSET,
         all_secrets=find_all_secrets([job.lookup], repository.find_action),
-        accounts=job.reader.accounts.found or msgspec.UNSET,
+        accounts=job.reader.accounts.found or UNSET,
         id_tokens=[IdentityToken(name="id-token", audiences=[], at=fact.at)] if job.actions.has_identity else [],
         cloud_logins=list_cloud_logins(actions, job.lookup, job.side_branches),
-        chained_roles=list_chained_roles([*actions.logins, *job.reader.credentials.script_logins]) or msgspec.UNSET,
-        dispatch_targets=_list_dispatch_targets(job, repository) or msgspec.UNSET,
+        chained_roles=list_chained_roles([*actions.logins, *job.reader.credentials.script_logins]) or UNSET,
+        dispatch_targets=_list_dispatch_targets(job, repository) or UNSET,
     )
 
 
@@ -545,12 +539,10 @@ def _list_dispatch_targets(job: AnalyzedJob, repository: Repository) -> list[Tou
 
 def _list_unread_actions(job: AnalyzedJob, pipeline: Pipeline, repository: Repository) -> Iterator[Gap]:
     """Yield the gaps for actions and scanners that were not read."""
-    if job.reader.unread_action is not None:
-        uses = job.reader.unread_action
+    if (uses := job.reader.unread_action) is not None:
         reason = f"`{uses.text[:120]}` could not be read, so the actions that it uses are unknown"
         yield job_gap(job.id, "images", reason, "Add the action to this repository, and make it readable.", uses.at)
-    if job.reader.unread_scan is not None and {event.cause for event in pipeline.events} & {"pull_request", "push"}:
-        uses = job.reader.unread_scan
+    if (uses := job.reader.unread_scan) and {event.cause for event in pipeline.events} & {"pull_request", "push"}:
         reason = f"what `{uses.text[:120]}` scans for, and whether it can fail the job, is unknown"
         yield job_gap(repository.name, "checks.of", reason, "Run the scanner directly in the workflow.", uses.at)
 
@@ -590,5 +582,4 @@ def _classify_publication(job: AnalyzedJob, pipeline: Pipeline, *, has_productio
 
 def _check_name(node: JobNode) -> str:
     """Return the name of the check that a job reports: its name, after those of the jobs that call it."""
-    own = node.job.name.text if node.job.name is not None else node.job.id
-    return f"{_check_name(node.caller)} / {own}" if node.caller is not None else own
+    return " / ".join(each.job.name.text if each.job.name is not None else each.job.id for each in reversed(node.chain))

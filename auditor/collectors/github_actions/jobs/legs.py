@@ -93,14 +93,14 @@ def _name_cases(lookup: Lookup, name: Text, cases: list[Event]) -> list[tuple[st
     names = environment_names(lookup.value_of(name))
     selecting: dict[str | None, list[Event]] = {each: [] for each in names}
     for case in cases:
-        single = lookup.enter(replace(lookup.run, events=(case,)))
+        single = lookup.enter(lookup.run.select(case))
         if _is_chosen(single) and can_run(single):
             for value in environment_names(single.value_of(name)) or (None,):
                 selecting.setdefault(value, []).append(case)
     if not cases or (not names and None in selecting):  # an unknown environment can be any of the others
         return [(value, lookup) for value in names or (None,)]
     return [
-        (value, lookup if len(events) == len(cases) else lookup.enter(replace(lookup.run, events=tuple(events))))
+        (value, lookup if len(events) == len(cases) else lookup.enter(lookup.run.select(*events)))
         for value, events in selecting.items()
         if events
     ]
@@ -173,20 +173,17 @@ def is_free_text(lookup: Lookup) -> bool:
 
 def _uses_variables(job: Job) -> bool:
     """Return whether a step uses variables, which each environment can define differently."""
-    texts = [text.text for step in job.steps for text in (*step.inputs.values(), *step.env.values())]
-    texts += [step.run.text for step in job.steps if step.run is not None]
-    return any("vars." in text for text in [*texts, *(text.text for text in job.env.values())])
+    texts = [text for step in job.steps for text in step.texts] + [text.text for text in job.env.values()]
+    return any("vars." in text for text in texts)
 
 
 def choose_computed_legs(lookup: Lookup, name: Text) -> list[Lookup]:
     """Return a variant for each job of the computed matrix of a job or its caller, if it selects the environment."""
-    node = lookup.node if "${{" in name.text else None
-    while node is not None:
+    for node in lookup.node.chain if "${{" in name.text else ():
         legs = list_computed_legs(replace(lookup, node=node, leg={}, env=()))
         variants = [replace(lookup, chosen={leg_key(node): known(leg)}) for leg in legs]
         if any(variant.value_of(name) != lookup.value_of(name) for variant in variants):
             return variants
-        node = node.caller
     return [lookup]
 
 
@@ -251,21 +248,17 @@ def _selects(key: str, lookup: Lookup, name: Text, values: Values | None = None)
 
 def can_run(lookup: Lookup) -> bool:
     """Return whether the conditions of a job, and of the jobs that call it, allow the chosen inputs."""
-    node: JobNode | None = lookup.node
-    while node is not None:
-        position = replace(lookup, node=node, leg={}, env=(), find_result=lambda _: "")
-        if node.job.condition is not None and not is_possible(node.job.condition, position, ANY_STATUS):
-            return False
-        node = node.caller
-    return True
+    conditional = (node for node in lookup.node.chain if node.job.condition is not None)
+    positions = (replace(lookup, node=node, leg={}, env=(), find_result=lambda _: "") for node in conditional)
+    return all(is_possible(position.node.job.condition, position, ANY_STATUS) for position in positions)
 
 
 def omit_skipped_runs(lookup: Lookup) -> Lookup:
     """Return the contexts of a job without the refs and payloads for which it is skipped."""
     from auditor.collectors.github_actions.events.environment_cases import list_run_cases
 
-    cases = [case for case in list_run_cases(lookup) if can_run(lookup.enter(replace(lookup.run, events=(case,))))]
-    return lookup.enter(replace(lookup.run, events=tuple(cases))) if cases else lookup
+    cases = [case for case in list_run_cases(lookup) if can_run(lookup.enter(lookup.run.select(case)))]
+    return lookup.enter(lookup.run.select(*cases)) if cases else lookup
 
 
 def environment_names(values: Values) -> tuple[str, ...]:

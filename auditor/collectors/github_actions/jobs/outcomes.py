@@ -9,17 +9,15 @@ from msgspec import Struct
 
 from auditor.collectors.github_actions.calls.expand import JobNode, sort_jobs
 from auditor.collectors.github_actions.jobs.parallel_runs import ParallelRuns, Runs
-from auditor.collectors.github_actions.values.conditions import FAILED, SUCCEEDED
+from auditor.collectors.github_actions.values.conditions import FAILED, SUCCEEDED, parse_if
 from auditor.collectors.github_actions.values.lookup import Lookup, RunContext
 from auditor.readers.github_expressions import (
     ANY_STATUS,
     Condition,
-    ExpressionError,
     Status,
     Values,
     evaluate_condition,
     known,
-    parse_condition,
 )
 
 Result = Literal["success", "failure", "skipped"]
@@ -130,7 +128,7 @@ class JobGraph(Struct, eq=False):
     def get_condition(self, node: JobNode) -> Condition | None:
         """Return the condition of a job, None if it has none or an invalid one."""
         if node.id not in self._conditions:
-            self._conditions[node.id] = _parse(node)
+            self._conditions[node.id] = parse_if(node.job.condition)
         return self._conditions[node.id]
 
     def evaluate(self, node: JobNode, status: Status) -> Values:
@@ -249,12 +247,3 @@ class Simulation(Struct):
         failures, skips = self.forced_failures.get(node.id, 0), self.forced_skips.get(node.id, 0)
         self._failed[node.id] = started & failed & ~skips | failures
         self._skipped[node.id] = (self.runs & ~started | skipped) & ~failures | skips
-
-
-def _parse(node: JobNode) -> Condition | None:
-    if node.job.condition is None:
-        return None
-    try:
-        return parse_condition(node.job.condition.text)
-    except ExpressionError:
-        return None

@@ -41,9 +41,7 @@ def has_preview_environment(lookup: Lookup) -> bool:
     if not all(isinstance(name, str) and (names_other_environment(name) or name.startswith("pr-")) for name in names):
         return False
     requests = tuple(event for event in lookup.run.events if event.name in _OWN_VALUES and not event.merged)
-    return bool(requests) and _contains_value(
-        text, replace(lookup, run=replace(lookup.run, events=requests)), _OWN_VALUES
-    )
+    return bool(requests) and _contains_value(text, replace(lookup, run=lookup.run.select(*requests)), _OWN_VALUES)
 
 
 def _contains_value(text: str, lookup: Lookup, values: Mapping[str, tuple[str, ...]]) -> bool:

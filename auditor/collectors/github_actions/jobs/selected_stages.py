@@ -11,7 +11,6 @@ from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.vocabulary.purposes import Stage, stages_of_secret, stages_of_title
 from auditor.analysis.vocabulary.secrets import is_for_infrastructure, may_deploy_with
 from auditor.analysis.vocabulary.stages import PRODUCTION_WORDS, ends_with_other_environment, names_production
-from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.collectors.github_actions.credentials.secrets import find_secrets, secret_names
 from auditor.collectors.github_actions.jobs.targets import names_environment_input
 from auditor.collectors.github_actions.values.conditions import can_be_skipped, is_possible, may_run
@@ -94,13 +93,11 @@ def _find_configured_stage(lookup: Lookup) -> Stage | None:
 
 def _list_required_targets(lookup: Lookup) -> Iterator[str]:
     """Yield the values of an output with the environment for which a job and its callers run."""
-    node: JobNode | None = lookup.node
-    while node is not None:
+    for node in lookup.node.chain:
         condition, position = node.job.condition, replace(lookup, node=node, leg={}, env=())
         for need, name in _COMPARED_OUTPUT.findall(condition.text) if condition is not None else ():
             key = output_key(node, "needs", need, name)
             for text in (lookup.run.output(key).texts or ()) if names_environment_input(name) else ():
                 chosen = replace(position, chosen={**lookup.chosen, key: known(text)})
-                if condition is not None and is_possible(condition, chosen, ANY_STATUS):
+                if is_possible(condition, chosen, ANY_STATUS):
                     yield text
-        node = node.caller

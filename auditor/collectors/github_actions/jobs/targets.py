@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from itertools import pairwise
+
 from msgspec.structs import replace
 
 from auditor.analysis.tools.suggestions import TARGET_INPUTS
@@ -51,14 +53,12 @@ def find_target_input(lookup: Lookup) -> str:
 def find_target(lookup: Lookup) -> str:
     """Return the target that the caller of the workflow specifies, "" if there is none. Production counts if it is one
     of several targets."""
-    node = lookup.node
-    while node.caller is not None:
-        passed = {name.lower() for name in node.caller.job.inputs}
+    for node, caller in pairwise(lookup.node.chain):
+        passed = {name.lower() for name in caller.job.inputs}
         for name in (*TARGET_INPUTS, *sorted(filter(names_environment_input, passed))):
             texts = replace(lookup, node=node, call=None)(("inputs", name)).texts if name in passed else None
             if texts and any(texts if name in TARGET_INPUTS else map(stages_of_name, texts)):
                 return next(filter(names_production, texts), texts[0]).strip()
-        node = node.caller
     return ""
 
 
@@ -78,9 +78,7 @@ def find_target_choice(lookup: Lookup) -> str:
 def uses_input(lookup: Lookup, name: str) -> bool:
     """Return whether an input of `workflow_dispatch` reaches the steps or variables of a job. In a called workflow,
     `inputs` and `secrets` contain only the values that the caller passes."""
-    node, steps = lookup.node, lookup.node.job.steps
-    texts = [text.text for step in steps for text in (*step.inputs.values(), *step.env.values())]
-    texts += [step.run.text for step in steps if step.run is not None]
+    node, texts = lookup.node, [text for step in lookup.node.job.steps for text in step.texts]
     texts += [text.text for layer in lookup.env for text in layer.values()]
     while True:
         relevant = (text for text in map(str.lower, texts) if "inputs" in text or "secrets" in text)

@@ -22,17 +22,13 @@ def read_action(workspace: Workspace, folder: str) -> Action | None:
     Like GitHub, it also accepts a folder that contains only a Dockerfile. Raises Unreadable if the file cannot be read
     or is not an action.
     """
-    for name in FILES:
+    for name in (*FILES, *DOCKERFILES):
         path = join_path(folder, name)
-        document = workspace.document(path)
-        if document is not None:
+        if (document := workspace.document(path)) is None:
+            continue
+        if name in FILES:
             return decode_action(document, path)
-    for name in DOCKERFILES:
-        path = join_path(folder, name)
-        document = workspace.document(path)
-        if document is not None:
-            at = document.at()
-            return Action(path=path, at=at, using="docker", image=Text(name, at))
+        return Action(path=path, at=document.at(), using="docker", image=Text(name, document.at()))
     return None
 
 
@@ -50,10 +46,8 @@ def decode_action(document: Document, path: str) -> Action:
         path=path,
         at=document.at(root),
         using=using.text,
-        inputs={name: builder.input(name, node, document.at(node)) for name, node in root.pairs("inputs")},
-        outputs={
-            name: text for name, node in root.pairs("outputs") if (text := builder.text(node.get("value"))) is not None
-        },
+        inputs=builder.inputs(root),
+        outputs=builder.outputs(root),
         steps=builder.steps(root.get("runs", "steps")),
         image=builder.text(root.get("runs", "image")),
     )

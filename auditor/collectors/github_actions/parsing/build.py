@@ -34,6 +34,7 @@ from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 ALL = "*"
+_ALL_SCOPES: dict[str, Literal["", "read", "write"]] = {"read-all": "read", "write-all": "write"}
 _SET_OUTPUT = compile_lazily(r"""\becho (["']?)(?:::set-output name=([\w-]+)::|##\[set-output name=([\w-]+);?\])""")
 """The deprecated commands that set an output. GitHub treats them like a line in `GITHUB_OUTPUT`."""
 _SET_VARIABLE = compile_lazily(r"""\becho (["']?)::set-env name=(\w+)::""")
@@ -68,6 +69,10 @@ class Builder:
         kind, text = resolve(node)
         return Text(text, self.document.at(node), kind != "text")
 
+    def string(self, node: Node, key: str) -> str:
+        """Return the text of the scalar under a key, "" if there is none."""
+        return text.text if (text := self.text(node.get(key))) is not None else ""
+
     def texts(self, node: Node | None) -> tuple[Text, ...]:
         """Return the scalars of a list, or a single scalar."""
         if node is None:
@@ -94,18 +99,23 @@ class Builder:
         script = _SET_OUTPUT.sub(r"echo >> $GITHUB_OUTPUT \1\2\3=", text.text)
         return Script(_SET_VARIABLE.sub(r"echo >> $GITHUB_ENV \1\2=", script), text.at, locate)
 
-    def input(self, name: str, node: Node, at: At) -> Input:
-        """Return an input of a workflow or action."""
-        kind, required = self.text(node.get("type")), self.text(node.get("required"))
-        default = self.text(node.get("default"))
-        return Input(
-            name=name,
-            type=kind.text if kind is not None and kind.text else "string",
-            default=default,
-            options=tuple(option.text for option in self.texts(node.get("options"))),
-            required=required is not None and required.text == "true",
-            at=at,
-        )
+    def inputs(self, owner: Node) -> dict[str, Input]:
+        """Return the inputs of an event or action."""
+        return {
+            name: Input(
+                name=name,
+                type=self.string(node, "type") or "string",
+                default=self.text(node.get("default")),
+                options=tuple(option.text for option in self.texts(node.get("options"))),
+                required=self.string(node, "required") == "true",
+                at=self.document.at(node),
+            )
+            for name, node in owner.pairs("inputs")
+        }
+
+    def outputs(self, owner: Node) -> dict[str, Text]:
+        """Return the outputs of `workflow_call` or an action."""
+        return {name: text for name, node in owner.pairs("outputs") if (text := self.text(node.get("value")))}
 
     def permissions(self, node: Node | None) -> Permissions | None:
         """Return a `permissions` block."""
@@ -113,9 +123,7 @@ class Builder:
             return None
         at, text = self.document.at(node), self.text(node)
         if text is not None:
-            return Permissions(
-                {}, "write" if text.text == "write-all" else "read" if text.text == "read-all" else "", at
-            )
+            return Permissions({}, _ALL_SCOPES.get(text.text, ""), at)
         return Permissions({scope: access.text for scope, access in self.text_map(node).items()}, at=at)
 
     def concurrency(self, node: Node | None) -> Concurrency | None:
@@ -156,16 +164,11 @@ class Builder:
                 steps.append(step)
 
     def _step(self, node: Node, *, group: bool) -> Step:
-        name, identity, background = (
-            self.text(node.get("name")),
-            self.text(node.get("id")),
-            self.text(node.get("background")),
-        )
         scripts = ((key.lower(), self.script(value)) for key, value in node.pairs("with"))
         return Step(
             at=self.document.at(node),
-            id=identity.text if identity is not None else "",
-            name=name.text if name is not None else "",
+            id=self.string(node, "id"),
+            name=self.string(node, "name"),
             condition=self.text(node.get("if")),
             uses=self.text(node.get("uses")),
             run=self.script(node.get("run")),
@@ -175,7 +178,7 @@ class Builder:
             shell=self.text(node.get("shell")),
             folder=self.text(node.get("working-directory")),
             continue_on_error=self.text(node.get("continue-on-error")),
-            in_background=group or (background is not None and background.text == "true"),
+            in_background=group or self.string(node, "background") == "true",
         )
 
     def job(self, name: str, node: Node, at: At, defaults: Node | None, diagnostics: Diagnostics) -> Job:
@@ -197,7 +200,7 @@ class Builder:
             steps=self.steps(node.get("steps")),
             matrix=build_matrix(matrix, self.text, diagnostics) if matrix is not None else None,
             continue_on_error=self.text(node.get("continue-on-error")),
-            runs_on=tuple(self._runner(node.get("runs-on"))),
+            runs_on=self._runner(node.get("runs-on")),
             runner_group=self.text(node.get("runs-on", "group")),
             cache_mode=self.text(node.get("cache-mode")),
             images=tuple(self._images(node)),
@@ -217,17 +220,13 @@ class Builder:
     def _environment(self, node: Node | None) -> Environment | None:
         if node is None:
             return None
-        name, deployment = self.text(node) or self.text(node.get("name")), self.text(node.get("deployment"))
-        if name is None or not name.text:
-            return None
-        return Environment(name, deployment is None or deployment.text != "false")
+        name = self.text(node) or self.text(node.get("name"))
+        return Environment(name, self.string(node, "deployment") != "false") if name and name.text else None
 
-    def _runner(self, node: Node | None) -> Iterator[Text]:
+    def _runner(self, node: Node | None) -> tuple[Text, ...]:
         if node is None or node.entries is None:
-            yield from self.texts(node)
-            return
-        yield from self.texts(node.get("group"))
-        yield from self.texts(node.get("labels"))
+            return self.texts(node)
+        return self.texts(node.get("group")) + self.texts(node.get("labels"))
 
     def _container_values(self, node: Node) -> Iterator[Text]:
         yield from self.texts(node.get("container", "credentials", "password"))

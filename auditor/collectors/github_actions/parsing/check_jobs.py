@@ -8,6 +8,7 @@ from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics
 from auditor.collectors.github_actions.parsing.validate import is_expression
 from auditor.collectors.github_actions.parsing.workflow import Job, Step
 from auditor.model.place import At
+from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
@@ -25,27 +26,20 @@ def check_jobs(jobs: Mapping[str, Job], diagnostics: Diagnostics) -> None:
         if not _ID.fullmatch(job.id):
             diagnostics.refuse(f"invalid job ID `{clip(job.id)}`: use letters, digits, `_` and `-`", job.at)
         if job.uses is not None:
-            _check_call(job, diagnostics)
+            _check_call(job.id, job.uses, diagnostics)
         check_steps(job.steps, diagnostics)
     _check_dependencies(jobs, diagnostics)
 
 
-def _check_call(job: Job, diagnostics: Diagnostics) -> None:
-    assert job.uses is not None
-    reference = _CALLED.fullmatch(job.uses.text)
-    is_local = job.uses.text.startswith(_LOCAL)
+def _check_call(job: str, uses: Text, diagnostics: Diagnostics) -> None:
+    reference, call = _CALLED.fullmatch(uses.text), f"job `{job}` calls `{clip(uses.text)}`"
     if reference is None:
         expected = "`./.github/workflows/FILE.yml` or `OWNER/REPOSITORY/.github/workflows/FILE.yml@REF`"
-        diagnostics.refuse(
-            f"job `{job.id}` calls `{clip(job.uses.text)}`, which is not a workflow file. Use {expected}.", job.uses.at
-        )
-    elif is_local == (reference[1] is not None):
-        problem = (
-            "a workflow of the same repository cannot have a reference"
-            if is_local
-            else "the reference (`@REF`) is missing"
-        )
-        diagnostics.refuse(f"job `{job.id}` calls `{clip(job.uses.text)}`: {problem}", job.uses.at)
+        diagnostics.refuse(f"{call}, which is not a workflow file. Use {expected}.", uses.at)
+    elif uses.text.startswith(_LOCAL) and reference[1]:
+        diagnostics.refuse(f"{call}: a workflow of the same repository cannot have a reference", uses.at)
+    elif not (uses.text.startswith(_LOCAL) or reference[1]):
+        diagnostics.refuse(f"{call}: the reference (`@REF`) is missing", uses.at)
 
 
 def check_steps(steps: tuple[Step, ...], diagnostics: Diagnostics) -> None:

@@ -105,11 +105,11 @@ def _decode_workflow(root: Node, path: str, diagnostics: Diagnostics) -> Workflo
     if diagnostics.refused or events is None or jobs is None:
         return None
     builder = Builder(diagnostics.document)
-    name, defaults = builder.text(root.get("name")), root.get("defaults", "run")
+    defaults = root.get("defaults", "run")
     workflow = Workflow(
         path=path,
         at=diagnostics.document.at(root),
-        name=name.text if name is not None and name.text else path,
+        name=builder.string(root, "name") or path,
         has_run_name=root.get("run-name") is not None,
         triggers=read_triggers(events, builder, diagnostics),
         permissions=builder.permissions(root.get("permissions")),
@@ -126,7 +126,6 @@ def _decode_workflow(root: Node, path: str, diagnostics: Diagnostics) -> Workflo
     check_jobs(workflow.jobs, diagnostics)
     if not diagnostics.refused:
         check_references(workflow.jobs, jobs, diagnostics)
-        call = workflow.trigger("workflow_call")
-        check_call_outputs(call.outputs if call is not None else {}, workflow.jobs, diagnostics)
+        check_call_outputs(workflow.outputs, workflow.jobs, diagnostics)
         check_conditions(workflow.jobs, workflow.triggers, diagnostics)
     return workflow

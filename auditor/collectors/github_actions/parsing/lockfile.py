@@ -56,20 +56,11 @@ def parse_lockfile(document: Document) -> Lockfile:
         root = next(iter(parse(document.data)), None)
     except TextError as error:
         raise Unreadable(f"not valid YAML (line {error.line}): {error.message}") from None
-    workflows = root.get("workflows") if root is not None else None
-    dependencies = root.get("dependencies") if root is not None else None
-    commits = {
-        reference: commit.text.rpartition("-")[2]
-        for reference, dependency in (dependencies.pairs() if dependencies is not None else ())
-        if (commit := dependency.get("commit")) is not None and commit.text
-    }
-    return Lockfile(
-        {
-            path: [reference.text for reference in references.children()]
-            for path, references in (workflows.pairs() if workflows is not None else ())
-        },
-        commits,
-    )
+    if root is None:
+        return Lockfile({}, {})
+    workflows = {path: [uses.text for uses in node.children()] for path, node in root.pairs("workflows")}
+    commits = {uses: node.raw_text_at("commit") for uses, node in root.pairs("dependencies")}
+    return Lockfile(workflows, {uses: commit.rpartition("-")[2] for uses, commit in commits.items() if commit})
 
 
 def _normalize(uses: str) -> str:

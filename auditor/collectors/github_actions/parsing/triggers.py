@@ -20,7 +20,7 @@ OTHER_PRODUCTS = {"merge_request": "pull_request", "merge_requests": "pull_reque
 
 def read_triggers(node: Node, builder: Builder, diagnostics: Diagnostics) -> tuple[Trigger, ...]:
     """Return the events under `on`, and add errors and keys without effect to the diagnostics."""
-    events: list[tuple[str, Node | None, At]] = []
+    events: list[tuple[str, Node | None, At]]
     if node.entries is not None:
         events = [(name, settings, diagnostics.key_location(node, name)) for name, settings in node.pairs()]
     else:
@@ -101,7 +101,6 @@ def _build_trigger(name: str, settings: Node | None, at: At, builder: Builder) -
         is_beside_other = settings.get(key) is not None and (words(other) or words(f"{other}-ignore"))
         return words(key) or (("**",) if is_beside_other else ())
 
-    locate = builder.document.at
     return Trigger(
         event=name,
         at=at,
@@ -112,14 +111,7 @@ def _build_trigger(name: str, settings: Node | None, at: At, builder: Builder) -
         tags_ignore=words("tags-ignore"),
         paths=words("paths"),
         workflows=words("workflows"),
-        inputs={key: builder.input(key, node, locate(node)) for key, node in settings.pairs("inputs")},
-        outputs={
-            key: text
-            for key, node in settings.pairs("outputs")
-            if (text := builder.text(node.get("value"))) is not None
-        },
-        secrets={
-            key: (required := builder.text(node.get("required"))) is not None and required.text == "true"
-            for key, node in settings.pairs("secrets")
-        },
+        inputs=builder.inputs(settings),
+        outputs=builder.outputs(settings),
+        secrets={key: builder.string(node, "required") == "true" for key, node in settings.pairs("secrets")},
     )

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from auditor.collectors.github_actions.parsing.build import ALL
 from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics
 from auditor.collectors.github_actions.parsing.workflow import Job
-from auditor.readers.github_expressions import ExpressionError, find_expressions, parse, references
+from auditor.readers.github_expressions import find_expressions, list_paths
 from auditor.readers.text.located import Text
 from auditor.readers.text.text_cache import cache_by_text
 from auditor.readers.text.yaml import Node
@@ -68,8 +68,6 @@ def _explain_output(path: tuple[str, ...], job: Job) -> str:
     """Return why a reference to an output of a job is always empty, or ""."""
     if len(path) < 4 or path[2].lower() != "outputs" or path[3] == "*" or job.uses is not None:
         return ""
-    if path[3] in job.outputs:
-        return ""
     outputs = {output.lower() for output in job.outputs}
     return "" if path[3].lower() in outputs or ALL in outputs else f"`{path[1]}` has no such output"
 
@@ -88,8 +86,5 @@ def _find_references(node: Node, *, is_condition: bool = False) -> Iterator[tupl
 
 @cache_by_text
 def _list_references(body: str) -> tuple[tuple[str, ...], ...]:
-    try:
-        paths = references(parse(body))
-    except ExpressionError:
-        return ()
+    paths = list_paths(body)
     return tuple((path[0].lower(), *path[1:]) for path in paths if path[0].lower() in _CONTEXTS and len(path) > 1)

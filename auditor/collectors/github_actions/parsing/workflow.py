@@ -131,6 +131,11 @@ class Step(Struct, frozen=True, kw_only=True):
     """For a step in the background: index of the first step that runs only after it. It can be the number of steps. None
     if only the end of the job waits for it."""
 
+    @property
+    def texts(self) -> list[str]:
+        """The values of the inputs and variables, and the script."""
+        return [part.text for part in (*self.inputs.values(), *self.env.values(), self.run) if part is not None]
+
 
 class Matrix(Struct, frozen=True):
     """The `strategy.matrix` of a job."""
@@ -212,6 +217,11 @@ class Workflow(Struct, frozen=True, kw_only=True, dict=True):
     def trigger(self, event: str) -> Trigger | None:
         """Return the trigger for an event."""
         return next((trigger for trigger in self.triggers if trigger.event == event), None)
+
+    @property
+    def outputs(self) -> dict[str, Text]:
+        """The expression of each output for a caller."""
+        return trigger.outputs if (trigger := self.trigger("workflow_call")) is not None else {}
 
     @cached_property
     def has_output_conditions(self) -> bool:

@@ -174,7 +174,5 @@ def _list_texts(lookup: Lookup) -> Iterator[Text]:
     if lookup.call is not None:
         yield from lookup.call.inputs.values()
         yield from _list_texts(lookup.call.outer)
-    caller = lookup.node.caller
-    while caller is not None:
+    for caller in lookup.node.chain[1:]:
         yield from caller.job.inputs.values()
-        caller = caller.caller

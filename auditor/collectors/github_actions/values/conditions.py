@@ -14,6 +14,7 @@ from auditor.collectors.github_actions.parsing.workflow import Step
 from auditor.collectors.github_actions.values.lookup import Lookup, condition_key
 from auditor.readers.github_expressions import (
     ANY_STATUS,
+    Condition,
     ExpressionError,
     ReadContext,
     Status,
@@ -51,9 +52,7 @@ def skips_target_requests(lookup: Lookup) -> bool:
         return False
     ref = known(f"refs/heads/{run.default_branch}")
     events = tuple(replace(event, refs=ref) if event.name == "pull_request_target" else event for event in run.events)
-    return events != run.events and not is_possible(
-        condition, replace(lookup, run=replace(run, events=events)), ANY_STATUS
-    )
+    return events != run.events and not is_possible(condition, replace(lookup, run=run.select(*events)), ANY_STATUS)
 
 
 def _read_existing(lookup: Lookup, path: tuple[str, ...]) -> Values:
@@ -67,12 +66,23 @@ def _read_existing(lookup: Lookup, path: tuple[str, ...]) -> Values:
     return lookup(path)
 
 
-def is_possible(condition: Text, lookup: ReadContext, status: Status) -> bool:
-    """Return whether an `if` can be true. An invalid one counts as true."""
+def parse_if(condition: Text | None) -> Condition | None:
+    """Return a parsed `if`, None if it is missing or invalid."""
     try:
-        return evaluate_condition(parse_condition(condition.text), lookup, status).can_be(True)
+        return parse_condition(condition.text) if condition is not None else None
     except ExpressionError:
-        return True
+        return None
+
+
+def is_possible(condition: Text | None, lookup: ReadContext, status: Status, *, result: bool = True) -> bool:
+    """Return whether an `if` can have a result. A missing or invalid one can have both."""
+    parsed = parse_if(condition)
+    return parsed is None or evaluate_condition(parsed, lookup, status).can_be(result)
+
+
+def is_certain(condition: Text, lookup: Lookup) -> bool:
+    """Return whether an `if` is always true if no earlier step failed."""
+    return not is_possible(condition, lookup, SUCCEEDED, result=False)
 
 
 def reacts_to_failure(step: Step, lookup: Lookup) -> bool:
@@ -83,19 +93,14 @@ def reacts_to_failure(step: Step, lookup: Lookup) -> bool:
 def follows_failure(condition: Text, lookup: Lookup) -> bool:
     """Return whether the `if` of a job can be true after a job that it needs has failed."""
     failed = {lookup.prefix + need.text: 1 << index for index, need in enumerate(lookup.node.job.needs)}
-    try:
-        expression = parse_condition(condition.text).expression
-    except ExpressionError:
+    if (parsed := parse_if(condition)) is None:
         return bool(failed)
-    return bool(ParallelRuns(lookup, FAILED, failed).select(expression, sum(failed.values()))[0])
+    return bool(ParallelRuns(lookup, FAILED, failed).select(parsed.expression, sum(failed.values()))[0])
 
 
 def list_required_successes(condition: Text) -> set[str]:
     """Return the jobs without whose success the `if` of a job is false, in lowercase."""
-    try:
-        return _list_successes(parse_condition(condition.text).expression)
-    except ExpressionError:
-        return set()
+    return _list_successes(parsed.expression) if (parsed := parse_if(condition)) is not None else set()
 
 
 def _list_successes(expression: Expression) -> set[str]:
@@ -110,12 +115,7 @@ def _list_successes(expression: Expression) -> set[str]:
 
 def can_be_skipped(step: Step, lookup: Lookup) -> bool:
     """Return whether the `if` of a step can be false although no earlier step failed."""
-    if step.condition is None or not _allows(step, lookup, result=False):
-        return False
-    try:
-        return evaluate_condition(parse_condition(step.condition.text), lookup, SUCCEEDED).can_be(False)
-    except ExpressionError:
-        return True
+    return step.condition is not None and _allows(step, lookup, result=False) and not is_certain(step.condition, lookup)
 
 
 def list_side_pushes(lookup: Lookup) -> Iterator[tuple[str, Lookup]]:
@@ -123,7 +123,7 @@ def list_side_pushes(lookup: Lookup) -> Iterator[tuple[str, Lookup]]:
     for event in (each for each in lookup.run.events if each.name == each.cause == "push"):
         for pattern in _list_side_patterns(event.trigger.branches or ("**",), lookup.run.default_branch):
             push = replace(event, refs=known("refs/heads/" + re.sub(r"\*+", "x", pattern)))
-            yield pattern, replace(lookup, run=replace(lookup.run, events=(push,)))
+            yield pattern, replace(lookup, run=lookup.run.select(push))
 
 
 def _list_side_patterns(patterns: tuple[str, ...], default_branch: str) -> list[str]:

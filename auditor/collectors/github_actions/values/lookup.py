@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from auditor.analysis.steps.scripts.traced_values import Traced
 from auditor.collectors.github_actions.budget import Budget
 from auditor.collectors.github_actions.calls.expand import JobNode
-from auditor.collectors.github_actions.events.event_context import github_context
+from auditor.collectors.github_actions.events.event_context import look_up_github
 from auditor.collectors.github_actions.events.events import Event
 from auditor.collectors.github_actions.inputs.outsider_context import Outsider
 from auditor.collectors.github_actions.parsing.workflow import Input, Revision, Step
@@ -70,6 +70,10 @@ class RunContext(Struct, frozen=True):
     """The part of a person without write access, if only such runs are evaluated."""
     budget: Budget = field(default_factory=Budget)
 
+    def select(self, *events: Event) -> RunContext:
+        """Return the runs of other events."""
+        return replace(self, events=events)
+
     def github(self, path: Path) -> Values:
         """Return a value of the context `github`."""
         if self.outsider is not None:
@@ -80,11 +84,8 @@ class RunContext(Struct, frozen=True):
                 return value
         if path == ("workflow",) and self.workflow and all(event.name != "workflow_call" for event in self.events):
             return known(self.workflow)
-        if len(self.events) == 1:
-            return known(*github_context(self.events[0], self.repository, self.default_branch, self.host)(path).options)
-        return unite(
-            github_context(event, self.repository, self.default_branch, self.host)(path) for event in self.events
-        )
+        found = [look_up_github(path, event, self.repository, self.default_branch, self.host) for event in self.events]
+        return unite(found)
 
     def output(self, key: str) -> Values:
         """Return an output of a step or job."""
@@ -179,7 +180,8 @@ class Lookup(Struct, frozen=True, kw_only=True):
             value = {"workflow_repository": origin.repository, "workflow_sha": origin.ref}.get(rest[0])
             return UNKNOWN if value is None else known(value)
         if context == "github" and rest:
-            return self._event_input(rest[2]) if self._is_event_input(rest) else self.run.github(rest)
+            # The event contains inputs as text, also `true` and `false`.
+            return _as_text(self._dispatch_input(rest[2])) if self._is_event_input(rest) else self.run.github(rest)
         if context in {"inputs", "env"} and len(rest) == 1:
             return self._input(rest[0]) if context == "inputs" else self._variable(rest[0])
         if context == "matrix" and rest:
@@ -226,7 +228,7 @@ class Lookup(Struct, frozen=True, kw_only=True):
         matrix, name = self.node.job.matrix, ".".join(path)
         if matrix is None or self.level > MAX_LEVELS:
             return UNKNOWN
-        deeper = replace(self, level=self.level + 1)
+        deeper = self.descend(1)
         if any(name in leg for leg in matrix.legs):  # it is null in the jobs that lack it
             legs = [self.leg] if self.leg else self.list_legs()
             return unite(deeper.value_of(leg[name]) if name in leg else known(None) for leg in legs)
@@ -250,11 +252,6 @@ class Lookup(Struct, frozen=True, kw_only=True):
             and (path[0].lower(), path[1].lower()) == ("event", "inputs")
             and all(event.name == "workflow_dispatch" for event in self.run.events)
         )
-
-    def _event_input(self, name: str) -> Values:
-        """Return an input as the event contains it: always as text, also `true` and `false`."""
-        values = self._dispatch_input(name)
-        return Values(tuple(str(option).lower() if isinstance(option, bool) else option for option in values.options))
 
     def _dispatch_input(self, name: str) -> Values:
         return _find(self.chosen, name) or self.run.dispatch_input(name)
@@ -291,14 +288,8 @@ class Lookup(Struct, frozen=True, kw_only=True):
         return replace(self, node=caller, leg={}, env=(), call=None, step_prefix="", level=self.level + 1)
 
     def _variable(self, name: str) -> Values:
-        source = self._variable_source(name)
+        source = self.find_source("env", name)
         return ANY_TEXT if source is None else _as_text(source[1].value_of(source[0]))  # None: set by an earlier step
-
-    def _variable_source(self, name: str) -> tuple[Text, Lookup] | None:
-        for depth, layer in enumerate(self.env):
-            if name in layer:
-                return layer[name], replace(self, env=self.env[depth + 1 :], level=self.level + 1)
-        return None
 
     def value_of(self, text: Text) -> Values:
         """Return the values of a text. A text that consists of one expression keeps its type."""
@@ -380,7 +371,8 @@ class Lookup(Struct, frozen=True, kw_only=True):
             return written
         context, *rest = body.strip().split(".")
         context = context.lower()
-        if context == "needs" and len(rest) == 3 and self._needs(rest[0]):
+        needs = (need.text.lower() for need in self.node.job.needs)  # the outputs of other jobs are empty
+        if context == "needs" and len(rest) == 3 and rest[0].lower() in needs:
             return f"${{{{ jobs.{self.prefix}{'.'.join(rest)} }}}}"
         if context == "steps" and len(rest) == 3:
             texts = self.script_outputs.get(f"{self.step_prefix}{rest[0]}.{rest[2]}", ())
@@ -392,24 +384,21 @@ class Lookup(Struct, frozen=True, kw_only=True):
                 if key not in filled:
                     filled[key] = replace(source[1], level=self.level + 1).fill(source[0].text)
                 return filled[key]
-        if context == "env" and len(rest) == 1:
-            variable = self._variable_source(rest[0])
-            if variable is not None:
-                return variable[1].fill(variable[0].text)
+        if context == "env" and len(rest) == 1 and (variable := self.find_source("env", rest[0])) is not None:
+            return variable[1].fill(variable[0].text)
         if context == "matrix" and ".".join(rest) in self.leg:
             return self.leg[".".join(rest)].text
         if context == "secrets" and len(rest) == 1:
             return f"${{{{ secrets.{self.secret_name(rest[0])} }}}}"
         return written
 
-    def _needs(self, name: str) -> bool:
-        """Return whether the job lists another one in `needs`. The outputs of other jobs are empty."""
-        return any(need.text.lower() == name.lower() for need in self.node.job.needs)
-
     def find_source(self, context: str, name: str) -> tuple[Text, Lookup] | None:
         """Return the text that sets a member of `env`, `inputs` or `secrets`, with its contexts. None if there is none."""
         if context == "env":
-            return self._variable_source(name)
+            for depth, layer in enumerate(self.env):
+                if name in layer:
+                    return layer[name], replace(self, env=self.env[depth + 1 :], level=self.level + 1)
+            return None
         if context == "inputs":
             source = self.input_source(name)
             return None if source is None or source[0] is None else (source[0], source[1])
@@ -463,7 +452,7 @@ def _default_value(declared: Input, outer: Lookup) -> Values:
         return _convert(known(declared.default.text), declared)
     if "inputs." in declared.default.text:  # these are not the inputs of the caller
         return UNKNOWN
-    return _convert(replace(outer, level=outer.level + 1).value_of(declared.default), declared)
+    return _convert(outer.descend(1).value_of(declared.default), declared)
 
 
 def _as_text(values: Values) -> Values:

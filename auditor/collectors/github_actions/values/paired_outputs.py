@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from contextlib import suppress
 from itertools import permutations
 
 from msgspec.structs import replace
@@ -12,7 +11,7 @@ from auditor.analysis.steps.context import Actions, JobContext
 from auditor.analysis.steps.images.tags import tag_kind
 from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.collectors.github_actions.values.certain_values import OUTPUTS
-from auditor.readers.github_expressions import ExpressionError, parse_condition
+from auditor.collectors.github_actions.values.conditions import parse_if
 from auditor.readers.github_expressions.parse import Access, Comparison, Expression, Literal, Logical
 from auditor.readers.shell.state import State
 
@@ -54,13 +53,10 @@ def pass_commit_cases(outputs: Mapping[str, str], context: JobContext) -> Iterat
 
 def select_commits(node: JobNode, pipeline: str, earlier: dict[str, Actions]) -> None:
     """Mark the outputs in `earlier` that contain the commit if the conditions of a job and its callers are true."""
-    if node.caller is not None:
-        select_commits(node.caller, pipeline, earlier)
-    if node.job.condition is None:
-        return
-    with suppress(ExpressionError):  # an invalid condition selects nothing
-        for need, flag, value in _list_required(parse_condition(node.job.condition.text).expression):
-            key = f"{pipeline}/{node.id.removesuffix(node.job.id)}{need}"
+    for job in reversed(node.chain):
+        condition = parse_if(job.job.condition)
+        for need, flag, value in _list_required(condition.expression) if condition is not None else ():
+            key = f"{pipeline}/{job.id.removesuffix(job.job.id)}{need}"
             for tag, *case in earlier[key].commit_cases if key in earlier else ():
                 if case == [flag, value]:
                     earlier[key] = replace(earlier[key], tag_kinds={**earlier[key].tag_kinds, tag: "commit"})

@@ -40,15 +40,15 @@ def is_output_tested(step: Step, later_steps: Iterable[Step], lookup: Lookup) ->
 
 
 def _mentions(step: Step, names: set[str]) -> bool:
-    texts = (step.run, step.condition, *step.inputs.values(), *step.env.values())
-    return any(not names.isdisjoint(_NAME.findall(text.text)) for text in texts if text is not None)
+    texts = [*step.texts, step.condition.text if step.condition is not None else ""]
+    return any(not names.isdisjoint(_NAME.findall(text)) for text in texts)
 
 
 def _can_fail(step: Step, lookup: Lookup) -> bool:
     """Return whether a step runs in a job that has not failed, and does more than report."""
     if step.continue_on_error is not None and not lookup.value_of(step.continue_on_error).can_be(False):
         return False
-    if step.condition is not None and not is_possible(step.condition, lookup, SUCCEEDED):
+    if not is_possible(step.condition, lookup, SUCCEEDED):
         return False
     if step.uses is None:
         return step.run is not None and _TESTS.search(step.run.text) is not None

@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 from auditor.analysis.steps.context import JobContext, Reference, TagKind, find_variables
 from auditor.collectors.github_actions.values.lookup import PATH
-from auditor.readers.github_expressions import ExpressionError, find_expressions, parse, references
+from auditor.readers.github_expressions import find_expressions, list_paths
 from auditor.readers.text.regex import compile_lazily
 
 TAG_VARIABLES: dict[str, TagKind] = {
@@ -62,12 +62,5 @@ def _parse(body: str, raw: str, start: int, pipeline: str, context: JobContext) 
         return [Reference("output", raw, start, name, key, earlier is not None)]
     if PATH.fullmatch(body):
         return [Reference("variable", raw, start, body.removeprefix("secrets.").removeprefix("env."))]
-    secrets = [path[1] for path in _paths(body) if path[0].lower() == "secrets" and len(path) == 2]
+    secrets = [path[1] for path in list_paths(body) if path[0].lower() == "secrets" and len(path) == 2]
     return [Reference("variable", raw, start, name) for name in secrets] or [Reference("other", raw, start, body)]
-
-
-def _paths(body: str) -> list[tuple[str, ...]]:
-    try:
-        return references(parse(body))
-    except ExpressionError:
-        return []

@@ -9,9 +9,8 @@ from msgspec.structs import replace
 
 from auditor.analysis.vocabulary.purposes import mentions, names_other_work
 from auditor.collectors.github_actions.parsing.workflow import Script, Step
-from auditor.collectors.github_actions.values.conditions import SUCCEEDED, is_possible
+from auditor.collectors.github_actions.values.conditions import SUCCEEDED, is_certain, is_possible
 from auditor.collectors.github_actions.values.lookup import Lookup
-from auditor.readers.github_expressions import ExpressionError, evaluate_condition, parse_condition
 from auditor.readers.shell.run import run
 from auditor.readers.shell.state import Constants, State
 from auditor.readers.shell.tree import ShellError
@@ -72,9 +71,7 @@ def _fails_for_code(step: Step, output: str, lookup: Lookup) -> bool:
     condition = step.condition
     if condition is None or output not in condition.text or step.continue_on_error is not None:
         return False
-    if not all(
-        _is_certain(Text(condition.text.replace(output, code), condition.at), lookup) for code in ("'1'", "'2'")
-    ):
+    if not all(is_certain(Text(condition.text.replace(output, code), condition.at), lookup) for code in ("'1'", "'2'")):
         return False
     if step.run is not None:
         return _FAILS.search(step.run.text) is not None and not _SUCCEEDS.search(step.run.text)
@@ -111,7 +108,7 @@ def _is_retry(later: Step, step: Step, attempts: set[str], lookup: Lookup) -> bo
     names = set(_OUTCOME.findall(later.condition.text))
     earlier = _OUTCOME.findall(step.condition.text) if step.condition is not None else []
     failed = Text(_OUTCOME.sub("'failure'", later.condition.text), later.condition.at)
-    return bool(names & attempts) and names <= {*attempts, *earlier} and _is_certain(failed, lookup)
+    return bool(names & attempts) and names <= {*attempts, *earlier} and is_certain(failed, lookup)
 
 
 def _describe_work(step: Step, lookup: Lookup) -> list[object]:
@@ -128,7 +125,7 @@ def _raises_failure(step: Step, failed: str, lookup: Lookup) -> bool:
     in_script = any(failed in _OUTCOME.findall(text) for text in (script, *(each.text for each in step.env.values())))
     if not (in_condition or in_script):
         return False
-    if condition is not None and not _is_certain(_assume_failure(condition, failed), lookup):
+    if condition is not None and not is_certain(_assume_failure(condition, failed), lookup):
         return False
     if in_condition and _FAILS.search(script) and not _SUCCEEDS.search(script):
         return True
@@ -161,10 +158,3 @@ def _assume_failure(condition: Text, failed: str) -> Text:
     """Return a condition in which one step has failed, and all others have succeeded."""
     text = _OUTCOME.sub(lambda match: "'failure'" if match[1] == failed else "'success'", condition.text)
     return Text(text, condition.at)
-
-
-def _is_certain(condition: Text, lookup: Lookup) -> bool:
-    try:
-        return not evaluate_condition(parse_condition(condition.text), lookup, SUCCEEDED).can_be(False)
-    except ExpressionError:
-        return False

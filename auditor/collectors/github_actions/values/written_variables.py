@@ -9,15 +9,13 @@ from auditor.analysis.tools.loading import is_evaluated
 from auditor.collectors.github_actions.known_actions import is_known as is_known_action
 from auditor.collectors.github_actions.parsing.workflow import Step
 from auditor.collectors.github_actions.values.certain_values import ENVIRONMENT, list_written
-from auditor.collectors.github_actions.values.conditions import SUCCEEDED
+from auditor.collectors.github_actions.values.conditions import SUCCEEDED, parse_if
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.readers.github_expressions import (
     ANY_TEXT,
-    ExpressionError,
     Values,
     evaluate_condition,
     known,
-    parse_condition,
 )
 from auditor.readers.shell.constants import ANY, UNSET, is_known
 from auditor.readers.shell.state import Command, Options, State
@@ -123,11 +121,7 @@ class WrittenVariables(Struct):
             is_written = len(path) == 2 and path[0] == "env" and path[1] in self.options and path[1] not in step.env
             return self.look_up(path[1], start) if is_written else lookup(path)
 
-        if not any(f"env.{name}" in condition.text for name in self.options):
-            return None
-        try:
-            parsed = parse_condition(condition.text)
-        except ExpressionError:
+        if not any(f"env.{name}" in condition.text for name in self.options) or (parsed := parse_if(condition)) is None:
             return None
         is_after_failure = parsed.uses_status or ".result" in condition.text
         return None if is_after_failure else evaluate_condition(parsed, read, SUCCEEDED)
