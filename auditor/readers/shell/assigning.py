@@ -26,8 +26,7 @@ def assign(name: str, values: tuple[str, ...], certain: Options, context: Contex
             state.inherited.add(name)
     if name in state.inherited:
         state.certain[REPLACED + name] = ("",)
-    state.set(name, values)
-    state.certain[name] = certain
+    state.set(name, values, certain)
     state.assigned_values += values
 
 
@@ -81,8 +80,7 @@ def read_line(words: list[str], stdin: str, separator: str | None, state: State)
     is_array = "-a" in words or "-ra" in words
     values = [create_array(line.split(separator))] if is_array else line.split(separator, len(names) - 1)
     for name, value in zip_longest(names, values, fillvalue=""):
-        state.set(name, (value,))
-        state.certain[name] = (value,)
+        state.set(name, (value,), certain=(value,))
 
 
 def set_from_text(text: str, state: State, *, printed: bool = True) -> None:

@@ -9,7 +9,6 @@ from msgspec import Struct
 
 from auditor.model.place import At
 from auditor.readers.shell import conditions, constants
-from auditor.readers.shell.conditions import Truth
 from auditor.readers.shell.positional import PARAMETERS, clear_arguments
 from auditor.readers.shell.state import Arm, Choice, State, Values
 from auditor.readers.shell.tree import Case, If, Item, Pipe, SimpleCommand
@@ -95,8 +94,7 @@ def _keep_inherited(state: State) -> None:
         if constants.ANY in state.certain.get(constants.REPLACED + name, ()):
             del state.certain[constants.REPLACED + name]
             options = state.certain.get(name, constants.UNKNOWN)
-            state.set(name, (*state.variables.get(name, ()), f"${{{name}}}"))
-            state.certain[name] = options
+            state.set(name, (*state.variables.get(name, ()), f"${{{name}}}"), options)
 
 
 @contextmanager
@@ -158,12 +156,8 @@ def forget_changes(names: set[str], state: State) -> None:
 def select_arms(node: Case, state: State) -> list[tuple[tuple[Item, ...], bool]]:
     """Return the commands of each arm that can run, and whether some run is known to take it. If no pattern may match,
     the last arm is empty."""
-    return _select([*zip(conditions.evaluate_patterns(node, state), node.arms, strict=True), (conditions.TRUE, ())])
-
-
-def _select(arms: Sequence[tuple[Truth, tuple[Item, ...]]]) -> list[tuple[tuple[Item, ...], bool]]:
     selected, is_reached = [], True
-    for truth, body in arms:
+    for truth, body in [*zip(conditions.evaluate_patterns(node, state), node.arms, strict=True), (conditions.TRUE, ())]:
         if True in truth.possible:
             selected.append((body, is_reached and True in truth.occurring))
         if truth.result:

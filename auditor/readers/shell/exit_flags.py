@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from auditor.readers.shell.outcome import find_bodies
-from auditor.readers.shell.tree import Function, Group, If, Item, Loop, SimpleCommand
+from auditor.readers.shell.outcome import find_blocks
+from auditor.readers.shell.tree import Function, Group, Item, SimpleCommand
 from auditor.readers.text.regex import compile_lazily
 
 _EXIT = compile_lazily(r'exit "?\$\{?([A-Za-z_]\w*)\}?"?')
@@ -51,9 +51,7 @@ def _list_changes(items: tuple[Item, ...], name: str, *, in_function: bool = Fal
                 if not (in_function and node.words and node.words[0].raw == "return"):
                     yield from _list_own_changes(node, name, follows_failure=operator == "||")
                 continue
-            tests = [test for test, _ in node.branches] if isinstance(node, If) else []
-            tests += [node.condition] if isinstance(node, Loop) else []
-            for body in (*tests, *find_bodies(node)):  # a function may be called in a subshell
+            for body in find_blocks(node):  # a function may be called in a subshell
                 changes = _list_changes(body, name, in_function=in_function)
                 yield from (None if isinstance(node, Function) else each for each in changes)
 

@@ -48,14 +48,9 @@ def _list_words(node: Loop, state: State) -> list[str] | None:
     return None if others or repeats or len(words) > MAX_ROUNDS or "$()" in "".join(words) else words
 
 
-def _assign(name: str, word: str, state: State) -> None:
-    state.set(name, (word,))
-    state.certain[name] = certain_values(word)
-
-
 def _set_each(name: str, words: Sequence[str], state: State) -> Iterator[bool]:
     for word in words:
-        _assign(name, word, state)
+        state.set(name, (word,), certain_values(word))
         yield True
 
 
@@ -89,12 +84,12 @@ def _parse_options(letters: str, name: str, state: State) -> Iterator[bool]:
                 return
             has_value = f"{letter}:" in letters
             if has_value and position < len(word):
-                _assign("OPTARG", remove_start(word, position), state)
+                value = remove_start(word, position)
+                state.set("OPTARG", (value,), value.certain)
             elif has_value and index < len(words):
-                _assign("OPTARG", words[index], state)
+                state.set("OPTARG", (words[index],), certain_values(words[index]))
                 index += 1
-            state.set(name, (letter,))
-            state.certain[name] = (letter if letter in letters else "?",)
+            state.set(name, (letter,), certain=(letter if letter in letters else "?",))
             yield True
             if has_value:
                 break

@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from msgspec import Struct
 
@@ -63,13 +63,9 @@ def mark_chain(item: Item, ranges: list[list[Command]]) -> None:
     """Mark in `a && b || c` that `c` runs only if `a` or `b` fails."""
     for index, commands in enumerate(ranges):
         after = item.operators[index:]
-        if "||" in after:
-            first = index + after.index("||") + 1
+        if "||" in after or (after and item.pipes[index].negated):
+            first = index + 1 + (after.index("||") if "||" in after else 0)
             add_failure_handlers(commands, [command for later_commands in ranges[first:] for command in later_commands])
-        elif after and item.pipes[index].negated:
-            add_failure_handlers(
-                commands, [command for later_commands in ranges[index + 1 :] for command in later_commands]
-            )
         if after[:1] == ("&&",):
             following = (Item((item.pipes[index + 1],)),)
             exits, returns = exits_with_success(following), exits_with_success(following, "return")
@@ -101,9 +97,9 @@ def mark_branch(branch: Branch, other_commands: Sequence[Command], other_flags: 
     the commands of later branches, and the variables that `else` sets."""
     state.add_flags(branch.flags | other_flags, branch.conditions)
     for condition in branch.conditions:
-        condition.ends_script = condition.ends_script or (branch.ends_script and not branch.negated)
+        condition.ends_script |= branch.ends_script and not branch.negated
         condition.ends_function |= branch.ends_function and not branch.negated
-        condition.ends_loop = condition.ends_loop or (branch.ends_loop and not branch.negated)
+        condition.ends_loop |= branch.ends_loop and not branch.negated
         if condition.stops and not branch.negated and condition.name in TESTS:
             condition.on_success = tuple(branch.body)
             condition.on_failure.update(other_commands)
@@ -116,25 +112,14 @@ def mark_branch(branch: Branch, other_commands: Sequence[Command], other_flags: 
 
 def count_exits(items: tuple[Item, ...], *, with_break: bool = True) -> int:
     """Return the number of commands that leave a loop with success."""
-    count = 0
-    for node in (part.node for item in items for pipe in item.pipes for part in pipe.parts):
-        if isinstance(node, SimpleCommand):
-            words = [word.raw for word in node.words[:2]]
-            count += with_break and words[:1] == ["break"]
-            count += words in (["exit"], ["exit", "0"], ["return"], ["return", "0"])
-        else:
-            count += sum(count_exits(body, with_break=with_break) for body in find_bodies(node))
-    return count
+    starts = [[word.raw for word in command.words[:2]] for command in list_commands(items)]
+    breaks = sum(with_break and words[:1] == ["break"] for words in starts)
+    return breaks + sum(words in (["exit"], ["exit", "0"], ["return"], ["return", "0"]) for words in starts)
 
 
 def leaves_outer_loop(items: tuple[Item, ...]) -> bool:
     """Return whether commands contain `break N` or `continue N`."""
-    return any(
-        len(node.words) > 1 and node.words[0].raw in {"break", "continue"}
-        if isinstance(node, SimpleCommand)
-        else any(map(leaves_outer_loop, find_bodies(node)))
-        for node in (part.node for item in items for pipe in item.pipes for part in pipe.parts)
-    )
+    return any(len(each.words) > 1 and each.words[0].raw in {"break", "continue"} for each in list_commands(items))
 
 
 def mark_polling(commands: Sequence[Command], body: tuple[Item, ...]) -> None:
@@ -188,26 +173,22 @@ def mark_early_returns(commands: Sequence[Command], body: tuple[Item, ...], exit
 
 def exits_with_success(items: tuple[Item, ...], name: str = "exit") -> bool:
     """Return whether these commands contain `exit 0`, or `return 0` for this `name`."""
-    for part in (part for item in items for pipe in item.pipes for part in pipe.parts):
-        node = part.node
-        if isinstance(node, SimpleCommand):
-            if [word.raw for word in node.words[:2]] == [name, "0"]:
-                return True
-        elif any(exits_with_success(inner, name) for inner in find_bodies(node)):
-            return True
-    return False
+    return any([word.raw for word in command.words[:2]] == [name, "0"] for command in list_commands(items))
 
 
 def calls_any(items: tuple[Item, ...], names: set[str]) -> bool:
     """Return whether these commands contain one with such a name, also in branches."""
-    for part in (part for item in items for pipe in item.pipes for part in pipe.parts):
-        node = part.node
+    return any(command.words and command.words[0].raw in names for command in list_commands(items))
+
+
+def list_commands(items: tuple[Item, ...]) -> Iterator[SimpleCommand]:
+    """Yield the simple commands, including those in the bodies of compound commands, but not in their conditions."""
+    for node in (part.node for item in items for pipe in item.pipes for part in pipe.parts):
         if isinstance(node, SimpleCommand):
-            if node.words and node.words[0].raw in names:
-                return True
-        elif any(calls_any(inner, names) for inner in find_bodies(node)):
-            return True
-    return False
+            yield node
+        else:
+            for body in find_bodies(node):
+                yield from list_commands(body)
 
 
 def list_names(items: tuple[Item, ...], state: State, seen: set[str] | None = None) -> set[str]:
@@ -223,17 +204,22 @@ def list_names(items: tuple[Item, ...], state: State, seen: set[str] | None = No
             if is_new and program in state.functions:
                 list_names(state.functions[program], state, names)
             continue
-        tests = [test for test, _ in node.branches] if isinstance(node, If) else []
         if isinstance(node, Loop):
             names.add(node.variable)
-            tests = [node.condition]
-        for inner in (*tests, *find_bodies(node)):
+        for inner in find_blocks(node):
             list_names(inner, state, names)
     return names
 
 
 def find_bodies(node: If | Loop | Case | Group | Function) -> list[tuple[Item, ...]]:
-    """Return the blocks of a compound command."""
+    """Return the bodies of a compound command."""
     if isinstance(node, If):
         return [*(body for _, body in node.branches), node.otherwise]
     return list(node.arms) if isinstance(node, Case) else [node.body]
+
+
+def find_blocks(node: If | Loop | Case | Group | Function) -> list[tuple[Item, ...]]:
+    """Return the conditions and the bodies of a compound command."""
+    if isinstance(node, If):
+        return [*(test for test, _ in node.branches), *find_bodies(node)]
+    return [node.condition, node.body] if isinstance(node, Loop) else find_bodies(node)

@@ -145,10 +145,9 @@ def _parse_part(cursor: Cursor, keyword: str) -> Part:
     if node is None:
         node = _parse_simple(cursor, redirects)
     else:
-        while True:
+        skip_blank(cursor)
+        while take_redirect(cursor, redirects):
             skip_blank(cursor)
-            if not take_redirect(cursor, redirects):
-                break
     cursor.depth -= 1
     return Part(node, tuple(redirects))
 
@@ -228,12 +227,10 @@ def _parse_for(cursor: Cursor) -> Loop:
     skip_separators(cursor)
     if keyword_at(cursor) == "in":
         cursor.pos += 2
-        while True:
-            skip_blank(cursor)
-            value = parse_word(cursor)
-            if value is None:
-                break
+        skip_blank(cursor)
+        while (value := parse_word(cursor)) is not None:
             words += expand_braces(value)
+            skip_blank(cursor)
     return Loop(name.raw, tuple(words), (), _parse_loop_body(cursor))
 
 

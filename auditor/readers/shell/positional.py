@@ -18,9 +18,7 @@ def set_arguments(words: Sequence[str], state: State, *, is_complete: bool = Tru
     """Set the parameters. `is_complete`: whether no unknown words precede these."""
     clear_arguments(state)
     for name, word in zip(_NUMBERS, words, strict=False):
-        state.set(name, (word,))
-        if is_complete:
-            state.certain[name] = certain_values(word)
+        state.set(name, (word,), certain_values(word) if is_complete else None)
         is_complete = is_complete and has_certain_count(word)
     state.set("@", (create_array(map(str, words)),))
     if is_complete and len(words) <= len(_NUMBERS):

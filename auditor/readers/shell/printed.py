@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from itertools import takewhile
 
 from auditor.readers.shell.state import MAX_VALUE, State
 
@@ -21,10 +22,7 @@ def find_output(words: list[str], stdin: str, state: State) -> str:
     if name == "cat":
         arguments = [word for word in arguments if not (word.startswith("-") and len(word) < 4 and word != "-")]
     if name == "echo":
-        first = next(
-            (index for index, word in enumerate(words[1:], start=1) if word not in {"-n", "-e", "-E", "-ne", "-en"}),
-            len(words),
-        )
+        first = 1 + len(list(takewhile({"-n", "-e", "-E", "-ne", "-en"}.__contains__, arguments)))
         text = " ".join(words[first:])
         return text.replace("\\n", "\n") if "e" in "".join(words[1:first]) and "$(" not in text else text
     if name == "printf" and arguments:

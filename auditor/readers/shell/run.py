@@ -354,9 +354,7 @@ def _run_part(part: Part, context: Context, state: State, stdin: str) -> str:
 
 def _read_input(redirect: Redirect, state: State) -> list[str]:
     """Return the text of an input redirection."""
-    texts = expand_word(
-        redirect.target, state, _create_substitute(Context(run_nested).ignore_failures(SUBSTITUTED), state)
-    )
+    texts = expand_word(redirect.target, state, _create_lenient_substitute(Context(run_nested), state))
     if redirect.operator == "<":
         return [state.files.get(file, f"$(cat {file})") for file in texts]
     return list(texts) if redirect.operator in {"<<", "<<<"} else []
@@ -419,13 +417,8 @@ def _run_rounds(node: Loop, rounds: Iterator[bool], context: Context, state: Sta
 
 def _run_loop(node: Loop, context: Context, state: State) -> str:
     if node.variable:
-        fields = [
-            field
-            for vector in expand_arguments(
-                node.words, state, _create_substitute(context.ignore_failures(SUBSTITUTED), state)
-            )
-            for field in vector
-        ]
+        vectors = expand_arguments(node.words, state, _create_lenient_substitute(context, state))
+        fields = [field for vector in vectors for field in vector]
         if fields:
             state.set(node.variable, tuple(dict.fromkeys(fields)))
         else:
@@ -471,7 +464,7 @@ def _run_case(node: Case, context: Context, state: State) -> str:
     arms = branches.select_arms(node, state)
     if len(arms) == 1:
         return _run_items(arms[0][0], context, state)
-    substitute = _create_substitute(context.ignore_failures(SUBSTITUTED), state)
+    substitute = _create_lenient_substitute(context, state)
     first = len(state.commands)
     subject = expand_word(node.word, state, substitute)
     passing = [
@@ -514,10 +507,8 @@ def _record_leaving_arm(node: Case, subject: str, sources: list[Command], contex
         simple.run_command(["[", subject, "=", pattern, "]"], simple.Invocation(node.word.line), inner, state)
         test = state.commands[-1]
         test.sources, test.ends_loop = sources, outcome.calls_any(arm, {"break"})
-        test.ends_script, test.ends_function = (
-            outcome.exits_with_success(arm),
-            outcome.exits_with_success(arm, "return"),
-        )
+        test.ends_script = outcome.exits_with_success(arm)
+        test.ends_function = outcome.exits_with_success(arm, "return")
 
 
 def _define_function(node: Function, context: Context, state: State) -> None:
@@ -634,6 +625,11 @@ def _create_substitute(context: Context, state: State) -> Substitute:
     return substitute
 
 
+def _create_lenient_substitute(context: Context, state: State) -> Substitute:
+    """Return the same for the substitutions in arguments, whose failures have no effect."""
+    return _create_substitute(context.ignore_failures(SUBSTITUTED), state)
+
+
 def _find_certain_output(commands: list[Command], printed: str) -> Options:
     """Return all values of a substitution that only runs `echo WORD`."""
     words = commands[0].words if len(commands) == 1 and not commands[0].conditional else []
@@ -673,7 +669,7 @@ def _run_simple(
     if not node.words:
         _run_assignments(node, context, state)
         return stdin if context.nested and not node.assigns else ""  # `$(<FILE)`
-    substitute = _create_substitute(context.ignore_failures(SUBSTITUTED), state)
+    substitute = _create_lenient_substitute(context, state)
     prefix, files, inputs = {}, [], []
     for name, word in node.assigns:
         text = expand_word(word, state, substitute)[0]

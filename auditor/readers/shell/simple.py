@@ -125,7 +125,8 @@ def run_command(words: list[str], call: Invocation, context: Context, state: Sta
     if name == "xargs":
         return _run_xargs(words, call, context, state)
     elif prefix and (is_function or name in SHELLS or "/" in words[0]) and not _is_unknown_program(words, state):
-        return _run_with_variables(words, call, context, state)
+        with _with_variables(call.prefix, state):  # only the script can read them
+            return run_command(words, replace(call, prefix={}), context, state)
     elif is_function and context.conditional and words in state.open_calls:  # a recursion that can end
         state.add_unread(f"the function `{clip(words[0])}` calls itself", at, clip(" ".join(words)))
     elif is_function:
@@ -155,11 +156,8 @@ def _run_builtin(name: str, words: list[str], call: Invocation, context: Context
         declare(name, words[1:], context, state)
     elif name == "set":
         _set_options(words[1:], state)
-        if (
-            words[1:2] == ["--"]
-            and all(map(has_certain_count, words))
-            and (constants.count_arguments(state) is not None or "$" not in "".join(words))
-        ):
+        is_known = constants.count_arguments(state) is not None or "$" not in "".join(words)
+        if words[1:2] == ["--"] and is_known and all(map(has_certain_count, words)):
             set_arguments(words[2:], state)
         elif _sets_arguments(words[1:]):
             clear_arguments(state)
@@ -214,10 +212,8 @@ def _note_changes(name: str, words: list[str], state: State) -> None:
     if name in {"cd", "pushd", "popd"}:
         current = state.folder, state.has_left_folder
         if name == "popd" and state.earlier_folders:
-            (state.folder, state.has_left_folder), state.earlier_folders = (
-                state.earlier_folders[-1],
-                state.earlier_folders[:-1],
-            )
+            state.folder, state.has_left_folder = state.earlier_folders[-1]
+            state.earlier_folders = state.earlier_folders[:-1]
         elif words[1:] == ["-"]:
             state.folder, state.has_left_folder = state.previous_folder
         else:
@@ -355,12 +351,8 @@ def _record_started_program(words: list[str], stdin: str, at: At, state: State) 
     """Record the arguments of a program that starts another one, such as `xargs`, `sudo` or `sh`. Shell builtins such
     as `exec` have no arguments that other users can see."""
     name = words[0].rsplit("/", 1)[-1] if words else ""
-    if (
-        name in SHELLS
-        or name == "xargs"
-        or (name in WRAPPERS and name not in _SHELL_WRAPPERS)
-        or (words and "/" in words[0])
-    ) and len(state.started_programs) < MAX_STARTED:
+    is_starter = name in SHELLS or name == "xargs" or (name in WRAPPERS and name not in _SHELL_WRAPPERS)
+    if (is_starter or (words and "/" in words[0])) and len(state.started_programs) < MAX_STARTED:
         state.started_programs.append(([*words, stdin] if name == "xargs" else words, at))
 
 
@@ -368,12 +360,6 @@ def _is_unknown_program(words: list[str], state: State) -> bool:
     """Return whether a command is neither a function, nor a shell, nor a script of the repository."""
     is_shell_code = words[0] in state.functions or words[0].rsplit("/", 1)[-1] in SHELLS
     return not is_shell_code and ("$" in words[0] or _find_script(state, words[0]) is None)
-
-
-def _run_with_variables(words: list[str], call: Invocation, context: Context, state: State) -> str:
-    """Evaluate `NAME=value SCRIPT`. Only the script can read the variable."""
-    with _with_variables(call.prefix, state):
-        return run_command(words, replace(call, prefix={}), context, state)
 
 
 def unwrap(words: list[str], prefix: dict[str, str]) -> tuple[list[str], dict[str, str]]:
@@ -401,13 +387,11 @@ def _set_options(words: list[str], state: State) -> None:
         if word[:1] not in {"-", "+"} or word == "--":
             continue
         on = word[0] == "-"
-        if "e" in word[1:]:
+        name = "".join(words[index + 1 : index + 2]) if word.endswith("o") else ""
+        if "e" in word[1:] or name == "errexit":
             state.errexit = on
-        if word[-1:] == "o" and index + 1 < len(words):
-            if words[index + 1] == "pipefail":
-                state.pipefail = on
-            elif words[index + 1] == "errexit":
-                state.errexit = on
+        if name == "pipefail":
+            state.pipefail = on
 
 
 def _sets_arguments(words: list[str]) -> bool:
@@ -463,9 +447,8 @@ def _record_trap(words: list[str], at: At, context: Context, state: State) -> No
             state.trap_commands += state.commands[first:]
 
     state.traps += ((events, run),)
-    state.hides_failures = state.hides_failures or (
-        not context.nested and re.search(r"(?:^|[;&|{\s])exit\s+0(?:$|[;&|}\s])", words[0]) is not None
-    )
+    if not context.nested and re.search(r"(?:^|[;&|{\s])exit\s+0(?:$|[;&|}\s])", words[0]):
+        state.hides_failures = True
 
 
 def _run_eval(text: str, at: At, context: Context, state: State) -> str:
@@ -678,13 +661,14 @@ def _run_text(text: str, context: Context, state: State, locate: Callable[[int],
 def _record_command(words: list[str], call: Invocation, at: At, context: Context, state: State) -> str:
     """Add a program to the commands of the script. Returns its output."""
     fails = context.fails_job(state)
+    why = context.why or (UNCHECKED if context.strict else "its failure does not fail the script")
     state.share()
     printed = find_output(words, call.stdin, state)
     recorded = Command(
         words=words,
         at=at,
         fails=fails,
-        why="" if fails else _reason_without_effect(context),
+        why="" if fails else why,
         stops=context.stops,
         conditional=context.conditional or bool(state.may_end),
         variables=state.variables,
@@ -719,13 +703,6 @@ def _record_command(words: list[str], call: Invocation, at: At, context: Context
         state.captured.setdefault(printed, []).append(recorded)
     state.last_commands = [recorded]
     return printed
-
-
-def _reason_without_effect(context: Context) -> str:
-    """Return why a failure does not fail the job."""
-    if context.why:
-        return context.why
-    return UNCHECKED if context.strict else "its failure does not fail the script"
 
 
 def _write_files(command: Command, state: State) -> None:

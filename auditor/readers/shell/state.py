@@ -383,10 +383,12 @@ class State(Struct):
     """The number of evaluated commands."""
     _shared: bool = False
 
-    def set(self, name: str, values: tuple[str, ...]) -> None:
-        """Set the possible texts of a variable."""
+    def set(self, name: str, values: tuple[str, ...], certain: Options | None = None) -> None:
+        """Set the possible texts of a variable. `certain`: all values that it can have, None if they are unknown."""
         self._copy_if_shared()
         self.certain.pop(name, None)
+        if certain is not None:
+            self.certain[name] = certain
         if len(values) == 1 and len(values[0]) <= MAX_VALUE:
             self.variables[name] = values
             return

@@ -135,8 +135,7 @@ def _parse_special(cursor: Cursor, char: str, plain: list[str], pieces: list[Pie
         quoted_pieces = parse_quoted(cursor, '"')
         pieces.extend(quoted_pieces or [Piece("text", "", quoted=True)])
     elif char in "$`":
-        piece = parse_dollar(cursor, quoted=False) if char == "$" else _parse_backquoted(cursor, quoted=False)
-        if piece is None:
+        if (piece := _parse_expansion(cursor, quoted=False)) is None:
             return False
         _end_text(plain, pieces)
         pieces.append(piece)
@@ -174,11 +173,7 @@ def parse_quoted(cursor: Cursor, close: str, *, replaces: bool = False) -> list[
         elif close == "}" and char in "'\"":
             _end_text(plain, pieces, quoted=True)
             _parse_special(cursor, char, plain, pieces)
-        elif (
-            char in "$`"
-            and (piece := parse_dollar(cursor, quoted=True) if char == "$" else _parse_backquoted(cursor, quoted=True))
-            is not None
-        ):
+        elif char in "$`" and (piece := _parse_expansion(cursor, quoted=True)) is not None:
             _end_text(plain, pieces, quoted=True)
             pieces.append(piece)
         else:
@@ -190,10 +185,12 @@ def parse_quoted(cursor: Cursor, close: str, *, replaces: bool = False) -> list[
     return pieces
 
 
-def parse_dollar(cursor: Cursor, *, quoted: bool) -> Piece | None:
+def _parse_expansion(cursor: Cursor, *, quoted: bool) -> Piece | None:
     """Parse the variable, substitution or expression at the cursor. Returns None if `$` is an ordinary character."""
     start = cursor.pos
     opening = cursor.peek(3)
+    if opening[:1] == "`":
+        return _parse_backquoted(cursor, quoted=quoted)
     if opening == "${{":
         end = cursor.text.find("}}", start)
         if end >= 0:
@@ -235,12 +232,17 @@ def _parse_substitution(cursor: Cursor, start: int, *, quoted: bool) -> Piece:
     return Piece("command", cursor.text[start : cursor.pos], quoted, body=tuple(body))
 
 
-def _parse_backquoted(cursor: Cursor, *, quoted: bool) -> Piece | None:
-    end = cursor.pos + 1
-    while end < len(cursor.text) and cursor.text[end] != "`":
-        end += 2 if cursor.text[end] == "\\" else 1
-    if end >= len(cursor.text):
-        raise cursor.fail("unclosed backquote")
+def _find_closing_quote(cursor: Cursor, start: int, quote: str) -> int:
+    """Return the position of the next quote that is not escaped. Raises ShellError."""
+    while start < len(cursor.text) and cursor.text[start] != quote:
+        start += 2 if cursor.text[start] == "\\" else 1
+    if start >= len(cursor.text):
+        raise cursor.fail("unclosed backquote" if quote == "`" else "unclosed quote")
+    return start
+
+
+def _parse_backquoted(cursor: Cursor, *, quoted: bool) -> Piece:
+    end = _find_closing_quote(cursor, cursor.pos + 1, "`")
     inner = Cursor(
         re.sub(r"\\([`\\$])", r"\1", cursor.text[cursor.pos + 1 : end]),
         cursor.parse_items,
@@ -292,11 +294,7 @@ def _parse_parameter(cursor: Cursor, quoted: bool) -> Piece:
 
 
 def _parse_ansi_string(cursor: Cursor) -> Piece:
-    end = cursor.pos + 2
-    while end < len(cursor.text) and cursor.text[end] != "'":
-        end += 2 if cursor.text[end] == "\\" else 1
-    if end >= len(cursor.text):
-        raise cursor.fail("unclosed quote")
+    end = _find_closing_quote(cursor, cursor.pos + 2, "'")
     text = re.sub(r"\\(.)", lambda m: _ESCAPES.get(m[1], m[0]), cursor.text[cursor.pos + 2 : end])
     cursor.pos = end + 1
     return Piece("text", text, quoted=True)

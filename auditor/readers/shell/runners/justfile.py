@@ -222,15 +222,12 @@ class _Run(Struct):
             first = "#!" + "".join(_TERM.findall(interpreter.strip("[ "))[:1]).strip("'\"")
         if is_script and first.startswith("#!") and "sh" not in first:  # a program in another language
             body = f"{first.replace('/', ' ').replace('!', ' ').split()[-1]} recipe"
-        options = {"errexit": " -e" in shell or '"-e' in shell or "[script" in recipe.attributes}
-        options["pipefail"] = "pipefail" in shell
+        errexit, pipefail = " -e" in shell or '"-e' in shell or "[script" in recipe.attributes, "pipefail" in shell
         for number, text in [(0, body)] if is_script else _split_lines(body):
             command = text.lstrip("@-")
             script = excerpt(recipe.file, command, recipe.first_line + number)
             ignores = "-" in text[: len(text) - len(command)]
-            self.tasks.append(
-                Task(script, folder, variables, arguments, ignores_failure=ignores, inserted=frozenset(), **options)
-            )
+            self.tasks.append(Task(script, folder, variables, arguments, errexit, pipefail, ignores_failure=ignores))
 
     def _list_settings(self, justfile: _Justfile) -> dict[str, str]:
         """Return the variables of `.env` that the job does not set."""

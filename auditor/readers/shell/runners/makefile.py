@@ -79,7 +79,8 @@ def _read_makefile(call: Call, folder: str, paths: list[str], given: Mapping[str
         variables = Variables(readers["variable"], values, MAX_PARSING_WORK)
         makefile = Makefile(variables, _include_from(call, folder, readers))
         try:
-            _parse_makefile(files, makefile)
+            for path, file in files.items():
+                makefile.add_file(path, file)
         except TooComplexError:
             return None, 0
         return makefile, 4 * makefile.variables.work
@@ -102,11 +103,6 @@ def _include_from(call: Call, folder: str, readers: Readers) -> Callable[[str], 
     """Return a function that reads an included file, which can have any name."""
     own = replace(call, read_file=lambda path: readers["script"](path) or readers["file"](path))
     return lambda path: own.read(folder, [path])
-
-
-def _parse_makefile(files: Mapping[str, Script], makefile: Makefile) -> None:
-    for path, file in files.items():
-        makefile.add_file(path, file)
 
 
 class _Run(Struct):
