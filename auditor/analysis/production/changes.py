@@ -106,7 +106,7 @@ def is_deployment(touch: Touch, job: JobSigns) -> bool:
 
 def list_credentials(touch: Touch, job: JobSigns) -> set[str]:
     """Return the secrets and cloud roles with which a change may be made."""
-    logins = [login for login in job.context.actions.logins if login.target != "registry"]
+    logins = [login for login in job.actions.logins if login.target != "registry"]
     secrets = {touch.credential, *job.clues(touch.at).credentials, *(login.secret for login in logins)}
     roles = {login.cloud.role for login in logins if login.cloud is not None}
     return {*filter(may_deploy_with, secrets - job.git_credentials), *roles} - {""}
@@ -143,12 +143,12 @@ def _migrates_with_identity(touch: Touch, job: JobSigns) -> bool:
     has_login = job.has_identity or job.has_own_runner
     if job.context.earlier_jobs and job.is_releasing and _is_for_migrations(job):
         stages, has_login = stages or job.named_stages, True
-    if job.has_own_runner and any(each.verb == "deploy" for each in job.context.actions.touches):
-        tests = (check.at for check in job.context.actions.checks if check.of == "tests")
+    if job.has_own_runner and any(each.verb == "deploy" for each in job.actions.touches):
+        tests = (check.at for check in job.actions.checks if check.of == "tests")
         is_tested = any(at.source == touch.at.source and at.line >= touch.at.line for at in tests)
         is_for_tests = is_tested or any(map(names_other_work, clues.titles))
         stages = stages or (set() if is_for_tests else job.named_stages)
-    return has_login and stages == {"production"} and not job.context.actions.has_services
+    return has_login and stages == {"production"} and not job.actions.has_services
 
 
 def _is_for_migrations(job: JobSigns) -> bool:

@@ -25,13 +25,11 @@ from auditor.analysis.steps.effects.deployment_repository import may_be_deployed
 from auditor.analysis.vocabulary.purposes import (
     Stage,
     names_deployment,
-    names_documentation,
     names_image_cleanup,
     names_maintenance,
     names_other_work,
     stages_of_arguments,
     stages_of_name,
-    stages_of_title,
 )
 from auditor.analysis.vocabulary.secrets import may_deploy_with
 from auditor.analysis.vocabulary.stages import (
@@ -56,7 +54,7 @@ NAME = compile_lazily(r"\w[\w-]*")
 
 def read_changes(job: JobSigns, scope: Scope) -> list[Change]:
     """Return the changes of a job with their signs. Changes with the same target have the same sign."""
-    changes = [Change(job, number, touch, scope) for number, touch in enumerate(job.context.actions.touches)]
+    changes = [Change(job, number, touch, scope) for number, touch in enumerate(job.actions.touches)]
     for change in changes:
         change.stage, change.word = _find_stage(change)
         change.sign = _find_sign(change)
@@ -156,7 +154,7 @@ def _has_unknown_namespace(change: Change) -> bool:
     touch, job = change.touch, change.job
     if touch.namespace is not None:
         return False
-    is_possible = change.clues.is_possible and (job.context.actions.possible_targets or not job.is_elsewhere(touch.at))
+    is_possible = change.clues.is_possible and (job.actions.possible_targets or not job.is_elsewhere(touch.at))
     return bool(has_declared_targets(change.scope) or touch.commits or is_possible)
 
 
@@ -168,7 +166,7 @@ def deletes_images(change: Change) -> bool:
 
 def has_own_cluster(change: Change) -> bool:
     """Return whether a change has no credential, and its job starts a cluster."""
-    return change.job.context.actions.has_own_cluster and not list_credentials(change.touch, change.job)
+    return change.job.actions.has_own_cluster and not list_credentials(change.touch, change.job)
 
 
 def deploys_preview(change: Change) -> bool:
@@ -210,9 +208,7 @@ def _read_request(change: Change) -> Sign | None:
 
 def _read_site(touch: Touch, job: JobSigns) -> Sign:
     """Return the sign of a site on GitHub Pages, which can be the application or its documentation."""
-    is_named = job.named_stages == {"production"} and not any(
-        map(names_documentation, [*job.names, *job.pipeline_names])
-    )
+    is_named = job.is_for_production_site
     is_possible = job.is_releasing and (is_named or not job.is_for_documentation) and not job.is_elsewhere(touch.at)
     return "other" if not is_possible else "production" if is_named else "unnamed"
 
@@ -222,12 +218,12 @@ def _read_commit(touch: Touch, job: JobSigns) -> Sign:
     commit = touch.commits[0]
     if (list_targets(touch) and not job.has_gate) or commit.repository.endswith(".wiki"):
         return "other"
-    names = [*job.clues(touch.at).titles, *job.names, *job.pipeline_names]
+    names = [*job.clues(touch.at).titles, *job.all_names]
     is_named = any(map(names_deployment, names))
     if len(job.named_stages) == 1 and (is_named or touch.images) and not job.has_gate:
-        return (
-            "production" if job.named_stages == {"production"} else "other" if job.is_elsewhere(touch.at) else "unnamed"
-        )
+        if job.named_stages == {"production"}:
+            return "production"
+        return "other" if job.is_elsewhere(touch.at) else "unnamed"
     is_other = job.named_stages == {"other"} or (job.branches and all(map(names_other_environment, job.branches)))
     if (is_other and job.is_elsewhere(touch.at)) or (publishes_documentation(job) and not touch.images):
         return "unclear"
@@ -244,9 +240,8 @@ def _only_logs_in(arguments: list[str]) -> bool:
 
 def is_other_work(touch: Touch, job: JobSigns) -> bool:
     """Return whether the name of a step or job shows that a change is no deployment."""
-    return any(
-        names_other_work(name) or names_maintenance(name) for name in job.clues(touch.at).titles + job.telling_names
-    )
+    names = [*job.clues(touch.at).titles, *job.telling_names]
+    return any(names_other_work(name) or names_maintenance(name) for name in names)
 
 
 def _requests_deployment(touch: Touch, job: JobSigns) -> bool:
@@ -275,7 +270,7 @@ def _read_only_target(change: Change) -> Sign:
     if not names and _has_stage_only_in_domain(touch, job):
         return "unnamed"
     is_product = bool(names) and all(map(may_be_product_name, names))
-    if not names and "other" not in {stage for name in job.pipeline_names for stage in stages_of_title(name)}:
+    if not names and "other" not in job.pipeline_stages:
         words = [word for word in change.clues.arguments if stages_of_arguments([word])]
         is_product = bool(words) and all(
             NAME.fullmatch(word) and not ends_with_other_environment(word) for word in words

@@ -21,7 +21,7 @@ from auditor.analysis.production.other_stages import (
 from auditor.analysis.production.signs import JobSigns, Word
 from auditor.analysis.scope.declared import list_targets, matches_any
 from auditor.analysis.steps.effects.deployment_repository import BRANCH_PUSH
-from auditor.analysis.vocabulary.purposes import names_backup, names_other_work
+from auditor.analysis.vocabulary.purposes import names_backup
 from auditor.analysis.vocabulary.stages import (
     PRODUCTION_WORDS,
     names_other_environment,
@@ -162,7 +162,7 @@ class Repository:
 
 def starts_production_job(change: Change, repository: Repository) -> bool:
     """Return whether a change pushes a branch that starts a production job, whose approval counts."""
-    commands = (effect.command for effect in change.job.context.actions.unknown_effects if effect.at == change.touch.at)
+    commands = (effect.command for effect in change.job.actions.unknown_effects if effect.at == change.touch.at)
     branch = next((text.removeprefix(BRANCH_PUSH) for text in commands if text.startswith(BRANCH_PUSH)), None)
     deployments = (each for each in repository.named if each.touch.verb == "deploy" and each.touch.tool != "git")
     return branch is not None and any(branch in _list_pushed_branches(each.job) for each in deployments)
@@ -264,7 +264,7 @@ def has_own_gate(change: Change, repository: Repository) -> bool:
     """Return whether a job deploys to a target behind an approval gate. GitHub creates the environment of Pages."""
     touch, job = change.touch, change.job
     is_gated = job.has_gate and touch.tool not in PAGES_TOOLS and bool(list_targets(touch)) and not job.is_for_requests
-    deploys = any(each.verb == "deploy" for each in job.context.actions.touches)
+    deploys = any(each.verb == "deploy" for each in job.actions.touches)
     return is_gated and deploys and not _selects_other_environment(change, repository)
 
 
@@ -292,8 +292,8 @@ def is_other_component(change: Change, repository: Repository) -> bool:
         return False
     is_before = not repository.preceding.isdisjoint({job.identity, job.identity.rpartition(" (")[0]})
     is_together = _has_same_push(change, repository) or (job.pipeline, job.condition) in repository.runs
-    has_tests = any(check.of == "tests" and check.at.line >= touch.at.line for check in job.context.actions.checks)
-    if touch.verb != "deploy" and (has_tests or any(map(names_other_work, job.telling_names))):
+    has_tests = any(check.of == "tests" and check.at.line >= touch.at.line for check in job.actions.checks)
+    if touch.verb != "deploy" and (has_tests or job.is_for_other_work):
         return False
     if repository.tools and touch.tool not in repository.tools:
         return touch.verb == "deploy" or is_together or is_before
@@ -360,7 +360,7 @@ def _ends_assumptions(change: Change) -> bool:
     is_answer = change.declaration and not change.is_in_scope
     if is_answer and (job.is_for_requests or job.find_stage(touch.at) != "production"):
         return False
-    return touch.verb == "deploy" or not any(map(names_backup, [*job.names, *job.pipeline_names]))
+    return touch.verb == "deploy" or not any(map(names_backup, job.all_names))
 
 
 def _identify_deployment(change: Change) -> tuple[str, ...]:

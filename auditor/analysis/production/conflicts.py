@@ -15,8 +15,6 @@ from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.scope.declared import list_targets
 from auditor.analysis.tools.loading import is_deployment_tool
 from auditor.analysis.vocabulary.purposes import (
-    Stage,
-    names_other_work,
     stages_of_arguments,
     stages_of_name,
     stages_of_title,
@@ -40,7 +38,7 @@ _ANGULAR_OPTION = compile_lazily(r"--build-target|--configuration")
 def has_production_job_name(change: Change) -> bool:
     """Return whether a deployment has no target, and its job is named after production, unlike its pipeline."""
     touch, job = change.touch, change.job
-    if list_targets(touch) or change.declaration or _find_pipeline_stages(job) == {"other"} or deletes_images(change):
+    if list_targets(touch) or change.declaration or job.pipeline_stages == {"other"} or deletes_images(change):
         return False
     return any(stages_of_title(name) == {"production"} for name in job.names) and is_deployment(touch, job)
 
@@ -48,11 +46,7 @@ def has_production_job_name(change: Change) -> bool:
 def has_production_pipeline_name(change: Change) -> bool:
     """Return whether a job deploys releases in a pipeline that is named after production."""
     is_release = change.touch.verb == "deploy" and change.job.is_releasing and not change.declaration
-    return is_release and not has_declared_targets(change.scope) and _find_pipeline_stages(change.job) == {"production"}
-
-
-def _find_pipeline_stages(job: JobSigns) -> set[Stage]:
-    return {stage for name in job.pipeline_names for stage in stages_of_title(name)}
+    return is_release and not has_declared_targets(change.scope) and change.job.pipeline_stages == {"production"}
 
 
 def confirms_pipeline_name(change: Change) -> bool:
@@ -74,11 +68,11 @@ def is_unexplained(change: Change) -> bool:
     touch, job, arguments = change.touch, change.job, change.clues.arguments
     if touch.verb != "change" or change.declaration or has_declared_targets(change.scope) or change.stage == "other":
         return False
-    if job.is_elsewhere(touch.at) or any(is_deployment(each, job) for each in job.context.actions.touches):
+    if job.is_elsewhere(touch.at) or any(is_deployment(each, job) for each in job.actions.touches):
         return False
     is_restart = not {"ps:restart", "restart"}.isdisjoint(arguments) and is_deployment_tool(touch.tool)
-    is_restart &= not (job.is_for_requests or is_preview(touch, job) or any(map(names_other_work, job.telling_names)))
-    is_for_packages = bool(job.context.actions.uploads) or not _REGISTRIES.isdisjoint(arguments)
+    is_restart &= not (job.is_for_requests or is_preview(touch, job) or job.is_for_other_work)
+    is_for_packages = bool(job.actions.uploads) or not _REGISTRIES.isdisjoint(arguments)
     is_for_packages |= _UPLOADS_INSTALLER.search(" ".join([touch.tool, *arguments])) is not None
     is_release = job.is_releasing and not (touch.tool == "curl" or is_for_packages or is_other_work(touch, job))
     return (is_restart or is_release) and bool(list_credentials(touch, job))
@@ -97,7 +91,7 @@ def has_production_arguments(change: Change) -> bool:
     touch, job = change.touch, change.job
     if stages_of_name(job.context.environment) != {"other"} or change.declaration or has_declared_targets(change.scope):
         return False
-    is_asked = "touches" in job.context.actions.unknown_lists
+    is_asked = "touches" in job.actions.unknown_lists
     return not (is_asked or touch.commits) and is_deployment(touch, job) and _names_only_production(touch, job)
 
 

@@ -63,7 +63,7 @@ def _list_changes(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool) 
     is_inferred = not has_declared_targets(scope)
     undeclared = [job for job in jobs if job.declaration(scope) != "production"]
     for job in undeclared:
-        touches = job.context.actions.touches
+        touches = job.actions.touches
         for index, touch in enumerate(touches):
             if is_byproduct(touch, job) and (is_inferred or not on_production(touch, scope)):
                 touches[index] = replace(touch, verb="observe")
@@ -100,7 +100,7 @@ def _record(match: Match, repository: Repository) -> None:
         touch = touch if change.is_in_scope else replace(touch, production=result)
     elif touch.namespace is not None and is_shared_staging(touch, job):
         touch = replace(touch, environment="staging")
-    job.context.actions.touches[change.number] = touch
+    job.actions.touches[change.number] = touch
 
 
 def _list_assumptions(match: Match) -> Iterator[Assumed]:
@@ -127,12 +127,12 @@ def _name_program(name: str) -> str:
 
 def _complete_jobs(jobs: Sequence[JobSigns], scope: Scope) -> None:
     """Correct the questions and images of all jobs of a repository, after its production jobs are known."""
-    changes = [(job, touch) for job in jobs for touch in job.context.actions.touches if on_production(touch, scope)]
+    changes = [(job, touch) for job in jobs for touch in job.actions.touches if on_production(touch, scope)]
     _settle_pushed_branches(jobs, [job for job, _ in changes])
     has_deployment = any(touch.verb == "deploy" for _, touch in changes)
     questions.limit_unread_steps(jobs, scope, has_deployment=has_deployment)
     for job in jobs if has_deployment else ():  # the code in their modules is usually a helper
-        job.context.actions.package_deployments.clear()
+        job.actions.package_deployments.clear()
     if not has_deployment:
         mark_deploying_restarts(jobs)
     questions.ask_about_images(jobs)
@@ -150,7 +150,7 @@ def _complete_jobs(jobs: Sequence[JobSigns], scope: Scope) -> None:
 
 
 def _may_change_production(job: JobSigns, scope: Scope) -> bool:
-    actions = job.context.actions
+    actions = job.actions
     changes = (touch for touch in actions.touches if touch.verb != "observe")
     is_unknown = "touches" in actions.unknown_lists
     return is_unknown or any(touch.namespace is None or on_production(touch, scope) for touch in changes)
@@ -159,12 +159,8 @@ def _may_change_production(job: JobSigns, scope: Scope) -> bool:
 def _settle_pushed_branches(jobs: Sequence[JobSigns], production: list[JobSigns]) -> None:
     """Remove the question whether a hosting platform deploys a pushed branch, if a production job does so."""
     deployed = {name for job in production for name in job.branches}
-    deployed.update(
-        each.branch
-        for job in production
-        for each in job.context.actions.checkouts.values()
-        if each.branch and not each.repository
-    )
+    checkouts = (each for job in production for each in job.actions.checkouts.values())
+    deployed.update(each.branch for each in checkouts if each.branch and not each.repository)
     for job in jobs:
         if job.pushed_branch in deployed:
-            job.context.actions.unknown_lists.pop("touches", None)
+            job.actions.unknown_lists.pop("touches", None)

@@ -173,10 +173,8 @@ class Mentions(Struct):
         namespaces = self.namespaces | applications or self.gitops_namespaces or self.patterns
         environments = self.environments
         if whole and not self.has_production_names and not namespaces and not environments:
-            namespaces, environments = (
-                self.other_targets[0] or (self.rollout_namespaces if len(self.rollout_namespaces) == 1 else set()),
-                self.other_targets[1],
-            )
+            only_rollout = self.rollout_namespaces if len(self.rollout_namespaces) == 1 else set()
+            namespaces, environments = self.other_targets[0] or only_rollout, self.other_targets[1]
         if not any(map(names_production, namespaces)):
             namespaces = namespaces | self.applied_namespaces
         if whole and not namespaces:

@@ -46,7 +46,7 @@ _PACKAGE = compile_lazily(r"\.(?:ear|jar|tar|tar\.gz|tgz|war|zip)$")
 
 def mark_named_deployment(job: JobSigns) -> None:
     """Mark the last such change as a deployment, if the job is named like one and has no other deployment."""
-    actions = job.context.actions
+    actions = job.actions
     if not actions.touches or any(touch.verb == "deploy" for touch in actions.touches):
         return
     changes = [touch for touch in actions.touches if _may_deploy(touch, job) and _is_named(touch, job)]
@@ -93,11 +93,7 @@ def mark_named_deployment(job: JobSigns) -> None:
 def _starts_forced_command(touch: Touch, job: JobSigns) -> bool:
     """Return whether a login sends no command with an effect, so that the server selects the script."""
     commands = job.clues(touch.at).server_commands
-    return (
-        touch.tool == "ssh"
-        and not job.context.actions.forwarded
-        and all(each.name in {":", "true"} for each in commands)
-    )
+    return touch.tool == "ssh" and not job.actions.forwarded and all(each.name in {":", "true"} for each in commands)
 
 
 def _may_deploy(touch: Touch, job: JobSigns) -> bool:
@@ -119,11 +115,9 @@ def _is_named_request(touch: Touch, job: JobSigns) -> bool:
     """Return whether the step of a request is named like a deployment, and its job has only requests and migrations.
     Without unknown commands, the name of the job is enough."""
     clues = job.clues(touch.at)
-    is_alone = all(
-        other.tool == "curl" or other.verb in {"migrate", "observe"} for other in job.context.actions.touches
-    )
+    is_alone = all(other.tool == "curl" or other.verb in {"migrate", "observe"} for other in job.actions.touches)
     is_request = touch.tool == "curl" and touch.verb == "change" and not clues.handles_failure
-    is_described = job.context.actions.unknown_effects or any(map(names_deployment, clues.titles[:1]))
+    is_described = job.actions.unknown_effects or any(map(names_deployment, clues.titles[:1]))
     names = clues.titles[:1] if is_described else job.names[:1]
     return is_request and is_alone and any(map(names_start_of_deployment, names)) and _is_named(touch, job)
 
@@ -154,7 +148,7 @@ def _copies_files(touch: Touch, job: JobSigns) -> bool:
 def _find_waiting(copy: Touch, job: JobSigns) -> Literal["", "deployment", "unknown"]:
     """Return what a copy or request waits for. A folder, which actions copy by default, is served at once if later
     changes start nothing. Otherwise, only a later command that is not understood can wait."""
-    actions = job.context.actions
+    actions = job.actions
     later = [touch for touch in actions.touches[actions.touches.index(copy) + 1 :] if touch.verb != "observe"]
     words = [copy.tool, *job.clues(copy.at).arguments]
     has_package = any(map(_PACKAGE.search, words))
@@ -220,14 +214,14 @@ def _uploads_release(touch: Touch, job: JobSigns) -> bool:
         names_deployment(name) or names_publication(name) for name in names
     )
     is_release |= stages_of_name(job.context.environment) == {"production"} and any(
-        "create-invalidation" in job.clues(each.at).arguments for each in job.context.actions.touches
+        "create-invalidation" in job.clues(each.at).arguments for each in job.actions.touches
     )
     return is_release and _copies_files(touch, job) and any(map(_OUTPUT_FOLDER.search, job.clues(touch.at).arguments))
 
 
 def mark_deploying_restarts(jobs: Sequence[JobSigns]) -> None:
     """Record restarts of Pods as deployments if any pipeline moves a tag. The repository has no other deployment."""
-    if any(publish.tag_kind == "moving" for job in jobs for publish in job.context.actions.publishes):
+    if any(publish.tag_kind == "moving" for job in jobs for publish in job.actions.publishes):
         for job in jobs:
-            if any(map(names_start_of_deployment, [*job.names, *job.pipeline_names])):
-                mark_restarts(job.context.actions, ())
+            if any(map(names_start_of_deployment, job.all_names)):
+                mark_restarts(job.actions, ())

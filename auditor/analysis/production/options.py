@@ -51,7 +51,7 @@ def mark_other_options(changes: Sequence[Change], scope: Scope) -> list[Assumed]
             selection.offered
         )
         selection.omits_production = is_copy and not any(map(is_production, selection.offered))
-        own = {name.lower() for touch in job.context.actions.touches for name in _list_changed(touch)}
+        own = {name.lower() for touch in job.actions.touches for name in _list_changed(touch)}
         is_production_job = job.named_stages == {"production"} or not own.isdisjoint(targets)
         is_settled = job.declaration(scope) or (is_production_job and not any(map(is_production, selection.offered)))
         selection.others = frozenset(

@@ -80,7 +80,7 @@ def is_shared_staging(touch: Touch, job: JobSigns) -> bool:
         return False
     words = job.clues(touch.at).arguments
     if "pull_request" not in job.causes:
-        return any(map(names_stage, [*job.names, *job.pipeline_names])) and job.is_elsewhere(touch.at)
+        return any(map(names_stage, job.all_names)) and job.is_elsewhere(touch.at)
     is_literal = not (touch.unread or touch.cluster or any("$" in word for word in words))
     return is_literal and any(names_stage(word) for word in words if word[:1] != "-")
 
@@ -115,26 +115,26 @@ def are_side_branches(branches: Collection[str]) -> bool:
 
 def publishes_documentation(job: JobSigns) -> bool:
     """Return whether a job or its pipeline is named after a site for documentation, and after no stage."""
-    return not job.named_stages and any(map(names_documentation_site, [*job.names, *job.pipeline_names]))
+    return not job.named_stages and any(map(names_documentation_site, job.all_names))
 
 
 def remove_weak_signs(jobs: Sequence[JobSigns], *, has_declared_targets: bool) -> set[tuple[str, At]]:
     """Remove what suggests production from the changes of jobs that are named after another purpose. A setting such as
     `PROD_CLIENT_ID` gives no access, and each project of a host has a main site, also the one for staging. Return
     the job and location of each deployment to such a site."""
-    jobs = [job for job in jobs if job.context.actions.touches]
+    jobs = [job for job in jobs if job.actions.touches]
     for job in jobs:
-        job.context.actions.touches[:] = [_apply_site_stage(touch, job) for touch in job.context.actions.touches]
+        job.actions.touches[:] = [_apply_site_stage(touch, job) for touch in job.actions.touches]
     side_jobs = [job for job in jobs if job.named_stages == {"other"} or publishes_documentation(job)]
     side_ids = {job.identity for job in side_jobs}
     sites: dict[tuple[str, frozenset[str]], set[str]] = {}
     for job in jobs if side_jobs else ():
-        for touch in () if job.identity in side_ids else job.context.actions.touches:
+        for touch in () if job.identity in side_ids else job.actions.touches:
             if touch.verb == "deploy" and not job.is_elsewhere(touch.at, touch.environment):
                 sites.setdefault(_describe_site(touch, job), set()).add(_find_project(touch, job))
     side_sites = set()
     for job in side_jobs:
-        touches = job.context.actions.touches
+        touches = job.actions.touches
         for index, touch in enumerate(touches):
             if touch.credential and is_public_name(touch.credential) and job.is_elsewhere(touch.at):
                 touches[index] = replace(touch, credential="")
@@ -156,7 +156,7 @@ def remove_weak_signs(jobs: Sequence[JobSigns], *, has_declared_targets: bool) -
 def remove_inherited_environment(job: JobSigns) -> None:
     """Remove the production environment of a job from the changes whose target and key are both named after another
     stage, if the job also deploys to production with the same tool."""
-    touches, environment = job.context.actions.touches, job.context.environment
+    touches, environment = job.actions.touches, job.context.environment
     if len(touches) < 2 or not names_production(environment):
         return
     others = {index for index, touch in enumerate(touches) if _has_own_stage_key(touch, job)}
@@ -198,7 +198,7 @@ def remove_shared_namespaces(jobs: Sequence[JobSigns]) -> None:
     changes = [
         (job, index, touch)
         for job in jobs
-        for index, touch in enumerate(job.context.actions.touches)
+        for index, touch in enumerate(job.actions.touches)
         if touch.namespace and not stages_of_name(touch.namespace)
     ]
     keys: dict[str | None, set[str]] = {}
@@ -208,7 +208,7 @@ def remove_shared_namespaces(jobs: Sequence[JobSigns]) -> None:
     for job, index, touch in changes:
         own, shared = set(filter(is_for_infrastructure, job.context.secrets)), keys.get(touch.namespace)
         if own and shared and own.isdisjoint(shared) and job.is_elsewhere(touch.at, touch.environment):
-            job.context.actions.touches[index] = replace(touch, namespace="")
+            job.actions.touches[index] = replace(touch, namespace="")
 
 
 def _is_main_site(touch: Touch, job: JobSigns) -> bool:
@@ -264,7 +264,7 @@ def _uploads_documentation(touch: Touch, job: JobSigns) -> bool:
     words = job.clues(touch.at).arguments
     if job.has_gate or touch.verb != "change" or not publishes_documentation(job):
         return False
-    buckets = [name for each in job.context.actions.touches for name in _list_buckets(job.clues(each.at).arguments)]
+    buckets = [name for each in job.actions.touches for name in _list_buckets(job.clues(each.at).arguments)]
     is_upload = bool(_list_buckets(words)) or "create-invalidation" in words
     return is_upload and bool(buckets) and all(map(names_documentation_site, buckets))
 

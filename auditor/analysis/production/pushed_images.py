@@ -51,7 +51,7 @@ def list_pulled_images(repository: Repository, scope: Scope) -> list[Change]:
     deployments = (each for each in changes if each.touch.verb == "deploy" or repository.is_open(each))
     if any(_may_use_image(each) or not _is_answer(each) for each in deployments):
         return []
-    doubted = (job.context.actions for job in repository.jobs if "touches" in job.context.actions.unknown_lists)
+    doubted = (job.actions for job in repository.jobs if "touches" in job.actions.unknown_lists)
     if any(effect.runs == "deployment" for actions in doubted for effect in actions.unknown_effects):
         return []
     jobs = (job for job in list_jobs_without_handover(repository.jobs) if _is_release(job, scope))
@@ -67,7 +67,7 @@ def _is_answer(change: Change) -> bool:
     if touch.commits:
         return job.named_stages != {"production"}
     if touch.unread:
-        is_named_call = job.is_unread_deployment and any(map(names_deployment, [*job.names, *job.pipeline_names]))
+        is_named_call = job.is_unread_deployment and any(map(names_deployment, job.all_names))
         return not (is_named_call or has_unread_deployment(job))
     return not is_deployment(touch, job)
 
@@ -75,7 +75,7 @@ def _is_answer(change: Change) -> bool:
 def _may_use_image(change: Change) -> bool:
     """Return whether a change may deploy a pushed image, so that the push itself is no deployment."""
     touch, job = change.touch, change.job
-    is_pushed = job.context.actions.publishes or any(each.pushed_images for each in job.context.earlier_jobs.values())
+    is_pushed = job.actions.publishes or any(each.pushed_images for each in job.context.earlier_jobs.values())
     return bool(touch.commits or touch.images or is_pushed) or any(map(names_deployment, job.names))
 
 
@@ -105,7 +105,7 @@ def record_moved_tags(jobs: Sequence[JobSigns], production: Sequence[Change], sc
     """Record a change of production for each job that only copies an image of an earlier run to a mutable tag which
     production runs. Yield these changes."""
     for job in jobs:
-        context, actions = job.context, job.context.actions
+        context, actions = job.context, job.actions
         copies = [each for each in actions.publishes if each.tag_kind == "moving" and each.source.kind == "tag"]
         if not copies or actions.touches or job.declaration(scope):
             continue
@@ -127,12 +127,12 @@ def _pulls(change: Change, image: Publish, publisher: JobSigns) -> bool:
 
 
 def _list_push_credentials(job: JobSigns) -> list[str]:
-    return job.context.login_credentials() or [login.secret for login in job.context.actions.logins][-1:]
+    return job.context.login_credentials() or [login.secret for login in job.actions.logins][-1:]
 
 
 def _is_pulled(image: Publish, job: JobSigns) -> bool:
     """Return whether the organization runs an image itself, and does not only publish it as a package."""
-    environment, names = job.context.environment, [*job.names, *job.pipeline_names]
+    environment, names = job.context.environment, job.all_names
     is_named, is_moving = any(map(names_deployment, names)), image.tag_kind == "moving"
     is_production = job.named_stages == {"production"} or (is_named and job.find_stage(image.at) == "production")
     has_gate = job.has_gate and not (names_publication(environment) or "docker" in environment.lower())
@@ -148,7 +148,7 @@ def _is_pulled(image: Publish, job: JobSigns) -> bool:
 def _is_internal(image: Publish, job: JobSigns, *, is_named: bool) -> bool:
     """Return whether a job builds only for registries of a cloud account, and publishes nothing for users. If the registry
     can be public, the job must be named like a deployment, or tag the image with its commit and no version."""
-    actions = job.context.actions
+    actions = job.actions
     is_internal = all(_CLOUD_REGISTRY.search(each.image) for each in actions.publishes) and not actions.uploads
     if not is_internal or not (image.by == "build" or any(map(names_deployment, job.names))):  # a copy can be a mirror
         return False
@@ -161,10 +161,8 @@ def _is_watched(image: Publish, job: JobSigns) -> bool:
     """Return whether the repository configures Watchtower or Flux to deploy each new version of an image."""
     workspace, name = job.context.workspace, image.image.rpartition("/")[2].lower()
     overlays = (path for path in workspace.all_files() if path.endswith((".yaml", ".yml")) and names_production(path))
-    for path in [
-        *(workspace.list_compose_files() if image.tag_kind == "moving" else ()),
-        *islice(overlays, _MAX_FILES),
-    ]:
+    compose_files = workspace.list_compose_files() if image.tag_kind == "moving" else ()
+    for path in [*compose_files, *islice(overlays, _MAX_FILES)]:
         try:
             text = (workspace.text(path, {}) or "").lower()
         except Unreadable:
@@ -184,9 +182,9 @@ def _can_be_production(tag: str) -> bool:
 
 def add_requested_images(jobs: Sequence[JobSigns]) -> None:
     """Add the image to each deployment request that passes a tag which any pipeline publishes."""
-    tags = {publish.tag for job in jobs for publish in job.context.actions.publishes}
+    tags = {publish.tag for job in jobs for publish in job.actions.publishes}
     for job in jobs:
-        touches = job.context.actions.touches
+        touches = job.actions.touches
         for index, touch in enumerate(touches):
             is_request = touch.verb == "deploy" and touch.tool == "curl" and not touch.images
             if is_request and (passed := find_requested_tag(job.clues(touch.at).arguments, tags)):
@@ -196,7 +194,7 @@ def add_requested_images(jobs: Sequence[JobSigns]) -> None:
 
 def add_swapped_images(jobs: Sequence[JobSigns]) -> None:
     """Add the images that other pipelines deploy to an Azure App Service app to each swap of its slots."""
-    deployments = [(job, touch) for job in jobs for touch in job.context.actions.touches if touch.tool == "az"]
+    deployments = [(job, touch) for job in jobs for touch in job.actions.touches if touch.tool == "az"]
     sources = [(job, touch) for job, touch in deployments if touch.platform == "source" and job.is_releasing]
     with_images = [touch for _, touch in sources if touch.images]
     complete = {job.pipeline for job, touch in sources if "swap" not in job.clues(touch.at).arguments}
@@ -211,7 +209,7 @@ def add_swapped_images(jobs: Sequence[JobSigns]) -> None:
         if touch.verb == "deploy" and images:
             is_tag = all(image.trace.kind == "tag" for image in images)
             trace = Trace(kind="tag" if is_tag else "unknown", text=images[0].trace.text)
-            touches = job.context.actions.touches
+            touches = job.actions.touches
             touches[touches.index(touch)] = replace(touch, images=[replace(images[0], trace=trace)])
 
 
@@ -219,9 +217,9 @@ def add_committed_image(touch: Touch, job: JobSigns) -> Touch:
     """Return a commit without a known image as the deployment of an unknown reference, if the run has pushed an image."""
     if touch.verb != "change" or not touch.commits:
         return touch
-    if touch.commits[0].files and not job.context.actions.unknown_effects:  # all edits are known
+    if touch.commits[0].files and not job.actions.unknown_effects:  # all edits are known
         return touch
-    if not (job.context.actions.publishes or any(each.possible_pushes for each in job.context.earlier_jobs.values())):
+    if not (job.actions.publishes or any(each.possible_pushes for each in job.context.earlier_jobs.values())):
         return touch
     image = ImageSetting(key="image", form="reference", trace=Trace(kind="unknown", text="git"), at=touch.at)
     return replace(touch, verb="deploy", images=[image])

@@ -58,7 +58,7 @@ def _points_to_production(job: JobSigns, places: list[At]) -> bool:
 def _is_likely_change(job: JobSigns) -> bool:
     """Return whether names connect the unknown commands of a job with production, a deployment or a migration. Pull
     requests deploy previews, so only a name of production counts for them."""
-    effects, places = job.context.actions.unknown_effects, job.doubted
+    effects, places = job.actions.unknown_effects, job.doubted
     names = [*job.purpose_names, *(title for at in places for title in job.clues(at).titles)]
     names += [effect.command.rpartition("/")[2] for effect in effects if effect.at in places]
     is_named = any(
@@ -66,21 +66,20 @@ def _is_likely_change(job: JobSigns) -> bool:
     )
     if is_named and not job.is_for_requests and job.has_credentials:
         return True
-    is_task = job.context.actions.possible_changes == ["change"]
-    is_explained = (is_task or any(map(names_other_work, job.telling_names))) and not job.context.production_secrets
+    is_task = job.actions.possible_changes == ["change"]
+    is_explained = (is_task or job.is_for_other_work) and not job.context.production_secrets
     return _points_to_production(job, places) and not is_explained
 
 
 def record_question(job: JobSigns, question: Question) -> None:
     """Record the only question about a job."""
-    job.context.actions.unknown_lists.setdefault(
-        "touches.production", UnknownList(question.reason, question.at, question.hint)
-    )
+    unknown = UnknownList(question.reason, question.at, question.hint)
+    job.actions.unknown_lists.setdefault("touches.production", unknown)
 
 
 def record_possible_change(job: JobSigns, touch: Touch, reason: str) -> None:
     """Record the only question about a job whose change has an unknown target. Its credential may be for production."""
-    actions = job.context.actions
+    actions = job.actions
     record_question(job, job.ask(reason, touch.at))
     verb = _POSSIBLE_CHANGES.get(touch.verb, "change")
     if verb not in actions.possible_changes and "touches" not in actions.unknown_lists:
@@ -90,24 +89,24 @@ def record_possible_change(job: JobSigns, touch: Touch, reason: str) -> None:
 def limit_unread_steps(jobs: Sequence[JobSigns], scope: Scope, *, has_deployment: bool) -> None:
     """Replace the unknown changes of each job by one question. If no job deploys to production, the most likely one keeps
     them, because the controls for deployments would have no result. In a declared scope, all likely jobs keep them."""
-    doubted = [job for job in jobs if _has_only_doubted_steps(job)]
+    doubted = [job for job in jobs if (each := job.actions.unknown_lists.get("touches")) and each.at in job.doubted]
     is_declared = has_declared_targets(scope) or "production.secrets" in scope.places
     kept = {job.identity for job in doubted if job.has_commits or (is_declared and _is_likely_change(job))}
     if doubted and not has_deployment:
         kept.add(max(doubted, key=lambda job: (_can_deploy(job), _is_likely_change(job), job.is_releasing)).identity)
     for job in doubted:
         if job.identity not in kept:
-            unknown = job.context.actions.unknown_lists
+            unknown = job.actions.unknown_lists
             unknown["touches.production"] = unknown.pop("touches")
 
 
 def ask_about_images(jobs: Sequence[JobSigns]) -> None:
     """Record that one job may push the only images, so that the controls for images apply. A deployment command gets only
     those for signatures and attestations, like a known tool that builds its own image."""
-    releases = (job.context.actions for job in jobs if not job.is_for_requests)
+    releases = (job.actions for job in jobs if not job.is_for_requests)
     if any(actions.publishes or "publishes" in actions.unknown_lists for actions in releases):
         return
-    releases_first = sorted(jobs, key=lambda job: not job.context.actions.tag_creations)
+    releases_first = sorted(jobs, key=lambda job: not job.actions.tag_creations)
     for job in sorted(releases_first, key=lambda job: (job.possible_push is None, not job.is_unread_deployment)):
         if (push := job.possible_push or _find_building_deployment(job)) is not None:
             job.context.mark_unknown(
@@ -120,16 +119,11 @@ def limit_unknown_pushes(jobs: Sequence[JobSigns], scope: Scope) -> None:
     """Replace the unknown images of a job by one question, if another job pushes the images for releases and only a word
     in an unknown command suggests a push."""
     releases = (job for job in jobs if job.is_releasing and job.named_stages != {"other"})
-    for job in jobs if any(job.context.actions.publishes for job in releases) else ():
-        actions = job.context.actions
+    for job in jobs if any(job.actions.publishes for job in releases) else ():
+        actions = job.actions
         is_likely = actions.possible_pushes or any(each.runs == "push" for each in actions.unknown_effects)
-        if (
-            is_likely
-            or actions.touches
-            or actions.builds
-            or actions.publishes
-            or actions.unknown_lists.get("publishes")
-        ):
+        is_explained = actions.touches or actions.builds or actions.publishes or actions.unknown_lists.get("publishes")
+        if is_likely or is_explained:
             continue
         if (push := find_unknown_publication(actions, job.context.secrets)) is not None:
             actions.has_unlikely_push = True
@@ -140,7 +134,7 @@ def limit_unknown_pushes(jobs: Sequence[JobSigns], scope: Scope) -> None:
 def _find_building_deployment(job: JobSigns) -> Question | None:
     """Return a deployment that may run the image of the repository's Dockerfile: it sets an image, or an unknown tool or
     workflow has access to a registry, or its configuration refers to Docker."""
-    actions, hint = job.context.actions, "Build and push the image in an earlier step."
+    actions, hint = job.actions, "Build and push the image in an earlier step."
     if not job.is_releasing or actions.builds:
         return None
     has_login = any(login.target == "registry" for login in actions.logins)
@@ -172,12 +166,12 @@ def _may_configure_build(touch: Touch, job: JobSigns) -> bool:
 def ask_about_pulled_images(jobs: Sequence[JobSigns], scope: Scope, production: Container[str]) -> None:
     """Record a question for each job that may deploy by moving a tag, because no command deploys its image.
     `production`: the pipelines that change production or may do so."""
-    deployments = [job for job in jobs if any(touch.verb != "observe" for touch in job.context.actions.touches)]
+    deployments = [job for job in jobs if any(touch.verb != "observe" for touch in job.actions.touches)]
     followed = {name for job in deployments for name in (job.plain_id, *job.context.earlier_jobs)}
     pipelines = {job.pipeline for job in deployments}
-    tags = {each.trace.text for job in deployments for touch in job.context.actions.touches for each in touch.images}
+    tags = {each.trace.text for job in deployments for touch in job.actions.touches for each in touch.images}
     for job in list_jobs_without_handover(jobs):
-        actions = job.context.actions
+        actions = job.actions
         if {job.identity, job.plain_id} & followed or "touches" in actions.unknown_lists or job.declaration(scope):
             continue
         names = [*job.purpose_names, *(() if pipelines else job.pipeline_names)]
@@ -194,8 +188,8 @@ def ask_about_pulled_images(jobs: Sequence[JobSigns], scope: Scope, production: 
 def ask_about_named_jobs(jobs: Sequence[JobSigns], scope: Scope, production: Container[str]) -> None:
     """Record a question for each job that is named like a production deployment and runs an unknown command, if its
     pipeline has no known or possible change of production."""
-    for job in (job for job in jobs if job.context.actions.unknown_effects and job.pipeline not in production):
-        actions = job.context.actions
+    for job in (job for job in jobs if job.actions.unknown_effects and job.pipeline not in production):
+        actions = job.actions
         is_explained = (
             actions.touches or actions.dispatches or actions.tag_creations or actions.uploads or job.declaration(scope)
         )
@@ -208,7 +202,7 @@ def ask_about_named_jobs(jobs: Sequence[JobSigns], scope: Scope, production: Con
 def ask_about_named_pipelines(jobs: Sequence[JobSigns], scope: Scope, production: Container[str]) -> None:
     """Record one question for each pipeline that is named like a deployment and after no stage, if only a setting or an
     unknown command on its own runner keeps it from being production."""
-    asked = {job.pipeline for job in jobs if "touches.production" in job.context.actions.unknown_lists}
+    asked = {job.pipeline for job in jobs if "touches.production" in job.actions.unknown_lists}
     for job in reversed(jobs):
         if job.pipeline in production or job.pipeline in asked or job.declaration(scope) or not job.is_releasing:
             continue
@@ -219,11 +213,11 @@ def ask_about_named_pipelines(jobs: Sequence[JobSigns], scope: Scope, production
 
 def _find_unexplained_work(job: JobSigns) -> At | None:
     """Return the location of the last command that may deploy, unless a name in the pipeline file shows another purpose."""
-    actions = job.context.actions
+    actions = job.actions
     has_target = job.context.environment or job.choices or set(job.branches) - {"main", "master"}
     if job.named_stages or has_target or job.is_for_documentation:
         return None
-    if job.has_own_runner and not actions.touches and not any(map(names_other_work, job.telling_names)):
+    if job.has_own_runner and not actions.touches and not job.is_for_other_work:
         return next((each.at for each in reversed(actions.unknown_effects) if not job.is_elsewhere(each.at)), None)
     for touch in reversed(actions.touches):
         clues = job.clues(touch.at)
@@ -243,21 +237,16 @@ def _is_titled_release(at: At, job: JobSigns) -> bool:
     return is_titled and not job.is_elsewhere(at)
 
 
-def _has_only_doubted_steps(job: JobSigns) -> bool:
-    unknown = job.context.actions.unknown_lists.get("touches")
-    return unknown is not None and unknown.at in job.doubted
-
-
 def _can_deploy(job: JobSigns) -> bool:
-    changes = job.context.actions.possible_changes
+    changes = job.actions.possible_changes
     return not changes or "deploy" in changes
 
 
 def ask_about_databases(jobs: Sequence[JobSigns], scope: Scope) -> None:
     """Record a question for each job that only runs a task with the credential of a production database. Declared targets
     do not show which database a secret belongs to."""
-    for job in (job for job in jobs if job.context.actions.unknown_effects):
-        actions = job.context.actions
+    for job in (job for job in jobs if job.actions.unknown_effects):
+        actions = job.actions
         is_explained = actions.has_services or any(touch.verb != "observe" for touch in actions.touches)
         if is_explained or job.question or "touches" in actions.unknown_lists or job.declaration(scope):
             continue
@@ -272,7 +261,7 @@ def _is_for_other_events(job: JobSigns) -> bool:
 
 
 def _ask_about_database(job: JobSigns) -> None:
-    for effect in reversed(job.context.actions.unknown_effects):
+    for effect in reversed(job.actions.unknown_effects):
         for secret in sorted(job.clues(effect.at).credentials):
             is_for_database = names_database_login(secret) or "SERVICE_ROLE" in secret.upper()
             if is_for_database and may_deploy_with(secret) and _may_write(effect, secret, job):
@@ -310,7 +299,7 @@ def is_one_question(change: Change, repository: Repository) -> bool:
 
 def _commits_manifests(job: JobSigns) -> bool:
     """Return whether a job may commit to a GitOps repository, whose manifests can show the target."""
-    touches = job.context.actions.touches
+    touches = job.actions.touches
     return any(touch.images or commit.repository.count("/") < 2 for touch in touches for commit in touch.commits)
 
 

@@ -172,6 +172,16 @@ class JobSigns(Struct, kw_only=True):
         return self.identity.partition("#")[2].partition("/")[0]
 
     @property
+    def actions(self) -> Actions:
+        """The effects of its steps."""
+        return self.context.actions
+
+    @property
+    def all_names(self) -> list[str]:
+        """The names of the job and its pipeline."""
+        return [*self.names, *self.pipeline_names]
+
+    @property
     def is_releasing(self) -> bool:
         """Whether a push, a tag, a release or a person starts the job."""
         return not _RELEASING.isdisjoint(self.causes)
@@ -201,24 +211,34 @@ class JobSigns(Struct, kw_only=True):
     def hands_over(self) -> bool:
         """Whether the job starts a deployment in another repository, according to the name of the workflow or repository."""
         own = {"", self.identity.partition("#")[0]}
-        dispatches = [each for each in self.context.actions.dispatches if each.repository not in own]
+        dispatches = [each for each in self.actions.dispatches if each.repository not in own]
         is_named = any(names_deployment(name) for each in dispatches for name in (each.name, each.repository))
         return is_named and self.named_stages != {"other"} and not self.is_for_documentation
 
     @property
     def has_commits(self) -> bool:
         """Whether the job commits manifests. Their review is a gate only if the job makes no other change."""
-        return any(touch.commits for touch in self.context.actions.touches)
+        return any(touch.commits for touch in self.actions.touches)
 
     @property
     def git_credentials(self) -> set[str]:
         """The secrets with which the job pushes commits or calls GitHub."""
-        return {*self.git_tokens, *(touch.credential for touch in self.context.actions.touches if touch.commits)}
+        return {*self.git_tokens, *(touch.credential for touch in self.actions.touches if touch.commits)}
 
     @property
     def is_for_documentation(self) -> bool:
         """Whether the names or commands of the job or its pipeline indicate documentation or reports."""
-        return any(map(names_documentation, [*self.names, *self.pipeline_names, *_list_texts(self.context.actions)]))
+        return any(map(names_documentation, [*self.all_names, *_list_texts(self.actions)]))
+
+    @property
+    def is_for_other_work(self) -> bool:
+        """Whether the job is named after work that is no deployment."""
+        return any(map(names_other_work, self.telling_names))
+
+    @property
+    def is_for_production_site(self) -> bool:
+        """Whether the job or its pipeline is named after production, and neither after documentation."""
+        return self.named_stages == {"production"} and not any(map(names_documentation, self.all_names))
 
     @property
     def follows_documentation(self) -> bool:
@@ -228,7 +248,7 @@ class JobSigns(Struct, kw_only=True):
 
     def clues(self, at: At) -> Clues:
         """Return what is known about the command or action at a location."""
-        return self.context.actions.clues.get(at) or Clues()
+        return self.actions.clues.get(at) or Clues()
 
     def declaration(self, scope: Scope) -> Literal["production", "excluded", ""]:
         """Return whether `scope.production.jobs` or `excluded_jobs` lists the job."""
@@ -257,18 +277,23 @@ class JobSigns(Struct, kw_only=True):
         """The kinds of environments that the names of the job indicate, or else those of its pipeline."""
         return _unite(map(stages_of_title, self.names)) or self._find_pipeline_stages()
 
+    @property
+    def pipeline_stages(self) -> set[Stage]:
+        """The kinds of environments that the names of its pipeline indicate."""
+        return _unite(map(stages_of_title, self.pipeline_names))
+
     def _find_pipeline_stages(self) -> set[Stage]:
-        return {"other"} if self.is_called_for_other_stage else _unite(map(stages_of_title, self.pipeline_names))
+        return {"other"} if self.is_called_for_other_stage else self.pipeline_stages
 
     def _find_role_stages(self, at: At) -> set[Stage]:
         """Return what the role of a command indicates, if the job changes its role. An only role can serve all stages."""
-        roles = {(login.platform, login.role) for login in self.context.actions.logins if login.target == "cloud"}
+        roles = {(login.platform, login.role) for login in self.actions.logins if login.target == "cloud"}
         is_changed = len(roles) > len(dict(roles))
         return _agree(list(map(stages_of_role, self.clues(at).roles))) if is_changed else set()
 
     def _may_remove(self, at: At) -> bool:
         """Return whether the command at a location removes something, or is not understood."""
-        is_known = any(touch.at == at and not touch.unread for touch in self.context.actions.touches)
+        is_known = any(touch.at == at and not touch.unread for touch in self.actions.touches)
         words = self.clues(at).arguments[:5]
         return any(map(names_cleanup, words)) or not (is_known or any(map(names_deployment, words)))
 
@@ -277,7 +302,7 @@ class JobSigns(Struct, kw_only=True):
         can reach production from there."""
         if not any(map(names_stage, self.runner_labels)) or any(map(is_for_infrastructure, self.context.secrets)):
             return set()
-        is_local = any(each.at == at for each in self.context.actions.local_changes)
+        is_local = any(each.at == at for each in self.actions.local_changes)
         return _unite(map(stages_of_name, self.runner_labels)) if is_local else set()
 
     def find_stage(self, at: At) -> Stage | None:
@@ -327,7 +352,7 @@ class JobSigns(Struct, kw_only=True):
             return _Names(_agree(list(map(stages_of_name, names))), found_in, names)
 
         yield read_values("arguments", [_IMAGE_TAG.sub("", word) if "-$" in word else word for word in arguments])
-        logins = [login.role for login in self.context.actions.logins]
+        logins = [login.role for login in self.actions.logins]
         if clues.roles and all(has_production_twin(role, logins) for role in clues.roles):
             yield _Names({"other"}, "cloud role", sorted(clues.roles))
         keys = [stages_of_secret(name) for name in clues.credentials if is_for_infrastructure(name)]

@@ -28,12 +28,12 @@ _STAGE_VARIABLE = compile_lazily(r"(?i)\{\{ vars\.(?!\w*(?:ORG|OWNER|USER))")
 
 def mark_stage_images(jobs: Sequence[JobSigns], pipelines: Collection[str]) -> None:
     """Mark the pushes that are no releases. `pipelines`: those that change production or may do so."""
-    pushing = [job for job in jobs if job.context.actions.publishes or _find_unknown_push(job)]
+    pushing = [job for job in jobs if job.actions.publishes or _find_unknown_push(job)]
     if not pushing:
         return
     production = _Production(jobs, pipelines)
     for job in pushing:
-        actions = job.context.actions
+        actions = job.actions
         actions.publishes = [
             replace(each, for_stage=True) if production.excludes(job, each) else each for each in actions.publishes
         ]
@@ -50,12 +50,12 @@ class _Production:
 
     def __init__(self, jobs: Sequence[JobSigns], pipelines: Collection[str]) -> None:
         own = [job for job in jobs if job.pipeline in pipelines]
-        publishing = {job.pipeline for job in own if job.context.actions.publishes}
+        publishing = {job.pipeline for job in own if job.actions.publishes}
         self.pipelines = pipelines
         self.branches = {name for job in own for name in job.branches}
-        self.is_promoted = bool(publishing) and not any(job.context.actions.builds for job in own)
+        self.is_promoted = bool(publishing) and not any(job.actions.builds for job in own)
         self.other_pipelines = set() if self.is_promoted else _find_other_pipelines(jobs)
-        self.published = {(each.image, each.tag) for job in own for each in job.context.actions.publishes}
+        self.published = {(each.image, each.tag) for job in own for each in job.actions.publishes}
         self.needed = {split(image)[0] for job in own for image in _list_images(job) if not _is_named_elsewhere(job)}
         self.needed -= {"", *(name for name, _ in self.published)}
         self.unknown_pushes = {push.message for job in own if (push := _find_unknown_push(job))}
@@ -64,7 +64,7 @@ class _Production:
 
         pulling = (job for job in own if job.pipeline not in publishing)
         pulled = [images for job in pulling if (images := {split(image)[:2] for image in _list_images(job)})]
-        pushes = (each for job in jobs for each in job.context.actions.publishes if not self._is_elsewhere(job))
+        pushes = (each for job in jobs for each in job.actions.publishes if not self._is_elsewhere(job))
         built = {(each.image, each.tag) for each in pushes if each.by == "build"}
         is_literal = all(tag and "$" not in name + tag for images in pulled for name, tag in images)
         self.has_build = bool(publishing or pulled) and is_literal and not any(map(built.isdisjoint, pulled))
@@ -92,14 +92,14 @@ class _Production:
         so it counts as a build only if it is the same push."""
         if job.pipeline in self.pipelines or not {"tag", "release"}.isdisjoint(job.causes):
             return False
-        if "publishes" not in job.context.actions.unknown_lists and job.pipeline not in self.other_pipelines:
+        if "publishes" not in job.actions.unknown_lists and job.pipeline not in self.other_pipelines:
             return False  # an environment without a deployment may only provide the secrets of the step
         is_repeated = push.message in self.unknown_pushes and job.is_elsewhere(push.at)
         return is_repeated or (self._is_independent_of(job) and not self.pulled_names)
 
     def _is_independent_of(self, job: JobSigns) -> bool:
         """Return whether production has its own images. A promotion can copy those of staging."""
-        names = [job.context.environment, *job.names, *job.pipeline_names]
+        names = [job.context.environment, *job.all_names]
         is_source = self.is_promoted and any(map(names_stage, names))
         return self.has_build and self._is_elsewhere(job) and not is_source
 
@@ -120,11 +120,11 @@ def _may_be_release(publish: Publish) -> bool:
 
 
 def _list_images(job: JobSigns) -> list[str]:
-    return [image.trace.text for touch in job.context.actions.touches for image in touch.images]
+    return [image.trace.text for touch in job.actions.touches for image in touch.images]
 
 
 def _find_unknown_push(job: JobSigns) -> UnknownList | Remark | None:
-    actions = job.context.actions
+    actions = job.actions
     if "publishes" in actions.unknown_lists or actions.publishes or actions.has_unlikely_push:
         return actions.unknown_lists.get("publishes")
     return find_unknown_publication(actions, job.context.secrets)
@@ -135,7 +135,7 @@ def _find_other_pipelines(jobs: Sequence[JobSigns]) -> set[str]:
     targets = {
         (job.pipeline, job.is_elsewhere(touch.at, touch.namespace or ""))
         for job in jobs
-        for touch in job.context.actions.touches
+        for touch in job.actions.touches
         if touch.verb == "deploy" and (touch.images or touch.platform != "source")
     }
     return {pipeline for pipeline, _ in targets if (pipeline, False) not in targets}
@@ -146,12 +146,12 @@ def _builds_for_each_deployment(jobs: Sequence[JobSigns]) -> bool:
     deploying = [job for job in jobs if _list_images(job)]
     own = (job for job in deploying if not _is_named_elsewhere(job))
     kinds = (tag_kind(image.rpartition(":")[2], job.context) for job in own for image in _list_images(job))
-    return all(job.context.actions.builds for job in deploying) and set(kinds) == {"commit"}
+    return all(job.actions.builds for job in deploying) and set(kinds) == {"commit"}
 
 
 def _list_manual_steps(job: JobSigns, stage: str) -> list[object]:
     """Return how a job builds and checks its images, if only a person starts it in an environment of this kind."""
-    actions = job.context.actions
+    actions = job.actions
     if not actions.builds or set(job.causes) != {"manual"} or stages_of_name(job.context.environment) != {stage}:
         return []
     checks = (actions.builds, actions.scans, actions.signs, actions.attests)

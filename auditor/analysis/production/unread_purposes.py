@@ -55,11 +55,6 @@ def names_only_deployment(name: str) -> bool:
     return names_deployment(name) and not names_other_work(name)
 
 
-def is_for_other_work(job: JobSigns) -> bool:
-    """Return whether a job is named after work that is no deployment."""
-    return any(map(names_other_work, job.telling_names))
-
-
 def reaches_infrastructure(credentials: list[str]) -> bool:
     """Return whether a credential is for a server or cloud. "" stands for access without a secret."""
     return any(not name or is_for_infrastructure(name) for name in credentials)
@@ -117,7 +112,7 @@ def is_named_deployment(effect: UnknownCommand, job: JobSigns) -> bool:
     the scripts of a build, while another job deploys."""
     titles = job.clues(effect.at).titles
     is_explained = any(map(names_other_work, titles if job.has_deploying_neighbor else ()))
-    is_explained = is_explained or (job.is_for_requests and any(map(names_test, [*job.names, *job.pipeline_names])))
+    is_explained = is_explained or (job.is_for_requests and any(map(names_test, job.all_names)))
     is_explained = is_explained and not any(map(names_publication, titles))
     texts = [_FOLDER.sub("", effect.command) if is_explained else effect.command, *titles]
     is_known = effect.runs == "deployment" or _is_listed_deployment(effect.command)
@@ -134,7 +129,7 @@ def targets_production(effect: UnknownCommand, job: JobSigns) -> bool:
     """Return whether the arguments of a command name production, and it does not address the runner itself."""
     arguments = job.clues(effect.at).arguments
     is_named = "production" in stages_of_arguments(arguments)
-    return is_named and (job.context.actions.has_tunnel or not any(map(_LOOPBACK.search, arguments)))
+    return is_named and (job.actions.has_tunnel or not any(map(_LOOPBACK.search, arguments)))
 
 
 def runs_other_work(command: str, *, is_named: bool) -> bool:
@@ -161,7 +156,7 @@ def writes_file(clues: Clues) -> bool:
 
 def builds_for_neighbor(job: JobSigns) -> bool:
     """Return whether a job builds an image, and only another job of its pipeline is named like a deployment."""
-    is_building = bool(job.context.actions.builds) and not job.context.environment
+    is_building = bool(job.actions.builds) and not job.context.environment
     return is_building and job.has_deploying_neighbor and not any(map(names_deployment, job.names))
 
 
@@ -170,10 +165,10 @@ def is_deployment_job(job: JobSigns) -> bool:
     the name of the pipeline, unless this job has access to a server or cloud, or a name shows its stage."""
     if any(names_only_deployment(name) for name in job.purpose_names):
         return True
-    if is_for_other_work(job):
+    if job.is_for_other_work:
         return False
     environment = job.context.environment
-    is_publication = names_publication(environment) or bool(job.context.actions.uploads)
+    is_publication = names_publication(environment) or bool(job.actions.uploads)
     has_access = job.has_own_runner or job.has_identity or any(map(is_for_infrastructure, job.context.secrets))
     names = job.pipeline_names if has_access or job.named_stages or not job.has_deploying_neighbor else []
     return (bool(environment) and not is_publication) or any(map(names_deployment, names))

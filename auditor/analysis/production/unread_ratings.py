@@ -11,7 +11,6 @@ from auditor.analysis.production.unread_purposes import (
     builds_for_neighbor,
     find_purpose,
     is_deployment_job,
-    is_for_other_work,
     is_named_deployment,
     is_production_deployment,
     is_titled_deployment,
@@ -32,7 +31,6 @@ from auditor.analysis.vocabulary.purposes import (
     names_backup,
     names_cleanup,
     names_deployment,
-    names_documentation,
     names_maintenance,
     names_other_work,
     names_start_of_deployment,
@@ -77,7 +75,7 @@ class UnreadStep(NamedTuple):
 def _prepares_image(effect: UnknownCommand, job: JobSigns) -> bool:
     """Return whether a command runs before the job builds and pushes an image, which explains the credentials. In a job
     that is named like a deployment or has a production environment, it can still deploy."""
-    actions = job.context.actions
+    actions = job.actions
     if names_deployment(job.names[0]) or stages_of_name(job.context.environment) == {"production"}:
         return False
     return bool(actions.publishes) and effect in actions.unknown_effects[: actions.effects_before_build]
@@ -114,22 +112,19 @@ def rate_command(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     is_in_deployment = is_deployment_job(job) or (job.has_own_runner and is_titled_deployment(effect, job))
     is_pages = _PAGES.search(effect.command) is not None
     if not credentials and _is_live_site(effect, job):
-        return UnreadStep(
-            effect, sorted(filter(is_for_git_host, filter(is_confidential, clues.credentials))) or [""], True
-        )
+        tokens = sorted(name for name in clues.credentials if is_confidential(name) and is_for_git_host(name))
+        return UnreadStep(effect, tokens or [""], True)
     if (is_pages and not credentials) or effect.command.startswith(BRANCH_PUSH):  # the workflow's token is enough
         is_possible = job.is_releasing and not job.is_for_documentation and not job.is_elsewhere(effect.at)
         is_certain = is_in_deployment and not is_pages and job.find_stage(effect.at) == "production"
         return UnreadStep(effect, ["" if is_certain else "a token for GitHub"], is_certain) if is_possible else None
     if job.has_own_runner and job.is_releasing and SERVES.search(" ".join([effect.command, *clues.arguments])):
         is_named, is_other_work = True, False
-        is_in_deployment = is_in_deployment or not is_for_other_work(job)
+        is_in_deployment = is_in_deployment or not job.is_for_other_work
+    if not credentials and is_other_work:
+        return None
     if not credentials:
-        return (
-            None
-            if is_other_work
-            else _rate_without_key(effect, job, is_named=is_named, is_in_deployment=is_in_deployment)
-        )
+        return _rate_without_key(effect, job, is_named=is_named, is_in_deployment=is_in_deployment)
     if effect.runs == "deployment":  # another system deploys, and may have its own approval gate
         return None if job.is_elsewhere(effect.at) else UnreadStep(effect, credentials, False)
     names_production = targets_production(effect, job)
@@ -166,22 +161,19 @@ def _is_live_site(effect: UnknownCommand, job: JobSigns) -> bool:
     clues = job.clues(effect.at)
     if not _PAGES_TOOL.match(effect.command) or not {"--help", "--no-push", "-n"}.isdisjoint(clues.arguments):
         return False
-    is_named = job.named_stages == {"production"} and not any(
-        map(names_documentation, [*job.names, *job.pipeline_names])
-    )
-    return is_named and job.is_releasing and not (clues.is_possible or job.is_elsewhere(effect.at))
+    return job.is_for_production_site and job.is_releasing and not (clues.is_possible or job.is_elsewhere(effect.at))
 
 
 def _may_only_read_production(effect: UnknownCommand, job: JobSigns) -> bool:
     """Return whether the names around a command describe a copy to another stage. Production can then be its source."""
-    names = [*job.clues(effect.at).titles, *job.names, *job.pipeline_names]
+    names = [*job.clues(effect.at).titles, *job.all_names]
     is_copy = {stage for name in names for stage in stages_of_copy(name)} == {"other"}
     return is_copy and not stages_of_name(job.context.environment) and not any(map(names_deployment, names))
 
 
 def _may_check_request(job: JobSigns) -> bool:
     """Return whether a job for pull requests may use its environment only to read, because it runs a plan."""
-    plans = any(touch.tool in {"pulumi", "terraform"} for touch in job.context.actions.touches)
+    plans = any(touch.tool in {"pulumi", "terraform"} for touch in job.actions.touches)
     return plans and "pull_request" in job.causes and not any(map(names_deployment, job.names))
 
 
@@ -192,12 +184,13 @@ def _rate_without_key(
     context, clues = job.context, job.clues(effect.at)
     has_session = names_deployment(effect.command) and any(each.tool == "kubectl" for each in context.actions.touches)
     has_access = job.has_own_runner or job.has_identity or has_session
+    is_titled = any(map(names_start_of_deployment, clues.titles[:1]))
     if is_named and is_in_deployment and (has_access or (job.has_gate and clues.images)):
         return UnreadStep(effect, [""], True)
     if job.is_elsewhere(effect.at) and not is_production_deployment(job):
         return None
     hooks = sorted(filter(may_be_deploy_hook, clues.credentials)) if _REQUEST.search(effect.command) else []
-    if hooks and is_in_deployment and any(map(names_start_of_deployment, clues.titles[:1])):
+    if hooks and is_in_deployment and is_titled:
         return UnreadStep(effect, hooks, not clues.is_possible)
     secrets = [name for name in sorted(clues.credentials) if is_named and _may_be_misnamed(name, effect, job)]
     is_aimed = (is_named and is_in_deployment) or (
@@ -215,7 +208,7 @@ def _rate_without_key(
     if not (secrets or context.actions.touches or job.hands_over) and (is_suggested or is_production_deployment(job)):
         secrets = [RUNNER if is_server else "a token for GitHub"]  # a platform can deploy what the token changes
     is_release = is_named and bool(clues.images) and is_production_deployment(job)
-    if job.is_releasing and context.actions.publishes and any(map(names_start_of_deployment, clues.titles[:1])):
+    if job.is_releasing and context.actions.publishes and is_titled:
         is_release = is_release or targets_production(effect, job)
     is_release = is_release or (job.is_releasing and is_in_deployment and bool(DEPLOY_ACTION.fullmatch(effect.command)))
     is_release = is_release and not clues.is_possible
@@ -225,11 +218,11 @@ def _rate_without_key(
 def _changes_infrastructure(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> bool:
     """Return whether the key of a server or cloud goes to `TOOL restart` in a job that is named after production, or to
     `TOOL apply`, an upload to a server or the action of a deployment tool in a job for releases."""
-    if not reaches_infrastructure(credentials) or is_for_other_work(job):
+    if not reaches_infrastructure(credentials) or job.is_for_other_work:
         return False
     if job.named_stages == {"production"} and names_maintenance(effect.command) and not job.is_for_requests:
         return True
-    if not job.is_releasing or job.context.actions.uploads or job.context.actions.tag_creations:
+    if not job.is_releasing or job.actions.uploads or job.actions.tag_creations:
         return False
     if ACTION.fullmatch(effect.command):
         return find_target(find_action_tool(effect.command), []).action
@@ -260,8 +253,7 @@ def _is_for_production(effect: UnknownCommand, job: JobSigns) -> bool:
 
 def _is_unexplained(job: JobSigns) -> bool:
     """Return whether a job runs for releases, and neither its effects nor its names show what it is for."""
-    actions = job.context.actions
-    has_effects = actions.uploads or actions.tag_creations
+    has_effects = job.actions.uploads or job.actions.tag_creations
     is_routine = "schedule" in job.causes or "pull_request" in job.causes
     names = [*job.telling_names, *(name for name in job.pipeline_names if name.lower() != "build")]
     return job.is_releasing and not (has_effects or is_routine or any(map(names_other_work, names)))

@@ -79,8 +79,8 @@ def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | No
         record_touch(context, effect.at, verb, tool, credentials=credentials[:_MAX_CREDENTIALS], unread=True, **details)
         if verb == "deploy":
             mark_later_probes(effect.at, context.actions)
-        if verb == "deploy" and is_named_deployment(effect, job):
-            _restore_order(context.actions.touches, count, effect.at)
+            if is_named_deployment(effect, job):
+                _restore_order(context.actions.touches, count, effect.at)
     return None
 
 
@@ -126,12 +126,12 @@ def _describe_platform(tool: str, effect: UnknownCommand, job: JobSigns) -> dict
     if clues.waits is None and not target.waits:
         return {}
     waits = target.waiting(words) if clues.waits is None else clues.waits
-    waiters = (each.at for each in job.context.actions.touches if (each.verb, each.waits) == ("observe", "deployment"))
+    waiters = (each.at for each in job.actions.touches if (each.verb, each.waits) == ("observe", "deployment"))
     if not waits and not all(_has_known_order(at, effect.at) for at in waiters):
         waits = "unknown"
     if waits == "deployment" and "dokku" in tool:
         waits = dokku.find_waiting(job.context)
-    scripts = [touch.at for touch in job.context.actions.touches if touch.verb == "change" and touch.tool == "ssh"]
+    scripts = [touch.at for touch in job.actions.touches if touch.verb == "change" and touch.tool == "ssh"]
     later = [at for at in scripts if at.source != effect.at.source or at.line >= effect.at.line]
     if waits == "deployment" and later:  # a script on a server may start the uploaded version
         waits = find_waiting([command for at in later for command in job.clues(at).server_commands])

@@ -7,14 +7,12 @@ from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.unread_purposes import (
     ACTION,
     is_deployment_job,
-    is_for_other_work,
     is_maintenance,
     is_named_deployment,
     targets_production,
 )
 from auditor.analysis.production.unread_ratings import DEPLOY_ACTION, RUNNER, UnreadStep, rate_command
 from auditor.analysis.scope.declared import on_production
-from auditor.analysis.steps.context import Clues
 from auditor.analysis.tools.hooks.docker.containers import RESTART_POLICY
 from auditor.analysis.vocabulary.purposes import (
     find_program,
@@ -33,18 +31,15 @@ _WEB_ROOT = compile_lazily(r"(?i)inetpub|^/(?:usr/share/nginx|var/www)/")
 
 def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
     """Return the unknown commands that deploy, or else those that may do so, the most likely first."""
-    actions, declaration = job.context.actions, job.declaration(scope)
+    actions, declaration = job.actions, job.declaration(scope)
     if not actions.unknown_effects and not job.has_own_runner:
         return []
     changes = [touch for touch in actions.touches if touch.verb != "observe" and not is_byproduct(touch, job)]
     changes = [touch for touch in changes if touch.tool != "curl" or not job.clues(touch.at).is_possible]
     effects = [effect for effect in actions.unknown_effects if not job.clues(effect.at).handles_failure]
     steps = [step for effect in _skip_secret_reading(effects, job) if (step := rate_command(effect, job)) is not None]
-    if (
-        (declaration == "production" or job.is_unread_deployment)
-        and not changes
-        and not any(step.deploys for step in steps)
-    ):
+    must_deploy = declaration == "production" or job.is_unread_deployment
+    if must_deploy and not changes and not any(step.deploys for step in steps):
         candidates = steps or [UnreadStep(effect, [""], False) for effect in actions.unknown_effects]
         secrets = [name for step in candidates[-1:] for name in step.credentials if name in job.context.secrets]
         return [UnreadStep(step.effect, secrets or [""], True) for step in candidates[-1:]]
@@ -69,7 +64,7 @@ def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:
 
 def has_unread_deployment(job: JobSigns) -> bool:
     """Return whether an unknown command of a job deploys, even if `auditor.yaml` does not list the job."""
-    steps = [step for effect in job.context.actions.unknown_effects if (step := rate_command(effect, job)) is not None]
+    steps = [step for effect in job.actions.unknown_effects if (step := rate_command(effect, job)) is not None]
     steps += _find_local_deployments(job, has_deployment=False) if job.has_own_runner else []
     return any(step.deploys for step in steps)
 
@@ -77,11 +72,12 @@ def has_unread_deployment(job: JobSigns) -> bool:
 def _find_local_deployments(job: JobSigns, *, has_deployment: bool) -> list[UnreadStep]:
     """Return the commands that start containers on a self-hosted runner, which may be the server, or else the last one
     that changes it. A container that Docker restarts outlives the job."""
-    actions, is_named = job.context.actions, is_deployment_job(job)
+    actions, is_named = job.actions, is_deployment_job(job)
     containers = [each for each in actions.local_changes if each.command == "docker"]
-    if started := [each for each in containers if is_named or _restarts(job.clues(each.at))]:
+    restarted = (each for each in containers if RESTART_POLICY.search(" ".join(job.clues(each.at).arguments)))
+    if started := containers if is_named else list(restarted):
         return [UnreadStep(effect, [""], True) for effect in started]
-    if has_deployment or not job.is_releasing or (not is_named and is_for_other_work(job)):
+    if has_deployment or not job.is_releasing or (not is_named and job.is_for_other_work):
         return []
     may_pull = not actions.uploads and (is_named or not actions.checkouts)  # other jobs update only their checkout
     changes = [each for each in actions.local_changes if each not in containers and (may_pull or each.command != "git")]
@@ -95,7 +91,7 @@ def _find_local_deployments(job: JobSigns, *, has_deployment: bool) -> list[Unre
 
 def _accompanies_start(effect: UnknownCommand, starts: set[tuple[str, ...]], job: JobSigns) -> bool:
     """Return whether a command only prepares or exposes containers. `starts`: the titles of the steps that start them."""
-    is_start = any(each.at == effect.at for each in job.context.actions.local_changes)
+    is_start = any(each.at == effect.at for each in job.actions.local_changes)
     has_own_purpose = names_deployment(effect.command) or targets_production(effect, job)
     return tuple(job.clues(effect.at).titles) in starts and (is_start or not has_own_purpose)
 
@@ -109,10 +105,6 @@ def _skip_secret_reading(effects: list[UnknownCommand], job: JobSigns) -> list[U
     }
     shells = {each for each in shells if not any("://" in word for word in job.clues(each.at).arguments)}  # a download
     return [effect for effect in effects if effect not in readers and effect not in shells]
-
-
-def _restarts(clues: Clues) -> bool:
-    return RESTART_POLICY.search(" ".join(clues.arguments)) is not None
 
 
 def _select_deployments(steps: list[UnreadStep], job: JobSigns) -> list[UnreadStep]:

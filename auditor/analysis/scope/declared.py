@@ -48,11 +48,9 @@ def is_other_environment(names: Iterable[str], scope: Scope, cluster: str = "") 
     production = scope.production
     declared = [*production.namespaces, *production.environments, *production.clusters, cluster]
     environment_names = [name for name in names if ends_with_other_environment(name) or names_production(name)]
-    return (
-        not any(names_production(name) or matches_any(declared, name) for name in environment_names)
-        if environment_names
-        else None
-    )
+    if not environment_names:
+        return None
+    return not any(names_production(name) or matches_any(declared, name) for name in environment_names)
 
 
 def remove_variants(identity: str) -> str:

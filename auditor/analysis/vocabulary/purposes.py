@@ -34,7 +34,7 @@ _MAINTENANCE = _LISTS.words("maintenance")
 _MAINTENANCE_PHRASE = compile_lazily(r"maintenance mode|^clear (?:\w+ ){0,4}ind(?:ex|exes|ices)\b")
 _PUBLICATION = _LISTS.words("publication")
 _DOCUMENTATION = _LISTS.words("documentation")
-_DOCUMENTATION_SITES = frozenset({"apidocs", "docs", "documentation", "javadoc", "storybook", "styleguide", "typedoc"})
+_DOCUMENTATION_SITES = _LISTS.words("documentation_sites")
 _SECRET_READING = _LISTS.words("secret_reading")
 _SECRET_WRITING = _LISTS.words("secret_writing")
 _LAUNCHERS = _LISTS.words("launchers")
@@ -47,13 +47,11 @@ _SOURCE_SLOT = frozenset({"--app", "--slot", "-a", "-s", "-SourceSlotName"})
 """Options with the source of a swap in Azure App Service or a promotion on Heroku. The default target is production."""
 _DEPLOY = ("autodeploy", "deploy", "redeploy")
 _PROMOTIONS = frozenset({"Switch-AzWebAppSlot", "pipelines:promote"})
-_STARTING_VERBS = frozenset({"call", "invoke", "run", "start", "trigger"})
-_CLEANUP = frozenset({"cleanup", "delete", "prune", "purge", "remove"})
-_DNS = frozenset({"dns", "dnscontrol", "domains", "octodns"})
-_AROUND_DNS = frozenset(
-    {"action", "apply", "custom", "deploy", "env", "infra", "infrastructure", "records", "sync", "update", "zones"}
-)
-_IMAGE_STORES = frozenset({"acr", "ecr", "gcr", "ghcr", "registry", "untagged"})
+_STARTING_VERBS = _LISTS.words("starting_verbs")
+_CLEANUP = _LISTS.words("cleanup")
+_DNS = _LISTS.words("dns")
+_AROUND_DNS = _LISTS.words("around_dns")
+_IMAGE_STORES = _LISTS.words("image_stores")
 _FOR_DEPLOYMENT = compile_lazily(r"(?i)[ _-]for[ _-]deploy\w*")
 _COPIED_BUILD = compile_lazily(r"(?i)^(?:copy|r?sync|transfer) (?:the )?build\b")
 _NO_CHANGE = compile_lazily(
@@ -73,9 +71,8 @@ _DEV_OPS = compile_lazily(r"(?i)dev[_-]?(?:sec[_-]?)?ops")
 _HASH = compile_lazily(r"\b[0-9a-f]{12,}\b")
 """A commit or digest. Its letters can form words such as `cd`."""
 _ENVIRONMENT_WORDS = frozenset({"env", "environment", "environments", "envs"})
-_PREPARATIONS = frozenset({"assemble", "build", "compile", "install", "test"})
-"""Work that a command such as `make build deploy` does before it deploys."""
-_COPIES = frozenset({"clone", "copy", "refresh", "restore", "seed", "sync"})
+_PREPARATIONS = _LISTS.words("preparations")
+_COPIES = _LISTS.words("copies")
 _CONJUNCTION = compile_lazily(r"(?i)(?<![a-z])(?:(?:and|or|then|after|with|without)(?![a-z])|(?=smoke))|[,&+/|]")
 _PRODUCTS = compile_lazily(
     r"(?i)^azure-dev$|\bstage=|^stage \d+(?=\W+\w)|dev[ _-]containers?|(?<=trigger)[. _-]dev\b|(?<=[a-z])\.dev\b(?![.-])"

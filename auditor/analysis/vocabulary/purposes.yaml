@@ -65,3 +65,27 @@ stems:
   push: PUSH
   release: RELEASE
   upload: UPLOAD
+
+# Words that name only documentation, also outside of GitHub Pages.
+documentation_sites: [apidocs, docs, documentation, javadoc, storybook, styleguide, typedoc]
+
+# Verbs with which the title of a step starts a deployment, as in "Trigger deployment".
+starting_verbs: [call, invoke, run, start, trigger]
+
+# Words that name a removal.
+cleanup: [cleanup, delete, prune, purge, remove]
+
+# Words in the name of an action that applies DNS records or domains.
+dns: [dns, dnscontrol, domains, octodns]
+
+# Other words that such a name can contain.
+around_dns: [action, apply, custom, deploy, env, infra, infrastructure, records, sync, update, zones]
+
+# Words that show that a cleanup removes images from a registry.
+image_stores: [acr, ecr, gcr, ghcr, registry, untagged]
+
+# Work that a command such as `make build deploy` does before it deploys.
+preparations: [assemble, build, compile, install, test]
+
+# Verbs that copy data from one stage to another.
+copies: [clone, copy, refresh, restore, seed, sync]

@@ -29,16 +29,14 @@ STAGE_WORDS = PRODUCTION_WORDS | OTHER_STAGE_WORDS
 DISTINCT_WORDS = _LISTS.words("distinct")
 _OTHER_ENVIRONMENTS = OTHER_STAGE_WORDS | _LISTS.words("rare")
 WHOLE_NAMES = _LISTS.words("whole_names")
-_READ_ONLY = frozenset(
-    {"plan", "planner", "read", "reader", "readonly", "ro", "view", "viewer", "audit", "auditor", "drift"}
-)
+_READ_ONLY = _LISTS.words("read_only")
 ACTIVITIES = _LISTS.words("activities") | WHOLE_NAMES
 _SERVICES = _LISTS.words("services")
-_SHARED = frozenset({"all", "base", "bases", "common", "components", "default", "global", "lib", "shared", "templates"})
+_SHARED = _LISTS.words("shared")
 _REGION = compile_lazily(
     r"(?i)\d+[a-z]?|(?:eu|us|uk|ap|emea|apac|latam|europe|asia|america|(?:north|south|east|west|central)+)\d*"
 )
-_FOR_BUILDS = frozenset({"base", "builder", "buildenv", "devcontainer", "runner", "toolchain", "tools"})
+_FOR_BUILDS = _LISTS.words("for_builds")
 _NEGATIONS = frozenset({"pre", "non", "no", "not"})
 _PLATFORM = compile_lazily(
     r"(?:kube-.*|.*-system|argocd|argo(?:-cd|-rollouts|-events)?|flux|kyverno|cert-manager|external-(?:dns|secrets)"
@@ -48,10 +46,7 @@ _PLATFORM = compile_lazily(
     r"|openshift(?:-.*)?|.*-operators?|olm|operator-lifecycle-manager|rook-ceph|cilium|metallb|local-path-storage)"
 )
 """Namespaces of components that clusters need, beside the applications."""
-ENVIRONMENT_PARENTS = frozenset(
-    {"overlays", "overlay", "environments", "environment", "envs", "env", "clusters", "stages"}
-)
-"""Names of folders that contain one folder for each environment."""
+ENVIRONMENT_PARENTS = _LISTS.words("environment_parents")
 
 
 @cache_by_text

@@ -29,7 +29,7 @@ rare: [
 # Words that name another environment only if they are the whole name. `perf-api` can be a product.
 whole_names: [ephemeral, perf, sbox, stag]
 
-# The remaining lists describe the words above.
+# The next three lists describe the words above.
 
 # Words without a second meaning. They count even in the name of a domain.
 distinct: [nonprod, preprd, preprod, preproduction, qa, staging, stg, uat]
@@ -39,3 +39,15 @@ services: [acc, acceptance, ci, demo, int, integration, playground, preview, pre
 
 # Words that also name an activity, as in "Test and deploy".
 activities: [acc, acceptance, ci, int, integration, review, test, testing, tests]
+
+# Words that show that a role or environment only reads production.
+read_only: [audit, auditor, drift, plan, planner, read, reader, readonly, ro, view, viewer]
+
+# Names of folders whose content all environments use.
+shared: [all, base, bases, common, components, default, global, lib, shared, templates]
+
+# Words in the name of an image for builds.
+for_builds: [base, buildenv, builder, devcontainer, runner, toolchain, tools]
+
+# Names of folders that contain one folder for each environment.
+environment_parents: [clusters, env, environment, environments, envs, overlay, overlays, stages]

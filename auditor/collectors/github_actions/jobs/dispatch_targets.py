@@ -26,7 +26,7 @@ from auditor.readers.text.references import mask_references
 def list_dispatch_targets(job: JobSigns, scope: Scope) -> Iterator[Touch]:
     """Yield a change for each dispatch whose job is declared, or whose names agree on a stage."""
     declaration = job.declaration(scope)
-    for dispatch in job.context.actions.dispatches:
+    for dispatch in job.actions.dispatches:
         stages = _list_stages(dispatch, job, scope)
         touch = Touch(
             verb="deploy", tool=dispatch.event, namespace="", environment="", cluster="", credential="", at=dispatch.at
@@ -34,7 +34,7 @@ def list_dispatch_targets(job: JobSigns, scope: Scope) -> Iterator[Touch]:
         is_named = stages == {"production"} and _is_deployment(dispatch, job)
         if declaration == "excluded" or (stages == {"other"} and not declaration):
             yield touch
-        elif is_named or (declaration and not job.context.actions.touches):
+        elif is_named or (declaration and not job.actions.touches):
             yield replace(
                 touch,
                 production="declared" if declaration else "named",
@@ -65,7 +65,7 @@ def _list_stages(dispatch: Dispatch, job: JobSigns, scope: Scope) -> set[str]:
 def _is_deployment(dispatch: Dispatch, job: JobSigns) -> bool:
     """Return whether the nearest name that shows a purpose is that of a deployment. Otherwise, an image shows this."""
     names = [dispatch.name, dispatch.repository.rpartition("/")[2], *job.clues(dispatch.at).titles, *job.telling_names]
-    if not job.is_releasing or job.context.actions.touches or job.is_for_documentation:
+    if not job.is_releasing or job.actions.touches or job.is_for_documentation:
         return False
     for name in (*names, *job.unexplained_pipeline_names):
         if names_other_work(name) or names_test_suite(name) or "deployed" in name.lower():

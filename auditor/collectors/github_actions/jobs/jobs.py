@@ -28,7 +28,6 @@ from auditor.analysis.steps.images.repository_images import PushedImages, add_re
 from auditor.analysis.steps.images.third_party_images import mark_third_party
 from auditor.analysis.steps.inputs.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.job_fields import Publication, action_fields, job_gap, remove_duplicates
-from auditor.analysis.vocabulary.purposes import stages_of_title
 from auditor.analysis.vocabulary.secrets import names_messages, only_reports
 from auditor.collectors.github_actions import PRODUCT
 from auditor.collectors.github_actions.calls.calls import call_facts, find_other_workflow
@@ -574,8 +573,7 @@ def _classify_publication(job: AnalyzedJob, pipeline: Pipeline, *, has_productio
         return "preview"
     if all(event.cause == "call" for event in pipeline.events):  # only a caller can start a release
         return "stage"
-    stages = {stage for name in job.signs.pipeline_names for stage in stages_of_title(name)}
-    if stages != {"other"} or not {"tag", "release"}.isdisjoint(job.signs.causes):
+    if job.signs.pipeline_stages != {"other"} or not {"tag", "release"}.isdisjoint(job.signs.causes):
         return "release"
     return "preview" if "pull_request" in job.signs.causes else "stage"
 

@@ -20,7 +20,7 @@ _PUBLISHES = compile_lazily(r"(?i)push|publish")
 def note_unexplained_login(job: JobSigns, node: JobNode) -> None:
     """Note that the last build command or script of a job may push an image, if nothing else explains its login at a
     registry. Tests log in to pull images."""
-    actions = job.context.actions
+    actions = job.actions
     uses_images = actions.builds or actions.publishes or actions.scans or actions.signs or actions.attests
     has_pulled = PULLED in actions.current or actions.fetched.containers
     is_explained = uses_images or has_pulled or actions.touches or actions.uploads or any(map(names_test, job.names))
