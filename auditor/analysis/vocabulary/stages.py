@@ -38,14 +38,8 @@ _REGION = compile_lazily(
 )
 _FOR_BUILDS = _LISTS.words("for_builds")
 _NEGATIONS = frozenset({"pre", "non", "no", "not"})
-_PLATFORM = compile_lazily(
-    r"(?:kube-.*|.*-system|argocd|argo(?:-cd|-rollouts|-events)?|flux|kyverno|cert-manager|external-(?:dns|secrets)"
-    r"|ingress(?:-nginx|-controller)?|nginx(?:-ingress)?|trivy|traefik|istio.*|linkerd.*|jaeger|logging|monitoring|observability|prometheus|grafana"
-    r"|amazon-cloudwatch|cluster-autoscaler|datadog|falco|goldilocks|karpenter|keda|metrics-server|signoz|vpa"
-    r"|loki|tekton-pipelines|vault|velero|loadtest|load-test"
-    r"|openshift(?:-.*)?|.*-operators?|olm|operator-lifecycle-manager|rook-ceph|cilium|metallb|local-path-storage)"
-)
-"""Namespaces of components that clusters need, beside the applications."""
+_COMPONENTS = _LISTS.words("components")
+_PREFIXES, _SUFFIXES = tuple(_LISTS.words("component_prefixes")), tuple(_LISTS.words("component_suffixes"))
 ENVIRONMENT_PARENTS = _LISTS.words("environment_parents")
 
 
@@ -141,7 +135,7 @@ def is_shared(name: str) -> bool:
 
 def is_platform_namespace(name: str) -> bool:
     """Return whether a namespace belongs to a component that clusters need, such as `cert-manager`."""
-    return _PLATFORM.fullmatch(name) is not None
+    return name in _COMPONENTS or name.startswith(_PREFIXES) or name.endswith(_SUFFIXES)
 
 
 def names_stage(name: str) -> bool:

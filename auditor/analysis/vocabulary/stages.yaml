@@ -40,6 +40,8 @@ services: [acc, acceptance, ci, demo, int, integration, playground, preview, pre
 # Words that also name an activity, as in "Test and deploy".
 activities: [acc, acceptance, ci, int, integration, review, test, testing, tests]
 
+# The remaining lists name no stage.
+
 # Words that show that a role or environment only reads production.
 read_only: [audit, auditor, drift, plan, planner, read, reader, readonly, ro, view, viewer]
 
@@ -51,3 +53,18 @@ for_builds: [base, buildenv, builder, devcontainer, runner, toolchain, tools]
 
 # Names of folders that contain one folder for each environment.
 environment_parents: [clusters, env, environment, environments, envs, overlay, overlays, stages]
+
+# Namespaces of components that clusters need, beside the applications.
+components: [
+  amazon-cloudwatch, argo, argo-cd, argo-events, argo-rollouts, argocd, cert-manager, cilium, cluster-autoscaler,
+  datadog, external-dns, external-secrets, falco, flux, goldilocks, grafana, ingress, ingress-controller,
+  ingress-nginx, jaeger, karpenter, keda, kyverno, load-test, loadtest, local-path-storage, logging, loki, metallb,
+  metrics-server, monitoring, nginx, nginx-ingress, observability, olm, openshift, operator-lifecycle-manager,
+  prometheus, rook-ceph, signoz, tekton-pipelines, traefik, trivy, vault, velero, vpa,
+]
+
+# Beginnings of such namespaces.
+component_prefixes: [istio, kube-, linkerd, openshift-]
+
+# Endings of such namespaces.
+component_suffixes: [-operator, -operators, -system]

@@ -39,6 +39,7 @@ from auditor.readers.shell.state import (
 )
 from auditor.readers.shell.tree import ShellError
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
 
 SHELLS = frozenset({"sh", "bash", "dash", "ash", "zsh", "ksh"})
@@ -51,23 +52,8 @@ MAX_LAUNCHER_ARGUMENTS = 20
 MAX_FILES = 5
 MAX_STARTED = 1000
 DECLARING = frozenset({"export", "local", "declare", "typeset", "readonly"})
-# Program that runs its arguments as a command -> its options that have a value.
-WRAPPERS: dict[str, frozenset[str]] = {
-    "sudo": frozenset({"-u", "-g", "-h", "-p"}),
-    "sshpass": frozenset({"-P", "-d", "-f", "-p"}),
-    "doas": frozenset({"-u"}),
-    "env": frozenset({"-u", "-C"}),
-    "timeout": frozenset({"-s", "-k", "--signal", "--kill-after"}),
-    "nice": frozenset({"-n"}),
-    "ionice": frozenset({"-c", "-n"}),
-    "stdbuf": frozenset({"-i", "-o", "-e"}),
-    "xvfb-run": frozenset({"-e", "-f", "-n", "-p", "-s", "-w", "--server-args"}),
-    "flock": frozenset({"-w", "-E", "-c"}),
-    **dict.fromkeys(
-        ("nohup", "time", "command", "exec", "setsid", "builtin", "unbuffer", "tini", "dumb-init", "cross-env"),
-        frozenset(),
-    ),
-}
+_LISTS = WordLists(__file__, "simple.yaml")
+WRAPPERS = {program: options.split() for program, options in _LISTS.mapping("wrappers").items()}
 PRINTED_LINE = compile_lazily(r"([A-Za-z_][\w-]*)=")
 _MAX_COMMANDS_FOR_INNER_RUNNER = 1000
 """After this number of commands, a runner that another one starts is unknown. This ends tasks that call themselves."""

@@ -141,6 +141,7 @@ def test_policies_have_the_same_words():
 def test_each_word_has_one_meaning():
     lists = load_table(ROOT / "auditor/analysis/vocabulary/stages.yaml")
     described = [word for name in ("distinct", "services", "activities") for word in lists.pop(name)]
-    words = [word for items in lists.values() for word in items]
+    other_names = {"read_only", "shared", "for_builds", "environment_parents", "components"}
+    words = [word for name, items in lists.items() if name not in other_names for word in items]
     assert len(words) == len(set(words))
     assert [word for word in described if not stages.names_other_environment(word)] == []

@@ -14,7 +14,7 @@ from auditor.collectors.github_actions.parsing import oversized
 from auditor.collectors.github_actions.values import certain_values, lookup
 from auditor.model.place import At
 from auditor.readers.shell import run
-from auditor.readers.shell.runners import makefile
+from auditor.readers.shell.runners.make_parsing import Makefile
 from auditor.readers.shell.state import Repository, Script, State
 from auditor.readers.text import recent_results
 
@@ -122,7 +122,7 @@ def test_a_script_and_a_makefile_are_evaluated_once_for_all_matrix_values(count_
     (tmp_path / "Makefile").write_text("a b c:\n\tpytest\n")
     matrix = "strategy: {matrix: {to: [a, b, c]}},"
     assert count_calls(PUSH + job("test", more=matrix, script="make a"), run.run) == 1
-    assert count_calls(PUSH + job("test", more=matrix, script="make ${{ matrix.to }}"), makefile._parse_makefile) == 1
+    assert count_calls(PUSH + job("test", more=matrix, script="make ${{ matrix.to }}"), Makefile.add_file) == 1
 
 
 @pytest.mark.parametrize(

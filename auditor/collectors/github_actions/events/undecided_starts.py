@@ -102,8 +102,7 @@ class _Outputs(Struct):
         if node.problem:
             return {"script"}
         inner = next((self.nodes[called] for called in node.called if called in self.nodes), node)
-        trigger = inner.workflow.trigger("workflow_call") if inner is not node else None
-        outputs = trigger.outputs if trigger is not None else node.job.outputs
+        outputs = node.job.outputs if inner is node else inner.workflow.outputs
         return self._find_origins(outputs[name].text, inner, level) if name in outputs else set()
 
     def _classify_step(self, step: Step, node: JobNode, level: int) -> str:

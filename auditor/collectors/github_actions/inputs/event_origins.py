@@ -185,8 +185,7 @@ def _reports_release(text: str, caller: JobNode | None, nodes: Mapping[str, JobN
     node = nodes.get(f"{caller.id}/{match[1]}" if caller else match[1]) if match else None
     if match is None or node is None:
         return False
-    trigger = nodes[node.called[0]].workflow.trigger("workflow_call") if node.called else None
-    value = (trigger or node.job).outputs.get(match[2])
+    value = (nodes[node.called[0]].workflow if node.called else node.job).outputs.get(match[2])
     return value is not None and bool(_RELEASED.fullmatch(value.text) or _reports_release(value.text, node, nodes))
 
 

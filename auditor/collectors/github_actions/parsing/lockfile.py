@@ -5,7 +5,7 @@ It covers only the workflows that it lists. It does not pin called workflows.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 
 from msgspec import Struct
 
@@ -14,26 +14,6 @@ from auditor.readers.text.files import Unreadable
 from auditor.readers.text.yaml import TextError, parse
 
 NAME = "actions.lock"
-
-
-class LockedActions(Mapping[str, str]):
-    """The commit of each action. Keys are references as in `uses`.
-
-    The lockfile contains repositories in lower case and without folders, so `GitHub/codeql-action/init@v4` has the
-    commit of `github/codeql-action@v4`.
-    """
-
-    def __init__(self, commits: Mapping[str, str]) -> None:
-        self._commits = {_normalize(uses): commit for uses, commit in commits.items()}
-
-    def __getitem__(self, uses: str) -> str:
-        return self._commits[_normalize(uses)]
-
-    def __iter__(self) -> Iterator[str]:
-        return iter(self._commits)
-
-    def __len__(self) -> int:
-        return len(self._commits)
 
 
 class Lockfile(Struct, frozen=True):
@@ -45,9 +25,8 @@ class Lockfile(Struct, frozen=True):
     """Reference of an action -> its full commit SHA."""
 
     def locked_actions(self, path: str) -> Mapping[str, str]:
-        """Return the commits of the actions of a workflow. It is empty for a workflow that is not listed."""
-        references = self.workflows.get(path, [])
-        return LockedActions({uses: self.commits[uses] for uses in references if uses in self.commits})
+        """Return the commits of the actions of a workflow by `lock_key`. It is empty for a workflow that is not listed."""
+        return {lock_key(uses): self.commits[uses] for uses in self.workflows.get(path, []) if uses in self.commits}
 
 
 def parse_lockfile(document: Document) -> Lockfile:
@@ -63,6 +42,8 @@ def parse_lockfile(document: Document) -> Lockfile:
     return Lockfile(workflows, {uses: commit.rpartition("-")[2] for uses, commit in commits.items() if commit})
 
 
-def _normalize(uses: str) -> str:
+def lock_key(uses: str) -> str:
+    """Return the reference to an action as the lockfile contains it: in lowercase and without folders.
+    `GitHub/codeql-action/init@v4` has the commit of `github/codeql-action@v4`."""
     name, _, reference = uses.partition("@")
     return f"{'/'.join(name.split('/')[:2]).lower()}@{reference}"

@@ -40,7 +40,7 @@ class WorkflowFiles(Struct):
     lockfile: Lockfile | None = None
 
     def locked_actions(self, path: str) -> Mapping[str, str]:
-        """Return the commits to which the lockfile pins the actions of a workflow, by their reference in `uses`."""
+        """Return the commits to which the lockfile pins the actions of a workflow, by `lock_key`."""
         return self.lockfile.locked_actions(path) if self.lockfile is not None else {}
 
 

@@ -56,6 +56,7 @@ from auditor.collectors.github_actions.known_actions.image_tags import (
 from auditor.collectors.github_actions.known_actions.similar_images import record_similar_build, record_similar_copy
 from auditor.collectors.github_actions.known_actions.step import ActionStep, Start
 from auditor.collectors.github_actions.parsing.actions import MAX_LEVELS
+from auditor.collectors.github_actions.parsing.lockfile import lock_key
 from auditor.collectors.github_actions.parsing.workflow import (
     DEFAULT_REF,
     Action,
@@ -488,7 +489,7 @@ class StepReader(Struct, kw_only=True):
                 return
         else:
             name, _, reference = uses.text.partition("@")
-            self._add_image(referenced_code(uses, "action", self.locked.get(uses.text, "")))
+            self._add_image(referenced_code(uses, "action", self.locked.get(lock_key(uses.text), "")))
         if (inline := _find_inline_powershell(step, uses)) and not is_declared:
             self.value_inputs.run_action(step, uses, lookup)
             self._run_script(replace(step, shell=Text("pwsh {0}", step.at)), inline, lookup)
@@ -539,7 +540,7 @@ class StepReader(Struct, kw_only=True):
         """Evaluate an action of another repository: its steps if it is a composite action that can be read, otherwise
         its known effects. Return how to make it readable, "" if this does not help."""
         hint, definition = "", None
-        reference = f"{uses.text.partition('@')[0]}@{self.locked.get(uses.text) or action.reference}"
+        reference = f"{uses.text.partition('@')[0]}@{self.locked.get(lock_key(uses.text)) or action.reference}"
         try:
             if level < MAX_LEVELS and not uses.text.startswith("docker://"):
                 definition = other_actions.read_composite_action(reference, step, action, lookup, self.files.others)

@@ -32,16 +32,7 @@ _RUN = frozenset({"run", "run-script"})
 _NPM_SCRIPTS = {"t": "test", "test": "test", "tst": "test", "start": "start", "stop": "stop"}
 _AFTER_UPLOAD = ("publish", "postpublish")
 """Their checks cannot prevent the upload, so they count as optional."""
-_HOOKS = {
-    "publish": ("prepublishOnly", "prepack", "prepare", "postpack", *_AFTER_UPLOAD),
-    "version": ("preversion", "version", "postversion"),
-    "install": ("preinstall", "install", "postinstall", "prepare"),
-}
-_VERBS = {
-    **dict.fromkeys(("npm publish", "pnpm publish", "yarn publish"), "publish"),
-    **dict.fromkeys(("npm ci", "npm i", "npm install", "pnpm i", "pnpm install", "yarn", "yarn install"), "install"),
-    "npm version": "version",
-}
+_HOOKS, _VERBS = _LISTS.mapping("hooks"), _LISTS.mapping("events")
 _WITHOUT_HOOKS = frozenset({"--global", "--ignore-scripts", "--lockfile-only", "--package-lock-only", "-g"})
 _PLACEHOLDER = compile_lazily(r"(?<!\$)\{[\d@*%]")
 _ALL_PACKAGES = frozenset({"--recursive", "--workspaces", "--ws", "-r", "-ws"})
@@ -101,7 +92,7 @@ def _read_hooks(call: Call, verb: str) -> list[Task] | None:
     tasks = [
         Task(package.locate(key, text), package.folder, is_optional=key in _AFTER_UPLOAD or verb == "install")
         for package in _find_packages(call, folder, options) or ()
-        for key in _HOOKS[verb]
+        for key in _HOOKS[verb].split()
         if isinstance(text := package.scripts.get(key), str)
     ]
     return tasks if 0 < len(tasks) <= MAX_TASKS else None

@@ -64,3 +64,23 @@ bun_builtins:
   - test
   - update
   - x
+
+# Command -> the event whose scripts it runs.
+events:
+  npm ci: install
+  npm i: install
+  npm install: install
+  npm publish: publish
+  npm version: version
+  pnpm i: install
+  pnpm install: install
+  pnpm publish: publish
+  yarn: install
+  yarn install: install
+  yarn publish: publish
+
+# Event -> its scripts, in the order in which they run.
+hooks:
+  install: preinstall install postinstall prepare
+  publish: prepublishOnly prepack prepare postpack publish postpublish
+  version: preversion version postversion

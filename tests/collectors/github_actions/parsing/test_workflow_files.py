@@ -6,6 +6,7 @@ import pytest
 
 from auditor.collect.discover import DiscoveryResult, sources
 from auditor.collectors.github_actions import repository_folder
+from auditor.collectors.github_actions.parsing.lockfile import lock_key
 from auditor.collectors.github_actions.parsing.workflow_files import MAX_BYTES, read_workflows
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
@@ -160,10 +161,10 @@ def test_the_lockfile_pins_the_actions_of_listed_workflows(read):
     """Folders in a repository share a commit. A workflow that is not listed is not locked."""
     files = read(**{"a.yml": WORKFLOW, "b.yml": WORKFLOW, "actions.lock": LOCKFILE})
     locked = files.locked_actions(f"{FOLDER}/a.yml")
-    assert locked.get("GitHub/codeql-action/init@v4") == "33d7b85da1a04171e211befe2c739303b9a4c066"
-    assert [locked.get(uses) for uses in ("github/codeql-action@V4", "actions/checkout@v7", "my-org/missing@v1")] == [
-        None
-    ] * 3
+    assert locked.get(lock_key("GitHub/codeql-action/init@v4")) == "33d7b85da1a04171e211befe2c739303b9a4c066"
+    assert [
+        locked.get(lock_key(uses)) for uses in ("github/codeql-action@V4", "actions/checkout@v7", "my-org/missing@v1")
+    ] == [None] * 3
     assert dict(files.locked_actions(f"{FOLDER}/b.yml")) == {}
 
 
