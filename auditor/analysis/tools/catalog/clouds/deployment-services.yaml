@@ -1,6 +1,7 @@
 # Services that deploy an uploaded artifact later
 actions:
-  guardian/actions-riff-raff, govuk-one-login/devplatform-upload-action: {hook: delegating.start_deployer}
+  guardian/actions-riff-raff: {hook: delegating.start_deployer, disabled_by: dryRun=true}
+  govuk-one-login/devplatform-upload-action: {hook: delegating.start_deployer}
 action_examples:
   - uses: guardian/actions-riff-raff@v4
     with:
@@ -10,7 +11,7 @@ action_examples:
       configPath: riff-raff.yaml
       contentDirectories: "shop: [dist]"
     effects:
-      touches: [{verb: deploy, credential: SHOP_KEY}]
+      touches: null  # the service decides whether and where the artifact is deployed
       unread: [{message: "shop may be deployed elsewhere, by `actions-riff-raff`"}]
   - uses: govuk-one-login/devplatform-upload-action@v3
     with: {artifact-bucket-name: artifacts, signing-profile-name: ci}
