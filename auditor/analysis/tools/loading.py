@@ -36,6 +36,7 @@ class Tool:
         self.commands = sorted(commands, key=lambda each: (each[0] == ["*"], -len(each[0]), each[0].count("*")))
         """The words and rows of each subcommand, in the order of precedence."""
         self.actions = {key.lower(): rules for key, rules in _list_rules(description.actions, _EMPTY)}
+        self.plugins = dict(_list_rules(description.plugins, _EMPTY))
         self.unlisted = replace(description.defaults, effect="unknown", runs="")
         """The row for other subcommands."""
         self.is_evaluated = bool(description.hook) or any(rule.is_described for _, rules in commands for rule in rules)
@@ -108,6 +109,11 @@ def _load_catalog() -> _Catalog:
         texts[path.rpartition("/")[2].removesuffix(".yaml")] = text
     documents: Any = prepare(__file__, texts, lambda: {name: parse_table(text) for name, text in texts.items()})
     return _Catalog(documents)
+
+
+def load_tool(name: str) -> Tool:
+    """Return a built-in tool by the name of its file."""
+    return _load_catalog().load(name)
 
 
 def find_program(program: str) -> Tool | None:

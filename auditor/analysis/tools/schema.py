@@ -146,6 +146,8 @@ class Description(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True,
     actions: dict[str, Rows] = {}
     """Actions or called workflows as `OWNER/NAME[/PATH]`, separated by commas -> their effect. `OWNER/NAME/*` and
     `OWNER/*` stand for several."""
+    plugins: dict[str, Rows] = {}
+    """Built-in tools only: plugins of a CI system, separated by commas -> their effect."""
     hook: str = ""
     """Built-in tools only: `MODULE.FUNCTION` that records all commands of the programs."""
     traits: list[Trait] = []

@@ -24,6 +24,7 @@ BUILT_IN_KEYS = frozenset(
         "action_examples",
         "key_platform",
         "lists",
+        "plugins",
         "renamed",
         "traits",
         *(name for name in Rule.__struct_fields__ if name.endswith("hook")),

@@ -19,6 +19,7 @@ from auditor.collectors.gocdnext.pipeline import (
     Notification,
     Output,
     Service,
+    text_of,
 )
 from auditor.model.place import At
 from auditor.readers.text.located import Text, key_position, position_of
@@ -76,9 +77,6 @@ def build_job(name: str, at: At, node: Node, version: Version) -> Job:
     if (parallel := entries.get("parallel")) is not None:
         result.matrix = _build_matrix(parallel.get("matrix"))
         result.parallel = None if parallel.is_null else position_of(parallel)
-    if (docker := entries.get("docker")) is not None:
-        result.docker = bool(scalars.boolean(docker) or scalars.lenient_boolean(docker))
-        result.docker_at = position_of(docker)
     gate, marker = non_null(entries.get("approval")), non_null(entries.get("deploy"))
     if gate is not None:
         result.approval = build_approval(gate, key_position(node, "approval"))
@@ -111,7 +109,8 @@ def build_approval(node: Node, at: At) -> Approval:
     return approval
 
 
-def _non_null_items(node: Node | None) -> list[Node]:
+def non_null_items(node: Node | None) -> list[Node]:
+    """Return the items of a list that are not null."""
     return [item for item in node.children() if not item.is_null] if node is not None else []
 
 
@@ -133,22 +132,14 @@ def _build_needs_artifact(node: Node) -> NeedsArtifact:
 
 
 def _build_artifacts(node: Node) -> Artifacts:
-    if node.items is not None:
-        return Artifacts("on_success", position_of(node))
-    when = read_text(node.get("when"))
-    moment = when.text.strip() if when is not None else ""
-    return Artifacts(moment or "on_success", position_of(node))
+    return Artifacts(node.text_at("when").strip() or "on_success", position_of(node))
 
 
 def _build_matrix(node: Node | None) -> dict[str, list[Text]] | None:
     """Merge the dimensions of all entries, as gocdnext does. Return None without a matrix."""
-    entries = (
-        node.items
-        if node is not None and node.items is not None
-        else [node]
-        if node is not None and node.entries
-        else []
-    )
+    if node is None:
+        return None
+    entries = [node] if node.entries else list(node.children())
     folded: dict[str, list[Text]] = {}
     for entry in entries:
         for dimension, values in entry.pairs():
@@ -156,9 +147,7 @@ def _build_matrix(node: Node | None) -> dict[str, list[Text]] | None:
     return folded if entries else None
 
 
-def _build_outputs(node: Node | None) -> dict[str, Output]:
-    if node is None:
-        return {}
+def _build_outputs(node: Node) -> dict[str, Output]:
     outputs: dict[str, Output] = {}
     for alias, value in node.pairs():
         env = read_text(value if value.kind == "scalar" else value.get("env"))
@@ -170,22 +159,12 @@ def _build_outputs(node: Node | None) -> dict[str, Output]:
 
 def _build_id_tokens(node: Node, version: Version) -> list[IdToken]:
     id_tokens = []
-    tokens = node.get("id_tokens")
-    if tokens is not None:
-        id_tokens += [
-            IdToken(name, _read_audiences(value.get("aud")), key_position(tokens, name))
-            for name, value in tokens.pairs()
-        ]
-    oidc = non_null(node.get("oidc"))
-    if oidc is not None:
-        id_tokens.append(
-            IdToken(
-                "",
-                tuple(read_texts(oidc.get("audience"))),
-                key_position(node, "oidc"),
-                honoured=version == "documented",
-            )
-        )
+    if (tokens := node.get("id_tokens")) is not None:
+        for name, value in tokens.pairs():
+            id_tokens.append(IdToken(name, _read_audiences(value.get("aud")), key_position(tokens, name)))
+    if (oidc := non_null(node.get("oidc"))) is not None:
+        audiences = tuple(read_texts(oidc.get("audience")))
+        id_tokens.append(IdToken("", audiences, key_position(node, "oidc"), honoured=version == "documented"))
     return id_tokens
 
 
@@ -207,8 +186,8 @@ def _build_deploy(node: Node, at: At) -> Deploy:
     )
 
 
-def _read_environment(node: Node | None) -> Text | None:
-    if node is not None and node.entries is not None:
+def _read_environment(node: Node) -> Text | None:
+    if node.entries is not None:
         return read_text(node.get("name"))  # gocdnext rejects this form
     return read_text(node)
 
@@ -218,11 +197,7 @@ def build_material(node: Node) -> Material | None:
     for kind in ("git", "upstream", "cron"):
         part = non_null(node.get(kind))
         if part is not None:
-            fields = {
-                key: Text(value.text, position_of(value))
-                for key, value in part.pairs()
-                if value.kind == "scalar" and not value.is_null
-            }
+            fields = {key: text for key, value in part.pairs() if (text := read_text(value)) is not None}
             return Material(kind, position_of(node), fields, tuple(read_texts(part.get("on"))))
     manual = node.get("manual")
     return Material("manual", position_of(node), {}) if manual is not None and scalars.lenient_boolean(manual) else None
@@ -240,12 +215,9 @@ def build_notification(node: Node) -> Notification:
 
 def build_service(node: Node, name: str = "") -> Service:
     """Build a service. Without a name, it is named after its image."""
-    image, name_node = read_text(node.get("image")), read_text(node.get("name"))
-    label = (name_node.text.strip() if name_node is not None else "") or name
-    if not label and image is not None:
-        basename = image.text.rsplit("/", 1)[-1]
-        label = basename.split(":", 1)[0].strip()
-    return Service(label, image)
+    image = read_text(node.get("image"))
+    default = text_of(image).rsplit("/", 1)[-1].split(":", 1)[0].strip()
+    return Service(node.text_at("name").strip() or name or default, image)
 
 
 _JOB_FIELDS: dict[str, tuple[str, Callable[[Node], Any]]] = {
@@ -256,12 +228,12 @@ _JOB_FIELDS: dict[str, tuple[str, Callable[[Node], Any]]] = {
     "variables": ("variables", read_text_map),
     "settings": ("settings", lambda node: None if node.is_null else read_text_map(node)),
     "secrets": ("secrets", _read_secret_names),
-    "needs_artifacts": ("needs_artifacts", lambda node: list(map(_build_needs_artifact, _non_null_items(node)))),
+    "needs_artifacts": ("needs_artifacts", lambda node: list(map(_build_needs_artifact, non_null_items(node)))),
     "artifacts": ("artifacts", lambda node: None if node.is_null else _build_artifacts(node)),
-    "cache": ("cache", _non_null_items),
+    "cache": ("cache", non_null_items),
     "agent": ("profile", lambda node: read_text(node.get("profile"))),
     "outputs": ("outputs", _build_outputs),
-    "retry": ("retry", lambda node: scalars.lenient_integer(node) or 0),
+    "docker": ("docker", lambda node: bool(scalars.lenient_boolean(node))),
     "environment": ("environment", _read_environment),
 }
 """Key of a job -> its field, and the function that reads the value."""

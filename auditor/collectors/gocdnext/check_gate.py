@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from auditor.collectors.gocdnext import Version, scalars
-from auditor.collectors.gocdnext.pipeline import Job
+from auditor.collectors.gocdnext.pipeline import Job, text_of
 from auditor.model.place import At
 from auditor.readers.text.located import Diagnostic
 from auditor.readers.text.regex import compile_lazily
@@ -65,8 +65,8 @@ def _list_executable_keys(job: Job) -> list[str]:
     """Return the keys of the job that would run or deploy something, which an approval gate cannot have."""
     is_set = {
         "script": bool(job.script),
-        "uses": bool(job.uses and job.uses.text),
-        "image": bool(job.image and job.image.text),
+        "uses": bool(text_of(job.uses)),
+        "image": bool(text_of(job.image)),
         "settings": job.settings is not None,
         "artifacts": job.artifacts is not None,
         "needs_artifacts": bool(job.needs_artifacts),
@@ -74,7 +74,7 @@ def _list_executable_keys(job: Job) -> list[str]:
         "docker": job.docker,
         "id_tokens": any(token.name for token in job.id_tokens),
         "deploy": job.deploy is not None,
-        "cluster": bool(job.cluster and job.cluster.text),
+        "cluster": bool(text_of(job.cluster)),
         "environment": "environment" in job.own_nodes,
         "parallel": job.parallel is not None,
     }

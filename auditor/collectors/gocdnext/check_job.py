@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 
 from auditor.collectors.gocdnext import Version, scalars
-from auditor.collectors.gocdnext.build import non_null, read_texts
+from auditor.collectors.gocdnext.build import non_null, non_null_items, read_texts
 from auditor.collectors.gocdnext.check_gate import check_gate
-from auditor.collectors.gocdnext.pipeline import Job, Pipeline
+from auditor.collectors.gocdnext.pipeline import Job, Pipeline, text_of
 from auditor.model.place import At
 from auditor.readers.text.located import Diagnostic, Text, position_of
 from auditor.readers.text.regex import compile_lazily
@@ -63,13 +63,10 @@ def check(job: Job, pipeline: Pipeline, version: Version) -> list[Diagnostic]:
     _check_deploy(checker, merged_nodes.get("deploy"))
     _check_environment(checker, merged_nodes.get("environment"))
     _check_matrix(checker)
-    for name, reason in (
-        ("rules", "is not supported"),
-        ("when", "is supported only in a pipeline, not in a job"),
-    ):
-        node = non_null(merged_nodes.get(name))
-        if node is not None and (name == "when" or any(not item.is_null for item in node.children())):
-            checker.refuse("not-implemented", f"`{name}` {reason}", position_of(node))
+    if (rules := merged_nodes.get("rules")) is not None and non_null_items(rules):
+        checker.refuse("not-implemented", "`rules` is not supported", position_of(rules))
+    if (when := non_null(merged_nodes.get("when"))) is not None:
+        checker.refuse("not-implemented", "`when` is supported only in a pipeline, not in a job", position_of(when))
     return checker.diagnostics
 
 
@@ -82,12 +79,7 @@ def _check_cluster(checker: _JobChecker) -> None:
     kubeconfig = job.inputs.get("kubeconfig")
     if kubeconfig is not None and kubeconfig.text:
         checker.refuse("conflict", "`cluster` and `with.kubeconfig` cannot be used together", kubeconfig.at)
-    names = {
-        *job.variables,
-        *(secret.text for secret in job.secrets),
-        *(token.name for token in job.id_tokens),
-        *(job.matrix or {}),
-    }
+    names = {*job.variables, *job.secret_names, *(token.name for token in job.id_tokens), *(job.matrix or {})}
     if CLUSTER_VARIABLE in names:
         checker.refuse("conflict", f"the name {CLUSTER_VARIABLE} is reserved for `cluster`", job.cluster.at)
 
@@ -167,7 +159,7 @@ def _check_id_tokens(checker: _JobChecker) -> None:
     tokens = [token for token in job.id_tokens if token.name]
     if len(tokens) > _MAX_TOKENS:
         checker.refuse("too-many", f"more than {_MAX_TOKENS} entries in `id_tokens`", checker.key_position("id_tokens"))
-    taken = {*job.variables, *checker.pipeline.variables, *(secret.text for secret in job.secrets)}
+    taken = {*job.variables, *checker.pipeline.variables, *job.secret_names}
     for token in tokens:
         if not VARIABLE.fullmatch(token.name) or token.name.upper().startswith(_RESERVED_PREFIXES):
             checker.refuse("invalid-name", f'"{clip(token.name)}" is not a valid ID token name', token.at)
@@ -185,7 +177,7 @@ def _check_plugin(checker: _JobChecker) -> None:
         return
     if job.script:
         checker.refuse("conflict", "`uses` and `script` cannot be used together", job.uses.at)
-    if job.image is not None and job.image.text:
+    if text_of(job.image):
         checker.refuse("conflict", "`uses` and `image` cannot be used together", job.uses.at)
     reference = job.uses.text.strip()
     base, at, suffix = reference.partition("@")
@@ -199,7 +191,7 @@ def _check_deploy(checker: _JobChecker, node: Node | None) -> None:
         return
     if not job.is_executable:
         checker.refuse("not-executable", "`deploy` requires a job that runs a script or a plugin", deploy.at)
-    environment = deploy.environment.text.strip() if deploy.environment is not None else ""
+    environment = text_of(deploy.environment).strip()
     if not ENVIRONMENT.fullmatch(environment):
         checker.refuse(
             "invalid-value",
@@ -225,7 +217,7 @@ def _check_deploy(checker: _JobChecker, node: Node | None) -> None:
 def _check_deploy_text(checker: _JobChecker, name: str, value: Text | None) -> None:
     """Check the references in `deploy.version` or `deploy.revision`. gocdnext displays these texts, so they must not
     contain secrets."""
-    rest = value.text if value is not None else ""
+    rest = text_of(value)
     while value is not None and "${{" in rest:
         body, close, rest = rest.partition("${{")[2].partition("}}")
         if close and "}" not in body and not _ALLOWED_REFERENCE.fullmatch(body.strip()):
@@ -250,11 +242,7 @@ def _check_environment(checker: _JobChecker, node: Node | None) -> None:
         checker.refuse(
             "invalid-value", f'"{clip(node.text.strip())}" is not a valid environment name', position_of(node)
         )
-    elif (
-        job.deploy is not None
-        and job.deploy.environment is not None
-        and job.deploy.environment.text.strip() != node.text.strip()
-    ):
+    elif job.deploy is not None and job.deploy.environment is not None and job.marked_environment != node.text.strip():
         checker.refuse("conflict", "`environment` and `deploy.environment` differ", position_of(node))
 
 
@@ -262,12 +250,7 @@ def _check_matrix(checker: _JobChecker) -> None:
     job = checker.job
     if job.parallel is None or job.matrix is None:
         return
-    taken = {
-        *checker.pipeline.variables,
-        *job.variables,
-        *(secret.text for secret in job.secrets),
-        *(token.name for token in job.id_tokens),
-    }
+    taken = {*checker.pipeline.variables, *job.variables, *job.secret_names, *(token.name for token in job.id_tokens)}
     if not job.matrix:
         checker.refuse("invalid-value", "the matrix is empty", job.parallel)
     for dimension, values in job.matrix.items():

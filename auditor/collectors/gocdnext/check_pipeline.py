@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from auditor.collectors.gocdnext import scalars
-from auditor.collectors.gocdnext.build import build_material, build_service, non_null, read_texts
+from auditor.collectors.gocdnext.build import build_material, build_service, non_null, non_null_items, read_texts
 from auditor.collectors.gocdnext.graph import JobOrder
-from auditor.collectors.gocdnext.pipeline import Pipeline
+from auditor.collectors.gocdnext.pipeline import Pipeline, text_of
 from auditor.model.place import At
 from auditor.readers.text.located import Diagnostic, Text, position_of
 from auditor.readers.text.regex import compile_lazily
@@ -120,21 +120,19 @@ def _check_materials(root: Node, pipeline: Pipeline) -> Iterator[Diagnostic]:
 
 
 def _check_services(services: Node | None) -> Iterator[Diagnostic]:
-    nodes = [node for node in services.children() if not node.is_null] if services is not None else []
-    for node in nodes:
-        image = node.get("image")
-        if image is None or not image.text.strip():
+    for node in non_null_items(services):
+        if not node.raw_text_at("image").strip():
             yield Diagnostic("missing-key", "a service requires `image`", position_of(node))
         elif not build_service(node).name:
             yield Diagnostic("missing-key", "a service with this image requires `name`", position_of(node))
         selectors, tolerations = node.get("node_selector"), node.get("tolerations")
-        pairs = list(selectors.pairs()) if selectors is not None else []
+        pairs = list(node.pairs("node_selector"))
         if len(pairs) > _MAX_SELECTORS and selectors is not None:
             yield Diagnostic("too-many", f"more than {_MAX_SELECTORS} node selectors", position_of(selectors))
         for key, value in pairs:
             if not _LABEL_KEY.fullmatch(key) or not _LABEL_VALUE.fullmatch(value.text):
                 yield Diagnostic("invalid-value", f'"{clip(key)}" is not a valid node selector', position_of(value))
-        entries = [item for item in tolerations.children() if not item.is_null] if tolerations is not None else []
+        entries = non_null_items(tolerations)
         if len(entries) > _MAX_SELECTORS and tolerations is not None:
             yield Diagnostic("too-many", f"more than {_MAX_SELECTORS} tolerations", position_of(tolerations))
         yield from (
@@ -146,12 +144,7 @@ def _check_services(services: Node | None) -> Iterator[Diagnostic]:
 
 def _find_toleration_error(node: Node) -> str:
     """Return why gocdnext rejects a toleration, or "" if it is valid."""
-
-    def part(name: str) -> str:
-        value = non_null(node.get(name))
-        return value.text if value is not None else ""
-
-    key, operator, value, effect = part("key"), part("operator"), part("value"), part("effect")
+    key, operator, value, effect = map(node.text_at, ("key", "operator", "value", "effect"))
     if operator not in {"", "Equal", "Exists"} or effect not in {"", "NoSchedule", "PreferNoSchedule", "NoExecute"}:
         return "a toleration has an invalid operator or effect"
     if operator == "Exists" and value:
@@ -176,7 +169,7 @@ def _check_notifications(pipeline: Pipeline) -> Iterator[Diagnostic]:
             yield Diagnostic(
                 "invalid-value", f"`on` of a notification must be one of {', '.join(NOTIFICATION_EVENTS)}", at
             )
-        if notification.uses is None or not notification.uses.text.strip():
+        if not text_of(notification.uses).strip():
             yield Diagnostic("missing-key", "a notification requires `uses`", notification.at)
 
 
@@ -186,7 +179,7 @@ def _check_order(pipeline: Pipeline) -> Iterator[Diagnostic]:
     earlier, may_have_cycle = set[str](), False  # a cycle has a job that needs a later one in the file
     for job in pipeline.jobs.values():
         earlier.add(job.name)
-        stage_name = job.stage.text if job.stage is not None else ""
+        stage_name = text_of(job.stage)
         if stage_name not in position:
             at: At = job.stage.at if job.stage is not None else job.at
             problem = (

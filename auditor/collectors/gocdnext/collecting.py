@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterator
+from functools import partial
 from pathlib import Path
 
 from msgspec import UNSET
@@ -18,7 +19,7 @@ from auditor.collectors.gocdnext.context import PipelineContext
 from auditor.collectors.gocdnext.files import PipelineFiles
 from auditor.collectors.gocdnext.gates import gate_facts
 from auditor.collectors.gocdnext.jobs import analyze_jobs, job_facts
-from auditor.collectors.gocdnext.pipeline import Pipeline, PipelineFile, Start
+from auditor.collectors.gocdnext.pipeline import Pipeline, PipelineFile, Start, text_of
 from auditor.collectors.gocdnext.pipeline_files import MAX_FILES
 from auditor.collectors.gocdnext.plugins import parse_identity
 from auditor.evidence.context import CollectContext
@@ -82,15 +83,8 @@ def _collect_folder(
     roots_of_values = tuple(dict.fromkeys((pipeline_files.root, repository.root)))
     analyzed: list[tuple[PipelineContext, dict[str, JobSigns]]] = []
     for document, file in pipeline_files.parsed:
-        locate, file_id = _locator(document), context.fact_id(pipeline_files.root / file.path)
-        yield from _file_facts(
-            file,
-            file_id,
-            identities.get(file.path, ""),
-            document,
-            locate,
-            folder_problem,
-        )
+        locate, file_id = partial(files.locate_in, document), context.fact_id(pipeline_files.root / file.path)
+        yield from _file_facts(file, file_id, identities.get(file.path, ""), document, folder_problem)
         if file.pipeline is None:
             continue
         pipeline_context = PipelineContext(
@@ -140,29 +134,15 @@ def _ignored_file_facts(
         )
 
 
-def _locator(document: Document) -> Callable[[At], At]:
-    """Return a function that converts a position in the file to a location of the evidence."""
-
-    def locate(position: At) -> At:
-        return At(source=document.source, line=position.line, column=position.column, pointer=position.pointer)
-
-    return locate
-
-
 def _file_facts(
-    file: PipelineFile,
-    identity: str,
-    pipeline: str,
-    document: Document,
-    locate: Callable[[At], At],
-    folder_problem: str,
+    file: PipelineFile, identity: str, pipeline: str, document: Document, folder_problem: str
 ) -> Iterator[tuple[str, Fact] | Gap]:
     """Yield the fact of a pipeline file, with its gaps. `folder_problem`: why gocdnext rejects all files in the folder,
     or ""."""
 
     def remarks(diagnostics: list[Diagnostic], field: str) -> list[Remark] | None:
         remarks_of_field = [
-            Remark(message=entry.message, cause=_CAUSES.get(entry.code, UNSET), at=locate(entry.at))
+            Remark(message=entry.message, cause=_CAUSES.get(entry.code, UNSET), at=files.locate_in(document, entry.at))
             for entry in diagnostics
         ]
         return None if not remarks_of_field and field in file.incomplete_fields else remarks_of_field
@@ -247,7 +227,7 @@ def _pipeline_facts(pipeline_context: PipelineContext, jobs: dict[str, JobSigns]
     yield from job_facts(pipeline_context, jobs)
     for job in pipeline.jobs.values():
         if job.approval is not None:
-            yield from gate_facts(job, f"{identity}/{job.name}", identity, pipeline, pipeline_context.version, locate)
+            yield from gate_facts(job, job.approval, pipeline_context)
 
 
 def build_start(start: Start, locate: Callable[[At], At], *, known: bool = True) -> facts.Start:
@@ -264,7 +244,7 @@ def build_start(start: Start, locate: Callable[[At], At], *, known: bool = True)
 def _build_notifications(pipeline: Pipeline, locate: Callable[[At], At]) -> list[facts.Notification]:
     return [
         facts.Notification(
-            on=notification.on.text.strip() if notification.on is not None else "",
+            on=text_of(notification.on).strip(),
             plugin=parse_identity(notification.uses.text).name if notification.uses is not None else "",
             at=locate(notification.at),
         )

@@ -12,7 +12,7 @@ from auditor.analysis.steps.context import Actions, Artifacts, Checkout, JobCont
 from auditor.analysis.steps.files.workspace import Workspace
 from auditor.collectors.gocdnext import Version, expressions
 from auditor.collectors.gocdnext.graph import JobOrder
-from auditor.collectors.gocdnext.pipeline import Job, Pipeline
+from auditor.collectors.gocdnext.pipeline import Job, Pipeline, text_of
 from auditor.model.configuration import Scope
 from auditor.model.place import At
 from auditor.readers.shell.constants import OPEN
@@ -113,8 +113,7 @@ def job_variables(pipeline: Pipeline, job: Job) -> dict[str, tuple[str, ...]]:
 def job_context(job: Job, pipeline_context: PipelineContext, done: Mapping[str, Actions]) -> JobContext:
     """Build the context in which the steps of a job are analyzed. `done` contains the actions of other jobs by job
     ID."""
-    secrets = frozenset([secret.text for secret in job.secrets])
-    marked = (job.deploy.environment if job.deploy is not None else None) or job.environment
+    secrets = frozenset(job.secret_names)
     context = JobContext(
         identity=pipeline_context.job_id(job.name),
         variables=job_variables(pipeline_context.pipeline, job),
@@ -122,7 +121,7 @@ def job_context(job: Job, pipeline_context: PipelineContext, done: Mapping[str, 
         secrets=secrets,
         production_secrets=secrets & pipeline_context.production_secrets,
         identity_tokens=tuple(token.name for token in job.id_tokens),
-        environment=marked.text.strip() if marked is not None else "",
+        environment=job.marked_environment,
         cluster=job.cluster.text if job.cluster is not None else None,
         outputs={alias: output.env.text for alias, output in job.outputs.items()},
         output_file=OUTPUT_FILE,
@@ -153,21 +152,11 @@ def script_constants(context: JobContext) -> Constants:
 
 def _artifacts(job: Job, pipeline_context: PipelineContext) -> tuple[Artifacts, ...]:
     artifacts = []
-    for dependency in job.needs_artifacts:
-        name = dependency.from_job.text if dependency.from_job is not None else ""
-        pipeline = (
-            pipeline_context.pipeline_ids.get(dependency.from_pipeline.text, "")
-            if dependency.from_pipeline is not None
-            else pipeline_context.identity
-        )
-        artifacts.append(
-            Artifacts(
-                f"{pipeline}/{name}" if pipeline and name else "",
-                tuple(pattern.text for pattern in dependency.paths),
-                dependency.dest.text if dependency.dest is not None else "",
-                same_run=dependency.from_pipeline is None,
-            )
-        )
+    for needed in job.needs_artifacts:
+        name, other = text_of(needed.from_job), needed.from_pipeline
+        pipeline = pipeline_context.identity if other is None else pipeline_context.pipeline_ids.get(other.text, "")
+        identity, paths = f"{pipeline}/{name}" if pipeline and name else "", tuple(path.text for path in needed.paths)
+        artifacts.append(Artifacts(identity, paths, text_of(needed.dest), same_run=other is None))
     return tuple(artifacts)
 
 

@@ -109,11 +109,7 @@ def record_leaked_inputs(plugin: Plugin, context: JobContext, locate: Callable[[
             continue
         secrets_in_urls = {secret for match in _URL.finditer(value) for secret in context.secrets_in(match[0])}
         for secret in secrets:
-            if name in _ARGUMENT_INPUTS or secret in secrets_in_urls:
-                record_disclosure(
-                    secret,
-                    "url" if secret in secrets_in_urls else "argument",
-                    f"{plugin.name} {name}",
-                    locate(text.at),
-                    context,
-                )
+            if secret in secrets_in_urls:
+                record_disclosure(secret, "url", f"{plugin.name} {name}", locate(text.at), context)
+            elif name in _ARGUMENT_INPUTS:
+                record_disclosure(secret, "argument", f"{plugin.name} {name}", locate(text.at), context)

@@ -119,24 +119,13 @@ def _build_pipeline(root: Node, path: str, file: PipelineFile, repositories: Col
     )
     pipeline.stages = build.read_texts(root.get("stages"))
     pipeline.variables = build.read_text_map(root.get("variables"))
-    materials, notifications, services = (
-        build.non_null(root.get(key)) for key in ("materials", "notifications", "services")
-    )
-    for node in materials.children() if materials is not None else ():
-        material = build.build_material(node)
-        if material is not None:
-            pipeline.materials.append(material)
-    if notifications is not None:
-        pipeline.notifications = [
-            build.build_notification(node) for node in notifications.children() if not node.is_null
-        ]
-    if services is not None:
-        pipeline.services = [build.build_service(node) for node in services.children()] + [
-            build.build_service(node, key) for key, node in services.pairs()
-        ]
-    for key, default in (("concurrency", "parallel"), ("supersede", "off")):
-        value = build.read_text(root.get(key))
-        setattr(pipeline, key, (value.text.strip().lower() if value is not None else "") or default)
+    pipeline.materials = list(filter(None, map(build.build_material, root.children("materials"))))
+    if (notifications := build.non_null(root.get("notifications"))) is not None:
+        pipeline.notifications = list(map(build.build_notification, build.non_null_items(notifications)))
+    pipeline.services = [build.build_service(node) for node in root.children("services")]
+    pipeline.services += [build.build_service(node, key) for key, node in root.pairs("services")]
+    pipeline.concurrency = root.text_at("concurrency").strip().lower() or "parallel"
+    pipeline.supersede = root.text_at("supersede").strip().lower() or "off"
     file.ignored += add_starts(pipeline, build.non_null(root.get("when")), repositories)
     jobs_as_written: dict[str, Job] = {}
     if (jobs := root.get("jobs")) is not None:
@@ -145,7 +134,6 @@ def _build_pipeline(root: Node, path: str, file: PipelineFile, repositories: Col
     pipeline.jobs, refused, ignored = resolve_extends(jobs_as_written)
     for job in pipeline.jobs.values():
         job.plugin = plugin_of(job, file.version, pipeline)
-    pipeline.templates = {key: job for key, job in jobs_as_written.items() if key.startswith(".")}
     file.refused += refused
     file.ignored += ignored
     return pipeline

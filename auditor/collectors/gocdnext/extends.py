@@ -51,16 +51,12 @@ def _inheritance_chain(name: str, jobs: dict[str, Job], done: dict[str, Job], re
         if extends is None or not extends.text:
             break
         if extends.text in members:
-            refused.append(
-                Diagnostic("extends-cycle", f'job "{name}" extends itself, directly or through other jobs', extends.at)
-            )
+            message = f'job "{name}" extends itself, directly or through other jobs'
+            refused.append(Diagnostic("extends-cycle", message, extends.at))
             break
         if extends.text not in jobs:
-            refused.append(
-                Diagnostic(
-                    "extends-unknown", f'job "{name}" extends "{extends.text}", which does not exist', extends.at
-                )
-            )
+            message = f'job "{name}" extends "{extends.text}", which does not exist'
+            refused.append(Diagnostic("extends-unknown", message, extends.at))
             break
         name = extends.text
     return chain[::-1]
@@ -73,9 +69,7 @@ def merge_jobs(parent: Job, child: Job) -> Job:
         value = getattr(child, name)
         if value is not None and value.text:
             setattr(merged, name, value)
-    merged.retry = child.retry or parent.retry
-    if child.docker:
-        merged.docker, merged.docker_at = True, child.docker_at
+    merged.docker = child.docker or parent.docker
     for name in _LIST_KEYS:
         setattr(merged, name, getattr(child if _has_value(child, name) else parent, name))
     merged.inputs, merged.variables = parent.inputs | child.inputs, parent.variables | child.variables
@@ -104,10 +98,9 @@ def _has_value(job: Job, name: str) -> bool:
 def find_dropped_keys(parent: Job, child: Job) -> Iterator[Diagnostic]:
     """Return a diagnostic for each key that seems to apply to the child, but does not."""
     for key in DROPPED_KEYS:
-        node = child.own_nodes.get(key)
-        if node is not None and not node.is_null:
+        if _has_value(child, key):
             message = f"`{key}` is ignored in a job with `extends`: the value of the parent applies, if there is one"
-            yield Diagnostic("extends-dropped", message, position_of(node))
+            yield Diagnostic("extends-dropped", message, position_of(child.own_nodes[key]))
     if parent.environment is not None and child.environment is None:
         at = child.extends.at if child.extends is not None else child.at
         yield Diagnostic(

@@ -82,6 +82,11 @@ def _read_document(path: Path, root: Path, context: CollectContext) -> Document 
         return error.reason
 
 
+def locate_in(document: Document, position: At) -> At:
+    """Return a position in a file as a location of the evidence."""
+    return At(source=document.source, line=position.line, column=position.column, pointer=position.pointer)
+
+
 def line_finder(document: Document) -> Callable[[Text], Callable[[int], At]]:
     """Return a function that returns, for a text of the file, the location of each line (from 0)."""
     find_lines = block_lines.line_finder(document.data)

@@ -2,24 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 
 from auditor.collectors.gocdnext import Version
-from auditor.collectors.gocdnext.pipeline import Approval, Job, LabelOverride, Pipeline
+from auditor.collectors.gocdnext.context import PipelineContext
+from auditor.collectors.gocdnext.pipeline import Approval, Job, LabelOverride, text_of
 from auditor.model.facts.pipelines import Gate, QuorumOverride
 from auditor.model.gap import Gap, gap_at
-from auditor.model.place import At
 from auditor.model.record import Fact
 
 _NO_AUTHOR_EXCLUSION = "gocdnext 0.93 files cannot exclude authors from approving."
 
 
-def gate_facts(
-    job: Job, identity: str, pipeline_id: str, pipeline: Pipeline, version: Version, locate: Callable[[At], At]
-) -> Iterator[tuple[str, Fact] | Gap]:
+def gate_facts(job: Job, approval: Approval, context: PipelineContext) -> Iterator[tuple[str, Fact] | Gap]:
     """Yield the fact of an approval gate and of each label override, with the gaps of unknown values."""
-    approval = job.approval
-    assert approval is not None
+    identity, version, locate = context.job_id(job.name), context.version, context.locate
     if approval.required is None:
         at, reason = locate(approval.required_at or approval.at), "`approval.required` is not an integer."
         yield gap_at(at, "gate.required", identity, reason, hint="Set `required` to an integer.")
@@ -38,29 +35,25 @@ def gate_facts(
         identity,
         Gate(
             at=locate(approval.at),
-            pipeline=pipeline_id,
+            pipeline=context.identity,
             name=job.name,
             required=approval.required,
-            approvers=[override_id.text for override_id in approval.approvers],
-            groups=[override_id.text.strip() for override_id in approval.groups],
+            approvers=[name.text for name in approval.approvers],
+            groups=[name.text.strip() for name in approval.groups],
             author_excluded=excluded,
             author_exclusion=exclusion,
-            timeout=job.timeout.text.strip() if job.timeout is not None else "",
+            timeout=text_of(job.timeout).strip(),
             overrides=list(overrides),
         ),
     )
-    yield from _override_facts(approval, overrides, identity, pipeline, locate)
+    yield from _override_facts(approval, overrides, identity, context)
 
 
 def _override_facts(
-    approval: Approval,
-    overrides: dict[str, LabelOverride],
-    gate_id: str,
-    pipeline: Pipeline,
-    locate: Callable[[At], At],
+    approval: Approval, overrides: dict[str, LabelOverride], gate_id: str, context: PipelineContext
 ) -> Iterator[tuple[str, Fact] | Gap]:
     """Yield the facts of label overrides by ID, with the gaps of unknown values."""
-    applies = approval.overrides_honoured
+    applies, locate = approval.overrides_honoured, context.locate
     for override_id, override in overrides.items():
         if override.required is None:
             reason = "The required approvals for this label are not an integer."
@@ -70,7 +63,7 @@ def _override_facts(
             yield gap_at(locate(approval.at), "quorum_override.base", override_id, reason)
         if applies is None:
             reason = "The URL of this repository is unknown, so it is unclear which events start the pipeline."
-            yield gap_at(locate(pipeline.at), "quorum_override.applies", override_id, reason)
+            yield gap_at(locate(context.pipeline.at), "quorum_override.applies", override_id, reason)
         yield (
             override_id,
             QuorumOverride(

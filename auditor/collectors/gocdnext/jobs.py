@@ -6,6 +6,7 @@ import itertools
 from collections.abc import Callable, Iterator, Mapping
 
 from msgspec import UNSET
+from msgspec.structs import replace
 
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.unread_records import record_unread_steps
@@ -26,7 +27,7 @@ from auditor.collectors.gocdnext.credentials import find_authentication, is_secr
 from auditor.collectors.gocdnext.graph import sort_by_needs
 from auditor.collectors.gocdnext.job_inputs import list_job_inputs
 from auditor.collectors.gocdnext.markers import TOOL, record_markers
-from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Plugin
+from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Plugin, text_of
 from auditor.collectors.gocdnext.plugins import plugin_of
 from auditor.collectors.gocdnext.value_inputs import record_value_inputs
 from auditor.model.facts import pipelines as facts
@@ -90,11 +91,9 @@ def job_facts(pipeline_context: PipelineContext, analyzed: Mapping[str, JobSigns
 
 def _referenced_jobs(job: Job, pipeline: Pipeline) -> list[str]:
     """Return the jobs whose outputs or artifacts this job may use."""
-    names = [need.text for need in job.needs] + [
-        needed.from_job.text for needed in job.needs_artifacts if needed.from_job is not None
-    ]
-    texts = [*job.script, *job.inputs.values(), *(job.settings or {}).values(), *job.variables.values()]
-    for text in texts:
+    names = [need.text for need in job.needs]
+    names += [needed.from_job.text for needed in job.needs_artifacts if needed.from_job is not None]
+    for text in job.texts:
         if "needs." in text.text:
             names += [part.split(".", 1)[0].split(" ", 1)[0] for part in text.text.split("needs.")[1:]]
     return [name for name in dict.fromkeys(names) if name in pipeline.jobs and name != job.name]
@@ -196,9 +195,9 @@ def _build_job(
 ) -> Iterator[tuple[str, Fact] | Gap]:
     """Yield the fact of a job, with the gaps of unknown values. `after`, `gates`: the IDs of the earlier jobs and gates."""
     identity, locate, actions = signs.identity, pipeline_context.locate, signs.context.actions
-    at = locate(job.at)
+    at, pipeline = locate(job.at), pipeline_context.pipeline
     if actions.checks:
-        actions.checks = across_jobs.limit_to_paths(actions.checks, _trigger_paths(pipeline_context.pipeline))
+        actions.checks = across_jobs.limit_to_paths(actions.checks, _trigger_paths(pipeline))
     lists, gaps = action_fields(actions, identity, at, [secret.text for secret in job.secrets])
     yield from gaps
     if signs.question is not None and lists["touches"] is not None:
@@ -208,37 +207,26 @@ def _build_job(
         reason, hint = actions.unreadable_reason or reason, actions.unreadable_hint or hint
         yield job_gap(identity, "authentication", reason, hint, actions.unreadable_at or at)
     plugin = job.plugin
-    environment = (job.deploy.environment if job.deploy is not None else None) or job.environment
     yield (
         identity,
         facts.Job(
             at=at,
             pipeline=pipeline_context.identity,
             name=job.name,
-            stage=job.stage.text if job.stage is not None else "",
-            needs=[
-                f"{pipeline_context.identity}/{need.text}"
-                for need in job.needs
-                if need.text in pipeline_context.pipeline.jobs
-            ],
+            stage=text_of(job.stage),
+            needs=[pipeline_context.job_id(need.text) for need in job.needs if need.text in pipeline.jobs],
             after=after,
             gates=gates,
-            notification=job.stage is not None
-            and job.stage.text == NOTIFICATION_STAGE
-            and job.name.startswith("_notify_"),
+            notification=text_of(job.stage) == NOTIFICATION_STAGE and job.name.startswith("_notify_"),
             plugin=plugin.name if plugin is not None else "",
-            environment=environment.text.strip() if environment is not None else "",
-            cluster=job.cluster.text if job.cluster is not None else "",
+            environment=job.marked_environment,
+            cluster=text_of(job.cluster),
             docker=job.docker,
-            isolated=job.profile.text if job.profile is not None else "",
-            images=_job_images(job, plugin, pipeline_context, services=services),
+            isolated=text_of(job.profile),
+            images=_job_images(job, pipeline_context, services=services),
             writes_cache=bool(job.cache) or UNSET,
             secrets=[
-                Secret(
-                    name=secret.text,
-                    named=is_secret_used(job, pipeline_context.pipeline, secret.text),
-                    at=locate(secret.at),
-                )
+                Secret(name=secret.text, named=is_secret_used(job, pipeline, secret.text), at=locate(secret.at))
                 for secret in job.secrets
             ],
             id_tokens=_build_id_tokens(job, locate),
@@ -263,22 +251,11 @@ def _build_id_tokens(job: Job, locate: Callable[[At], At]) -> list[IdentityToken
     ]
 
 
-def _job_images(
-    job: Job, plugin: Plugin | None, pipeline_context: PipelineContext, *, services: bool
-) -> list[JobImage]:
+def _job_images(job: Job, pipeline_context: PipelineContext, *, services: bool) -> list[JobImage]:
     images = []
-    if plugin is not None:
-        identity = plugin.identity
-        images.append(
-            JobImage(
-                reference=plugin.reference.text,
-                name=identity.name,
-                tag=identity.tag,
-                digest=identity.digest,
-                role="plugin",
-                at=pipeline_context.locate(plugin.reference.at),
-            )
-        )
+    if job.plugin is not None:
+        image, identity = _build_image(job.plugin.reference, "plugin", pipeline_context), job.plugin.identity
+        images.append(replace(image, name=identity.name, tag=identity.tag, digest=identity.digest))
     elif job.image is not None and job.image.text and not job.is_gate:
         images.append(_build_image(job.image, "image", pipeline_context))
     for service in pipeline_context.pipeline.services if services else ():

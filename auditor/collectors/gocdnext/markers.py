@@ -38,14 +38,9 @@ def record_markers(job: Job, context: JobContext, locate: Callable[[At], At]) ->
         return
     elif job.environment is not None and job.environment.text.strip():
         only_observes = bool(actions.touches) and not actions.unknown_effects
-        credentials = (
-            [name for name in context.production_credentials() if name in context.secrets]
-            if actions.unknown_effects
-            else []
-        )
-        record_touch(
-            context, locate(job.environment.at), "observe" if only_observes else "change", TOOL, credentials=credentials
-        )
+        secrets = [name for name in context.production_credentials() if name in context.secrets]
+        verb, credentials = "observe" if only_observes else "change", secrets if actions.unknown_effects else []
+        record_touch(context, locate(job.environment.at), verb, TOOL, credentials=credentials)
     elif job.cluster is not None and actions.unknown_effects:
         record_touch(context, locate(job.cluster.at), "change", TOOL)
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from auditor.collectors.gocdnext import Version
 from auditor.collectors.gocdnext.build import non_null
 from auditor.collectors.gocdnext.expressions import find_references
-from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Plugin
+from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Plugin, text_of
 from auditor.collectors.gocdnext.plugins import plugin_of_notification, variable_name
 from auditor.collectors.gocdnext.unresolved_references import find_in_pipeline_variables, find_unresolved_references
 from auditor.readers.text.located import Diagnostic, key_position, position_of
@@ -56,9 +56,8 @@ def find_in_pipeline(pipeline: Pipeline, version: Version) -> Iterator[Diagnosti
         yield from _find_in_job(job)
         if job.approval is not None:
             yield from _find_in_gate(job, pipeline, version)
-        plugin = job.plugin
-        if plugin is not None:
-            yield from _find_in_plugin(job, plugin, version)
+        if job.plugin is not None:
+            yield from _find_in_plugin(job, job.plugin, version)
         yield from find_unresolved_references(job, pipeline, version)
     yield from find_in_pipeline_variables(pipeline, version)
     if version == "0.93":
@@ -77,18 +76,14 @@ def _find_in_job(job: Job) -> Iterator[Diagnostic]:
             f'job "{job.name}": `approval` has no value, so the job is not an approval gate',
             position_of(gate),
         )
-    keys = ("with",) if job.uses is None or not job.uses.text else ()
+    keys = ("with",) if not text_of(job.uses) else ()
     for key in _INERT_GATE_KEYS if job.is_gate else keys:
         node = non_null(job.own_nodes.get(key))
         if node is not None and node.items != []:
             reason = "an approval gate runs nothing" if job.is_gate else "it requires `uses`"
             yield Diagnostic("no-effect", f'job "{job.name}": `{key}` has no effect: {reason}', position_of(node))
     settings = non_null(job.own_nodes.get("settings"))
-    if (
-        settings is not None
-        and not job.is_gate
-        and (job.script or (job.uses and job.uses.text) or not (job.image and job.image.text))
-    ):
+    if settings is not None and not job.is_gate and (job.script or text_of(job.uses) or not text_of(job.image)):
         problem = f'job "{job.name}": `settings` has no effect: it requires `image`, without `script` and `uses`'
         yield Diagnostic("no-effect", problem, position_of(settings))
     if not job.is_gate and job.timeout is not None and job.timeout.text.strip():
@@ -165,13 +160,8 @@ def _find_unset_variables(pipeline: Pipeline) -> list[Diagnostic]:
         for name, value in pipeline.variables.items()
         if not value.text.strip() or _VERSION_ZERO.fullmatch(value.text.strip())
     }
-    used = {
-        reference.name
-        for job in pipeline.jobs.values()
-        if empty
-        for text in (*job.script, *job.inputs.values(), *(job.settings or {}).values(), *job.variables.values())
-        for reference in find_references(text.text)
-    }
+    texts = (text for job in pipeline.jobs.values() if empty for text in job.texts)
+    used = {reference.name for text in texts for reference in find_references(text.text)}
     return [
         Diagnostic(
             "trigger-variable",

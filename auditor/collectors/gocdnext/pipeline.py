@@ -20,6 +20,11 @@ from auditor.readers.text.yaml import Node
 Cause = Literal["push", "pull_request", "tag", "manual", "schedule", "upstream", "poll"]
 
 
+def text_of(value: Text | None) -> str:
+    """Return the text of an optional value, "" if it is absent."""
+    return "" if value is None else value.text
+
+
 class LabelOverride(Struct, frozen=True):
     """The required approvals for pull requests with a certain label (an entry of `quorum_by_label`)."""
 
@@ -155,7 +160,6 @@ class Job(Struct, kw_only=True):
     matrix: dict[str, list[Text]] | None = None
     parallel: At | None = None
     docker: bool = False
-    docker_at: At | None = None
     cluster: Text | None = None
     profile: Text | None = None
     approval: Approval | None = None
@@ -164,7 +168,6 @@ class Job(Struct, kw_only=True):
     deploy: Deploy | None = None
     environment: Text | None = None
     timeout: Text | None = None
-    retry: int = 0
     extends: Text | None = None
     merged_nodes: dict[str, Node] = {}
     """Keys whose values are not completely in other fields, after `extends` is resolved."""
@@ -181,13 +184,22 @@ class Job(Struct, kw_only=True):
     @property
     def is_executable(self) -> bool:
         """Return whether the job runs a script or a plugin. An image alone runs nothing."""
-        if self.approval is not None:
-            return False
-        return bool(
-            self.script
-            or (self.uses and self.uses.text)
-            or (self.image and self.image.text and self.settings is not None)
-        )
+        has_plugin = text_of(self.uses) or (text_of(self.image) and self.settings is not None)
+        return self.approval is None and bool(self.script or has_plugin)
+
+    @property
+    def marked_environment(self) -> str:
+        """The environment in `deploy`, or else in `environment`."""
+        return text_of((self.deploy.environment if self.deploy is not None else None) or self.environment).strip()
+
+    @property
+    def secret_names(self) -> set[str]:
+        return {secret.text for secret in self.secrets}
+
+    @property
+    def texts(self) -> list[Text]:
+        """The script, the inputs and the variables."""
+        return [*self.script, *self.inputs.values(), *(self.settings or {}).values(), *self.variables.values()]
 
 
 class Start(Struct, frozen=True, kw_only=True):
@@ -216,6 +228,10 @@ class Material(Struct, frozen=True):
     fields: dict[str, Text]
     """The texts as written. Never print them: a URL can contain credentials."""
     on: tuple[Text, ...] = ()
+
+    def value(self, name: str) -> str:
+        """Return a field, "" if it is absent."""
+        return text_of(self.fields.get(name))
 
 
 class Notification(Struct, frozen=True):
@@ -251,8 +267,6 @@ class Pipeline(Struct, kw_only=True):
     services: list[Service] = []
     jobs: dict[str, Job] = {}
     """The jobs that run, in the order of the file."""
-    templates: dict[str, Job] = {}
-    """The hidden jobs (`.NAME`), before `extends` is resolved."""
     concurrency: str = "parallel"
     supersede: str = "off"
 

@@ -117,12 +117,8 @@ def _check_limits(selected: SelectedFiles, sizes: dict[str, int]) -> None:
             ),
         ):
             if is_exceeded:
-                selected.refused.append(
-                    (
-                        path,
-                        Diagnostic("over-limit", f"{reason}, so gocdnext rejects all files in the folder", position()),
-                    )
-                )
+                message = f"{reason}, so gocdnext rejects all files in the folder"
+                selected.refused.append((path, Diagnostic("over-limit", message, position())))
 
 
 def list_entries(root: Path, config_path: str = "") -> tuple[list[Entry], list[tuple[str, str]]]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from auditor.collectors.gocdnext.pipeline import Pipeline, PipelineFile
+from auditor.collectors.gocdnext.pipeline import Pipeline, PipelineFile, Plugin
 from auditor.readers.text.located import Diagnostic
 from auditor.words import clip
 
@@ -27,52 +27,42 @@ def check_across_files(files: list[PipelineFile], *, complete: bool = True) -> N
                 f'{other.path} also defines the pipeline "{pipeline.name}", so gocdnext rejects all files in the folder'
             )
             file.refused.append(Diagnostic("name-twice", message, pipeline.at))
-            other_pipeline = other.pipeline
-            if other_pipeline is not None:
+            if other.pipeline is not None:
                 other.refused.append(
-                    Diagnostic("name-twice", message.replace(other.path, file.path), other_pipeline.at)
+                    Diagnostic("name-twice", message.replace(other.path, file.path), other.pipeline.at)
                 )
     pipelines = {name: file.pipeline for name, file in file_by_name.items() if file.pipeline is not None}
     for file in files:
         if file.pipeline is not None:
-            file.ignored += _find_unmatched_checks(file, pipelines)
-            file.ignored += _find_unknown_upstreams(file.pipeline, pipelines) if complete else []
-            if not complete:
-                file.incomplete_fields |= {
-                    "refused",
-                    *(["ignored"] if _referenced_pipelines(file) - pipelines.keys() else []),
-                }
+            file.ignored += _find_unmatched_checks(file.pipeline, pipelines) if file.version != "documented" else []
+            if complete:
+                file.ignored += _find_unknown_upstreams(file.pipeline, pipelines)
+            else:
+                is_missing = _referenced_pipelines(file.pipeline) - pipelines.keys()
+                file.incomplete_fields |= {"refused", "ignored"} if is_missing else {"refused"}
 
 
-def _referenced_pipelines(file: PipelineFile) -> set[str]:
-    """Return the names of the pipelines whose runs the file checks, or whose success starts it."""
-    if file.pipeline is None:
-        return set()
-    plugins = [job.plugin for job in file.pipeline.jobs.values()]
-    checked = {
-        plugin.value("pipeline")
-        for plugin in plugins
-        if plugin is not None and plugin.name == "check-pipeline-run" and "tag" in plugin.inputs
-    }
-    return checked | {
-        start.upstream.partition("/")[0]
-        for start in file.pipeline.find_starts("upstream")
-        if start.declared_in == "material"
-    }
+def _list_tag_checks(pipeline: Pipeline) -> Iterator[tuple[str, Plugin]]:
+    """Yield the name and the plugin of each job that checks the run of another pipeline by its tag."""
+    for job in pipeline.jobs.values():
+        if job.plugin is not None and job.plugin.name == "check-pipeline-run" and "tag" in job.plugin.inputs:
+            yield job.name, job.plugin
 
 
-def _find_unmatched_checks(file: PipelineFile, pipelines: dict[str, Pipeline]) -> Iterator[Diagnostic]:
+def _referenced_pipelines(pipeline: Pipeline) -> set[str]:
+    """Return the names of the pipelines whose runs a pipeline checks, or whose success starts it."""
+    checked = {plugin.value("pipeline") for _, plugin in _list_tag_checks(pipeline)}
+    starts = (start for start in pipeline.find_starts("upstream") if start.declared_in == "material")
+    return checked | {start.upstream.partition("/")[0] for start in starts}
+
+
+def _find_unmatched_checks(pipeline: Pipeline, pipelines: dict[str, Pipeline]) -> Iterator[Diagnostic]:
     """Find uses of `check-pipeline-run` with `tag` that never match, because the checked pipeline is not started by
     tags."""
-    if file.version == "documented" or file.pipeline is None:
-        return
-    for job in file.pipeline.jobs.values():
-        plugin = job.plugin
-        if plugin is None or plugin.name != "check-pipeline-run" or "tag" not in plugin.inputs:
-            continue
+    for job, plugin in _list_tag_checks(pipeline):
         checked = pipelines.get(plugin.value("pipeline"))
         if checked is not None and checked.starts_known and not any(checked.find_starts("tag")):
-            problem = f'job "{job.name}": `tag` cannot match any run of "{checked.name}", because that pipeline does not run for tags'
+            problem = f'job "{job}": `tag` cannot match any run of "{checked.name}", because that pipeline does not run for tags'
             yield Diagnostic("tag-never-matches", problem, plugin.inputs["tag"].at)
 
 
@@ -82,14 +72,9 @@ def _find_unknown_upstreams(pipeline: Pipeline, pipelines: dict[str, Pipeline]) 
         if start.declared_in != "material":
             continue
         if name not in pipelines:
-            yield Diagnostic(
-                "upstream-unknown",
-                f'there is no pipeline "{clip(name)}", so it never starts this one',
-                start.at,
-            )
+            problem = f'there is no pipeline "{clip(name)}"'
         elif stage not in {declared.text for declared in pipelines[name].stages}:
-            yield Diagnostic(
-                "upstream-unknown",
-                f'pipeline "{clip(name)}" has no stage "{clip(stage)}", so it never starts this one',
-                start.at,
-            )
+            problem = f'pipeline "{clip(name)}" has no stage "{clip(stage)}"'
+        else:
+            continue
+        yield Diagnostic("upstream-unknown", f"{problem}, so it never starts this one", start.at)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-import msgspec
+from msgspec.structs import replace
 
 from auditor.collectors.gocdnext.build import non_null, read_texts
 from auditor.collectors.gocdnext.pipeline import Cause, Material, Pipeline, Start
@@ -44,31 +44,21 @@ def add_starts(pipeline: Pipeline, when: Node | None, repositories: Collection[s
     `repositories`: the normalized URLs of this repository; empty if they are unknown. If a git material has one of
     these URLs, gocdnext ignores `when.event`, `when.branch` and `when.paths`.
     """
-    own_materials = [
-        material
-        for material in pipeline.materials
-        if material.kind == "git" and normalize_url(_material_url(material)) in repositories
-    ]
-    other_materials = [
-        material for material in pipeline.materials if material.kind == "git" and material not in own_materials
-    ]
+    git_materials = [material for material in pipeline.materials if material.kind == "git"]
+    has_own_material = any(normalize_url(material.value("url")) in repositories for material in git_materials)
     ignored: list[Diagnostic] = []
-    if own_materials:
+    if has_own_material:
         for key in ("event", "branch", "paths"):
             if when is not None and non_null(when.get(key)) is not None:
                 message = f"`when.{key}` is ignored: `materials` contains this repository, and its `on` applies instead"
                 ignored.append(Diagnostic("when-overridden", message, key_position(when, key)))
     else:
         pipeline.starts += _starts_from_when(pipeline, when)
-        pipeline.starts_known = not other_materials or bool(repositories)
+        pipeline.starts_known = not git_materials or bool(repositories)
     for material in pipeline.materials:
         pipeline.starts += _starts_from_material(material)
-    branches = read_texts(when.get("branch")) if when is not None and not own_materials else []
-    branches += [
-        material.fields["branch"]
-        for material in pipeline.materials
-        if material.kind == "git" and "branch" in material.fields
-    ]
+    branches = read_texts(when.get("branch")) if when is not None and not has_own_material else []
+    branches += [material.fields["branch"] for material in git_materials if "branch" in material.fields]
     # upstream: klinux/gocdnext server/internal/configsync/implicit_material.go, up to 0.93
     ignored += [
         Diagnostic(
@@ -85,16 +75,10 @@ def add_starts(pipeline: Pipeline, when: Node | None, repositories: Collection[s
 
 def _drop_impossible_branches(start: Start) -> Start | None:
     """Remove branches that cannot exist. Return None if no branch remains."""
-    possible = tuple(branch for branch in start.branches or () if not _NOT_IN_BRANCH_NAMES.search(branch))
-    return (
-        (None if start.branches and not possible else msgspec.structs.replace(start, branches=possible))
-        if start.branches
-        else start
-    )
-
-
-def _material_url(material: Material) -> str:
-    return material.fields["url"].text if "url" in material.fields else ""
+    if not start.branches:
+        return start
+    possible = tuple(branch for branch in start.branches if not _NOT_IN_BRANCH_NAMES.search(branch))
+    return replace(start, branches=possible) if possible else None
 
 
 def _starts_from_when(pipeline: Pipeline, when: Node | None) -> list[Start]:
@@ -120,17 +104,17 @@ def _starts_from_material(material: Material) -> list[Start]:
     if material.kind == "cron":
         return [Start(cause="schedule", at=at, declared_in="material")]
     if material.kind == "upstream":
-        names = [fields[key].text if key in fields else "" for key in ("pipeline", "stage")]
-        return [Start(cause="upstream", at=at, declared_in="material", upstream="/".join(names))]
-    branch = (fields["branch"].text if "branch" in fields else "") or "main"
+        upstream = f"{material.value('pipeline')}/{material.value('stage')}"
+        return [Start(cause="upstream", at=at, declared_in="material", upstream=upstream)]
+    branch = material.value("branch") or "main"
     starts = []
-    for event in material.on or ():
+    for event in material.on:
         cause = CAUSES.get(event.text)
         if cause is not None:
             branches = (branch,) if cause in _BRANCH_CAUSES else None
             starts.append(Start(cause=cause, at=event.at, branches=branches, declared_in="material"))
     if not material.on:
         starts.append(Start(cause="push", at=at, branches=(branch,), declared_in="material"))
-    if "poll_interval" in fields and fields["poll_interval"].text.strip():
+    if material.value("poll_interval").strip():
         starts.append(Start(cause="poll", at=fields["poll_interval"].at, branches=(branch,), declared_in="material"))
     return starts

@@ -35,7 +35,7 @@ def find_in_pipeline_variables(pipeline: Pipeline, version: Version) -> Iterator
             for reference in find_references(text.text)
             if reference.form != "variable"
             for job in pipeline.jobs.values()
-            if job.approval is None and name not in job.variables and name not in _secrets(job)
+            if job.approval is None and name not in job.variables and name not in job.secret_names
         )
         for job, reference, code, problem in problems:
             if problem:
@@ -48,14 +48,10 @@ def _diagnostic(job: Job, job_text: JobText, reference: Reference, code: str, pr
     return Diagnostic(code, message, job_text.text.at)
 
 
-def _secrets(job: Job) -> set[str]:
-    return {secret.text for secret in job.secrets}
-
-
 def _problem_of_variable(job: Job, pipeline: Pipeline, name: str) -> tuple[str, str]:
     """Return the problem with `${{ NAME }}` in a variable, which can refer only to secrets and built-in variables."""
     # upstream: klinux/gocdnext server/internal/scheduler/assignment.go, up to 0.93
-    if job.approval is not None or name in _secrets(job) or name == "CI" or name.startswith(("CI_", "GOCDNEXT")):
+    if job.approval is not None or name in job.secret_names or name == "CI" or name.startswith(("CI_", "GOCDNEXT")):
         return "", ""
     if name in pipeline.variables or name in job.variables or name in (job.matrix or {}):
         return "variable-of-variable", "refers to a variable instead of a secret in `secrets`, so the job fails"

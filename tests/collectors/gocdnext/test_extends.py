@@ -17,7 +17,7 @@ def test_merges_by_the_products_rules(read):
     assert (job.stage.text, job.needs, [s.text for s in job.secrets]) == ("t", [], ["S"])
     assert (job.deploy.environment.text, job.environment.text, job.at.line) == ("e", "e", 6)
     assert job.inputs["x"].at.line == 4
-    assert (list(file.pipeline.jobs), list(file.pipeline.templates)) == (["j", "k"], [".root", ".mid"])
+    assert list(file.pipeline.jobs) == ["j", "k"]
 
 
 def test_long_chains_resolve(read):

@@ -2,6 +2,34 @@
 
 import pytest
 
+from auditor.analysis.tools.loading import load_hook, load_tool
+from auditor.collectors.gocdnext import plugin_steps
+from auditor.collectors.gocdnext.catalogue import load_manifests
+
+
+def test_each_plugin_has_a_last_row_that_always_applies_and_an_existing_hook():
+    plugins = load_tool("gocdnext").plugins
+    assert set(plugins) == set(load_manifests("0.93"))
+    assert [name for name, rules in plugins.items() if rules[-1].when] == []
+    hooks = {rule.hook for rules in plugins.values() for rule in rules if rule.hook}
+    assert all(callable(load_hook(hook, plugin_steps.__name__)) for hook in hooks)
+
+
+@pytest.mark.parametrize(
+    ("uses", "uploads"),
+    [
+        ("npm-publish@v1", [("package", "npm-publish", "https://registry.npmjs.org")]),
+        ("npm-publish@v1\nwith: {dry-run: 'True'}", []),
+        ("crates-publish@v1\nwith: {dry-run: '${DRY_RUN}'}", [("package", "crates-publish", "")]),
+        ("pypi-publish@v1\nwith: {check-only: true}", []),
+        ("nexus@v1\nwith: {action: download, repository: libs}", []),
+        ("nexus@v1\nwith: {action: upload, repository: libs}", [("package", "nexus", "libs")]),
+        ("helm-push@v1\nwith: {oci-repo: r.io/charts}", [("chart", "helm-push", "r.io/charts")]),
+    ],
+)
+def test_publishers_upload_unless_an_input_certainly_prevents_it(does, uses, uploads):
+    assert [(each.what, each.tool, each.name) for each in does(f"uses: gocdnext/{uses}").uploads] == uploads
+
 
 @pytest.mark.parametrize(
     ("inputs", "pushes", "tags", "defaulted"),

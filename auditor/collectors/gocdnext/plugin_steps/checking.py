@@ -7,12 +7,7 @@ from auditor.analysis.steps.commands.interpreting import interpret
 from auditor.analysis.steps.files.workspace import join_path
 from auditor.analysis.steps.scripts.scripts import run_script
 from auditor.collectors.gocdnext.plugin_steps.step import Step
-from auditor.readers.shell.state import Script
 from auditor.readers.text.located import Text
-
-# Plugins that split `command` into words -> the program that they run with these words.
-_PROGRAMS = {"go": "go", "buf": "buf", "maven": "mvn", "gradle": "gradle", "rust": "cargo", "dotnet": "dotnet"}
-
 
 _SONAR_MODES = {"pom.xml": "maven", "build.gradle": "gradle", "build.gradle.kts": "gradle"}
 _SONAR_SCANNERS = {"maven": ["mvn", "sonar:sonar"], "gradle": ["gradle", "sonar"], "scanner-cli": ["sonar-scanner"]}
@@ -23,34 +18,28 @@ def golangci(step: Step) -> None:
 
 
 def playwright(step: Step) -> None:
-    checks.record_check(
-        step.command(["playwright", step.value("command"), *step.value("extra-args").split()]), step.context
-    )
+    words = ["playwright", step.value("command"), *step.value("extra-args").split()]
+    checks.record_check(step.command(words), step.context)
 
 
 def build_tool(step: Step) -> None:
     """Run the program of the plugin with the words of `command` and the options of other inputs."""
-    command = step.split_command(
-        _PROGRAMS[step.plugin.name],
-        [],
-        prefix={"MAVEN_OPTS": step.value("maven-opts")} if step.has_input("maven-opts") else None,
-    )
+    prefix = {"MAVEN_OPTS": step.value("maven-opts")} if step.has_input("maven-opts") else None
+    command = step.split_command(prefix=prefix)
     command.words += step.value("args").split()
     interpret(command, step.context)
 
 
 def shell_command(step: Step) -> None:
     """Run `command` in a shell, without `set -e`."""
-    text = step.plugin.inputs.get("command")
-    if text is not None:
-
-        def find(path: str) -> Script | None:
-            return step.context.find_script(step.context.resolve_path(path))
-
+    context = step.context
+    if (text := step.plugin.inputs.get("command")) is not None:
+        script, locate = step.pipeline_context.join_script([Text(context.fill(text.text), text.at)])
         run_script(
-            *step.pipeline_context.join_script([Text(step.context.fill(text.text), text.at)]),
-            step.context,
-            find_script=find,
+            script,
+            locate,
+            context,
+            find_script=lambda path: context.find_script(context.resolve_path(path)),
             errexit=False,
         )
 
@@ -59,30 +48,11 @@ def sonar(step: Step) -> None:
     """Run the scanner that matches the files in the folder."""
     workspace, mode = step.context.workspace, step.value("mode")
     if mode == "auto":
-        modes = [
-            mode
-            for file, mode in _SONAR_MODES.items()
-            if workspace.path(join_path(step.context.folder, file)) is not None
-        ]
-        mode = next(iter(modes), "scanner-cli")
-    waits = (
-        ["-Dsonar.qualitygate.wait=true"] if step.is_enabled("wait-for-quality-gate", "true", "1", "yes", "on") else []
-    )
-    words = [
-        *_SONAR_SCANNERS.get(mode, _SONAR_SCANNERS["scanner-cli"]),
-        *waits,
-        *(line.strip() for line in step.value("extra-props").splitlines()),
-    ]
-    checks.record_check(
-        step.command(words, at=step.input_location("extra-props", "wait-for-quality-gate")),
-        step.context,
-    )
-
-
-STEPS = {
-    "golangci-lint": golangci,
-    "sonar": sonar,
-    "playwright": playwright,
-    **dict.fromkeys(_PROGRAMS, build_tool),
-    **dict.fromkeys(("node", "python", "php", "ruby"), shell_command),
-}
+        files = (name for name in _SONAR_MODES if workspace.path(join_path(step.context.folder, name)) is not None)
+        mode = next((_SONAR_MODES[name] for name in files), "scanner-cli")
+    words = [*_SONAR_SCANNERS.get(mode, _SONAR_SCANNERS["scanner-cli"])]
+    if step.is_enabled("wait-for-quality-gate", "true", "1", "yes", "on"):
+        words.append("-Dsonar.qualitygate.wait=true")
+    words += map(str.strip, step.value("extra-props").splitlines())
+    at = step.input_location("extra-props", "wait-for-quality-gate")
+    checks.record_check(step.command(words, at=at), step.context)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from itertools import groupby
+
 from msgspec.structs import replace
 
 from auditor.analysis.steps.commands.interpreting import interpret
@@ -21,11 +23,11 @@ def _cluster_options(step: Step) -> list[str]:
 
 
 def helm(step: Step) -> None:
-    load_hook("helm.helm.record_command")(step.split_command("helm", _cluster_options(step)), step.context)
+    load_hook("helm.helm.record_command")(step.split_command(*_cluster_options(step)), step.context)
 
 
 def kubectl(step: Step) -> None:
-    cluster.kubectl(step.split_command("kubectl", _cluster_options(step)), step.context)
+    cluster.kubectl(step.split_command(*_cluster_options(step)), step.context)
 
 
 def kustomize(step: Step) -> None:
@@ -42,34 +44,27 @@ def kustomize(step: Step) -> None:
 
 
 def argocd(step: Step) -> None:
-    interpret(step.split_command("argocd", [], prefix={"ARGOCD_AUTH_TOKEN": step.value("auth_token")}), step.context)
+    interpret(step.split_command(prefix={"ARGOCD_AUTH_TOKEN": step.value("auth_token")}), step.context)
 
 
 def cloud(step: Step) -> None:
     """Run gcloud, aws or terraform with the words of `command`."""
-    name = {"aws-cli": "aws"}.get(step.plugin.name, step.plugin.name)
     key = step.value("credentials-json")
-    interpret(
-        step.split_command(name, [], prefix={"CLOUDSDK_AUTH_CREDENTIAL_FILE_OVERRIDE": key} if key else None),
-        step.context,
-    )
+    interpret(step.split_command(prefix={"CLOUDSDK_AUTH_CREDENTIAL_FILE_OVERRIDE": key} if key else None), step.context)
     if "&&" in step.value("command").split() and step.pipeline_context.version == "documented":
         _run_chained_commands(step)
 
 
 def _run_chained_commands(step: Step) -> None:
     """Run the commands after `&&`, which only the documented version supports."""
-    words = step.split_command("", []).words[1:]
-    while "&&" in words:
-        words = words[words.index("&&") + 1 :]
-        end = words.index("&&") if "&&" in words else len(words)
-        command = replace(step.split_command("", []), words=words[:end])
-        if command.words:
-            interpret(command, step.context)
+    command = step.split_command()
+    parts = [list(words) for is_operator, words in groupby(command.words, lambda word: word == "&&") if not is_operator]
+    for words in parts[1:]:
+        interpret(replace(command, words=words), step.context)
 
 
 def migrate(step: Step) -> None:
-    command = step.split_command(step.plugin.name, [])
+    command = step.split_command()
     verbs = migrations.CHANGES[step.plugin.name]
     changes = [
         word
@@ -98,9 +93,7 @@ def migrate(step: Step) -> None:
 
 
 def remote(step: Step) -> None:
-    secrets = step.context.secrets_in(
-        " ".join([step.value("key"), step.value("password"), step.value("ssh-private-key")])
-    )
+    secrets = step.context.secrets_in(" ".join(map(step.value, ("key", "password", "ssh-private-key"))))
     verb = "observe" if step.is_enabled("check") else "change"
     record_touch(step.context, step.at, verb, step.plugin.name, credentials=secrets)
 
@@ -129,15 +122,3 @@ def record_unknown_deployment(step: Step) -> None:
         environment=step.value("environment"),
         credentials=step.context.secrets_in(kubeconfig) or None,
     )
-
-
-STEPS = {
-    "helm": helm,
-    "kubectl": kubectl,
-    "kustomize": kustomize,
-    "argocd": argocd,
-    **dict.fromkeys(("gcloud", "aws-cli", "terraform"), cloud),
-    **dict.fromkeys(("flyway", "goose", "liquibase"), migrate),
-    **dict.fromkeys(("ssh", "ansible"), remote),
-    **dict.fromkeys(("vercel", "netlify", "cloudflare-pages", "gh-pages", "gravitee"), site),
-}

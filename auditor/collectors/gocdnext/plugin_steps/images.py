@@ -1,10 +1,8 @@
-"""Plugins that build, push and copy images and packages."""
+"""Plugins that build, push and copy images."""
 
 from __future__ import annotations
 
-from typing import Literal
-
-from auditor.analysis.steps.effects.uploading import record_cache_export, record_upload
+from auditor.analysis.steps.effects.uploading import record_cache_export
 from auditor.analysis.steps.images.digest_origin import NOTHING, image_origin
 from auditor.analysis.steps.images.images import record_build, record_publication
 from auditor.analysis.steps.inputs.sources import list_layer_caches
@@ -41,13 +39,9 @@ def build(step: Step) -> None:
     _record_layer_cache(step, image)
     written_alias, unwritten_alias = _record_digest_outputs(step)
     has_default_tag = not step.has_input("tags") and not tag
-    tags = (
-        [tag]
-        if tag and not step.has_input("tags")
-        else _read_tags(step)
-        if step.plugin.name != "kaniko"
-        else ["latest"]
-    )
+    tags = ["latest"] if step.plugin.name == "kaniko" else _read_tags(step)
+    if tag and not step.has_input("tags"):
+        tags = [tag]
     at = step.input_location("tags", "image")
     platforms = step.value("platforms") if step.has_input("platforms") else ""
     record_build(
@@ -92,51 +86,11 @@ def push(step: Step) -> None:
 def copy(step: Step) -> None:
     image, tag, _ = split(step.value("target"))
     source = image_origin(step.value("source"), step.context)
-    record_publication(
-        step.context, image, tag or "latest", step.input_location("target"), by="promotion", source=source
-    )
-    for name in step.value("extra-tags").splitlines():
-        if name.strip():
-            record_publication(
-                step.context, image, name.strip(), step.input_location("extra-tags"), by="promotion", source=source
-            )
+    extra_tags = filter(None, map(str.strip, step.value("extra-tags").splitlines()))
+    for name, key in [(tag or "latest", "target"), *((name, "extra-tags") for name in extra_tags)]:
+        record_publication(step.context, image, name, step.input_location(key), by="promotion", source=source)
     for alias, variable in step.context.outputs.items():
         if variable == "PROMOTED_DIGEST":
             step.context.actions.outputs[alias] = Trace(kind="promotion", job=step.context.identity, text=variable)
         elif variable in {"SOURCE", "TARGET", "BACKEND"}:
             step.context.actions.outputs[alias] = Trace(kind="tag" if variable == "TARGET" else "other", text=variable)
-
-
-# Plugins that publish packages or charts -> kind, input with the target, input for a dry run.
-_PUBLISHERS: dict[str, tuple[Literal["package", "chart"], str, str]] = {
-    "npm-publish": ("package", "registry", "dry-run"),
-    "pypi-publish": ("package", "repository-url", "check-only"),
-    "crates-publish": ("package", "", "dry-run"),
-    "maven-central-publish": ("package", "", ""),
-    "artifactory": ("package", "repository", ""),
-    "nexus": ("package", "repository", ""),
-    "helm-push": ("chart", "repo-url", ""),
-}
-
-
-def package(step: Step) -> None:
-    """Record the upload of a package or chart. Two of these plugins can also download packages."""
-    kind, target_input, dry_run_input = _PUBLISHERS[step.plugin.name]
-    if not (dry_run_input and step.is_enabled(dry_run_input, "true")) and step.value("action") != "download":
-        record_upload(
-            step.context,
-            kind,
-            step.plugin.name,
-            step.value("oci-repo") or (step.value(target_input) if target_input else ""),
-            step.at,
-        )
-
-
-STEPS = {
-    **dict.fromkeys(_PUBLISHERS, package),
-    "buildx": build,
-    "docker": build,
-    "kaniko": build,
-    "docker-push": push,
-    "image-copy": copy,
-}

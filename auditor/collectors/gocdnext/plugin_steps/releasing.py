@@ -12,14 +12,9 @@ _REQUIRE = "require-digest-match"
 
 
 def tag(step: Step) -> None:
+    revision = git.normalize_revision(step.value("revision"))
     step.context.actions.tag_creations.append(
-        TagCreation(
-            tool="tag",
-            what="tag",
-            forced=step.value("force") == "true",
-            revision=git.normalize_revision(step.value("revision")),
-            at=step.at,
-        )
+        TagCreation(tool="tag", what="tag", forced=step.is_enabled("force"), revision=revision, at=step.at)
     )
 
 
@@ -95,14 +90,7 @@ def _find_run_check_doubts(step: Step) -> list[Remark]:
         doubts.append(Remark(message=message, at=step.input_location("revision")))
     trusted = step.pipeline_context.trusted_projects
     if trusted and project.lower() not in trusted and "$" not in project:
-        doubts.append(
-            Remark(
-                message=f"The check uses the project {clip(project)}, "
-                f"but other checks in this repository use {', '.join(sorted(trusted))}.",
-                at=step.input_location("project"),
-            )
-        )
+        others = ", ".join(sorted(trusted))
+        message = f"The check uses the project {clip(project)}, but other checks in this repository use {others}."
+        doubts.append(Remark(message=message, at=step.input_location("project")))
     return doubts
-
-
-STEPS = {"tag": tag, "github-release": release, "semver-bump": bump, "check-pipeline-run": run_check}

@@ -24,7 +24,7 @@ from auditor.readers.text.files import Unreadable
 from auditor.words import clip
 
 _KMS = ("awskms://", "gcpkms://", "azurekms://", "hashivault://", "k8s://", "pkcs11:")
-_PASSES = "the exit code for findings is 0"
+_TRIVY_SUBJECTS = {"image": "image", "repo": "repository", "config": "configuration"}
 
 
 def cosign(step: Step) -> None:
@@ -67,7 +67,7 @@ def _why_exit_code_ignores(step: Step) -> str:
     code = step.value("exit-code")
     if "$" in code:
         return "the exit code is set by a value that the file does not contain"
-    return _PASSES if code.isdecimal() and int(code) == 0 else ""
+    return "the exit code for findings is 0" if code.isdecimal() and int(code) == 0 else ""
 
 
 def _exit_code_cause(step: Step) -> ScanCause:
@@ -75,31 +75,22 @@ def _exit_code_cause(step: Step) -> ScanCause:
 
 
 def trivy(step: Step) -> None:
-    subject = {"image": "image", "fs": "filesystem", "repo": "repository", "config": "configuration"}.get(
-        step.value("scan-type"), "filesystem"
-    )
+    subject = _TRIVY_SUBJECTS.get(step.value("scan-type"), "filesystem")
     severities = parse_severities(step.value("severity"))
     trace = image_origin(step.value("target"), step.context) if subject == "image" else NOTHING
     reason, cause = _why_exit_code_ignores(step), _exit_code_cause(step)
     category = "misconfigurations" if subject == "configuration" else "vulnerabilities"
     at = step.input_location("exit-code" if reason else "target")
-    if sboms.parse_format(step.value("format")) != "other":
+    if (sbom_format := sboms.parse_format(step.value("format"))) != "other":
         omits = f"the files in `{clip(remove_marks(step.value('skip-dirs')))}`" if step.value("skip-dirs") else ""
-        step.context.actions.sboms[step.value("output")] = Sbom(
-            trace, sboms.parse_format(step.value("format")), omits=omits
-        )
+        step.context.actions.sboms[step.value("output")] = Sbom(trace, sbom_format, omits=omits)
         return
     command = step.command(["trivy"])
     try:
         # Options that the entry point passes override trivy.yaml, so only its other settings apply.
         file = settings_file(step.context, [command.variable("TRIVY_CONFIG") or "trivy.yaml"], {})
-        settings = Settings(
-            lambda name: step.value(name) if name == "skip-dirs" else "",
-            command.variable,
-            "TRIVY_",
-            file,
-            TRIVY_SETTINGS,
-        )
+        options = {"skip-dirs": step.value("skip-dirs")}
+        settings = Settings(lambda name: options.get(name, ""), command.variable, "TRIVY_", file, TRIVY_SETTINGS)
         scanners = settings.parts("scanners")
         if not reason and category == "vulnerabilities" and scanners and "vuln" not in scanners:
             reason = f"it does not scan for vulnerabilities (`{clip(','.join(scanners))}`)"
@@ -182,13 +173,3 @@ def nuclei(step: Step) -> None:
     reason, cause = _why_exit_code_ignores(step), _exit_code_cause(step)
     severities, at = parse_severities(step.value("fail-on")), step.input_location("exit-code")
     record_scan(step.context, "nuclei", "filesystem", "vulnerabilities", severities, NOTHING, reason, at, cause=cause)
-
-
-STEPS = {
-    "cosign": cosign,
-    "trivy": trivy,
-    "gitleaks": gitleaks,
-    "osv-scanner": osv,
-    "semgrep": semgrep,
-    "nuclei": nuclei,
-}

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 
 from msgspec import Struct
 
@@ -22,6 +22,8 @@ class Step(Struct):
     plugin: Plugin
     context: JobContext
     pipeline_context: PipelineContext
+    program: str = ""
+    """The program that the plugin runs: the `tool` of its row, or else its own name."""
 
     @property
     def at(self) -> At:
@@ -30,6 +32,12 @@ class Step(Struct):
     def value(self, name: str) -> str:
         """Return an input or its default, with known variables resolved."""
         return self.context.fill(self.plugin.value(name)).strip()
+
+    def read(self, name: str) -> str:
+        """Return the value for a name in a template: an input, or a variable or secret for `$NAME`."""
+        if not name.startswith("$"):
+            return self.value(name)
+        return name if name[1:] in self.context.secrets else self.command([]).variable(name[1:])
 
     def has_input(self, name: str) -> bool:
         """Return whether the file sets the input."""
@@ -41,19 +49,10 @@ class Step(Struct):
 
     def input_location(self, *names: str) -> At:
         """Return the location of the first of these inputs that is set, otherwise the location of the plugin."""
-        for name in names:
-            if name in self.plugin.inputs:
-                return self.pipeline_context.locate(self.plugin.inputs[name].at)
-        return self.at
+        given = (self.plugin.inputs[name] for name in names if name in self.plugin.inputs)
+        return self.pipeline_context.locate(next(given, self.plugin.reference).at)
 
-    def command(
-        self,
-        words: list[str],
-        *,
-        at: At | None = None,
-        place: Callable[[int], At] | None = None,
-        prefix: Mapping[str, str] | None = None,
-    ) -> Command:
+    def command(self, words: list[str], *, at: At | None = None, prefix: Mapping[str, str] | None = None) -> Command:
         """Build a command that the plugin runs. If it fails, the job fails."""
         environment = {name: values for name, values in self.context.variables.items() if any(values)}
         return Command(
@@ -66,17 +65,14 @@ class Step(Struct):
             variables=environment,
             files={},
             prefix=prefix or {},
-            locate=place,
         )
 
-    def split_command(self, program: str, before: list[str], *, prefix: Mapping[str, str] | None = None) -> Command:
-        """Build the command `PROGRAM BEFORE... COMMAND`. Like the entry points, it splits `command` at blanks, keeps
+    def split_command(self, *options: str, prefix: Mapping[str, str] | None = None) -> Command:
+        """Build the command `PROGRAM OPTIONS... COMMAND`. Like the entry points, it splits `command` at blanks, keeps
         quotes, and uses no shell."""
         text = self.plugin.inputs.get("command") or Text(self.plugin.value("command"), self.plugin.reference.at)
-        locate_line = self.pipeline_context.locate_lines(text)
-        words = []
+        command = self.command([self.program, *options], at=self.input_location("command"), prefix=prefix)
+        command.locate = self.pipeline_context.locate_lines(text)
         for number, line in enumerate(text.text.split("\n")):
-            words += [create_field(self.context.fill(word), number) for word in split_words(line)]
-        return self.command(
-            [program, *before, *words], at=self.input_location("command"), place=locate_line, prefix=prefix
-        )
+            command.words += [create_field(self.context.fill(word), number) for word in split_words(line)]
+        return command

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from functools import cached_property
+from functools import cached_property, partial
 
 from auditor.analysis.production.decision import decide
 from auditor.analysis.scope.declared import matches_any, on_production
@@ -15,7 +15,6 @@ from auditor.collectors.gocdnext.pipeline import Job, Pipeline
 from auditor.evidence.context import CollectContext
 from auditor.model.facts import pipelines as facts
 from auditor.model.facts.actions import Touch
-from auditor.model.place import At
 from auditor.readers.text.document import Document
 
 POLICY_PIPELINE = "_compliance"
@@ -32,10 +31,7 @@ class Definition:
     ) -> None:
         self.pipeline, self.document, self.order = pipeline, document, JobOrder(pipeline)
         self._version, self._workspace, self._scope = version, workspace, context.scope
-
-    def locate(self, position: At) -> At:
-        """Return a position as a location of the evidence."""
-        return At(source=self.document.source, line=position.line, column=position.column, pointer=position.pointer)
+        self.locate = partial(files.locate_in, document)
 
     @cached_property
     def jobs(self) -> dict[str, facts.Job]:
