@@ -29,7 +29,6 @@ class MapOf(Struct, frozen=True):
 class KeyedMap(Struct, frozen=True):
     """A mapping with a fixed set of keys."""
 
-    title: str
     keys: Mapping[str, Shape]
     corrections: Mapping[str, str] = {}
     """Unknown key -> the key that was probably intended."""
@@ -57,22 +56,18 @@ APPROVAL: dict[str, Shape] = {
     "quorum_by_label": MapOf("integer"),
     "description": "text",
 }
-TARGET = KeyedMap(
-    "deploy.target", {"cluster": "text", "application": "text", "namespace": "text", "sync_mode": "text"}, lenient=True
-)
+TARGET = KeyedMap({"cluster": "text", "application": "text", "namespace": "text", "sync_mode": "text"}, lenient=True)
 DEPLOY = KeyedMap(
-    "deploy",
     {"environment": "text", "version": "text", "revision": "text", "target": TARGET},
     {"env": "environment"},
     lenient=True,
 )
-OUTPUT = KeyedMap("outputs", {"env": "text", "masked": "boolean"}, {"mask": "masked", "env_var": "env"}, lenient=True)
-ID_TOKEN = KeyedMap("id_tokens", {"aud": Either(scalar="text", list=TEXTS)}, {"audience": "aud"}, lenient=True)
-ARTIFACTS = KeyedMap("artifacts", {"paths": TEXTS, "optional": TEXTS, "expire_in": "text", "when": "text"})
-PARALLEL = KeyedMap("parallel", {"matrix": ListOf(MapOf(TEXTS)), "count": "integer"})
-AMOUNT = KeyedMap("resources", {"cpu": "text", "memory": "text"})
+OUTPUT = KeyedMap({"env": "text", "masked": "boolean"}, {"mask": "masked", "env_var": "env"}, lenient=True)
+ID_TOKEN = KeyedMap({"aud": Either(scalar="text", list=TEXTS)}, {"audience": "aud"}, lenient=True)
+ARTIFACTS = KeyedMap({"paths": TEXTS, "optional": TEXTS, "expire_in": "text", "when": "text"})
+PARALLEL = KeyedMap({"matrix": ListOf(MapOf(TEXTS)), "count": "integer"})
+AMOUNT = KeyedMap({"cpu": "text", "memory": "text"})
 WHEN = KeyedMap(
-    "when",
     {"status": TEXTS, "branch": TEXTS, "event": TEXTS, "paths": TEXTS},
     {"branches": "branch", "events": "event", "path": "paths"},
 )
@@ -87,22 +82,20 @@ JOB: dict[str, Shape] = {
     "uses": "text",
     "with": TEXT_MAP,
     "variables": TEXT_MAP,
-    "cache": ListOf(KeyedMap("cache", {"key": "text", "paths": TEXTS})),
+    "cache": ListOf(KeyedMap({"key": "text", "paths": TEXTS})),
     "artifacts": ARTIFACTS,
-    "needs_artifacts": ListOf(
-        KeyedMap("needs_artifacts", {"from_job": "text", "from_pipeline": "text", "paths": TEXTS, "dest": "text"})
-    ),
+    "needs_artifacts": ListOf(KeyedMap({"from_job": "text", "from_pipeline": "text", "paths": TEXTS, "dest": "text"})),
     "test_reports": TEXTS,
-    "coverage_report": KeyedMap("coverage_report", {"path": "text", "format": "text", "fail_under": "number"}),
+    "coverage_report": KeyedMap({"path": "text", "format": "text", "fail_under": "number"}),
     "parallel": PARALLEL,
-    "rules": ListOf(KeyedMap("rules", {"if": "text", "changes": TEXTS, "exists": TEXTS, "when": "text"})),
+    "rules": ListOf(KeyedMap({"if": "text", "changes": TEXTS, "exists": TEXTS, "when": "text"})),
     "when": WHEN,
     "timeout": "text",
     "retry": "integer",
     "secrets": TEXTS,
     "tags": TEXTS,
-    "agent": KeyedMap("agent", {"profile": "text", "tags": TEXTS}),
-    "resources": KeyedMap("resources", {"requests": AMOUNT, "limits": AMOUNT}),
+    "agent": KeyedMap({"profile": "text", "tags": TEXTS}),
+    "resources": KeyedMap({"requests": AMOUNT, "limits": AMOUNT}),
     "docker": "boolean",
     "cluster": "text",
     "outputs": MapOf(Either(scalar="text", map=OUTPUT)),
@@ -122,7 +115,6 @@ JOB_CORRECTIONS = {
 APPROVAL_CORRECTIONS = {"groups": "approver_groups", "quorum": "required", "users": "approvers"}
 
 SERVICE = KeyedMap(
-    "services",
     {
         "name": "text",
         "image": "text",
@@ -131,17 +123,14 @@ SERVICE = KeyedMap(
         "node_selector": TEXT_MAP,
         "tolerations": ListOf(
             KeyedMap(
-                "tolerations",
                 {"key": "text", "operator": "text", "value": "text", "effect": "text", "toleration_seconds": "integer"},
             )
         ),
     },
 )
 MATERIAL = KeyedMap(
-    "materials",
     {
         "git": KeyedMap(
-            "materials.git",
             {
                 "url": "text",
                 "branch": "text",
@@ -151,15 +140,15 @@ MATERIAL = KeyedMap(
                 "poll_interval": "text",
             },
         ),
-        "upstream": KeyedMap("materials.upstream", {"pipeline": "text", "stage": "text", "status": "text"}),
-        "cron": KeyedMap("materials.cron", {"expression": "text"}),
+        "upstream": KeyedMap({"pipeline": "text", "stage": "text", "status": "text"}),
+        "cron": KeyedMap({"expression": "text"}),
         "manual": "boolean",
     },
 )
 FILE: dict[str, Shape] = {
     "version": "text",
     "name": "text",
-    "include": ListOf(KeyedMap("include", {"local": "text", "remote": "text", "template": "text"})),
+    "include": ListOf(KeyedMap({"local": "text", "remote": "text", "template": "text"})),
     "materials": ListOf(MATERIAL),
     "stages": TEXTS,
     "variables": TEXT_MAP,
@@ -168,9 +157,7 @@ FILE: dict[str, Shape] = {
     "supersede": "text",
     "when": WHEN,
     "services": ListOf(SERVICE),
-    "notifications": ListOf(
-        KeyedMap("notifications", {"on": "text", "uses": "text", "with": TEXT_MAP, "secrets": TEXTS})
-    ),
+    "notifications": ListOf(KeyedMap({"on": "text", "uses": "text", "with": TEXT_MAP, "secrets": TEXTS})),
 }
 
 
@@ -180,12 +167,10 @@ def file_schema(version: Version) -> KeyedMap:
     job, approval, top = dict(JOB), dict(APPROVAL), dict(FILE)
     if version == "documented":
         approval["exclude_pr_author"] = "boolean"
-        job["oidc"] = KeyedMap("oidc", {"audience": "text"})
-        job["strategy"] = KeyedMap("strategy", {"matrix": Either(list=ListOf(MapOf(TEXTS)), map=MapOf(TEXTS))})
+        job["oidc"] = KeyedMap({"audience": "text"})
+        job["strategy"] = KeyedMap({"matrix": Either(list=ListOf(MapOf(TEXTS)), map=MapOf(TEXTS))})
         job["artifacts"] = Either(list=TEXTS, map=ARTIFACTS)
         top["services"] = Either(list=ListOf(SERVICE), map=MapOf(SERVICE))
-    job["approval"] = KeyedMap("approval", approval, APPROVAL_CORRECTIONS)
-    top["jobs"] = MapOf(KeyedMap("job", job, JOB_CORRECTIONS))
-    return KeyedMap(
-        "pipeline", top, {"on": "when", "job": "jobs", "stage": "stages", "triggers": "when", "env": "variables"}
-    )
+    job["approval"] = KeyedMap(approval, APPROVAL_CORRECTIONS)
+    top["jobs"] = MapOf(KeyedMap(job, JOB_CORRECTIONS))
+    return KeyedMap(top, {"on": "when", "job": "jobs", "stage": "stages", "triggers": "when", "env": "variables"})

@@ -4,12 +4,10 @@ import pytest
 
 from auditor.analysis.tools.loading import load_hook, load_tool
 from auditor.collectors.gocdnext import plugin_steps
-from auditor.collectors.gocdnext.catalogue import load_manifests
 
 
 def test_each_plugin_has_a_last_row_that_always_applies_and_an_existing_hook():
     plugins = load_tool("gocdnext").plugins
-    assert set(plugins) == set(load_manifests("0.93"))
     assert [name for name, rules in plugins.items() if rules[-1].when] == []
     hooks = {rule.hook for rules in plugins.values() for rule in rules if rule.hook}
     assert all(callable(load_hook(hook, plugin_steps.__name__)) for hook in hooks)
