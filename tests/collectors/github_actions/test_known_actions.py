@@ -13,9 +13,10 @@ from auditor.analysis.steps.context import Actions, JobContext, Reference, find_
 from auditor.analysis.steps.files.workspace import Workspace
 from auditor.analysis.steps.scripts.scripts import run_script
 from auditor.analysis.tools.loading import Tool
+from auditor.analysis.tools.matching import Call
 from auditor.analysis.tools.schema import Description, Rule
 from auditor.collectors.github_actions.known_actions import run_action
-from auditor.collectors.github_actions.known_actions.described import match_step, record_call
+from auditor.collectors.github_actions.known_actions.described import record_call
 from auditor.collectors.github_actions.known_actions.notifications import is_notification
 from auditor.collectors.github_actions.known_actions.step import ActionStep, Start
 from auditor.evidence.context import CollectContext
@@ -149,7 +150,7 @@ def record_row(rule, context, inputs, env=()):
     """Record a step in line 1 with a row. Each input has its own line."""
     texts = {name: Text(value, At(source="w", line=line)) for line, (name, value) in enumerate(inputs.items(), 2)}
     step = ActionStep("acme/ship", "v1", 1, texts, context, At(source="w", line=1), env=env)
-    record_call(match_step(Tool("ship", Description(actions={step.name: rule})), step.name, step), step)
+    record_call(Call(Tool("ship", Description()), step.name, rule, [], step.read), step)
     return context.actions.touches
 
 

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import Any
 
+from auditor.analysis.steps.job_fields import ACTIONS
 from auditor.collectors.github_actions import PRODUCT, known_actions
 from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.collectors.github_actions.jobs.images import referenced_code
@@ -27,6 +29,7 @@ def call_facts(graph: JobGraph, pipeline: str) -> Iterator[tuple[str, Job]]:
     which can be mutable. All effects belong to the called jobs."""
     for node in graph.nodes.values():
         if node.called and node.job.uses is not None and not local_path(node.job.uses.text):
+            no_effects: dict[str, Any] = {name: [] for name in ACTIONS}
             yield (
                 f"{pipeline}/{node.id}",
                 Job(
@@ -47,15 +50,6 @@ def call_facts(graph: JobGraph, pipeline: str) -> Iterator[tuple[str, Job]]:
                     after=[],
                     gates=[],
                     secrets=[],
-                    touches=[],
-                    builds=[],
-                    publishes=[],
-                    scans=[],
-                    signs=[],
-                    attests=[],
-                    tag_creations=[],
-                    run_checks=[],
-                    digest_checks=[],
-                    checks=[],
+                    **no_effects,
                 ),
             )

@@ -100,17 +100,14 @@ def find_declaration(step: ActionStep, inputs: Mapping[str, Text], lookup: Looku
     tool, key = found
     if tool.name == SETTING and step.name.startswith(("docker://", ".")) and not lookup.node.problem:
         return None
-    rows = [replace(row, credentials=row.credentials or f"{{{_EVERYTHING}}}") for row in tool.actions[key]]
-    rows = [replace(row, tool=row.tool or _name_tool(step)) for row in rows]
+    name = step.name if step.name.startswith((".", "docker://")) else step.tool
+    everything = f"{{{_EVERYTHING}}}"
+    rows = [replace(row, tool=row.tool or name, credentials=row.credentials or everything) for row in tool.actions[key]]
     calls = [select_row(tool, key, rows, [], read) for read in _list_readers(rows, step, inputs, lookup)]
     described = [call for call in calls if call is not None and call.rule.is_described]
     return (
         Declaration(tool, described, {call.read: step for call in described}) if len(described) == len(calls) else None
     )
-
-
-def _name_tool(step: ActionStep) -> str:
-    return step.name if step.name.startswith((".", "docker://")) else step.tool
 
 
 def _list_readers(

@@ -130,7 +130,10 @@ class OtherRepositories:
                     raise
             else:
                 if not has_history(checkout) and revision.ref not in {"main", "master", DEFAULT_REF}:
-                    self._assume_version(revision, context.uri(checkout.root))
+                    what = f"files of {revision.repository}@{revision.ref}"
+                    value = f"the folder {context.uri(checkout.root)}, which has no Git history"
+                    line = "to read this version, audit a clone of the repository"
+                    self.assumed.append(Assumed(what=what, value=value, line=line))
                 return files
         if context.file_server is None:
             raise Unreadable(
@@ -145,12 +148,3 @@ class OtherRepositories:
         assert context.file_server is not None
         file = context.file_server.read(revision.repository, revision.ref, path, context)
         return context.hosted_document(file) if file is not None else None
-
-    def _assume_version(self, revision: Revision, folder: str) -> None:
-        self.assumed.append(
-            Assumed(
-                what=f"files of {revision.repository}@{revision.ref}",
-                value=f"the folder {folder}, which has no Git history",
-                line="to read this version, audit a clone of the repository",
-            )
-        )

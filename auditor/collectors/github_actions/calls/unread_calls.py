@@ -310,9 +310,8 @@ def _record_task(workflow: str, job: JobSigns, at: At) -> None:
     context.actions.clues[at] = Clues(credentials=set(context.secrets))
     context.actions.migration_scripts.update(effect.command for effect in context.actions.unknown_effects)
     credentials = sorted(filter(may_deploy_with, context.secrets)) or [""]
-    verb, command = (
-        ("migrate", None) if any("migrat" in name.lower() for name in (workflow, *job.names)) else ("change", "")
-    )
+    migrates = any("migrat" in name.lower() for name in (workflow, *job.names))
+    verb, command = ("migrate", None) if migrates else ("change", "")
     record_touch(context, at, verb, workflow, credentials=credentials[:1], command=command, unread=True)
 
 

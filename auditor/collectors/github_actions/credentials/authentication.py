@@ -156,9 +156,7 @@ def add_access(touch: Touch, steps: StepCredentials, runner: Runner) -> Touch:
     reaches = [reach for reach, _ in groupby(steps.find(touch))]  # most variants of a job are equal in this
     credentials = [item for reach in reaches for item in _list_credentials(touch, reach, runner)]
     is_key = touch.tool == PULLED_IMAGE or (touch.unread and not secret_names.gives_no_access(touch.credential))
-    received = (
-        [secret.name for reach in reaches for secret in reach.secrets] if touch.unread and not credentials else []
-    )
+    received = [each.name for reach in reaches for each in reach.secrets] if touch.unread and not credentials else []
     decrypts = touch.credential in list_decryption_keys(received)
     if decrypts or (not reaches and touch.credential and is_key):
         credentials = [_as_key(Received(touch.credential, "", "job", "", touch.at))]  # for a workflow that was not read
@@ -245,7 +243,7 @@ def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Creden
     if touch.tool == "az":
         keys += _list_storage_keys(secrets, reach.script or reach.text)
     if any(map(_has_fetched_key, logins)):
-        keys += _list_fetching_keys(secrets)
+        keys += map(_as_key, filter(_is_stored_key, secrets))
     clouds = [login.cloud for login in logins if login.cloud is not None and runner.has_identity]
     roles = [Credential(kind="role", name=cloud.role, at=cloud.at) for cloud in clouds if cloud.role]
     uses_any_cloud = platform not in _LARGE_CLOUDS and (logins or (platform in {"", "kubernetes"} and not own))
@@ -255,8 +253,8 @@ def _list_credentials(touch: Touch, reach: Reach, runner: Runner) -> list[Creden
     usable = [login for login in logins if not _is_at_other_cloud(login, platform)]
     uses_identity = runner.has_identity and any(login.method == "identity" for login in usable)
     if touch.verb == "migrate":
-        managers = [secret for secret in secrets if _find_manager(secret) and not uses_identity]
-        keys += _list_database_keys(secrets, touch) or _list_fetching_keys(managers)
+        managers = [item for item in secrets if _find_manager(item) and _is_stored_key(item) and not uses_identity]
+        keys += _list_database_keys(secrets, touch) or map(_as_key, managers)
         keys += [
             _as_key(secret) for secret in secrets if secret.variable.upper() == f"{touch.tool.upper()}_ACCESS_TOKEN"
         ]
@@ -391,12 +389,8 @@ def _has_fetched_key(login: Login) -> bool:
     return login.method == "secret" and not login.secret
 
 
-def _list_fetching_keys(secrets: list[Received]) -> list[Credential]:
-    """Return the keys with which earlier steps can have read a secret manager."""
-    return [_as_key(item) for item in secrets if _is_stored_key(item)]
-
-
 def _is_stored_key(secret: Received) -> bool:
+    """Return whether an earlier step has kept a key, with which it can have read a secret manager."""
     return secret.origin == "earlier" and any(map(secret_names.names_key, (secret.name, secret.variable)))
 
 
@@ -517,17 +511,14 @@ def _guess_keys(secrets: list[Received], touch: Touch, reach: Reach, runner: Run
             own = own or secret_names.platform_of_variable(secret.name)
         is_key = secret_names.names_key(secret.variable) or secret_names.names_key(secret.name)
         is_named = not words.isdisjoint(re.split(r"[_-]", names.lower()))
+        is_own_input = secret.is_input and secret.origin == "step"
         ratings = (
             bool(platform) and own == platform and (is_key or secret.origin == "earlier"),
             (secret.name == touch.credential and (not touch.unread or touch.tool == "curl"))
             or _is_login_named_like_setting(secret)
             or (is_key and (is_named or own == secret_names.OTHER)),
             bool(own) and (is_key or secret.origin == "earlier") and runner.is_hosted,
-            is_key
-            and (
-                is_only_way
-                or (secret.is_input and secret.origin == "step" and (runner.is_hosted or bool(touch.unread)))
-            ),
+            is_key and (is_only_way or (is_own_input and (runner.is_hosted or bool(touch.unread)))),
             is_only_way,
         )
         rating = len(ratings) - ratings.index(True) if any(ratings) else 0
@@ -581,13 +572,11 @@ def find_authentication(
         return "none", ("", "")
     if any(credential.kind == "key" for touch in changes for credential in touch.access or ()):
         return "secret", ("", "")
-    if runner.has_identity and (_has_role(actions, changes) or all(_requests_token(touch) for touch in changes)):
-        doubt = _find_other_key(actions, changes)
-        return (None, (doubt, _WITHOUT_KEY)) if doubt else ("identity", ("", ""))
-    if runner.has_identity and all(touch.tool in actions.identity_tools for touch in changes):
+    has_role = _has_role(actions, changes) or all(map(_requests_token, changes))
+    if runner.has_identity and (has_role or all(touch.tool in actions.identity_tools for touch in changes)):
         names = (item.name for touch in changes for item in touch.access or () if secret_names.names_key(item.name))
         doubt = _find_other_key(actions, changes)
-        if not doubt and (name := next(names, "")):
+        if not (doubt or has_role) and (name := next(names, "")):
             doubt = f"The job logs in with an OIDC token, but it is unknown whether it also logs in with `{name}`."
         return (None, (doubt, _WITHOUT_KEY)) if doubt else ("identity", ("", ""))
     if possible := [item.name for touch in changes for item in touch.access or () if item.name in runner.possible_keys]:

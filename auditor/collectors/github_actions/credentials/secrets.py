@@ -23,7 +23,7 @@ from auditor.analysis.vocabulary.secrets import (
     platform_of_variable,
 )
 from auditor.collectors.github_actions.parsing.actions import MAX_LEVELS
-from auditor.collectors.github_actions.parsing.workflow import Action, Job, Step, local_path
+from auditor.collectors.github_actions.parsing.workflow import Action, Step, local_path
 from auditor.collectors.github_actions.values.conditions import may_run
 from auditor.collectors.github_actions.values.lookup import MAX_LEVELS as MAX_LOOKUP_LEVELS
 from auditor.collectors.github_actions.values.lookup import Lookup, parse_stored
@@ -266,14 +266,16 @@ def mark_unused_secrets(
     platforms = {platform_of_tool(touch.tool) for touch in others}
     if may_read and not platforms <= HOSTS:
         return secrets
-    texts = [text.text for text in _own_texts(lookup.node.job, find_action)]
-    texts += [step.condition.text for step in lookup.node.job.steps if step.condition is not None]
+    job = lookup.node.job
+    texts = [text.text for table in (job.env, job.secrets, job.inputs) for text in table.values()]
+    texts += [text.text for text in (*job.container_values, *_step_texts(job.steps, find_action, set(), 0))]
+    texts += [step.condition.text for step in job.steps if step.condition is not None]
     words = {word.upper() for text in texts for word in re.findall(r"\w+", text)}
     if may_read:
         unused = {host for host in HOSTS - platforms if not any(host.upper() in word for word in words)}
         words.update(name.upper() for name, text in inherited.items() if _find_platform(name, text) not in unused)
     elif actions.publishes or actions.uploads or any(build.pushes for build in actions.builds):
-        steps = (step for job in lookup.node.workflow.jobs.values() for step in job.steps)
+        steps = (step for each in lookup.node.workflow.jobs.values() for step in each.steps)
         inputs = " ".join(text.text for step in steps for text in step.inputs.values()).upper()
         passed = set(re.findall(r"\bENV\.(\w+)", inputs))
         words.update(name.upper() for name in inherited if name.upper() not in passed or platform_of_variable(name))
@@ -305,14 +307,6 @@ def secret_names(text: str) -> Iterator[str]:
         except ExpressionError:
             continue
         yield from (path[1] for path in paths if path[0].lower() == "secrets" and len(path) > 1 and path[1] != "*")
-
-
-def _own_texts(job: Job, find_action: Callable[[str], Action | None]) -> Iterator[Text]:
-    yield from job.env.values()
-    yield from job.secrets.values()
-    yield from job.inputs.values()
-    yield from job.container_values
-    yield from _step_texts(job.steps, find_action, set(), 0)
 
 
 def _step_texts(

@@ -8,8 +8,9 @@ keeps state. A hook receives the `ActionStep`. If it returns False, the command 
 from __future__ import annotations
 
 from auditor.analysis.tools.loading import find_action, find_action_row, load_hook
+from auditor.analysis.tools.matching import select_row
 from auditor.analysis.tools.schema import Rule
-from auditor.collectors.github_actions.known_actions.described import HOOKS, match_step, record_call
+from auditor.collectors.github_actions.known_actions.described import HOOKS, record_call
 from auditor.collectors.github_actions.known_actions.running import record_named_check, run_possible_commands
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.readers.text.regex import compile_lazily
@@ -53,7 +54,9 @@ def run_action(step: ActionStep) -> bool:
     """Record the effects of an action in `step.context.actions`, and its outputs in `step`. Return False if the action
     is unknown."""
     if has_handler(step.name) and (found := find_action(step.name)) is not None:
-        record_call(match_step(*found, step), step)
+        tool, key = found
+        if (call := select_row(tool, key, tool.actions[key], [], step.read)) is not None:
+            record_call(call, step)
         return True
     is_unknown = not is_known(step.name)
     step.context.actions.storage.has_unknown_artifacts |= is_unknown

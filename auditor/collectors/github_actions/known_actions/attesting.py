@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import Literal
 
-from auditor.analysis.steps.commands.interpreting import interpret
 from auditor.analysis.steps.effects.attesting import Predicate, SigningMethod, read_predicate, record_attestation
 from auditor.analysis.steps.images.digest_origin import NOTHING, digest_origin, locate_file
 from auditor.analysis.steps.scripts.origins import SOUND
@@ -29,7 +28,7 @@ def create_sbom(step: ActionStep) -> None:
         words += ["-o", f"{step.value('format', 'spdx-json')}={output}"]
     if config := step.value("config"):
         words += ["--config", config]
-    interpret(step.command(words, at=step.input_location("image")), step.context)
+    step.run(words, at=step.input_location("image"))
     if step.may_be_enabled("upload-artifact", default=True):
         upload_sbom(step, [*words, "-o", step.value("format", "spdx-json")])
 

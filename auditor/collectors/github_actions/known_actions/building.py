@@ -1,4 +1,4 @@
-"""Actions that build, push and copy images and packages."""
+"""Actions that build, push and copy images."""
 
 from __future__ import annotations
 
@@ -54,13 +54,10 @@ def build_and_push(step: ActionStep) -> None:
 def _record_build_arguments(step: ActionStep) -> None:
     """Record secrets in build arguments, which the history of the image contains. The input `secrets` is safe."""
     for line in step.value("build-args").splitlines():
-        for secret in (
-            name
-            for name in secrets_in_word(line, step.context)
-            if "KEY" in name.upper() or not is_for_browser(line, name)
-        ):
-            text = f"docker build --build-arg {line.strip().removeprefix('--build-arg ')}"
-            record_disclosure(secret, "image", text, step.input_location("build-args"), step.context)
+        for secret in secrets_in_word(line, step.context):
+            if "KEY" in secret.upper() or not is_for_browser(line, secret):
+                text = f"docker build --build-arg {line.strip().removeprefix('--build-arg ')}"
+                record_disclosure(secret, "image", text, step.input_location("build-args"), step.context)
 
 
 def _build_and_push_v1(step: ActionStep) -> None:
@@ -93,7 +90,7 @@ def bake(step: ActionStep) -> None:
         words = ["docker", "buildx", "build", *(word for tag in tags for word in ("--tag", tag))]
         images.docker(step.command([*words, "--push"] if pushes else words), step.context)
     else:
-        folder = step.value("workdir") or step.value("source")
+        folder = step.first_value("workdir", "source")
         files = step.items("files") or ([] if folder in {"", "."} else ["docker-bake.hcl"])
         words = [f"--file={folder}/{name}" if folder not in {"", "."} else f"--file={name}" for name in files]
         words += [*(f"--set={key}={value}" for key, _, value in settings), *step.items("targets")]
@@ -181,12 +178,6 @@ def create_manifest(step: ActionStep) -> None:
     """Record an action that joins the images of several platforms, as `docker buildx imagetools create` does."""
     for tag in step.items("tags") if not step.is_enabled("dry-run") else []:
         name, label, _ = split(tag)
-        record_publication(
-            step.context, name, label or "latest", step.input_location("tags"), by="promotion", defaulted=not label
-        )
+        at = step.input_location("tags")
+        record_publication(step.context, name, label or "latest", at, by="promotion", defaulted=not label)
     step.outputs["digest"] = Trace(kind="promotion", job=step.context.identity, text="digest")
-
-
-def skips_upload(step: ActionStep) -> bool:
-    """Return False if the action for Maturin uploads its packages, so that the effect of its row applies."""
-    return step.value("command") not in {"publish", "upload"}

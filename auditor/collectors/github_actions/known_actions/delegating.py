@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from typing import Literal
 
-from auditor.analysis.steps.commands.interpreting import interpret
 from auditor.analysis.steps.context import Checkout
 from auditor.analysis.steps.effects import deployment_repository as repositories
 from auditor.analysis.steps.effects.deployments import record_touch
@@ -36,37 +35,13 @@ _HARMLESS_GROUPS = frozenset({"issues", "pulls", "reactions", "checks", "search"
 _HARMLESS_CALLS = frozenset({"createCommitStatus", "createCommitComment", "createDeploymentStatus", "deleteDeployment"})
 
 
-def _record_delegation(step: ActionStep, destination: str, *details: str) -> None:
-    """Record that something else deploys. If the inputs name a production environment, this changes production."""
-    words = [word for text in (*details, destination) if "$" not in text for word in _WORD.findall(text)]
-    if environment := next((word for word in words if names_production(word)), ""):
-        credentials = step.secrets_in("token", "github_token", "github-token")
-        record_touch(
-            step.context,
-            step.at,
-            "change",
-            step.tool,
-            environment=environment,
-            credentials=credentials,
-            why=step.why,
-        )
-    else:
-        message = f"{destination[:100]} may be deployed elsewhere, by `{step.tool}`"
-        step.context.add_unknown_effect(message, step.at, f"{destination[:100]} {step.tool}", "deployment")
-
-
-def _first_value(step: ActionStep, *names: str) -> str:
-    """Return the first of these inputs that is set."""
-    return next(filter(None, map(step.value, names)), "")
-
-
 def dispatch(step: ActionStep) -> None:
     """Record an action that starts a workflow."""
-    owner, name = step.value("owner"), _first_value(step, "repository", "repo")
+    owner, name = step.value("owner"), step.first_value("repository", "repo")
     repository = f"{owner}/{name}" if owner and name and "/" not in name else name
-    values = find_pairs(_first_value(step, "client-payload", "client_payload", "inputs", "workflow_inputs"))
-    workflow = _first_value(step, "workflow", "workflow_file_name") or None
-    event_type = _first_value(step, "event-type", "event_type")
+    values = find_pairs(step.first_value("client-payload", "client_payload", "inputs", "workflow_inputs"))
+    workflow = step.first_value("workflow", "workflow_file_name") or None
+    event_type = step.first_value("event-type", "event_type")
     record_dispatch(step.context, step.at, repository, values, workflow=workflow, event_type=event_type)
 
 
@@ -80,10 +55,19 @@ def dispatch_by_variables(step: ActionStep) -> None:
 
 
 def start_deployer(step: ActionStep) -> None:
-    """Record an action that uploads an artifact, which a deployment system installs later."""
-    if not step.is_enabled("dryrun"):
-        details = (step.value("projectname"), step.value("artifact-bucket-name"))
-        _record_delegation(step, step.value("app") or details[0] or "the uploaded artifact", *details)
+    """Record an action that uploads an artifact, which a deployment system installs later. If the inputs name a
+    production environment, this changes production."""
+    texts = map(step.value, ("projectname", "artifact-bucket-name", "app"))
+    words = [word for text in texts if "$" not in text for word in _WORD.findall(text)]
+    if environment := next(filter(names_production, words), ""):
+        keys = step.secrets_in("token", "github_token", "github-token")
+        record_touch(
+            step.context, step.at, "change", step.tool, environment=environment, credentials=keys, why=step.why
+        )
+    else:
+        name = step.first_value("app", "projectname")[:100] or "the uploaded artifact"
+        message = f"{name} may be deployed elsewhere, by `{step.tool}`"
+        step.context.add_unknown_effect(message, step.at, f"{name} {step.tool}", "deployment")
 
 
 def check_out(step: ActionStep) -> None:
@@ -97,7 +81,7 @@ def check_out(step: ActionStep) -> None:
 
 def _find_checkout(step: ActionStep, *folder_inputs: str) -> Checkout:
     """Return the checkout in which an action works, with the token of the action."""
-    checkout = repositories.find_checkout(step.context, _first_value(step, *folder_inputs) or ".")
+    checkout = repositories.find_checkout(step.context, step.first_value(*folder_inputs) or ".")
     return checkout._replace(credentials=tuple(step.secrets_in("token", "github_token")) or checkout.credentials)
 
 
@@ -122,9 +106,9 @@ def commit_and_push(step: ActionStep) -> None:
         creation = TagCreation(tool=step.tool, what="tag", forced=is_forced, at=step.at)
         step.context.actions.tag_creations.append(creation)
     elif step.may_be_enabled("tags") or step.may_be_enabled("push_only_tags"):
-        interpret(step.command(["git", "push", "origin", "--tags"]), step.context)
+        step.run(["git", "push", "origin", "--tags"])
     if not step.is_enabled("create_git_tag_only") and not step.is_enabled("push_only_tags"):
-        branch = repositories.branch_name(_first_value(step, "branch", "new_branch")) or checkout.branch
+        branch = repositories.branch_name(step.first_value("branch", "new_branch")) or checkout.branch
         repositories.record_push(step.context, step.at, checkout._replace(branch=branch))
 
 

@@ -105,12 +105,9 @@ def deploy_to_cloud_run(step: ActionStep) -> None:
     if file:
         command = step.command([], at=step.input_location("metadata"))
         images = manifests.find_images(file, command, step.context)
-    elif not (images or step.value("source")) and (step.value("revision_traffic") or step.value("tag_traffic")):
-        verb = (
-            "rollback"
-            if step.value("revision_traffic") and "LATEST" not in step.value("revision_traffic")
-            else "change"
-        )
+    elif not (images or step.value("source")) and step.first_value("revision_traffic", "tag_traffic"):
+        is_earlier = step.value("revision_traffic") and "LATEST" not in step.value("revision_traffic")
+        verb = "rollback" if is_earlier else "change"
         record_change(step, "gcloud", verb=verb, cluster=project, name=service)
         return
     waits = "deployment" if (service or file) and "--async" not in step.value("flags").split() else ""
@@ -194,11 +191,8 @@ def run_cloud_foundry(step: ActionStep) -> None:
     script = step.value("command") or f"cf {step.value('cf_command', 'push')}"
     words, location = split_words(script), step.input_location("command", "cf_command")
     count = len(step.context.actions.touches)
-    if (
-        words[:1] == ["cf"]
-        and {"run-task", "restage", "restart", "scale"} & set(words[1:2])
-        and " cf " not in " ".join(words)
-    ):
+    is_single_command = words[:1] == ["cf"] and " cf " not in " ".join(words)
+    if is_single_command and {"run-task", "restage", "restart", "scale"} & set(words[1:2]):
         _record_shell_arguments(step, words, location)
         record_change(step, "cf", verb="change")
         record_server_migrations(nested.evaluate_script(step.command([]), script, step.context), step.context)
@@ -221,11 +215,11 @@ def _complete_changes(step: ActionStep, count: int, secret_input: str, environme
 
 def deploy_azure_template(step: ActionStep) -> None:
     """Record `azure/bicep-deploy` and `azure/arm-deploy`."""
-    operation = (step.value("operation") or step.value("deploymentmode")).lower()
+    operation = step.first_value("operation", "deploymentmode").lower()
     is_dry_run = {"--what-if", "-w"} & set(step.value("additionalarguments").split())
     verb = "observe" if operation in {"validate", "whatif"} or is_dry_run else "change"
-    group = step.value("resource-group-name") or step.value("resourcegroupname")
-    record_change(step, "az", verb=verb, cluster=group, name=step.value("name") or step.value("deploymentname"))
+    group = step.first_value("resource-group-name", "resourcegroupname")
+    record_change(step, "az", verb=verb, cluster=group, name=step.first_value("name", "deploymentname"))
 
 
 def deploy_azure_container_app(step: ActionStep) -> None:

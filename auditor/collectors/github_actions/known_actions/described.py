@@ -7,9 +7,8 @@ from msgspec.structs import replace
 
 from auditor.analysis.tools import templates
 from auditor.analysis.tools.effects import record_effect
-from auditor.analysis.tools.loading import Tool, load_hook
-from auditor.analysis.tools.matching import Call, select_row
-from auditor.analysis.tools.schema import Rule
+from auditor.analysis.tools.loading import load_hook
+from auditor.analysis.tools.matching import Call
 from auditor.collectors.github_actions.known_actions.running import record_command, record_scripts
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.collectors.github_actions.steps.weakening import count_actions, weaken
@@ -22,11 +21,6 @@ class Switch(Struct, frozen=True):
 
     name: str
     is_certain: bool
-
-
-def match_step(tool: Tool, key: str, step: ActionStep) -> Call:
-    """Return the row for the inputs of a step. `key`: the entry of `actions` that matches the step."""
-    return select_row(tool, key, tool.actions[key], [], step.read) or Call(tool, "", Rule(), [], step.read)
 
 
 def record_call(call: Call, step: ActionStep) -> None:

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from auditor.analysis.steps import options
-from auditor.analysis.steps.commands.interpreting import interpret
 from auditor.analysis.steps.files.workspace import join_path
 from auditor.analysis.steps.images.images import record_build
 from auditor.collectors.github_actions.known_actions.step import ActionStep
@@ -42,7 +41,7 @@ def run_goreleaser(step: ActionStep) -> None:
     arguments = options.parse(words, _OPTIONS)
     skipped = {name for value in arguments.all("--skip") for name in value.split(",")}
     if "publish" not in skipped and not any(map(arguments.is_on, _NO_RELEASE)):
-        interpret(step.command(["goreleaser", *words], at=step.input_location("args")), step.context)
+        step.run(["goreleaser", *words], at=step.input_location("args"))
         if arguments.verb in {"release", ""} or "$" in arguments.verb:
             _record_images(step, arguments.last("--config", "-f"), skipped)
 

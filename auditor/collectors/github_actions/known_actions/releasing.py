@@ -28,16 +28,15 @@ _VERSION_OUTPUTS = (
 )
 
 
-def _record(step: ActionStep, kind: Literal["tag", "release"], revision: str | None, *, forced: bool = False) -> None:
-    step.context.actions.tag_creations.append(
-        TagCreation(tool=step.tool, what=kind, forced=forced, revision=revision, at=step.at)
-    )
+def _record(step: ActionStep, kind: Literal["tag", "release"], revision: str | None) -> None:
+    creation = TagCreation(tool=step.tool, what=kind, forced=False, revision=revision, at=step.at)
+    step.context.actions.tag_creations.append(creation)
 
 
 def create_release(step: ActionStep) -> None:
     """Record a release on GitHub. If its tag does not exist, GitHub creates it at the target, by default the latest
     commit of the default branch."""
-    target = step.value("target_commitish") or step.value("commit") or step.value("commitish")
+    target = step.first_value("target_commitish", "commit", "commitish")
     _record(step, "release", git.normalize_revision(target) if target else None)
 
 
@@ -93,8 +92,3 @@ def publish_to_named_store(step: ActionStep) -> bool:
     if is_named:
         uploading.record_upload(step.context, "package", step.tool, "", step.at)
     return is_named
-
-
-def draft_release(step: ActionStep) -> None:
-    if step.may_be_enabled("publish"):
-        _record(step, "release", git.normalize_revision(step.value("commitish")) if step.value("commitish") else None)

@@ -66,7 +66,7 @@ def run_over_ssh(step: ActionStep) -> None:
 
     host = next((step.value(name) for name in step.inputs if _HOST_INPUT.fullmatch(name)), "")
     keys = sorted(filter(_KEY_INPUT.fullmatch, step.inputs), key=lambda name: "passphrase" in name)
-    file, copier = step.value("script_path") or step.value("script_file"), _find_copying_tool(step)
+    file, copier = step.first_value("script_path", "script_file"), _find_copying_tool(step)
     script = _find_script(step) or (file and f"source {file}")
     options = build_arguments(step, "{switches} {args}")
     is_dry_run = "--dry-run" in options or (copier == "rsync" and "-n" in options)  # lftp then copies newer files
@@ -102,7 +102,7 @@ def _record_copied_files(step: ActionStep, host: str) -> None:
     """Record the files that an action copies to a server."""
     from auditor.analysis.tools.hooks.ssh import server_files
 
-    target = step.value("target") or step.value("remote_path")
+    target = step.first_value("target", "remote_path")
     if step.tool == "scp-action" and (level := step.value("strip_components") or "0") in set("0123456789"):
         for source in step.items("source"):
             path = source.removesuffix("*")

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps.commands import triggers
 from auditor.analysis.steps.commands.checks.checks import find_action_checks
-from auditor.analysis.steps.commands.interpreting import interpret
+from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.credentials.leaked_secrets import record_arguments
 from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.steps.scripts.scripts import run_script
@@ -56,7 +56,7 @@ def record_command(step: ActionStep, template: str, /, **variables: str) -> None
     prefix = {variable: value for variable, name in variables.items() if (value := step.read(name))}
     record_arguments(words, at, step.context)
     count = len(step.context.actions.touches)
-    interpret(step.command(words, at=at, prefix=prefix), step.context)
+    step.run(words, at=at, prefix=prefix)
     if template == f"{program} {{args}}":
         _mark_wrapper(step, count, "args", has_program=False)
 
@@ -72,10 +72,15 @@ def _mark_wrapper(step: ActionStep, first: int, name: str, *, has_program: bool)
 
 def record_script(step: ActionStep, script: str, at: At, *, errexit: bool = True, pipefail: bool = False) -> None:
     """Record a shell script that an action runs. If it cannot be read, the effects of other steps are still known."""
-    actions = step.context.actions
     run_script(script, lambda _: at, step.context, errexit=errexit, pipefail=pipefail)
+    note_unreadable_script(step.context, at, step.tool)
+
+
+def note_unreadable_script(context: JobContext, at: At, name: str) -> None:
+    """If the last script could not be read, record it as an unknown command, by default with this name."""
+    actions = context.actions
     if actions.unreadable_reason:
-        step.context.add_unknown_effect(actions.unreadable_reason, at, actions.unreadable_script or step.tool)
+        context.add_unknown_effect(actions.unreadable_reason, at, actions.unreadable_script or name)
         actions.unreadable_reason, actions.unreadable_at, actions.unreadable_script = "", None, ""
 
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from auditor.analysis.steps.commands.checks.ineffective_checks import parse_settings
-from auditor.analysis.steps.commands.interpreting import interpret
 from auditor.analysis.steps.effects.scanning import record_scan
 from auditor.analysis.steps.images.digest_origin import NOTHING
 from auditor.analysis.tools.loading import load_hook
@@ -19,38 +18,23 @@ from auditor.words import clip
 _SEVERITIES = ("low", "moderate", "high", "critical")
 
 
-def _options(step: ActionStep, **names: str) -> list[str]:
-    """Return the option for each input that is set: `exit_code="--exit-code"`."""
-    words = []
-    for name, option in names.items():
-        value = step.value(name.replace("_", "-"))
-        words += [option, value] if value else []
-    return words
+def _options(step: ActionStep, *names: str) -> list[str]:
+    """Return the option for each input that is set. `names`: `INPUT`, or `INPUT=OPTION` if they differ."""
+    values = ((name.rpartition("=")[2], step.value(name.partition("=")[0])) for name in names)
+    return [word for option, value in values if value for word in (f"--{option}", value)]
 
 
 def trivy(step: ActionStep) -> None:
     """Record `aquasecurity/trivy-action`. Without `exit-code`, it succeeds with findings."""
     kind, format_name = step.value("scan-type", "image"), step.value("format", "table")
-    words = ["trivy", kind, "--format", format_name]
-    words += _options(
-        step,
-        exit_code="--exit-code",
-        scanners="--scanners",
-        vuln_type="--pkg-types",
-        skip_dirs="--skip-dirs",
-        skip_files="--skip-files",
-        ignore_policy="--ignore-policy",
-        trivy_config="--config",
-        output="--output",
-        input="--input",
-    )
+    words = ["trivy", kind, "--format", format_name, *_options(step, *step.rule.lists["options"].split())]
     if format_name != "sarif" or step.is_enabled("limit-severities-for-sarif"):
-        words += _options(step, severity="--severity")  # SARIF reports contain all severities by default
+        words += _options(step, "severity")  # SARIF reports contain all severities by default
     if step.may_be_enabled("ignore-unfixed"):
         words.append("--ignore-unfixed")
     target = step.value("image-ref") or (step.value("scan-ref", ".") if not step.value("input") else "")
     at = step.input_location("exit-code", "image-ref", "scan-ref")
-    interpret(step.command([*words, target] if target else words, at=at), step.context)
+    step.run([*words, target] if target else words, at=at)
 
 
 def grype(step: ActionStep) -> None:
@@ -62,8 +46,8 @@ def grype(step: ActionStep) -> None:
         words += ["--fail-on", step.value("severity-cutoff", "medium")]
     if step.may_be_enabled("only-fixed"):
         words += ["--only-fixed=true"]
-    words += _options(step, config="--config")
-    interpret(step.command(words, at=step.input_location("fail-build", "image", "path")), step.context)
+    words += _options(step, "config")
+    step.run(words, at=step.input_location("fail-build", "image", "path"))
 
 
 def snyk(step: ActionStep) -> None:
@@ -71,15 +55,15 @@ def snyk(step: ActionStep) -> None:
     words, image = build_arguments(step, "snyk {command:test} {args}"), step.value("image")
     if (product := "container" if image else "iac" if step.name.endswith("/iac") else "") and product not in words:
         words.insert(1, product)
-    interpret(step.command([*words, image] if image else words), step.context)
+    step.run([*words, image] if image else words)
 
 
 def docker_scout(step: ActionStep) -> None:
     """Record `docker/scout-action`. Without `exit-code`, it succeeds with findings."""
     for command in step.items("command"):
-        words = ["docker", "scout", command, *_options(step, only_severities="--only-severity")]
+        words = ["docker", "scout", command, *_options(step, "only-severities=only-severity")]
         words += [f"--{name}" for name in ("exit-code", "only-fixed", "only-unfixed") if step.is_enabled(name)]
-        interpret(step.command([*words, step.value("image")], at=step.input_location("exit-code")), step.context)
+        step.run([*words, step.value("image")], at=step.input_location("exit-code"))
 
 
 def review_dependencies(step: ActionStep) -> None:

@@ -7,6 +7,7 @@ from typing import Literal
 
 from msgspec import Struct, field
 
+from auditor.analysis.steps.commands.interpreting import interpret
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.files.storage import JobFile
 from auditor.analysis.steps.images.digest_origin import locate_file
@@ -70,6 +71,10 @@ class ActionStep(Struct):
         """Return an input, or its default if it is absent or empty."""
         return (self.inputs[name].text.strip() if name in self.inputs else "") or default
 
+    def first_value(self, *names: str) -> str:
+        """Return the first of these inputs that is set, "" if none is."""
+        return next(filter(None, map(self.value, names)), "")
+
     def read(self, name: str) -> str:
         """Return the value for a name in a template: an input, or a variable for `$NAME`."""
         return self.command([]).variable(name[1:]) if name.startswith("$") else self.value(name.lower())
@@ -118,6 +123,10 @@ class ActionStep(Struct):
             files=self.context.actions.files,
             prefix=prefix or {},
         )
+
+    def run(self, words: list[str], *, at: At | None = None, prefix: Mapping[str, str] | None = None) -> None:
+        """Record the effects of a command that the action runs."""
+        interpret(self.command(words, at=at, prefix=prefix), self.context)
 
 
 def mask_expressions(text: str) -> str:

@@ -8,6 +8,7 @@ from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.interpreting import interpret
 from auditor.analysis.steps.context import Clues
 from auditor.analysis.steps.effects.deployments import record_touch
+from auditor.analysis.tools.hooks.wrangler import pages_environment
 from auditor.analysis.tools.loading import require_program
 from auditor.analysis.vocabulary.purposes import stages_of_arguments, stages_of_name, stages_of_title
 from auditor.analysis.vocabulary.stages import ends_with_other_environment, names_other_environment
@@ -44,7 +45,7 @@ def _may_run_for(step: ActionStep, *branches: str) -> bool:
 
 def deploy_to_vercel(step: ActionStep) -> None:
     """Record `amondnet/vercel-action`. An expression among the arguments can contain `--prod`."""
-    text = step.value("vercel-args") or step.value("now-args")
+    text = step.first_value("vercel-args", "now-args")
     arguments = options.parse(split_words(text), require_program("vercel").options)
     target = arguments.last("--target")
     unknown = next((word for word in arguments.positional if word.startswith("$")), "")
@@ -120,8 +121,6 @@ def deploy_azure_app(step: ActionStep) -> None:
 def deploy_to_cloudflare_pages(step: ActionStep) -> None:
     """Record `cloudflare/pages-action`. The default of `branch` is the branch of the run."""
     branch = step.value("branch") or _find_pages_branch(step)
-    from auditor.analysis.tools.hooks.wrangler import pages_environment
-
     environment = pages_environment(branch, step.context) if branch else "production"
     if environment == "production":
         environment = _production_of(step, step.value("projectname"))
@@ -133,8 +132,6 @@ def _find_pages_branch(step: ActionStep) -> str:
     if not _may_run_for(step):
         return "pull-request"
     branches = (start.ref.removeprefix("refs/heads/") for start in step.starts if start.ref.startswith("refs/heads/"))
-    from auditor.analysis.tools.hooks.wrangler import pages_environment
-
     return next((branch for branch in branches if pages_environment(branch, step.context) == "production"), "")
 
 
@@ -148,7 +145,7 @@ def run_wrangler(step: ActionStep) -> None:
             words += build_arguments(step, "--env={environment}")
         if "pages" in words[:2] and "--branch" not in line and (branch := _find_pages_branch(step)):
             words.append(f"--branch={branch}")
-        interpret(step.command(words, prefix=prefix), step.context)
+        step.run(words, prefix=prefix)
 
 
 def publish_pages(step: ActionStep) -> None:

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-import msgspec
-from msgspec import Struct
+from msgspec import Struct, field
 from msgspec.structs import replace
 
 from auditor.analysis.steps.commands.checks.checks import record_named_checks, record_script_checks
@@ -53,6 +52,7 @@ from auditor.collectors.github_actions.known_actions.image_tags import (
     find_passed_tags,
     move_conditions_to_tags,
 )
+from auditor.collectors.github_actions.known_actions.running import note_unreadable_script
 from auditor.collectors.github_actions.known_actions.similar_images import record_similar_build, record_similar_copy
 from auditor.collectors.github_actions.known_actions.step import ActionStep, Start
 from auditor.collectors.github_actions.parsing.actions import MAX_LEVELS
@@ -116,12 +116,12 @@ class StepReader(Struct, kw_only=True):
     locked: Mapping[str, str] = {}
     """Reference of an action -> commit, from the lockfile."""
     images: list[JobImage] = []
-    notifications: StepNotifications = msgspec.field(default_factory=StepNotifications)
+    notifications: StepNotifications = field(default_factory=StepNotifications)
     values: StepValues
     value_inputs: ValueInputs
     outsiders: OutsiderInputs
-    credentials: StepCredentials = msgspec.field(default_factory=StepCredentials)
-    accounts: AccountUses = msgspec.field(default_factory=AccountUses)
+    credentials: StepCredentials = field(default_factory=StepCredentials)
+    accounts: AccountUses = field(default_factory=AccountUses)
     unread_action: Text | None = None
     """The first local action that could not be read."""
     unread_scan: Text | None = None
@@ -275,12 +275,8 @@ class StepReader(Struct, kw_only=True):
         if not (level or self._continued or reacts_to_failure(step, lookup)):
             for probe in actions.probes[: counts["probes"]]:
                 actions.skipped_effects.setdefault(probe.at, set()).update(places if probe.fails else ())
-        self._note_clues(
-            step,
-            lookup,
-            [*places, *(each.at for each in actions.dispatches[dispatch_count:])],
-            handles_failure=handles_failure,
-        )
+        places += [each.at for each in actions.dispatches[dispatch_count:]]
+        self._note_clues(step, lookup, places, handles_failure=handles_failure)
 
     def _list_noticed_probes(self, later_steps: list[Step], lookup: Lookup) -> set[int]:
         """Return the positions of the requests whose failure makes `failure()` true for the current step."""
@@ -292,10 +288,8 @@ class StepReader(Struct, kw_only=True):
 
     def _note_effects(self, step: Step, counts: dict[str, int], unknown_count: int, dispatch_count: int) -> None:
         actions = self.context.actions
-        places = [each.at for each in actions.touches[counts["touches"] :]]
-        places += [
-            each.at for name in ("publishes", "tag_creations") for each in getattr(actions, name)[counts[name] :]
-        ]
+        kinds = ("touches", "publishes", "tag_creations")
+        places = [each.at for name in kinds for each in getattr(actions, name)[counts[name] :]]
         places += [each.at for each in actions.unknown_effects[unknown_count:]]
         places += [each.at for each in actions.dispatches[dispatch_count:]]
         if places:
@@ -389,13 +383,9 @@ class StepReader(Struct, kw_only=True):
         actions.files = {name: text for name, text in actions.files.items() if name not in {OUTPUTS, ENVIRONMENT}}
         tags = self.context.variables.get(TAGS_VARIABLE, ("",))[0]
         text = expand_tag_loops(expand_tag_options(_fill_script(step, script, lookup), tags), self.context)
-        unknown_count, check_count, touch_count = (
-            len(actions.unknown_effects),
-            len(actions.checks),
-            len(actions.touches),
-        )
+        check_count, touch_count = len(actions.checks), len(actions.touches)
         self.values.allow_defaults(script.text, lookup)
-        declared_count = len(actions.declared_effects)
+        unknown_count, declared_count = len(actions.unknown_effects), len(actions.declared_effects)
         may_be_replaced = self.values.may_be_replaced or bool(actions.unread_code)
         state = run_script(
             text,
@@ -425,20 +415,13 @@ class StepReader(Struct, kw_only=True):
         record_titled_migration(step.name, unread, self.context, since=touch_count)
         unknown -= {command.at for command in state.commands if command.name in HARMLESS}
         record_script_checks(step.name, state, unknown, self.context, since=check_count)
-        if actions.unreadable_reason:  # the effects of other steps are still known
-            self._note_unreadable_script(script.at)
+        note_unreadable_script(self.context, actions.unreadable_at or script.at, "run")
         if step.id:
             origins = self._set_script_outputs(step, state, lookup)
             if (len(actions.unknown_effects), len(actions.declared_effects)) == (unknown_count, declared_count):
                 self.values.record_outputs(step.id, script.text, state, origins, lookup, is_optional=is_optional)
         self.values.certain.record_variables(state, is_optional=is_optional)
         self.values.record_variables(script.text, state, is_optional=is_optional)
-
-    def _note_unreadable_script(self, start: At) -> None:
-        actions = self.context.actions
-        at, command = actions.unreadable_at or start, actions.unreadable_script or "run"
-        self.context.add_unknown_effect(actions.unreadable_reason, at, command)
-        actions.unreadable_reason, actions.unreadable_at, actions.unreadable_script = "", None, ""
 
     def _set_script_outputs(self, step: Step, state: State, lookup: Lookup) -> dict[str, Trace]:
         """Keep the outputs of the last script with their tags. Return their origins."""
@@ -527,11 +510,8 @@ class StepReader(Struct, kw_only=True):
             inputs["tags"] = replace(inputs["tags"], text=",".join(alternatives))  # each of them can be published
         elif passed := find_passed_tags(tags, self.context):
             inputs["tags"] = replace(inputs["tags"], text=passed)
-        action = ActionStep(
-            name.lower(), reference, _major_version(reference), inputs, self.context, step.at, why, _list_starts(lookup)
-        )
-        action.env = step.env
-        return action
+        version, starts = _major_version(reference), _list_starts(lookup)
+        return ActionStep(name.lower(), reference, version, inputs, self.context, step.at, why, starts, step.env)
 
     def _run_other_action(
         self, step: Step, uses: Text, action: ActionStep, lookup: Lookup, level: int, *, is_declared: bool
@@ -572,9 +552,8 @@ class StepReader(Struct, kw_only=True):
                 record_titled_migration(step.name, [action.command(words, at=uses.at)], self.context, since=since)
             note_recipe(action.name, uses.at, self.context)
             note_branch_action(action.name, action.inputs, uses.at, self.context)
-            note_waiting_inputs(
-                action.name, {name: action.value(name) for name in action.inputs}, uses.at, self.context
-            )
+            values = {name: action.value(name) for name in action.inputs}
+            note_waiting_inputs(action.name, values, uses.at, self.context)
             if images := find_input_images(action.command([]), action.inputs, self.context):
                 self.context.actions.clues.setdefault(uses.at, Clues()).images += images
             if has_build_inputs(action.inputs):
@@ -617,10 +596,9 @@ class StepReader(Struct, kw_only=True):
             is_in_workspace = not uses.text.startswith("$/")
             action = self.files.find_action(folder) if is_in_workspace else self.files.read_action(origin, folder)
         if self.chosen_ref and uses.text.startswith("./"):
-            image = JobImage(
-                reference=uses.text, name=folder, tag=self.chosen_ref, digest="", role="action", at=uses.at
+            self._add_image(
+                JobImage(reference=uses.text, name=folder, tag=self.chosen_ref, digest="", role="action", at=uses.at)
             )
-            self._add_image(image)
         if action is None:
             self.unread_action = self.unread_action or uses
         elif action.image is not None and action.image.text.startswith("docker://"):
@@ -707,9 +685,9 @@ def _convert_to_rollback(
     for index in range(counts["touches"], len(actions.touches)):
         if actions.touches[index].verb in {"deploy", "rollback"}:
             restores |= actions.touches[index].at not in skipped
-            actions.touches[index] = msgspec.structs.replace(actions.touches[index], verb="rollback", images=[])
+            actions.touches[index] = replace(actions.touches[index], verb="rollback", images=[])
     for index in probes if restores else ():
-        actions.probes[index] = msgspec.structs.replace(actions.probes[index], rolls_back=True)
+        actions.probes[index] = replace(actions.probes[index], rolls_back=True)
     if not restores and 0 < local_count < len(actions.local_changes):
         from auditor.analysis.tools.hooks.ssh.server_rollbacks import convert_local_rollback
 

@@ -2,7 +2,9 @@
 actions:
   actions/create-release, ncipollo/release-action, softprops/action-gh-release:
     {hook: releasing.create_release, disabled_by: draft=true}
-  release-drafter/release-drafter: {hook: releasing.draft_release, disabled_by: dry-run=true disable-releaser=true}
+  release-drafter/release-drafter:
+    - {when: with publish=true, hook: releasing.create_release, disabled_by: dry-run=true disable-releaser=true}
+    - {effect: none}
   release-drafter/release-drafter/autolabeler: none
 action_examples:
   - uses: softprops/action-gh-release@v2

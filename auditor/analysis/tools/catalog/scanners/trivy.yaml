@@ -6,7 +6,10 @@ values:
     --ignorefile --input --output --password --pkg-types --platform --scanners --security-checks --severity --skip-dirs
     --skip-files --template --timeout --username --vuln-type -c -f -o -s -t
 actions:
-  aquasecurity/trivy-action: {hook: scanning.trivy, renamed: {security-checks: scanners}}
+  aquasecurity/trivy-action:
+    hook: scanning.trivy
+    renamed: {security-checks: scanners}
+    lists: {options: exit-code scanners vuln-type=pkg-types skip-dirs skip-files ignore-policy trivy-config=config output input}
 examples:
   trivy image --exit-code 1 acme/shop:1: [{effect: scan, blocks: true}, {effect: check}]
 action_examples:
