@@ -13,7 +13,8 @@ from auditor.errors import UsageError
 from auditor.readers.text import redact
 from auditor.reports.common.words import one_line
 
-_UNEVALUATED = frozenset({"installs", "stores"})
+_UNEVALUATED = " (no control evaluates this)"
+_REMARKS = {"installs": _UNEVALUATED, "stores": _UNEVALUATED, "hook": " (code in `auditor` that evaluates the command)"}
 
 
 def print_explanation(script: str, runtime: Runtime) -> int:
@@ -39,11 +40,11 @@ def _list_lines(explanation: Explanation) -> Iterator[str]:
         if row.key or "hook" not in row.fields:
             yield f"  Row: {one_line(row.key)}" if row.key else "  No row matches."
         for name, value in row.fields.items():
-            yield f"  {name.capitalize()}: {one_line(value)}{' (no control evaluates this)' * (name in _UNEVALUATED)}"
+            yield f"  {name.capitalize()}: {one_line(value)}{_REMARKS.get(name, '')}"
         if row.note:
             yield f"  {row.note}"
     if not explanation.rows:
-        yield "No description matches."
+        yield "No row of a description matches."
     yield "Effects:"
     yield from (f"  {one_line(format_fields(effect))}" for effect in explanation.effects)
     yield from map(one_line, explanation.hints)

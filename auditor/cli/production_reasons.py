@@ -8,7 +8,7 @@ from auditor.analysis.production.rules import RULES
 from auditor.analysis.scope.declared import on_production
 from auditor.cli import terminal
 from auditor.errors import UsageError
-from auditor.model.evidence import Evidence
+from auditor.model.evidence import ASSUMED_DEPLOYMENT, DECLARED_EFFECT, Evidence
 from auditor.model.facts.actions import ProductionReason
 from auditor.model.gap import Gap
 from auditor.model.place import At
@@ -34,7 +34,15 @@ def explain_jobs(evidence: Evidence, name: str) -> None:
             else "Run the command in a repository with pipelines.",
         )
     questions = _list_questions(evidence)
-    _print((identity, list(_describe_job(evidence, identity, questions))) for identity in jobs)
+    assumed = group_by(evidence.assumed, lambda each: each.what)
+    entries = []
+    for identity in jobs:
+        steps = dict.fromkeys(f"{each.value}." for each in assumed.get(ASSUMED_DEPLOYMENT + identity, []))
+        entries.append((identity, [*_describe_job(evidence, identity, questions), *steps]))
+    effects = [
+        f"The {each.what} is {each.value}." for each in evidence.assumed if each.what.startswith(DECLARED_EFFECT)
+    ]
+    _print([*entries, *([("Assumed from your descriptions, in all jobs", effects)] if effects else [])])
 
 
 def explain_results(evidence: Evidence, results: Iterable[Result]) -> None:

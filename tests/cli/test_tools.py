@@ -1,8 +1,10 @@
 """`auditor explain --command`, and the descriptions of users in `auditor doctor` and `auditor diff`."""
 
+import re
+
 import pytest
 
-from tests.analysis.tools.own_tools import SHIP, collect, describe
+from tests.analysis.tools.own_tools import SETTINGS, SHIP, collect, describe
 
 
 def test_a_built_in_row_without_a_configuration(auditor):
@@ -65,3 +67,42 @@ def test_the_description_to_complete_is_in_the_explanation_and_not_on_the_first_
     collect(tmp_path, "./bin/ship --env production", "")
     assert "programs:" not in auditor("audit", "--offline").out
     assert '["./bin/ship"]' in auditor("explain", "--offline", "1").out
+
+
+def test_an_unlisted_option_before_the_subcommand(auditor, tmp_path):
+    description = "programs: [ship]\ncommands: {deploy: deploy}\n"
+    describe(tmp_path, description)
+    assert "`values: {other: -e}`" in auditor("explain", "--command", "ship -e qa deploy").out
+    assert 'add `"sync": deploy`' in auditor("explain", "--command", "ship sync -e qa").out
+    describe(tmp_path, description + "values: {other: -e}")
+    assert "Row: deploy" in auditor("explain", "--command", "ship -e qa deploy").out
+
+
+def test_both_versions_of_a_hint_can_be_pasted(auditor, tmp_path):
+    command = ("explain", "--command", "shipit up --env qa")
+    setting, row, other = auditor(*command).out.splitlines()[-1].split("`")[1::2]
+    replaced = re.sub(re.escape(row).replace(r"\.\.\.", '.*"'), other, setting)
+    for text, effect in ((setting, "deploy"), (replaced, "none")):
+        describe(tmp_path, "", SETTINGS + text)
+        assert f"Effects:\n  {{effect: {effect}" in auditor(*command).out
+
+
+def test_a_missing_manifest_is_no_image(auditor):
+    assert 'images: "unknown (from web.yaml)"' in auditor("explain", "--command", "kubectl apply -f web.yaml").out
+
+
+@pytest.mark.parametrize(
+    ("description", "assumption", "reason"),
+    [
+        ("", "unknown steps deploy in 1 job", "`./bin/ship` is assumed to deploy. If this step deploys, add `tools:"),
+        (
+            'programs: [./bin/ship]\ncommands: {"*": none}',
+            "the described effect of `./bin/ship`",
+            "The effect of `./bin/ship` is `none`, as declared in tools/ship.yaml:2.",
+        ),
+    ],
+)
+def test_the_screen_and_the_reason_name_the_assumed_effect(auditor, tmp_path, description, assumption, reason):
+    collect(tmp_path, "./bin/ship deploy --env production", description)
+    assert f"Assumed: {assumption}" in " ".join(auditor("audit", "--offline").out.split())
+    assert reason in " ".join(auditor("explain", "--offline", "production").out.split())

@@ -335,7 +335,7 @@ class JobSigns(Struct, kw_only=True):
             yield _Names(_unite(map(stages_of_title, clues.titles)), "step name", clues.titles, stages_of_title)
         choices = () if self.context.environment in self.choices else self.choices  # it is the selected option
         has_branch = any("ref_name" in word.lower() for word in arguments)  # the branch selects the target
-        for names in (read_lists("choices", choices), read_lists("branches", self.branches if has_branch else ())):
+        for names in (read_lists("inputs", choices), read_lists("branches", self.branches if has_branch else ())):
             yield names._replace(stages=names.stages & {"production"})
         yield _Names(_unite(map(stages_of_title, self.names)), "job name", self.names, stages_of_title)
         yield read_values("variables", clues.settings)
@@ -345,7 +345,7 @@ class JobSigns(Struct, kw_only=True):
             yield _Names({"other"}, "inputs")
         yield _Names(self._find_pipeline_stages(), "pipeline name", self.pipeline_names, stages_of_title)
         yield read_values("arguments", arguments)
-        yield read_lists("choices", choices)
+        yield read_lists("inputs", choices)
         yield read_lists("branches", self.branches)
         yield roles
         credentials = [stages_of_secret(name) for name in clues.credentials]

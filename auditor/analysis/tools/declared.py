@@ -13,7 +13,7 @@ from msgspec import Struct
 from auditor.analysis.tools.loading import Tool
 from auditor.analysis.tools.schema import Description, Rule
 from auditor.model.configuration import DeclaredTool
-from auditor.model.evidence import Assumed
+from auditor.model.evidence import DECLARED_EFFECT, Assumed
 from auditor.readers.shell.simple import SHELLS
 
 CHANGES = frozenset({"change", "deploy", "migrate", "rollback"})
@@ -110,4 +110,4 @@ def _to_assumption(use: Use) -> Assumed:
     effect = f"`{use.rule.effect}`" if use.rule.effect else "only the command that it runs"
     value = f"{effect}, as declared in {use.location}"
     value += ". Only the change that its files show is evaluated" if use.rule.effect in CHANGES else ""
-    return Assumed(what=f"effect of `{use.name}`", value=value, line=f"edit the row in {use.location}")
+    return Assumed(what=f"{DECLARED_EFFECT}`{use.name}`", value=value, line=f"edit the row in {use.location}")

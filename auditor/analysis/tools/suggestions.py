@@ -5,11 +5,12 @@ from __future__ import annotations
 import json
 import posixpath
 from collections.abc import Iterable, Mapping, Sequence
+from itertools import pairwise, takewhile
 
 from auditor.analysis.steps.commands import launchers
 from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.steps.options import HTTP_CLIENTS
-from auditor.analysis.tools.declared import DeclaredTools, skip_interpreter
+from auditor.analysis.tools.declared import DeclaredTools, UserTool, skip_interpreter
 from auditor.model.facts.actions import UnknownCommand
 from auditor.readers.shell.runners import RUNNERS
 from auditor.readers.shell.simple import SHELLS
@@ -23,7 +24,7 @@ _NAMES_OF_FIELD = {
     "namespace": ("namespace",),
     "images": ("image", "image_ref", "image_digest", "digest"),
 }
-_OTHERWISE = "If it changes nothing, write `none` instead of the row with `effect`."
+_OTHERWISE = "If it changes nothing, replace `{effect: ...}` with `none`."
 
 
 def suggest_action(name: str, inputs: Iterable[str], variables: Iterable[str], tools: DeclaredTools) -> str:
@@ -31,7 +32,7 @@ def suggest_action(name: str, inputs: Iterable[str], variables: Iterable[str], t
     fields = _select_fields([*inputs, *(f"${each}" for each in variables)])
     entry = f"{json.dumps(name[:200])}: {_format_row(fields)}"
     if (found := tools.find_action(name)) is not None:
-        return f"No row in {found[0].locate(found[1])} applies to this step. Add one."
+        return f"No row in {found[0].locate(found[1])} applies to this step. Add a row without `when`."
     return _format_hint(f"{{actions: {{{entry}}}}}", tools)
 
 
@@ -59,11 +60,20 @@ def suggest_command(words: Sequence[str], tools: DeclaredTools) -> str:
         return ""  # a description for all arguments would match unrelated commands
     key = " ".join(subcommand) or "*"
     if (found := next(tools.list_programs(posixpath.basename(program)), None)) is not None and not found[0][1:]:
-        row = f"`{json.dumps(key)}: deploy`"
-        return f"No row in {found[1].locate('')} applies to this command. If it deploys, add {row} to `commands`."
+        return f"No row in {found[1].locate('')} applies to this command. {_suggest_row(key, arguments, found[1])}"
     fields = _select_fields([word.partition("=")[0] for word in arguments if word.startswith("--")])
     commands = f"{{{json.dumps(key)}: {_format_row(fields)}}}"
     return _format_hint(f"{{programs: [{json.dumps(program)}], commands: {commands}}}", tools)
+
+
+def _suggest_row(key: str, arguments: Sequence[str], tool: UserTool) -> str:
+    """Return how to complete a description. The value of an unlisted option can hide a listed subcommand."""
+    subcommands = {phrase[0] for phrase, _ in tool.commands}
+    for option, value in pairwise(takewhile(lambda word: word not in subcommands, arguments)):
+        is_unlisted = option.startswith("-") and option not in tool.options and _is_plain(option.lstrip("-"), "")
+        if is_unlisted and not value.startswith("-") and subcommands.intersection(arguments):
+            return f"If the option `{option}` takes a value, add it to `values`, as in `values: {{other: {option}}}`."
+    return f"If it deploys, add `{json.dumps(key)}: deploy` to `commands`."
 
 
 def _is_plain(word: str, others: str) -> bool:

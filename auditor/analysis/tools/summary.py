@@ -10,6 +10,7 @@ from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.analysis.steps.scripts.scripts import run_script
 from auditor.analysis.tools.unread import find_target
 from auditor.analysis.vocabulary.secrets import is_confidential
+from auditor.model.facts.actions import Trace
 from auditor.model.place import At
 from auditor.readers.shell.state import Command
 
@@ -36,6 +37,10 @@ def _format(value: object) -> str:
     return str(value).lower() if isinstance(value, bool) else "unknown" if value is None else str(value)
 
 
+def _describe_image(trace: Trace) -> str:
+    return f"unknown (from {trace.text})" if trace.kind == "unknown" and trace.text else trace.text
+
+
 def _list_fields(actions: Actions) -> Iterator[Mapping[str, object]]:
     for touch in actions.touches:
         yield {
@@ -45,7 +50,7 @@ def _list_fields(actions: Actions) -> Iterator[Mapping[str, object]]:
             "namespace": touch.namespace,
             "cluster": touch.cluster,
             "name": touch.name,
-            "images": " ".join(image.trace.text for image in touch.images),
+            "images": " ".join(_describe_image(image.trace) for image in touch.images),
             "credentials": touch.credential,
             "platform": touch.platform or "",
             "builds": touch.builds_image or "",

@@ -10,7 +10,7 @@ from rich.text import Text
 
 from auditor.discovery.unsupported_deployments import PARTLY_READ
 from auditor.model.control import PEOPLE_CONTROL
-from auditor.model.evidence import ASSUMED_DEPLOYMENT, PRODUCTION_JOB
+from auditor.model.evidence import ASSUMED_DEPLOYMENT, DECLARED_EFFECT, PRODUCTION_JOB
 from auditor.model.report import MissingProduction, Report, Result, needs_unconfigured_source
 from auditor.reports.common import repeated, services, unverified, view
 from auditor.reports.common.words import one_line, sentences
@@ -108,13 +108,21 @@ def _finds_no_deployment(report: Report) -> bool:
 
 
 def _assumed(report: Report) -> Iterator[_Limit]:
-    """Yield the jobs that are assumed to change production, and the other assumptions."""
+    """Yield the jobs that are assumed to change production or to deploy, the described effects, and the others."""
     assumed = [assumption for assumption in report.assumed if not assumption.older]
     if jobs := [assumption for assumption in assumed if assumption.what.startswith(PRODUCTION_JOB)]:
         names = shorten_list([f"`{one_line(job.what.partition('#')[2])}`" for job in jobs], 2)
         verb = inflect(len(jobs), "changes", "change")
         yield f"{plural(len(jobs), 'job')} {verb} production", f"{names} {verb} production"
-    if others := [assumption for assumption in assumed if not assumption.what.startswith(PRODUCTION_JOB)]:
+    if jobs := [assumption for assumption in assumed if assumption.what.startswith(ASSUMED_DEPLOYMENT)]:
+        count = len({job.what for job in jobs})
+        counted = f"unknown steps deploy in {plural(count, 'job')}"
+        yield counted, f"{counted} (`auditor explain production`)"
+    if effects := [assumption for assumption in assumed if assumption.what.startswith(DECLARED_EFFECT)]:
+        names = shorten_list([one_line(effect.what.removeprefix(DECLARED_EFFECT)) for effect in effects], 2)
+        yield plural(len(effects), "described effect"), f"the described effect of {names}"
+    named = (PRODUCTION_JOB, ASSUMED_DEPLOYMENT, DECLARED_EFFECT)
+    if others := [assumption for assumption in assumed if not assumption.what.startswith(named)]:
         counted = plural(len(others), "undeclared setting")
         if len(others) == 1:
             yield counted, one_line(f"{others[0].what}: {others[0].value.partition('. ')[0]}")
