@@ -175,6 +175,12 @@ def list_words(program: str, name: str) -> list[str]:
 
 
 @functools.cache
+def find_options(program: str, subcommand: str = "") -> frozenset[str]:
+    """Return the options with a value that `lists` has for the hook of a program, or of one subcommand."""
+    return frozenset(list_words(program, f"options of {subcommand}" if subcommand else "options"))
+
+
+@functools.cache
 def load_hook(name: str, package: str = "auditor.analysis.tools.hooks") -> Callable[..., Any]:
     """Return the function `MODULE.FUNCTION` of a package. Its module is imported only for audits that use the tool."""
     module, _, function = name.rpartition(".")

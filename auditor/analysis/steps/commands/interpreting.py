@@ -162,7 +162,7 @@ def started_tool(command: Command) -> Command | None:
     if started is not None and command.name == "corepack":
         return started if started.name in {"npm", "npx", "pnpm", "yarn"} else None
     if started is not None and command.name == "go":
-        is_known = is_evaluated(started.name) or started.name in migrations.CHANGES or started.name in checks.LINTERS
+        is_known = is_evaluated(started.name) or migrations.list_changes(started.name) or started.name in checks.LINTERS
         return started if is_known else None
     return started
 
@@ -182,10 +182,9 @@ def _list_passed_words(words: list[str]) -> list[str]:
 
 
 def _is_known(program: str) -> bool:
-    tables = (HARMLESS, RUNS_CODE, SHELLS, WRAPPERS, RUNNERS, migrations.TOOLS, checks.PROGRAMS)
-    return any(program in table for table in tables) or (
-        (tool := find_tool([program])) is not None and tool.is_evaluated
-    )
+    tables = (HARMLESS, RUNS_CODE, SHELLS, WRAPPERS, RUNNERS, checks.PROGRAMS)
+    is_described = (tool := find_tool([program])) is not None and tool.is_evaluated
+    return is_described or migrations.is_tool(program) or any(program in table for table in tables)
 
 
 def _run_dependency_audit(command: Command, context: JobContext) -> bool:

@@ -14,13 +14,7 @@ _LAUNCHERS = sorted(launcher.split() for launcher in _LISTS.words("launchers"))
 _OPTIONS = _LISTS.words("launcher_options")
 _PACKAGE_PROGRAMS = _LISTS.words("package_programs")
 _PROGRAM_OF_PACKAGE = _LISTS.mapping("program_of_package")
-_OWN_OPTIONS = {
-    "dotenv": ("--export", "--file", "--quote", "-e", "-f", "-q"),
-    "npm": ("-w",),
-    "pixi": ("--environment", "-e"),
-    "yarn": ("workspace",),
-}
-"""Options that have a value only for one program."""
+_OWN_OPTIONS = _LISTS.mapping("own_options")
 _PACKAGE_MANAGERS = frozenset({"bun", "npm", "pnpm", "yarn"})
 _INTERPRETERS = frozenset({"php", "python", "python3", "ruby"})
 _WRAPPERS = {program: markers.split() for program, markers in _LISTS.mapping("wrappers").items()}
@@ -112,7 +106,7 @@ def _skip_options(name: str, words: list[str]) -> list[str]:
     index = 0
     while index < len(words):
         word = words[index]
-        if word in _OPTIONS or word in _OWN_OPTIONS.get(name, ()):
+        if word in _OPTIONS or word in _OWN_OPTIONS.get(name, "").split():
             index += 2
         elif word.startswith("-"):
             index += 1

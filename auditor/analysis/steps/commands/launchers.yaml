@@ -133,3 +133,10 @@ program_of_package:
   eas-cli: eas
   firebase-tools: firebase
   netlify-cli: netlify
+
+# Program -> the options that have a value only for this program.
+own_options:
+  dotenv: --export --file --quote -e -f -q
+  npm: -w
+  pixi: --environment -e
+  yarn: workspace

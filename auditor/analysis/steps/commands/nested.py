@@ -12,7 +12,7 @@ from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.launchers import list_started_words
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.credentials.leaked_secrets import record_arguments
-from auditor.analysis.tools.loading import has_trait
+from auditor.analysis.tools.loading import find_options, has_trait
 from auditor.model.place import At
 from auditor.readers.shell.own_folder import WORKSPACE, locate_script
 from auditor.readers.shell.run import run
@@ -26,9 +26,7 @@ from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _CONTAINERS = frozenset({"kubectl", "oc", "docker", "podman", "nerdctl", "docker-compose"})
-SSH_OPTIONS = frozenset(
-    ["-i", "-p", "-l", "-o", "-F", "-J", "-L", "-R", "-D", "-E", "-b", "-c", "-e", "-m", "-W", "-P"]
-)
+SSH_OPTIONS = find_options("ssh")
 _FLAGS = WordLists(__file__, "nested.yaml").words("run_flags")
 _DETACHES = compile_lazily(r"-[itT]*d[itT]*")
 _ENCODED_FILE = compile_lazily(

@@ -29,9 +29,7 @@ _RUNS_CODE = compile_lazily(
 """Names and modules that start programs or code that is not read. `?` stands for a computed call, member or import."""
 _WAITS = compile_lazily(r"(?i)sleep|wait|poll|^set(?:Timeout|Interval)$|^while$|health|smoke|verify|invoke|upload")
 """Words of a script that may wait, or that only sends files."""
-_ASYNCHRONOUS = frozenset(
-    {"apprunner", "cloudformation", "codedeploy", "ecr", "ecs", "elasticbeanstalk", "lambda", "sts"}
-)
+_ASYNCHRONOUS = _LISTS.words("asynchronous_services")
 _CREATE_CLIENT = frozenset({"client", "create_client", "resource"})
 _ELEMENT = compile_lazily(r"process\.(?:argv|env)\[[^]]*\]|[\w.]+\[(?:[ij]|index)\]")
 _OWN_REQUIRE = "const require = createRequire(import.meta.url)"

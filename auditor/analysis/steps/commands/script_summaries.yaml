@@ -13,3 +13,14 @@ transfers: ["@aws-sdk/client-cloudfront", "@aws-sdk/client-s3", "@aws-sdk/lib-st
 
 # These packages send requests, and return before a rollout ends.
 clients: ["@aws-sdk/client-ecs", "@aws-sdk/client-lambda", axios, boto3, http, https, httpx, node-fetch, requests, urllib]
+
+# Services of AWS whose clients return before a deployment is complete.
+asynchronous_services:
+  - apprunner
+  - cloudformation
+  - codedeploy
+  - ecr
+  - ecs
+  - elasticbeanstalk
+  - lambda
+  - sts

@@ -67,10 +67,7 @@ _NAMED_SETTING = compile_lazily(r"--?backend-config=(?:bucket|key|prefix|\w+_nam
 _BEARER = compile_lazily(r"(?i)Authorization:\s?(?:Basic|Bearer|token)\s\$")
 _KEY_IN_VARIABLE = compile_lazily(r"\$\{\{ ?vars\.(\w{0,200}(?:API_?KEY|PASSWORD|SECRET|TOKEN)\w{0,200}) ?\}\}")
 _DATABASE_CLIENTS = frozenset({"mongo", "mongodump", "mongosh", "pg_dump", "pg_restore", "psql", "redis-cli"})
-_PATH_PROGRAMS = frozenset(
-    {"chgrp", "chmod", "chown", "cp", "df", "du", "ln", "ls", "mkdir", "mv", "readlink", "realpath", "rm", "rmdir", "stat", "touch"}
-)  # fmt: skip
-"""Programs whose arguments only name files and their owners."""
+_PATH_PROGRAMS = _LISTS.words("path_programs")
 _NETWORK_PROBES = frozenset({"dig", "host", "nc", "nslookup", "ping", "ssh-keyscan"})
 _CUTS_TEXT = compile_lazily(r"\| (?:awk|cut|sed) ")
 _SSH_CLIENTS = frozenset({"rsync", "scp", "sftp", "ssh"})

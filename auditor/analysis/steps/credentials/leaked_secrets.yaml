@@ -64,3 +64,22 @@ text_filters:
   - uniq
   - xargs
   - xxd
+
+# Programs whose arguments only name files and their owners.
+path_programs:
+  - chgrp
+  - chmod
+  - chown
+  - cp
+  - df
+  - du
+  - ln
+  - ls
+  - mkdir
+  - mv
+  - readlink
+  - realpath
+  - rm
+  - rmdir
+  - stat
+  - touch

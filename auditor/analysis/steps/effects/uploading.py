@@ -14,30 +14,6 @@ from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "uploading.yaml")
 
-# Program -> the subcommands that publish a package.
-_COMMANDS = {
-    **dict.fromkeys(
-        ("pnpm", "bun", "poetry", "uv", "flit", "hatch", "pdm", "vsce", "ovsx", "lerna", "changeset"),
-        ("publish",),
-    ),
-    **dict.fromkeys(("deno", "jsr", "rye"), ("publish",)),
-    "npm": ("publish", "stage publish"),
-    "cargo": ("publish", "release", "workspaces publish", "ws publish"),
-    "maturin": ("publish", "upload"),
-    "pod": ("trunk push",),
-    **dict.fromkeys(("rake", "release-plz"), ("release",)),
-    "yarn": ("publish", "npm publish", "workspaces foreach npm publish"),
-    "nx": ("release publish",),
-    **dict.fromkeys(("twine", "conan", "anaconda"), ("upload",)),
-    **dict.fromkeys(("choco", "gem", "nuget"), ("push",)),
-    **dict.fromkeys(("chrome-webstore-upload", "chrome-webstore-upload-cli", "msstore"), ("publish", "upload")),
-    "web-ext": ("sign",),
-    **dict.fromkeys(("eas", "eas-cli"), ("submit",)),
-    "dotnet": ("nuget push",),
-    "mix": ("hex.publish",),
-    **dict.fromkeys(("dart", "flutter"), ("pub publish",)),
-    **dict.fromkeys(("jf", "jfrog"), ("rt upload", "rt u", "rt npm-publish", "rt gradle-publish")),
-}
 _GOALS = {
     **dict.fromkeys(("mvn", "mvnw"), compile_lazily(r"deploy|.*:(?:deploy|deploy-file|perform|publish)")),
     **dict.fromkeys(
@@ -47,8 +23,8 @@ _GOALS = {
     "fastlane": compile_lazily(r"beta|deliver|internal|pilot|supply|\w*(?:store|testflight)"),
     "sbt": compile_lazily(r"(?:.*/)?publish(?:Signed)?"),
 }
-_CHARTS = {"helm": ("push", "cm-push", "s3 push", "gcs push"), "cr": ("upload",)}
-_PROGRAMS = frozenset({*_COMMANDS, *_GOALS, *_CHARTS})
+_PACKAGES, _CHARTS = _LISTS.words("package_commands"), _LISTS.words("chart_commands")
+_PROGRAMS = frozenset({*_GOALS, *(phrase.partition(" ")[0] for phrase in _PACKAGES | _CHARTS)})
 _DRY_RUNS = _LISTS.words("dry_run_options")
 _OPTION = compile_lazily(r"([a-z_]+)=([^,]*)")
 _STATEMENT = compile_lazily(r"(?m)(?:^|[;{])[ \t&]*([A-Za-z][^;{}\n]*)")
@@ -69,18 +45,13 @@ def record_package_upload(command: Command, context: JobContext, arguments: list
     without the options that precede the subcommand."""
     if command.name in {"release-it", "semantic-release"} and _DRY_RUNS.isdisjoint(command.words):
         record_release_upload(command.name, command.at, context)
-    if command.name not in _PROGRAMS:
+    if command.name not in _PROGRAMS or not _DRY_RUNS.isdisjoint(command.words[1:]):
         return
-    words = [str(word) for word in command.words[1:]]
-    plain = [word for word in arguments or words if not word.startswith("-")]
-    if _DRY_RUNS & set(words):
-        return
+    plain = [word for word in arguments or command.words[1:] if not word.startswith("-")]
     goal = _GOALS.get(command.name)
-    if _starts_with_any(plain, _COMMANDS.get(command.name, ())) or (
-        goal is not None and any(map(goal.fullmatch, plain))
-    ):
+    if _starts_with_any([command.name, *plain], _PACKAGES) or (goal is not None and any(map(goal.fullmatch, plain))):
         record_upload(context, "package", command.name, "", command.at)
-    elif _starts_with_any(plain, _CHARTS.get(command.name, ())):
+    elif _starts_with_any([command.name, *plain], _CHARTS):
         record_upload(context, "chart", command.name, "", command.at)
 
 
@@ -88,7 +59,7 @@ def record_powershell_uploads(script: str, at: At, context: JobContext) -> None:
     """Record the lines of a PowerShell script that publish a package."""
     for name, *words in (line.split() for line in _STATEMENT.findall(script)):
         name = name.lower().removesuffix(".exe")  # noqa: PLW2901
-        is_upload = _starts_with_any(words, _COMMANDS.get(name, ())) or name in {"publish-module", "publish-psresource"}
+        is_upload = _starts_with_any([name, *words], _PACKAGES) or name in {"publish-module", "publish-psresource"}
         if is_upload and not _DRY_RUNS & set(words):
             record_upload(context, "package", name, "", at)
 
@@ -99,7 +70,7 @@ def record_release_upload(tool: str, at: At, context: JobContext) -> None:
         record_upload(context, "package", tool, "", at)
 
 
-def _starts_with_any(words: list[str], phrases: tuple[str, ...]) -> bool:
+def _starts_with_any(words: list[str], phrases: frozenset[str]) -> bool:
     return any(words[: phrase.count(" ") + 1] == phrase.split() for phrase in phrases)
 
 

@@ -31,17 +31,7 @@ _LISTS = WordLists(__file__, "manifests.yaml")
 
 MAX_FILES = 40
 _CONTAINERS = frozenset({"containers", "initContainers", "ephemeralContainers"})
-_UNSUPPORTED_FEATURES = (
-    "helmCharts",
-    "components",
-    "generators",
-    "transformers",
-    "patches",
-    "patchesStrategicMerge",
-    "patchesJson6902",
-    "replacements",
-)
-"""Keys of a kustomization that can change images."""
+_UNSUPPORTED_FEATURES = _LISTS.words("unsupported_features")
 _SUFFIXES = (".json", ".yaml", ".yml")
 _KUSTOMIZE_OPTIONS = frozenset({"-o", "--output", "--load-restrictor", "--helm-command", "--reorder"})
 _REFERENCE = compile_lazily(r"\$\{\{[^{}\n]{0,500}\}\}|\$\{[^{}\n]{0,500}\}|\$\([^()\n]{0,500}\)")

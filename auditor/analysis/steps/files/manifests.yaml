@@ -88,3 +88,14 @@ kinds_without_pods:
   - VerticalPodAutoscaler
   - VirtualService
   - VolumeSnapshotClass
+
+# Keys of a kustomization that can change images.
+unsupported_features:
+  - components
+  - generators
+  - helmCharts
+  - patches
+  - patchesJson6902
+  - patchesStrategicMerge
+  - replacements
+  - transformers

@@ -16,7 +16,7 @@ from auditor.analysis.steps.images.images import UNNAMED_IMAGE, record_builds
 from auditor.analysis.steps.images.passed_tags import find_option_images, find_passed_tag, list_options
 from auditor.analysis.steps.images.tag_values import list_tag_values
 from auditor.analysis.steps.scripts.origins import SOUND
-from auditor.analysis.tools.loading import find_action_row
+from auditor.analysis.tools.loading import find_action_row, list_words
 from auditor.analysis.vocabulary.secrets import is_for_image_registry
 from auditor.analysis.vocabulary.stages import DEVELOPMENT_WORDS, names_other_environment
 from auditor.model.facts.actions import ImageSetting, Publish, Touch, Trace
@@ -58,16 +58,6 @@ _NO_PUSH = compile_lazily(r"--(?:build-only|dry-?run|no-push|skip-push)")
 _DISABLED_PUSH = compile_lazily(r"--(?:docker-|image-)?(?:publish|push|upload)=false")
 _STATIC_SITE = compile_lazily(r"(?<![a-z])(?:assets|cdn|docs|frontend|pages|s3|static|storybook|website)(?![a-z])")
 _ONLY_PULLS = compile_lazily(r"(?:cd|echo|set|docker login|(docker(?:[ -]compose(?: -\S+ \S+)*)? pull))(?: |$)")
-_PULLING_COMMANDS = frozenset(
-    {
-        "create-container-service-deployment",
-        "create-deployment",
-        "start-deployment",
-        "start-instance-refresh",
-        "update-environment",
-    }
-)
-"""Commands with which a cloud service pulls the image that its settings name."""
 _STARTING_TOOLS = frozenset({"ansible", "docker", "ecspresso", "nomad", "ssh"})
 _TEMPLATE_TOOL = compile_lazily(r"\b(?:aws|az|azure|cdk|dokku|dotnet|git|pm2|pulumi|sam|serverless|terraform)\b")
 """Tools that can look up a digest or deploy code without an image."""
@@ -330,7 +320,7 @@ def _may_start_image(touch: Touch, clues: Clues, *, has_only_mutable_tags: bool)
         return True
     is_script = bool(touch.unread and not touch.platform) or touch.tool in _STARTING_TOOLS
     is_service = "beanstalk" in touch.tool or "docker-stack" in touch.tool
-    is_service |= not _PULLING_COMMANDS.isdisjoint(clues.arguments)
+    is_service |= any(word in clues.arguments for word in list_words("aws", "pulling"))
     is_service |= has_only_mutable_tags and touch.platform == "other" and not _TEMPLATE_TOOL.search(touch.tool)
     return (is_script or is_service) and touch.platform != "source" and not touch.builds_image
 

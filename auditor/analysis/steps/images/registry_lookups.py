@@ -7,19 +7,9 @@ import itertools
 from auditor.analysis.steps import options
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.word_lists import WordLists
 
-# Program that can read a digest from a registry -> the subcommands that do.
-_REGISTRY = {
-    "crane": ("digest", "manifest"),
-    "gcrane": ("digest", "manifest"),
-    "skopeo": ("inspect",),
-    "regctl": ("digest", "manifest", "head", "inspect"),
-    "oras": ("resolve", "manifest"),
-    "docker": ("inspect", "images"),
-    "podman": ("inspect",),
-    "cosign": ("triangulate",),
-    "nerdctl": ("inspect",),
-}
+_LOOKUPS = WordLists(__file__, "registry_lookups.yaml").mapping("lookups")
 _CLOUD_REGISTRY = compile_lazily(
     r"gcloud (?:artifacts docker|container) images describe |aws ecr (?:describe-images|batch-get-image) "
     r"|az acr (?:repository show|manifest show-metadata) "
@@ -41,8 +31,7 @@ def reads_registry(words: list[str]) -> bool:
         return bool(_requested_manifest(words))
     if name in {"gcloud", "aws", "az"}:
         return _CLOUD_REGISTRY.match(" ".join([name, *words[1:6]])) is not None
-    subcommands = _REGISTRY.get(name)
-    return subcommands is not None and any(word in subcommands for word in words[1:4])
+    return name in _LOOKUPS and not set(_LOOKUPS[name].split()).isdisjoint(words[1:4])
 
 
 def is_push(words: list[str]) -> bool:
@@ -90,9 +79,6 @@ def _requested_manifest(words: list[str]) -> str:
         host, v2, path = address.partition("/v2/")
         name, manifests, tag = path.rpartition("/manifests/")
         if separator and v2 and manifests and scheme in {"https", "http"} and tag:
-            return (
-                f"{host}/{name}@{tag}"
-                if tag.startswith("sha256:") or "DIGEST" in tag.upper()
-                else f"{host}/{name}:{tag}"
-            )
+            is_digest = tag.startswith("sha256:") or "DIGEST" in tag.upper()
+            return f"{host}/{name}{'@' if is_digest else ':'}{tag}"
     return ""

@@ -27,6 +27,7 @@ from auditor.analysis.steps.scripts.traced_values import (
     own_ref,
     plain,
 )
+from auditor.analysis.tools.loading import find_options
 from auditor.model.facts.inputs import Input, InputOrigin, InputType
 from auditor.model.place import At
 from auditor.readers.text.files import Unreadable
@@ -39,10 +40,6 @@ _PREFIX = compile_lazily(r"^\+?(?:refs/remotes/)?(?:origin/)?")
 _ANCESTOR = compile_lazily(r"(?:[~^]\d*|\^\{\w*\})+$")
 _FILE = compile_lazily(r"^(?!refs/)(?:\.|.*(?:/$|\*|\.[a-z]{2,5}$))")
 _HOST = compile_lazily(r"(?:[a-z+]+://(?:[^/]*@)?|[\w-]+@)([\w.-]+)[:/]")
-_VALUED = frozenset(
-    {"-b", "-B", "--branch", "-c", "--config", "--create", "--depth", "--filter", "--format", "-j", "-m", "--message", "-o", "--onto",
-     "--origin", "--orphan", "--output", "--prefix", "--reference", "-R", "--repo", "-s", "--source", "--strategy", "-X"}
-)  # fmt: skip
 _MAIN_BRANCH = compile_lazily(r"(?:refs/remotes/)?origin/(?:HEAD|main|master)")
 _CREATING = ("-b", "-B", "-c", "--create", "--orphan")
 _REDIRECTED = "it is unknown whether the values that the step selects for forks lead to production"
@@ -237,7 +234,7 @@ class CheckedOutCode(Struct):
         verb, by_text = words[0].text if words else "", {word.text: word for word in words}
         texts = [word.text for word in words[1:]]
         has_paths = "--" in texts and verb != "clone"
-        arguments = options.parse(texts[: texts.index("--")] if has_paths else texts, _VALUED)
+        arguments = options.parse(texts[: texts.index("--")] if has_paths else texts, find_options("git", "checkout"))
         operands, root = [by_text[text] for text in arguments.positional], self.find_root(folder)
         named = arguments.last("-b", "--branch", "--source")
         option = by_text.get(named) or join(words).part(named)

@@ -9,20 +9,12 @@ from auditor.analysis.steps.effects import deployment_repository as repositories
 from auditor.analysis.steps.effects import dispatches
 from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.steps.images import tags
+from auditor.analysis.tools.loading import find_options, list_words
 from auditor.model.facts.actions import TagCreation
 from auditor.readers.shell.state import Command
 from auditor.readers.text.references import is_reference, mask_references
 from auditor.readers.text.regex import compile_lazily
 
-_GIT = frozenset({"-C", "-c", "--git-dir", "--work-tree"})
-_LISTING = frozenset(
-    {"-l", "--list", "-d", "--delete", "-v", "--verify", "--points-at", "--contains", "--merged", "--sort"}
-)
-_CLONE = frozenset({"-b", "--branch", "--depth", "-c", "--config", "-o", "--origin", "--filter", "--reference", "-j"})
-_PULL_REQUEST = frozenset(
-    {"-R", "--repo", "-B", "--base", "-H", "--head", "-t", "--title", "-b", "--body", "-F", "--body-file", "--subject"}
-)
-_WORKFLOW_RUN = frozenset({"-R", "--repo", "-r", "--ref", "-f", "--raw-field", "-F", "--field"})
 _COMMIT_OF_RUN = frozenset({"$GITHUB_SHA", "${GITHUB_SHA}", "${{ github.sha }}", "${CI_COMMIT_SHA}"})
 _PUT = frozenset({"PUT", "-XPUT", "--method=PUT", "--request=PUT"})
 _OTHER_HOST = compile_lazily(r"[/@.](?:bitbucket|codeberg|dev\.azure|git-codecommit|gite[ae]|gitlab|visualstudio)\.")
@@ -34,12 +26,10 @@ def record_command(command: Command, context: JobContext) -> None:
     words, folder = command.words[1:], "."
     while words and words[0].startswith("-"):
         folder = words[1] if words[0] == "-C" and len(words) > 1 else folder
-        words = words[2:] if words[0] in _GIT else words[1:]
+        words = words[2:] if words[0] in find_options("git") else words[1:]
     repositories.locate_clone(context, folder)
-    if words[:1] == ["tag"] and len(words) > 1 and not _LISTING & set(words):
-        arguments = options.parse(
-            words[1:], frozenset({"-m", "--message", "-F", "--file", "-u", "--local-user", "--cleanup"})
-        )
+    if words[:1] == ["tag"] and len(words) > 1 and set(words).isdisjoint(list_words("git", "reading of tag")):
+        arguments = options.parse(words[1:], find_options("git", "tag"))
         context.actions.git_tags.update(arguments.positional[:1])
         for name in arguments.positional[:1] if len(arguments.positional) > 1 else ():
             context.actions.tag_revisions[str(name)] = normalize_revision(arguments.positional[1])
@@ -63,7 +53,7 @@ def record_command(command: Command, context: JobContext) -> None:
 
 def _clone(words: list[str], context: JobContext) -> None:
     context.actions.has_cloned = True
-    arguments = options.parse(words, _CLONE)
+    arguments = options.parse(words, find_options("git", "clone"))
     for url in arguments.positional[:1]:
         folder = (arguments.positional[1:] or [url.rstrip("/").rpartition("/")[2].removesuffix(".git")])[0]
         repository, branch = repositories.repository_name(url, context), arguments.last("-b", "--branch")
@@ -85,7 +75,7 @@ def _switch(words: list[str], checkout: Checkout, context: JobContext) -> None:
 
 
 def _push(command: Command, words: list[str], checkout: Checkout, context: JobContext) -> None:
-    arguments = options.parse(words, frozenset({"-o", "--push-option", "--receive-pack", "--repo", "--exec"}))
+    arguments = options.parse(words, find_options("git", "push"))
     if arguments.is_on("--delete", "-d", "--dry-run", "-n"):
         return
     if triggers.record_platform_push(command, "".join(arguments.positional[:1]), context):
@@ -174,9 +164,7 @@ def gh(command: Command, context: JobContext) -> None:
         word.startswith("--draft=") and word != "--draft=true" for word in words
     )
     if words[:2] == ["release", "create"] or publishes_draft:
-        arguments = options.parse(
-            words[2:], frozenset({"--target", "--ref", "-t", "--title", "-n", "--notes", "-F", "--notes-file"})
-        )
+        arguments = options.parse(words[2:], find_options("gh", "release"))
         target = arguments.last("--target", "--ref")
         record_creation(
             command,
@@ -210,9 +198,8 @@ def gh(command: Command, context: JobContext) -> None:
 
 def _record_github_command(command: Command, context: JobContext) -> bool:
     """Record a command of gh that is part of a deployment through another repository. Return False for others."""
-    arguments = options.parse(
-        command.words[1:], _PULL_REQUEST | _WORKFLOW_RUN if "run" in command.words[2:5] else _PULL_REQUEST
-    )
+    of_workflow = find_options("gh", "workflow") if "run" in command.words[2:5] else ()
+    arguments = options.parse(command.words[1:], find_options("gh", "pr").union(of_workflow))
     checkout = repositories.find_checkout(context)
     named = arguments.last("-R", "--repo") or (
         command.variable("GH_REPO") if "GH_REPO" in {*command.variables, *command.prefix} else ""

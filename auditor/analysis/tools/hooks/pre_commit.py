@@ -12,7 +12,7 @@ from auditor.analysis.steps.commands.checks import checks, exit_codes
 from auditor.analysis.steps.context import JobContext, UnknownValue, hint_for
 from auditor.analysis.tools.hooks.scanners import scanning
 from auditor.analysis.tools.hooks.scanners.scan_exclusions import settings_file
-from auditor.analysis.tools.loading import find_program, load_hook
+from auditor.analysis.tools.loading import find_options, find_program, load_hook
 from auditor.model.facts.actions import Check
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
@@ -28,9 +28,6 @@ _COMMANDS = _LISTS.mapping("commands")
 _WITHOUT_LINTER = _LISTS.words("without_linter")
 _FILES = (".pre-commit-config.yaml", ".pre-commit-config.yml")
 _SELECTING = ("--files", "--from-ref", "--source", "-s", "--directory", "-d")
-_OPTIONS = frozenset(
-    {*_SELECTING, "--color", "--config", "--hook-stage", "--origin", "--skip", "--stage", "--to-ref", "-c", "-o"}
-)
 _FINDS_SECRETS = compile_lazily(r"(?i)secret|gitleaks|trufflehog|ggshield|talisman")
 _GENERATED = compile_lazily(r"(?i)[._-]lock\b|baseline|go\\?\.sum")
 _ONLY_STAGED = "without `--all-files`, the hooks check only uncommitted changes, and a pipeline has none"
@@ -38,7 +35,7 @@ _ONLY_STAGED = "without `--all-files`, the hooks check only uncommitted changes,
 
 def record_hooks(command: Command, context: JobContext) -> None:
     """Record the checks of the hooks that a command selects."""
-    arguments = options.parse(command.words[1:], _OPTIONS)
+    arguments = options.parse(command.words[1:], find_options("pre-commit"))
     if arguments.verb != "run" or exit_codes.idle_argument(command):
         return
     path = arguments.last("--config", "-c")

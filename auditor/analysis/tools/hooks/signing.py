@@ -14,7 +14,7 @@ from auditor.analysis.steps.effects.attesting import (
     record_signature,
 )
 from auditor.analysis.steps.images.digest_origin import image_origin
-from auditor.analysis.tools.loading import require_program
+from auditor.analysis.tools.loading import find_options, require_program
 from auditor.readers.shell.state import Command
 
 _COSIGN = require_program("cosign").options
@@ -65,9 +65,7 @@ def _signing_key(reference: str, command: Command, context: JobContext) -> tuple
 
 
 def notation(command: Command, context: JobContext) -> None:
-    arguments = options.parse(
-        command.words[1:], frozenset({"--key", "-k", "--signature-format", "--plugin", "--id", "-u", "-p"})
-    )
+    arguments = options.parse(command.words[1:], find_options("notation"))
     if arguments.verb == "sign":
         key = "kms" if arguments.has("--plugin") else "file"
         signing = SigningMethod("notation", key, "", command.at, command.weakness)

@@ -70,7 +70,7 @@ def _run_chained_commands(step: Step) -> None:
 
 def migrate(step: Step) -> None:
     command = step.split_command(step.plugin.name, [])
-    verbs = migrations.CHANGES[step.plugin.name]
+    verbs = migrations.list_changes(step.plugin.name)
     changes = [
         word
         for word in command.words[1:]

@@ -12,7 +12,7 @@ from auditor.analysis.steps.commands.checks import exit_codes, ineffective_check
 from auditor.analysis.steps.commands.checks.named_checks import Kind, find_named_checks
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools.hooks.docker import compose
-from auditor.analysis.tools.loading import list_programs
+from auditor.analysis.tools.loading import find_options, list_programs
 from auditor.analysis.vocabulary.purposes import find_action_tool, mentions, names_deployment, names_documentation
 from auditor.analysis.vocabulary.secrets import is_for_infrastructure
 from auditor.analysis.vocabulary.stages import mentions_production
@@ -46,9 +46,7 @@ _OTHER_BUILDS = frozenset({"compile", "package"})
 UNCOMMITTED = "uncommitted changes"
 """Key in `Actions.current`: `staged` or `unstaged`."""
 _MANY_TASKS = frozenset({"just", "make", "nx", "rake", "sbt", "task", "turbo"})
-_TASK_OPTIONS = frozenset(
-    {"-C", "-F", "-f", "-p", "--base", "--directory", "--exclude", "--file", "--filter", "--projects"}
-)
+_TASK_OPTIONS = _LISTS.words("task_options")
 _PHRASE_PROGRAMS = frozenset(words[0] for _, words in _PHRASES)
 _EXIT_CODE_FROM = frozenset({"--exit-code-from"})  # the service of Compose whose result counts
 _SESSION_OPTIONS = frozenset({"-e", "-s", "--session", "--sessions"})
@@ -87,7 +85,7 @@ _MAVEN_DEPLOYMENT = compile_lazily(
 )
 _IMAGE_WORD = compile_lazily(r"(?i)container|docker|image|jib|k8s")
 _GRADLE = frozenset({"gradle", "gradlew"})
-_GRADLE_OPTIONS = frozenset({"-x", "--exclude-task", "-p", "--project-dir", "--tests", "-P", "-D"})
+_GRADLE_OPTIONS = find_options("gradle")
 _GRADLE_CHECKS = frozenset({"build", "buildDependents", "buildNeeded", "check"})  # tasks that depend on `check`
 _GRADLE_COMPILES = compile_lazily(
     r"test|war|bootWar|(?:buildFat|fat|shadow|uber)Jar|dist(?:Tar|Zip)|installDist|quarkusBuild|compile(?:Java|Kotlin)"
@@ -109,15 +107,7 @@ _CLEANS_UP = compile_lazily(
 _COMPARING = frozenset({"[", "[[", "awk", "cmp", "diff", "false", "test"})
 """Programs that can fail depending on their input."""
 _FILLERS = frozenset({"run", "exec", "-m", "-s", "--silent", "ci", "--", "x", "dlx", "tool"})
-# Tool -> the subcommands that run checks.
-_VERBS = {
-    "buf": {"lint", "breaking"},
-    "golangci-lint": {"run"},
-    "playwright": {"test"},
-    "cypress": {"run"},
-    "k6": {"run", "cloud"},
-    "newman": {"run"},
-}
+_VERBS = {name: set(verbs.split()) for name, verbs in _LISTS.mapping("checking_verbs").items()}
 
 
 _JUDGING = frozenset({"audit", "check", "evaluate"})

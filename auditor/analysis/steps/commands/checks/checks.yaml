@@ -90,3 +90,25 @@ build_commands: [
   nuxt generate, pulumi preview, rails assets:precompile, rake assets:precompile, rollup, terraform plan,
   terragrunt plan, terramate plan, terraspace plan, tofu plan, tsup, vercel build, webpack, wrangler deploy --dry-run,
 ]
+
+# Linter or test runner -> its subcommands that run checks, if it also has others.
+checking_verbs:
+  buf: breaking lint
+  cypress: run
+  golangci-lint: run
+  k6: cloud run
+  newman: run
+  playwright: test
+
+# Options with a value of the programs that run several tasks, such as Make and Nx.
+task_options:
+  - --base
+  - --directory
+  - --exclude
+  - --file
+  - --filter
+  - --projects
+  - -C
+  - -F
+  - -f
+  - -p

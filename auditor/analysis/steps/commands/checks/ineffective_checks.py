@@ -15,6 +15,7 @@ from msgspec.structs import replace
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.checks import exit_codes
 from auditor.analysis.steps.context import JobContext, hint_for
+from auditor.analysis.tools.loading import list_words
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
@@ -23,14 +24,6 @@ from auditor.readers.text.yaml import TextError, parse
 
 _LISTS = WordLists(__file__, "ineffective_checks.yaml")
 
-# Program -> environment variables and files with additional options.
-_VARIABLES = {
-    **dict.fromkeys(("mvn", "mvnw"), ("MAVEN_ARGS", "MAVEN_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS")),
-    "pytest": ("PYTEST_ADDOPTS",),
-    "go": ("GOFLAGS",),
-    "rspec": ("SPEC_OPTS",),
-}
-_FILES = {**dict.fromkeys(("mvn", "mvnw"), (".mvn/maven.config", ".mvn/jvm.config")), "rspec": (".rspec",)}
 _NO_TESTS = _LISTS.words("options_without_tests")
 _NO_LINTERS = frozenset({"--disable-all", "--default=none", "--default none"})
 _CHOSEN = compile_lazily(r"-E.*|--enable(?:-only)?(?:=.*)?")
@@ -56,11 +49,6 @@ _OFF_IN_GRADLE = compile_lazily(
     r"\{[^{}]{0,2000}?(?:\bignoreFailures\s{0,9}=\s{0,9}true|\benabled\s{0,9}=\s{0,9}false)"
     r"|\btest\.enabled\s{0,9}=\s{0,9}false"
 )
-_BUILD_FILES = {
-    **dict.fromkeys(("mvn", "mvnw"), ("pom.xml",)),
-    **dict.fromkeys(("gradle", "gradlew"), ("build.gradle", "build.gradle.kts")),
-}
-_OF_SONAR = {**_BUILD_FILES, "sonar-scanner": ("sonar-project.properties",)}
 _GOLANGCI = (".golangci.yml", ".golangci.yaml", ".golangci.toml", ".golangci.json")
 
 
@@ -87,8 +75,8 @@ def ineffective_reason(kind: str, command: Command, context: JobContext) -> str:
 
 def list_added_words(command: Command, context: JobContext) -> list[str]:
     """Return the options that variables and settings files add to the command line."""
-    texts = [command.variable(variable) for variable in _VARIABLES.get(command.name, ())]
-    texts += [context.read_text(file, command.files) or "" for file in _FILES.get(command.name, ())]
+    texts = [command.variable(variable) for variable in list_words(command.name, "option_variables")]
+    texts += [context.read_text(file, command.files) or "" for file in list_words(command.name, "option_files")]
     return [word for text in texts for word in text.split()]
 
 
@@ -119,11 +107,9 @@ def _reason_in_words(kind: str, name: str, words: list[str]) -> str:
 def _reason_in_build_file(name: str, words: list[str], command: Command, context: JobContext) -> str:
     """Return a message if a build file disables the tests. Profiles and comments are ignored. Properties on the
     command line take precedence."""
-    for file in (
-        _BUILD_FILES.get(name, ())
-        if not any(word.lower() in {"-dskiptests=false", "-dmaven.test.skip=false"} for word in words)
-        else ()
-    ):
+    if any(word.lower() in {"-dskiptests=false", "-dmaven.test.skip=false"} for word in words):
+        return ""
+    for file in list_words(name, "build_files"):
         text = context.read_text(file, command.files) or ""
         for opening, closing in (("<!--", "-->"), ("<profiles>", "</profiles>"), ("/*", "*/")) if text else ():
             before, *sections = text.split(opening)
@@ -137,7 +123,8 @@ def _reason_in_build_file(name: str, words: list[str], command: Command, context
 def _reason_for_sonar(words: list[str], command: Command, context: JobContext) -> str:
     """Return a message if the scan does not wait for the quality gate. The last property on the command line takes
     precedence over files."""
-    files = [context.read_text(file, command.files) or "" for file in _OF_SONAR.get(command.name, ())]
+    names = ["sonar-project.properties"] if command.name == "sonar-scanner" else list_words(command.name, "build_files")
+    files = [context.read_text(name, command.files) or "" for name in names]
     settings = _WAITS.findall(" ".join(words))[-1:] or [value for text in files for value in _WAITS.findall(text)]
     return (
         ""

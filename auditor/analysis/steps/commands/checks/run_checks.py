@@ -4,17 +4,12 @@ from __future__ import annotations
 
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
+from auditor.analysis.tools.loading import find_options
 from auditor.model.facts.actions import RunCheck
 from auditor.model.record import Remark
 from auditor.readers.shell.state import Command
 from auditor.readers.text.references import split_words
 
-_VALUES = frozenset(
-    {
-        *("-w", "--workflow", "-c", "--commit", "-s", "--status", "-b", "--branch", "-L", "--limit", "-e", "--event"),
-        *("-u", "--user", "-R", "--repo", "-q", "--jq", "-t", "--template", "--json", "--created"),
-    }
-)
 _TESTS = frozenset({"test", "[", "[[", "grep", "egrep", "fgrep"})
 
 
@@ -32,7 +27,7 @@ def record_run_check(command: Command, context: JobContext) -> bool:
 
 
 def _record(words: list[str], command: Command, context: JobContext) -> None:
-    arguments = options.parse([word.strip("'\"") for word in words], _VALUES)
+    arguments = options.parse([word.strip("'\"") for word in words], find_options("gh", "run"))
     commit, status = arguments.last("-c", "--commit"), arguments.last("-s", "--status")
     doubts = []
     if "--limit" in words and not commit:

@@ -29,7 +29,6 @@ _FUNCTION_OPTIONS = ("--data", "--function", "--function-name", "--payload", "-d
 _MAX_TASK_WORDS = 500
 _DEFINES_TASK = compile_lazily(r"(?i)container_?definitions|containerapp job|register-task-definition|run jobs")
 _TASK_COMMAND = compile_lazily(r"(?i)(?<![\w /])(?:args|command|entrypoint)\b| (?:command|entrypoint) ?[:=]")
-_WRAPPED_TOOLS = frozenset({*migrations.CHANGES, "prisma"}) - {"migrate"}
 _SEARCH_TOOLS = frozenset({"ack", "ag", "ast-grep", "rg", "ugrep"})
 _COMMAND_START = compile_lazily(
     r"$|\S*[=/]|(?:bunx?|bundle|docker|env|exec|np[mx]|php|pipenv|pnpm|poetry|python3?|sudo|uvx?|yarn)\b"
@@ -206,7 +205,7 @@ def _record_cloud_job(command: Command, context: JobContext) -> None:
     inner = [launchers.started_program(each) or each for each in nested.nested_commands(command, context)]
     title = context.actions.current.get(STEP_NAME, "")
     is_named = migration_names.mentions_migration(name) or migration_names.is_migration_title(title)
-    if any(map(_names_migration, inner)) or (is_named and all(each.name not in migrations.TOOLS for each in inner)):
+    if any(map(_names_migration, inner)) or (is_named and not any(migrations.is_tool(each.name) for each in inner)):
         command = replace(command, fails=False, why=why) if why and command.fails else command
         if inner:
             verbs = _read_direction(inner[0], context, is_local=False) if len(inner) == 1 else None
@@ -236,7 +235,7 @@ def _record_function_call(command: Command, context: JobContext) -> None:
 def record_wrapped_migration(command: Command, context: JobContext) -> None:
     """Record a migration tool in the arguments of an unknown program, which may ignore its failure."""
     words = " ".join(command.words[1:]).split()
-    start = next((index for index, word in enumerate(words) if word.rpartition("/")[2] in _WRAPPED_TOOLS), None)
+    start = next((index for index, word in enumerate(words) if _names_tool(word.rpartition("/")[2])), None)
     touches, first = context.actions.touches, len(context.actions.touches)
     if start is None or any(each.verb == "migrate" and each.at == command.at for each in touches):
         return
@@ -245,6 +244,10 @@ def record_wrapped_migration(command: Command, context: JobContext) -> None:
     if not migration_names.names_other_work(" ".join([command.name, *words[:start][:1]])):
         migrations.record_migration(replace(command, words=words[start:]), context)
         touches[first:] = [replace(each, fails=None) if each.fails else each for each in touches[first:]]
+
+
+def _names_tool(word: str) -> bool:
+    return word == "prisma" or (word != "migrate" and bool(migrations.list_changes(word)))
 
 
 def _is_in_sentence(tool: str, command: Command) -> bool:

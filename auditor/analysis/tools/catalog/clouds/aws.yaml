@@ -10,6 +10,8 @@ lists:
   code: --command --parameters --overrides
   image_services: lambda
   source_services: lambda
+  pulling: create-container-service-deployment create-deployment start-deployment start-instance-refresh
+    update-environment
 commands:
   amplify start-deployment, amplify start-job: {effect: deploy, platform: source, waits: never}
   apigateway: {platform: source, waits: always}

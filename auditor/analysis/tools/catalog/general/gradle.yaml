@@ -3,6 +3,8 @@ programs: [./gradle, ./gradlew, gradle, gradlew]
 traits: [goals]
 lists:
   idle_arguments: -m
+  options: --exclude-task --project-dir --tests -D -P -p -x
+  build_files: build.gradle build.gradle.kts
 commands:
   appengineDeploy: {platform: source, waits: always}
 actions:

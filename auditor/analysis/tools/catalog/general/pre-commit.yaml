@@ -1,5 +1,8 @@
 # pre-commit and prek
 programs: [pre-commit, pre_commit, prek]
+lists:
+  options: --color --config --directory --files --from-ref --hook-stage --origin --skip --source --stage --to-ref -c -d
+    -o -s
 defaults: {hook: pre_commit.record_hooks}
 actions:
   pre-commit/action: {hook: scanning.run_hooks, disabled_by: extra_args=--help}

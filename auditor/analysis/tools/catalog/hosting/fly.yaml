@@ -8,6 +8,7 @@ values: {image: -i}
 lists:
   code: --command -C
   subcommands of config: display env save show validate
+  options of deploy: --app --build-arg --build-target --config --dockerfile --image-label -a -c
 defaults:
   platform: source
   waits: unless --detach --strategy=immediate

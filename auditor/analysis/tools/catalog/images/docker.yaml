@@ -6,6 +6,9 @@ lists:
   applying: deploy up
   subcommands of service: inspect list logs ls ps
   subcommands of stack: config list ls ps services
+  options of imagetools: --annotation --builder --file --metadata-file --progress --tag -f -t
+  options: --config --context --host --log-level -H -c
+  changing: create deploy down restart rm rollback rollout run start stop up update
 defaults: {platform: other, waits: with --wait}
 values:
   other: --add-host --annotation --attest --authfile --build-arg --build-context --builder --cache-from --cache-to

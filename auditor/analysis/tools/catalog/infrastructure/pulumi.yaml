@@ -7,6 +7,7 @@ lists:
   subcommands: about cancel config convert destroy env import install login logout logs new org package plugin policy
     preview refresh schema stack state up update whoami
   subcommands of stack: export graph history init list ls output select tag unselect
+  options: --config --cwd --target -C -c -t
 commands:
   destroy, import, state, up, update: change
   preview, refresh: observe

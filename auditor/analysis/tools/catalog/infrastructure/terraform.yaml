@@ -8,6 +8,7 @@ lists:
   subcommands: apply console dag destroy find fmt force-unlock get graph graph-dependencies hcl hclfmt hclvalidate import
     info init list login logout metadata modules output output-module-groups plan providers refresh render render-json
     show state taint test validate validate-all validate-inputs workspace
+  options: --stack -chdir -s -var -var-file
 commands:
   apply, destroy, import, state, taint: change
   plan, refresh, state list, state pull, state show: observe

@@ -13,6 +13,11 @@ values:
   other: --ca-file --cert-file --description --history-max --key-file --keyring --kube-apiserver --kube-token --labels
     --output --password --post-renderer --repo --set --set-file --set-json --set-literal --set-string --timeout
     --username --values --version -f -l -o
+commands:
+  install, upgrade: deploy
+  rollback: rollback
+  del, delete, un, uninstall: change
+  diff, get, hist, history, list, ls, status, test: observe
 actions:
   helm/chart-releaser-action: {hook: releasing.release_charts, disabled_by: install_only=*}
   stefanprodan/helm-gh-pages: upload_chart

@@ -7,6 +7,7 @@ lists:
   applying: apply sync template
   subcommands: apply build cache deps destroy diff fetch init lint list print-env repos show-dag status sync template test
     write-values
+  options: --args --environment --file --selector --state-values-set -e
 commands:
   apply, sync: deploy
   delete, destroy: change

@@ -1,6 +1,8 @@
 # Snyk
 programs: [snyk]
 hook: scanners.scanning.snyk
+lists:
+  options: --fail-on --file --org --project-name --severity-threshold
 actions:
   snyk/actions/*: {hook: scanning.snyk}
   snyk/actions/setup: none

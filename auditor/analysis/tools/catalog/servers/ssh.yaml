@@ -4,6 +4,11 @@ keys: [SSHPASS]
 key_platform: ssh
 hook: ssh.remote.ssh
 traits: [changes_services, deploying_options]
+lists:
+  options: -D -E -F -J -L -P -R -W -b -c -e -i -l -m -o -p
+  selecting: --dry-run --exclude-from --files-from --filter --ignore-existing --relative -R -f -n
+  options of scp: -F -J -P -S -c -i -l -o
+  options of rsync: --chmod --chown --exclude --rsh --rsync-path -e
 actions:
   appleboy/scp-action, appleboy/ssh-action, burnett01/rsync-deployments: {hook: remote_access.run_over_ssh}
   easingthemes/ssh-deploy: {hook: remote_access.run_over_ssh, traits: [rsync]}

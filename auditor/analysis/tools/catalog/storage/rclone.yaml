@@ -1,5 +1,7 @@
 # Rclone
 programs: [rclone]
+lists:
+  options: --config --exclude --filter --header-upload --include --stats --transfers
 defaults: {hook: rclone.record_upload}
 commands:
   "*": {platform: source, waits: always}

@@ -31,12 +31,12 @@ def record_compose(command: Command, context: JobContext) -> bool:
 def _run_image_tool(command: Command, image_name: str, context: JobContext) -> bool:
     """Record the effects of the tool that a container runs, as `containers.RunTool` describes."""
     inner = started_tool(command) or command
-    is_tool_image = is_evaluated(image_name) or image_name in migrations.CHANGES
+    is_tool_image = is_evaluated(image_name) or migrations.list_changes(image_name)
     if inner.name in SHELLS:
         return _run_migration_script(inner, context)
     if is_tool_image and inner.name != image_name:
         interpret(replace(command, words=[image_name, *command.words]), context)
-    elif is_evaluated(inner.name) or inner.name in migrations.TOOLS:
+    elif is_evaluated(inner.name) or migrations.is_tool(inner.name):
         interpret(inner, context)
     else:
         return not image_name and inner.name in HARMLESS and inner.name not in RUNS_CODE
@@ -47,4 +47,4 @@ def _run_migration_script(shell: Command, context: JobContext) -> bool:
     """Record `sh -c` if it only installs packages and runs one migration tool. Return whether it does."""
     commands = [started_tool(each) or each for each in nested.unwrap_command(shell, shell.words, context)]
     others = [each for each in commands if not _PREPARES.match(" ".join(each.words))]
-    return len(others) == 1 and others[0].name in migrations.TOOLS and migrations.record_migration(others[0], context)
+    return len(others) == 1 and migrations.is_tool(others[0].name) and migrations.record_migration(others[0], context)

@@ -10,10 +10,9 @@ from auditor.analysis.steps.images.images import record_copy
 from auditor.readers.shell.expand import removed_suffix
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.word_lists import WordLists
 
-_OPTIONS = frozenset({
-    "--image", "--image-manifest", "--image-tag", "--name", "--project", "--repository-name", "--source", "-n", "-t",
-})  # fmt: skip
+_OPTIONS = WordLists(__file__, "cloud_registries.yaml").words("options")
 _SOURCE = compile_lazily(r"""image(Digest|Tag)=["']?((?:\$\{\{.{0,200}?\}\}|[^\s"')])+)""")
 
 

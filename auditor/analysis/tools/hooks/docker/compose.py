@@ -5,15 +5,13 @@ from __future__ import annotations
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.images.images import record_builds, record_push
+from auditor.analysis.tools.loading import find_options
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
-OPTIONS = frozenset(
-    {"-f", "--file", "-p", "--project-name", "--env-file", "--profile", "--project-directory", "--pull"}
-    | {"--build-arg", "--exit-code-from", "--wait-timeout", "-e", "--env", "--entrypoint", "-u", "--user"}
-)
+OPTIONS = find_options("docker-compose")
 FILES = ("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml")
 _DEFAULT_TAG = compile_lazily(r"(?<=:)\$\{(\w+):?-[\w.-]+\}$")
 _OVERRIDES = tuple(name.replace(".", ".override.") for name in FILES)

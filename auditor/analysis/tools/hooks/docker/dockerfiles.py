@@ -13,6 +13,7 @@ from auditor.analysis.steps.commands.checks import checks
 from auditor.analysis.steps.commands.checks.ineffective_checks import list_added_words
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.files.workspace import join_path
+from auditor.analysis.tools.loading import find_options
 from auditor.model.facts.actions import Check
 from auditor.readers.shell.run import run
 from auditor.readers.shell.state import Command, Repository, State
@@ -47,14 +48,11 @@ _MAY_CHECK = compile_lazily(r"(?i)check|clippy|flake8|gradle|lint|mvn|mypy|rspec
 _FLY_OTHER_BUILD = compile_lazily(
     r"""(?m)^[ \t]*(?:build-target|builder|image|dockerfile(?! *= *["']Dockerfile["']))\b"""
 )
-_FLY_OPTIONS = frozenset(
-    {"--app", "--build-arg", "--build-target", "--config", "--dockerfile", "--image-label", "-a", "-c"}
-)
 
 
 def record_fly_checks(command: Command, context: JobContext) -> None:
     """Record the checks of `flyctl deploy --build-only`, unless a folder or setting can select another build."""
-    arguments = options.parse(command.words[1:], _FLY_OPTIONS)
+    arguments = options.parse(command.words[1:], find_options("fly", "deploy"))
     file = arguments.last("--config", "-c") or "fly.toml"
     with suppress(Unreadable):
         if not ("/" in file or arguments.positional[1:] or _FLY_OTHER_BUILD.search(context.read_text(file, {}) or "")):

@@ -20,24 +20,21 @@ from auditor.analysis.steps.images.images import (
 from auditor.analysis.steps.inputs.sources import list_layer_caches
 from auditor.analysis.tools.hooks.docker import compose
 from auditor.analysis.tools.hooks.docker.containers import RunTool, parse_start, record_container, record_service
-from auditor.analysis.tools.loading import require_program
+from auditor.analysis.tools.loading import find_options, require_program
 from auditor.model.facts.actions import Check
 from auditor.readers.shell.state import Command
 from auditor.readers.text.images import split
 
-_KANIKO = require_program("kaniko").options
-
 _BUILD = require_program("docker").options
 _COPY = require_program("crane").options
 _STARTS = frozenset({"create", "deploy", "scale", "up", "update"})
-_GLOBAL = frozenset({"--config", "-H", "--host", "--context", "-c", "--log-level"})
 
 
 def docker(command: Command, context: JobContext, run_tool: RunTool | None = None) -> None:
     """Record the effects of docker, podman, nerdctl and buildah. Without `run_tool`, the effect of `run` is unknown."""
     words = [word for word in command.words[1:] if word]
     while words and words[0].startswith("-"):
-        words = words[2:] if words[0] in _GLOBAL else words[1:]
+        words = words[2:] if words[0] in find_options("docker") else words[1:]
     verb, operands = (words[0], words[1:]) if words else ("", [])
     operands = skip_options(operands) if verb == "compose" else operands
     if verb in {"container", "image", "builder", "manifest"} and operands:
@@ -60,10 +57,7 @@ def docker(command: Command, context: JobContext, run_tool: RunTool | None = Non
         context.actions.local_images[operands[1]] = context.actions.local_images.get(operands[0], operands[0])
         context.actions.current[TAG_SOURCE + operands[1]] = operands[0]
     elif verb == "buildx imagetools" and operands[:1] == ["create"]:
-        arguments = options.parse(
-            operands[1:],
-            frozenset({"-t", "--tag", "-f", "--file", "--progress", "--builder", "--annotation", "--metadata-file"}),
-        )
+        arguments = options.parse(operands[1:], find_options("docker", "imagetools"))
         for file in arguments.all("--metadata-file"):
             context.actions.digest_files[file] = "promotion"
         sources, tags = arguments.positional, arguments.all("-t", "--tag")
@@ -175,10 +169,7 @@ def run_service(command: Command, words: list[str], context: JobContext, run_too
 
 
 def kaniko(command: Command, context: JobContext) -> None:
-    arguments = options.parse(
-        command.words[1:],
-        _KANIKO,
-    )
+    arguments = options.parse(command.words[1:], require_program("kaniko").options)
     for file in arguments.all("--digest-file", "--image-name-with-digest-file", "--image-name-tag-with-digest-file"):
         context.actions.digest_files[file] = "build"
     destinations = arguments.all("-d", "--destination")
@@ -213,9 +204,7 @@ def crane(command: Command, context: JobContext) -> None:
 
 
 def ko(command: Command, context: JobContext) -> None:
-    arguments = options.parse(
-        command.words[1:], frozenset({"-t", "--tags", "--platform", "--image-refs", "--sbom", "-f", "--tag"})
-    )
+    arguments = options.parse(command.words[1:], find_options("ko"))
     if arguments.verb in {"build", "publish", "apply", "resolve"}:
         context.actions.may_have_digest = True  # it prints references with digests
         name = command.variable("KO_DOCKER_REPO") or UNNAMED_IMAGE

@@ -9,6 +9,7 @@ from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.tools.hooks.docker import compose
 from auditor.analysis.tools.hooks.ssh import servers
+from auditor.analysis.tools.loading import list_words
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
 
@@ -18,9 +19,7 @@ _GLOBAL = compile_lazily(
 )
 _OPTIONS = compose.OPTIONS | {"--description", "--docker"}
 _REMOTE = compile_lazily(r"ssh:|(?:tcp://)?\$\{\{ *secrets\.")
-_CHANGES = frozenset(
-    {"create", "deploy", "down", "restart", "rm", "rollback", "rollout", "run", "start", "stop", "up", "update"}
-)
+_CHANGES = frozenset(list_words("docker", "changing"))
 _CONTEXT = "docker context "
 """Key in `Actions.current` for the selected context. Followed by a name, it is the key for the host of this context."""
 

@@ -10,21 +10,13 @@ from auditor.analysis.steps.inputs import remote_manifests
 from auditor.analysis.steps.options import Options
 from auditor.analysis.tools.hooks.helm import helm_images, helm_settings
 from auditor.analysis.tools.hooks.kubectl.cluster import record_deployment
+from auditor.analysis.tools.loading import require_program
+from auditor.analysis.tools.matching import match_words
 from auditor.model.facts.actions import Release
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 
-_VERBS = {
-    "upgrade": "deploy",
-    "install": "deploy",
-    "rollback": "rollback",
-    "uninstall": "change",
-    "delete": "change",
-    "un": "change",
-    "del": "change",
-}
-_READS = frozenset({"list", "ls", "status", "get", "history", "hist", "diff", "test"})
 _ARCHIVE_VERSION = compile_lazily(r"-?\*|-v?[\d$]")
 _PACKAGED = "packaged chart "
 """Prefix of the keys in `Actions.current` for the folders of `helm package`."""
@@ -40,7 +32,8 @@ def record_command(command: Command, context: JobContext) -> None:
         verb, operands = operands[0], operands[1:]
     if verb in {"template", "pull", "fetch"} and operands:
         remote_manifests.record_chart(_chart_reference(operands[-1], arguments, context), arguments, command, context)
-    if verb not in _VERBS and verb not in _READS:
+    effect = match_words(require_program("helm"), [verb], ()).rule.effect
+    if effect == "unknown":
         if verb.startswith("$"):
             context.add_unknown_command(f"helm {verb}", command.at)
         elif verb == "package" and operands:
@@ -50,7 +43,6 @@ def record_command(command: Command, context: JobContext) -> None:
         elif verb == "repo" and operands[:1] == ["add"] and len(operands) > 2:
             context.actions.current[f"charts of {operands[1]}"] = operands[2]
         return
-    effect = _VERBS.get(verb, "observe")
     if arguments.is_on("--dry-run"):
         effect = "observe"
     if not arguments.has("--namespace"):

@@ -26,7 +26,7 @@ from auditor.analysis.tools.hooks.kubectl import kube_contexts, migration_jobs
 from auditor.analysis.tools.hooks.kubectl.cluster_options import ALIASES, CONNECTION, HELM
 from auditor.analysis.tools.hooks.kubectl.generated_manifests import find_generator
 from auditor.analysis.tools.hooks.kubectl.progressive_delivery import may_have_rollouts
-from auditor.analysis.tools.loading import require_program
+from auditor.analysis.tools.loading import find_options, require_program
 from auditor.analysis.tools.matching import match_words
 from auditor.analysis.vocabulary.purposes import stages_of_name
 from auditor.model.facts.actions import ImageSetting
@@ -47,9 +47,7 @@ _KUBECTL_READS = _LISTS.words("kubectl_reads")
 _WITHOUT_PODS = _LISTS.words("resources_without_pods")
 _TASKS = frozenset({"cj", "cronjob", "cronjobs", "job", "jobs"})
 _MATCHED_TEXT = compile_lazily(r"\\\d")  # in the replacement of `sed`
-_KUBECTL_LOCAL = frozenset(
-    {"login", "logout", "whoami", "config", "version", "kustomize", "completion", "plugin", "options", "help", "krew"}
-)
+_KUBECTL_LOCAL = _LISTS.words("kubectl_local")
 _READING_VERBS = _LISTS.words("reading_verbs")
 
 
@@ -205,10 +203,8 @@ def _record_stage_tags(command: Command, context: JobContext, arguments: Options
 
 def flux(command: Command, context: JobContext) -> None:
     arguments = options.parse(command.words[1:], _KUBECTL | {"--source", "--path", "--interval"}, aliases=ALIASES)
-    verb = {"reconcile": "deploy", "resume": "change", "suspend": "change", "create": "change", "delete": "change"}.get(
-        arguments.verb, ""
-    )
-    if verb:
+    verb = match_words(require_program("flux"), [arguments.verb], ()).rule.effect
+    if verb != "unknown":
         record_deployment(command, context, arguments, verb, "flux")
     elif arguments.verb in {"push", "tag"}:
         context.add_unknown_effect("Flux may deploy the artifact", command.at, f"flux {arguments.verb}", "deployment")
@@ -380,11 +376,7 @@ def argocd(command: Command, context: JobContext) -> None:
 
 
 def helmfile(command: Command, context: JobContext) -> None:
-    arguments = options.parse(
-        command.words[1:],
-        HELM | {"-e", "--environment", "--file", "--selector", "--args", "--state-values-set"},
-        aliases=ALIASES,
-    )
+    arguments = options.parse(command.words[1:], HELM | find_options("helmfile"), aliases=ALIASES)
     verb = match_words(require_program("helmfile"), arguments.positional, ()).rule.effect
     if verb == "unknown":
         return

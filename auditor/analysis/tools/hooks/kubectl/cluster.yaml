@@ -51,3 +51,17 @@ resources_without_pods:
   - service
   - serviceaccount
   - svc
+
+# Subcommands of kubectl that do not use a cluster.
+kubectl_local:
+  - completion
+  - config
+  - help
+  - krew
+  - kustomize
+  - login
+  - logout
+  - options
+  - plugin
+  - version
+  - whoami

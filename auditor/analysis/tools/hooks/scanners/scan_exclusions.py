@@ -33,17 +33,8 @@ _IGNORES_ALL = compile_lazily(
 )
 _ANCHORS = compile_lazily(r"\(\?[a-zA-Z]{1,6}\)|\(\?:|[\^$()]")
 _ANYTHING = _LISTS.words("any_text")
-_ECOSYSTEMS = {
-    **dict.fromkeys(("go.mod", "go.sum"), "Go"),
-    **dict.fromkeys(("package.json", "package-lock.json", "yarn.lock", "pnpm-lock.yaml"), "npm"),
-    **dict.fromkeys(("requirements.txt", "poetry.lock", "uv.lock", "Pipfile.lock", "pyproject.toml"), "PyPI"),
-    **dict.fromkeys(("Cargo.lock", "Cargo.toml"), "crates.io"),
-    **dict.fromkeys(("pom.xml", "build.gradle", "gradle.lockfile"), "Maven"),
-    "Gemfile.lock": "RubyGems",
-    "composer.lock": "Packagist",
-    "packages.lock.json": "NuGet",
-    "mix.lock": "Hex",
-}
+_ECOSYSTEMS = _LISTS.mapping("ecosystems")
+TRIVY_SETTINGS = {name: tuple(paths.split()) for name, paths in _LISTS.mapping("trivy_settings").items()}
 _WORKDIR = compile_lazily(r"^[ \t]*WORKDIR[ \t]+(\S{1,200})", re.IGNORECASE | re.MULTILINE)
 
 
@@ -96,19 +87,6 @@ def settings_file(context: JobContext, names: Iterable[str], written: Mapping[st
                 raise Unreadable(f"{name}: {error.message}") from None
             return documents[0] if documents else None
     return None
-
-
-TRIVY_SETTINGS = {
-    "exit-code": ("exit-code",),
-    "skip-dirs": ("scan.skip-dirs",),
-    "skip-files": ("scan.skip-files",),
-    "scanners": ("scan.scanners",),
-    "pkg-types": ("pkg.types",),
-    "vuln-type": ("vulnerability.type",),
-    "ignore-unfixed": ("vulnerability.ignore-unfixed",),
-    "ignore-status": ("vulnerability.ignore-status",),
-    "ignore-policy": ("ignore-policy", "vulnerability.ignore-policy"),
-}
 
 
 def trivy_cause(settings: Settings) -> ScanCause:

@@ -33,3 +33,38 @@ any_text:
   - \S+
   - \w
   - \w+
+
+# File with dependencies -> its ecosystem in OSV.
+ecosystems:
+  Cargo.lock: crates.io
+  Cargo.toml: crates.io
+  Gemfile.lock: RubyGems
+  Pipfile.lock: PyPI
+  build.gradle: Maven
+  composer.lock: Packagist
+  go.mod: Go
+  go.sum: Go
+  gradle.lockfile: Maven
+  mix.lock: Hex
+  package-lock.json: npm
+  package.json: npm
+  packages.lock.json: NuGet
+  pnpm-lock.yaml: npm
+  poetry.lock: PyPI
+  pom.xml: Maven
+  pyproject.toml: PyPI
+  requirements.txt: PyPI
+  uv.lock: PyPI
+  yarn.lock: npm
+
+# Option of Trivy -> its dotted paths in the settings file.
+trivy_settings:
+  exit-code: exit-code
+  ignore-policy: ignore-policy vulnerability.ignore-policy
+  ignore-status: vulnerability.ignore-status
+  ignore-unfixed: vulnerability.ignore-unfixed
+  pkg-types: pkg.types
+  scanners: scan.scanners
+  skip-dirs: scan.skip-dirs
+  skip-files: scan.skip-files
+  vuln-type: vulnerability.type

@@ -14,6 +14,7 @@ from auditor.analysis.steps.images.digest_origin import NOTHING, image_origin, l
 from auditor.analysis.steps.options import Options
 from auditor.analysis.tools.hooks.scanners import scan_exclusions
 from auditor.analysis.tools.hooks.scanners.scan_exclusions import TRIVY_SETTINGS, Settings, settings_file
+from auditor.analysis.tools.loading import find_options
 from auditor.analysis.tools.matching import match_words, require_tool
 from auditor.model.facts.actions import Check, ScanCause
 from auditor.readers.shell.state import Command
@@ -25,12 +26,7 @@ _LISTS = WordLists(__file__, "scanning.yaml")
 _OTHERS = _LISTS.words("other_scanner_options")
 _SECRETS = _LISTS.words("secret_scanner_options")
 
-_TRIVY_SUBJECTS = {
-    **dict.fromkeys(("image", "i"), "image"),
-    **dict.fromkeys(("fs", "filesystem", "rootfs"), "filesystem"),
-    **dict.fromkeys(("repo", "repository"), "repository"),
-    **dict.fromkeys(("config", "conf"), "configuration"),
-}
+_TRIVY_SUBJECTS = _LISTS.mapping("trivy_subjects")
 _ORDER = ("negligible", "low", "medium", "high", "critical")
 _SECRET_RULES = frozenset({"p/gitleaks", "p/secrets", "r/generic.secrets"})
 
@@ -169,9 +165,7 @@ def grype(command: Command, context: JobContext) -> None:
 
 
 def snyk(command: Command, context: JobContext) -> None:
-    arguments = options.parse(
-        command.words[1:], frozenset({"--file", "--org", "--severity-threshold", "--fail-on", "--project-name"})
-    )
+    arguments = options.parse(command.words[1:], find_options("snyk"))
     words, level = arguments.positional, arguments.last("--severity-threshold").lower()
     severities = _severities_from(level)
     why = "`snyk monitor` only reports findings" if "monitor" in words else ""

@@ -40,3 +40,15 @@ other_scanner_options:
   - -f
   - -o
   - -r
+
+# Subcommand of Trivy -> what it scans.
+trivy_subjects:
+  conf: configuration
+  config: configuration
+  filesystem: filesystem
+  fs: filesystem
+  i: image
+  image: image
+  repo: repository
+  repository: repository
+  rootfs: filesystem

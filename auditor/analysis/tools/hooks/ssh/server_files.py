@@ -9,24 +9,13 @@ from fnmatch import fnmatchcase
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import nested
 from auditor.analysis.steps.context import JobContext, ServerCopy
+from auditor.analysis.tools.loading import find_options, list_words
 from auditor.model.place import At
 from auditor.readers.shell.state import Command, Script
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
 
-_SCP_OPTIONS = frozenset({"-F", "-J", "-P", "-S", "-c", "-i", "-l", "-o"})
-_RSYNC_OPTIONS = frozenset({"--chmod", "--chown", "--exclude", "--rsh", "--rsync-path", "-e"})
-_UNCERTAIN = (
-    "--dry-run",
-    "--exclude-from",
-    "--files-from",
-    "--filter",
-    "--ignore-existing",
-    "--relative",
-    "-R",
-    "-f",
-    "-n",
-)
+_UNCERTAIN = list_words("rsync", "selecting")
 """Options with which the paths do not show what is copied."""
 _GIT_OPTIONS = frozenset({"--branch", "--depth", "-C", "-b", "-c"})
 _HOME = compile_lazily(r"(?:\$HOME|\$\{HOME\}|/home/[^/]+)(?=/|$)")
@@ -38,7 +27,7 @@ _MAX_COPIES = 100
 
 def record_copy_command(command: Command, context: JobContext) -> None:
     """Record the files that `scp` or `rsync` copies to a server."""
-    arguments = options.parse(command.words[1:], _SCP_OPTIONS if command.name == "scp" else _RSYNC_OPTIONS)
+    arguments = options.parse(command.words[1:], find_options("ssh", "scp" if command.name == "scp" else "rsync"))
     *sources, target = arguments.positional or [""]
     end = mask_references(target).find(":")
     if end < 0 or arguments.has(*_UNCERTAIN):

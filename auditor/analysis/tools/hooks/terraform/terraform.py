@@ -12,6 +12,7 @@ from auditor.analysis.steps.inputs import remote_manifests
 from auditor.analysis.tools.hooks.clouds.verbs import record_variable_command
 from auditor.analysis.tools.hooks.terraform import terraform_images, terraform_variables
 from auditor.analysis.tools.hooks.terraform.terraform_modules import Module, note_package, read_module
+from auditor.analysis.tools.loading import find_options
 from auditor.analysis.tools.matching import match_words, require_tool
 from auditor.analysis.vocabulary.secrets import is_for_cloud
 from auditor.readers.shell.state import Command
@@ -20,9 +21,7 @@ from auditor.readers.shell.state import Command
 def record_command(command: Command, context: JobContext) -> None:
     tool = require_tool(command)
     command = terraform_variables.with_default_arguments(command)
-    arguments = options.parse(
-        command.words[1:], frozenset({"-chdir", "-var-file", "-var", "--stack", "-s"}), single_dash=True
-    )
+    arguments = options.parse(command.words[1:], find_options("terraform"), single_dash=True)
     words = [word for word in arguments.positional if word not in {"run-all", "run", "--all"}]
     verb = match_words(tool, words, command.words).rule.effect.removeprefix("unknown")
     folder = locate_file(arguments.last("-chdir") or ".", context) or "."
@@ -45,7 +44,7 @@ def record_command(command: Command, context: JobContext) -> None:
     if command.name == "pulumi" and {"up", "update"} & set(words[:1]):
         from auditor.analysis.tools.hooks.terraform.pulumi_images import note_program_images
 
-        given = options.parse(command.words[1:], frozenset({"-C", "--cwd", "--config", "-c", "--target", "-t"}))
+        given = options.parse(command.words[1:], find_options("pulumi"))
         program = locate_file(given.last("-C", "--cwd") or ".", context) or "."
         config = dict(each.partition("=")[::2] for each in given.all("--config", "-c"))
         note_program_images(program, given.all("--target", "-t"), config, command.at, context)

@@ -1,0 +1,6 @@
+# db-migrate
+programs: [db-migrate]
+lists:
+  migrating: down reset up
+examples:
+  db-migrate up: {effect: migrate}

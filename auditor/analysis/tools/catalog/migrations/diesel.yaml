@@ -1,0 +1,6 @@
+# Diesel
+programs: [diesel]
+lists:
+  migrating: redo reset revert run
+examples:
+  diesel migration run: {effect: migrate}

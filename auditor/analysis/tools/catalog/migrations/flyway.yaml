@@ -1,0 +1,6 @@
+# Flyway
+programs: [flyway]
+lists:
+  migrating: baseline clean migrate repair undo
+examples:
+  flyway migrate: {effect: migrate}

@@ -1,0 +1,6 @@
+# node-pg-migrate
+programs: [node-pg-migrate]
+lists:
+  migrating: down redo up
+examples:
+  node-pg-migrate up: {effect: migrate}

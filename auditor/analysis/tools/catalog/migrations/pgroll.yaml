@@ -1,0 +1,6 @@
+# pgroll
+programs: [pgroll]
+lists:
+  migrating: complete rollback start
+examples:
+  pgroll complete: {effect: migrate}

@@ -1,0 +1,6 @@
+# Phinx
+programs: [phinx]
+lists:
+  migrating: migrate rollback
+examples:
+  phinx migrate: {effect: migrate}

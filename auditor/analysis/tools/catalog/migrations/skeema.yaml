@@ -1,0 +1,6 @@
+# Skeema
+programs: [skeema]
+lists:
+  migrating: push
+examples:
+  skeema push: {effect: migrate}

@@ -1,0 +1,6 @@
+# SQLx
+programs: [sqlx]
+lists:
+  migrating: drop reset revert run
+examples:
+  sqlx migrate run: {effect: migrate}

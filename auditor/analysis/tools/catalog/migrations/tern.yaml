@@ -1,0 +1,6 @@
+# tern
+programs: [tern]
+lists:
+  migrating: migrate
+examples:
+  tern migrate: {effect: migrate}
