@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-import msgspec
+from msgspec.structs import replace
 
 from auditor.analysis.scope.declared import matches_any, on_production
 from auditor.analysis.steps.commands.checks.smoke_targets import check_target
@@ -55,16 +55,14 @@ def mark_package_deployments(jobs: Collection[Actions], scope: Scope) -> None:
             if touch.verb == "change" and (waits := job.package_deployments.get(touch.at)) is not None:
                 mark_later_probes(touch.at, job)
                 if waits == "unread":  # the module can also configure a health check with a rollback
-                    job.touches[index] = msgspec.structs.replace(
-                        touch, verb="deploy", platform="other", waits="unknown"
-                    )
+                    job.touches[index] = replace(touch, verb="deploy", platform="other", waits="unknown")
                     job.probes.append(
                         Smoke(
                             tool=touch.tool, fails=True, rolls_back=True, follows=["deploy"], possible=True, at=touch.at
                         )
                     )
                 else:
-                    job.touches[index] = msgspec.structs.replace(touch, verb="deploy", platform="source", waits=waits)
+                    job.touches[index] = replace(touch, verb="deploy", platform="source", waits=waits)
 
 
 def note_pulled_branch(actions: Actions) -> None:
@@ -73,7 +71,7 @@ def note_pulled_branch(actions: Actions) -> None:
     pulls = (_PULL.fullmatch(" ".join(each.words)) for each in commands if {"pull", "reset"} & {*each.words})
     names = {match[1] if match else "" for match in pulls}
     if len(names) == 1 and (name := names.pop()) and not actions.follows_push:
-        actions.touches = [msgspec.structs.replace(t, branch=name) if t.tool == "ssh" else t for t in actions.touches]
+        actions.touches = [replace(t, branch=name) if t.tool == "ssh" else t for t in actions.touches]
 
 
 def mark_last_tests(actions: Actions) -> None:
@@ -88,9 +86,9 @@ def mark_last_tests(actions: Actions) -> None:
         later -= actions.skipped_effects.get(smoke.at, set()) - places
         deploys = any(at.source == smoke.at.source and at.pointer.startswith(smoke.at.pointer) for at in changes)
         if not (later or deploys) and smoke.at not in actions.handled_probes:
-            actions.smokes[index] = msgspec.structs.replace(smoke, ends_run=True)
+            actions.smokes[index] = replace(smoke, ends_run=True)
         elif command := next((each.command for each in handlers if each.at in later), ""):
-            actions.smokes[index] = msgspec.structs.replace(smoke, unread_handler=command.partition(" -")[0])
+            actions.smokes[index] = replace(smoke, unread_handler=command.partition(" -")[0])
 
 
 def resolve_release_tags(actions: Actions, earlier_jobs: Collection[Actions], *, by_tag: bool) -> None:
@@ -105,7 +103,7 @@ def resolve_release_tags(actions: Actions, earlier_jobs: Collection[Actions], *,
         if creation.revision is None and (
             has_tag or any(earlier.what == "tag" for earlier in actions.tag_creations[:index])
         ):
-            actions.tag_creations[index] = msgspec.structs.replace(creation, revision="")
+            actions.tag_creations[index] = replace(creation, revision="")
 
 
 def mark_released(jobs: Collection[Actions], causes: Collection[str], scope: Scope) -> None:
@@ -141,8 +139,7 @@ def _is_variant(publish: Publish, versions: list[Publish]) -> bool:
 def _set_released(jobs: Collection[Actions], released: list[Publish]) -> None:
     for actions in jobs:
         actions.publishes = [
-            msgspec.structs.replace(publish, released=True) if publish in released else publish
-            for publish in actions.publishes
+            replace(publish, released=True) if publish in released else publish for publish in actions.publishes
         ]
 
 
@@ -192,4 +189,4 @@ def limit_to_paths(checks: list[Check], paths: Collection[str]) -> list[Check]:
     if not paths:
         return checks
     why = f"the pipeline runs only for changes in {', '.join(paths)[:120]}"
-    return [msgspec.structs.replace(check, blocks=False, why=check.why or why) for check in checks]
+    return [replace(check, blocks=False, why=check.why or why) for check in checks]

@@ -580,9 +580,10 @@ class JobContext(Struct, kw_only=True):
         login."""
         return [login.secret for login in self.actions.logins if login.target != "registry"][-1:]
 
-    def kubeconfigs(self) -> list[str]:
-        """Return the secrets whose names suggest a kubeconfig."""
-        return self.secrets_like(is_for_kubernetes)
+    @property
+    def jobs(self) -> tuple[Actions, ...]:
+        """The actions of this job and of the earlier jobs of its run."""
+        return (self.actions, *self.earlier_jobs.values())
 
     @property
     def folder(self) -> str:
@@ -591,14 +592,9 @@ class JobContext(Struct, kw_only=True):
 
     def resolve_path(self, name: str) -> str:
         """Return a path relative to the workspace. Paths outside of the workspace stay unchanged."""
-        inside = name.removeprefix(self.workspace.mount)
-        return (
-            join_path("", inside)
-            if inside != name
-            else name
-            if name.startswith(("/", "~"))
-            else join_path(self.folder, name)
-        )
+        if (inside := name.removeprefix(self.workspace.mount)) != name:
+            return join_path("", inside)
+        return name if name.startswith(("/", "~")) else join_path(self.folder, name)
 
     def read_text(self, name: str, written: Mapping[str, str]) -> str | None:
         """Return the text of a file: as the script wrote it, otherwise from the repository. Returns None if the file

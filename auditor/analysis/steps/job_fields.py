@@ -169,24 +169,13 @@ def _find_detail_gaps(actions: Actions, identity: str) -> Iterator[Gap]:
 
 def _find_setting_gaps(identity: str, fields: Mapping[str, Any]) -> Iterator[Gap]:
     """Yield a gap for a chart with unknown settings, and for a release that may create its tag."""
-    if not (fields["releases"] or fields["tag_creations"]):
-        return
-    for name, reason, hint in (
-        (
-            "releases.settings",
-            "the chart is deployed with values that are not read here and that may disable the Rollout",
-            "Use values files from this repository.",
-        ),
-        (
-            "tag_creations.revision",
-            "if the tag does not exist, the release creates it at the latest commit of the default branch",
-            "Create the tag in an earlier job, at the commit of the run.",
-        ),
-    ):
-        kind, _, field = name.partition(".")
-        unknown = next((action for action in fields[kind] or () if getattr(action, field) is None), None)
-        if unknown is not None:
-            yield job_gap(identity, name, reason, hint, unknown.at)
+    if release := next((each for each in fields["releases"] or () if each.settings is None), None):
+        reason = "the chart is deployed with values that are not read here and that may disable the Rollout"
+        yield job_gap(identity, "releases.settings", reason, "Use values files from this repository.", release.at)
+    if creation := next((each for each in fields["tag_creations"] or () if each.revision is None), None):
+        reason = "if the tag does not exist, the release creates it at the latest commit of the default branch"
+        hint = "Create the tag in an earlier job, at the commit of the run."
+        yield job_gap(identity, "tag_creations.revision", reason, hint, creation.at)
 
 
 def _names_publication(command: str, *, is_deployment: bool) -> bool:

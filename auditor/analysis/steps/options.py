@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Container, Iterable, Mapping
 
 from msgspec import Struct
 
@@ -49,6 +49,18 @@ class Options(Struct):
     def is_on(self, *names: str) -> bool:
         """Return whether a flag is set, and not to false."""
         return any(value.lower() not in {"false", "0", "none"} for name in names for value in self.values.get(name, ()))
+
+    def is_off(self, name: str) -> bool:
+        """Return whether a flag is set to false."""
+        return self.has(name) and not self.is_on(name)
+
+
+def skip(words: list[str], valued: Container[str]) -> list[str]:
+    """Return the words after the options at the beginning. `valued`: options whose value is the next word."""
+    index = 0
+    while index < len(words) and (words[index] in valued or words[index].startswith("-")):
+        index += 2 if words[index] in valued else 1
+    return words[index:]
 
 
 def parse(

@@ -6,7 +6,6 @@ import re
 from collections.abc import Callable
 from functools import cache
 from itertools import filterfalse
-from typing import Any
 
 from msgspec.structs import replace
 
@@ -52,11 +51,6 @@ _LISTS = WordLists(__file__, "programs.yaml")
 def values_reader(workspace: Workspace) -> Callable[[str], dict[str, str] | None]:
     """Return `helm_settings.read_values_file` for a repository. It reads each file once."""
     return cache(lambda name: load_hook("helm.helm_settings.read_values_file")(name, workspace))
-
-
-def template_images(*arguments: Any) -> Any:
-    """Call `helm_images.template_images`, which is imported on first use."""
-    return load_hook("helm.helm_images.template_images")(*arguments)
 
 
 HARMLESS = _LISTS.words("harmless")
@@ -113,9 +107,8 @@ def _interpret_built_in(command: Command, context: JobContext) -> None:
         return
     if name in _BASIC and name == command.words[0]:
         return
-    for nested_command in (
-        nested.nested_commands(command, context) if name != "ssh" else ()
-    ):  # its handler reads the script
+    remote = nested.nested_commands(command, context) if name != "ssh" else ()  # its handler reads the script
+    for nested_command in remote:
         migrations.forget_local_database(context)
         migrations.record_migration(started_tool(nested_command) or nested_command, context)
         if nested_command.name in HTTP_CLIENTS and has_trait(name, "remote_requests"):

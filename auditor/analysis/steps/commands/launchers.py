@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
+from auditor.analysis.steps import options
 from auditor.analysis.tools.loading import has_trait
 from auditor.analysis.vocabulary.purposes import names_deployment
 from auditor.readers.shell.state import Command
@@ -67,13 +68,8 @@ def _wrapped_words(words: list[str], markers: list[str]) -> list[str]:
 def _interpreted_words(words: list[str]) -> list[str]:
     if words[:1] == ["-m"]:
         return words[1:]
-    return (
-        words
-        if words and words[0].rsplit("/", 1)[-1] in {"manage.py", "artisan", "craft"}
-        else words
-        if _is_binstub(words)
-        else []
-    )
+    is_framework = bool(words) and words[0].rsplit("/", 1)[-1] in {"manage.py", "artisan", "craft"}
+    return words if is_framework or _is_binstub(words) else []
 
 
 def _is_binstub(words: list[str]) -> bool:
@@ -103,16 +99,7 @@ def _is_deployment(words: list[str]) -> bool:
 
 def _skip_options(name: str, words: list[str]) -> list[str]:
     """Return the words after the options of a launcher."""
-    index = 0
-    while index < len(words):
-        word = words[index]
-        if word in _OPTIONS or word in _OWN_OPTIONS.get(name, "").split():
-            index += 2
-        elif word.startswith("-"):
-            index += 1
-        else:
-            break
-    return words[index:]
+    return options.skip(words, _OPTIONS.union(_OWN_OPTIONS.get(name, "").split()))
 
 
 def _program_name(word: str) -> str:

@@ -125,14 +125,10 @@ def unwrap_command(command: Command, words: list[str], context: JobContext) -> I
 
 def ssh_commands(command: Command, context: JobContext, find_script: FindScript | None = None) -> list[Command]:
     """Return the commands that `ssh` runs, from its arguments or its input."""
-    index = 1
-    for _ in range(2):  # options can precede and follow the host
-        while index < len(command.words) and command.words[index].startswith("-"):
-            index += 2 if command.words[index] in SSH_OPTIONS else 1
-        index += 1
-    if options.parse(command.words[1 : index - 1], SSH_OPTIONS).has("-f"):
+    remote = options.skip(options.skip(command.words[1:], SSH_OPTIONS)[1:], SSH_OPTIONS)  # before and after the host
+    if options.parse(command.words[1 : len(command.words) - len(remote)], SSH_OPTIONS).has("-f"):
         command = replace(command, fails=False, why=DETACHED, is_output_tested=False)
-    text = " ".join(command.words[index - 1 :])
+    text = " ".join(remote)
     shell = options.READS_INPUT.search(text) if command.stdin else None
     if text and (shell is None or not _OPERATORS.isdisjoint(mask_references(text))):
         return evaluate_script(command, text, context, find_script)
@@ -187,11 +183,8 @@ def evaluate_script(
         written = state.files.get(path) or state.files.get(path.removeprefix("./"), "$")
         if encoded := _ENCODED_FILE.fullmatch(written):
             source = encoded[1] or encoded[2]
-            return (
-                create_script(client.files[source], client.at)
-                if source in client.files
-                else context.find_script(source)
-            )
+            own = client.files.get(source)
+            return context.find_script(source) if own is None else create_script(own, client.at)
         if names_script(path) and not written.startswith("$"):
             return create_script(written, client.at)
         script = find_script(path, state.commands, client.at)

@@ -85,11 +85,8 @@ def read_script(
     try:
         for current in paths:
             is_own = context.find_own_path(context.resolve_path(current)) == context.resolve_path(current)
-            text = (
-                context.read_text(current, {})
-                if is_own and command.files.keys().isdisjoint({current, f"./{current}"})
-                else None
-            )
+            is_unchanged = command.files.keys().isdisjoint({current, f"./{current}"})
+            text = context.read_text(current, {}) if is_own and is_unchanged else None
             if text is None or len(text) > _MAX_SIZE or len(paths) > _MAX_FILES:
                 return []
             file, packages = (_read_python if is_python else _read_javascript)(text), set[str]()
@@ -99,11 +96,8 @@ def read_script(
                 paths += [each for each in found if each not in paths and not each.endswith(".json")]
                 if not found:
                     parts = module.removeprefix("node:").split("." if is_python else "/")
-                    packages.add(
-                        "?"
-                        if module.startswith((".", "/", "@/", "~", "#", "$"))
-                        else "/".join(parts[: 1 + module.startswith("@")])
-                    )
+                    is_local = module.startswith((".", "/", "@/", "~", "#", "$"))
+                    packages.add("?" if is_local else "/".join(parts[: 1 + module.startswith("@")]))
             if any(map(_RUNS_CODE.fullmatch, file.names | file.calls | packages)) or not packages <= (
                 libraries or packages
             ):

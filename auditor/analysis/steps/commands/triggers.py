@@ -111,7 +111,7 @@ def _is_hook(secret: str, command: Command, context: JobContext) -> bool:
     if _HOOK.search(secret):
         return True
     job, actions = context.identity.rpartition("/")[2], context.actions
-    is_first = not (actions.unknown_effects or any(each.touches for each in (actions, *context.earlier_jobs.values())))
+    is_first = not (actions.unknown_effects or any(each.touches for each in context.jobs))
     has_path = any("/" in word and secret in context.secrets_in(word) for word in command.words)
     is_named = bool(_DEPLOY_URL.search(secret)) and names_deployment(job) and not names_other_work(job)
     return is_named and not has_path and (is_first or _starts_deployment(command, context))
@@ -120,7 +120,7 @@ def _is_hook(secret: str, command: Command, context: JobContext) -> bool:
 def _starts_deployment(command: Command, context: JobContext) -> bool:
     """Return whether a request is the first effect of a step such as "Deploy web", after only migrations and hooks."""
     actions = context.actions
-    touches = [touch for each in (actions, *context.earlier_jobs.values()) for touch in each.touches]
+    touches = [touch for each in context.jobs for touch in each.touches]
     steps = {each.at.pointer for each in actions.unknown_effects} | {each.at.pointer for each in actions.touches}
     return (
         names_start_of_deployment(_AUTOMATIC.sub("", actions.current.get(smoke_tests.STEP_NAME, "")))

@@ -11,6 +11,7 @@ from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.credentials import loaded_secrets
 from auditor.analysis.steps.credentials.identifier_uses import OTHER_VALUE, VALUE, is_only_identifier
 from auditor.analysis.steps.options import HTTP_CLIENTS
+from auditor.analysis.steps.scripts.key_values import find_closing_bracket
 from auditor.analysis.vocabulary.secrets import (
     CREDENTIAL_WORD,
     is_browser_variable,
@@ -68,6 +69,7 @@ _BEARER = compile_lazily(r"(?i)Authorization:\s?(?:Basic|Bearer|token)\s\$")
 _KEY_IN_VARIABLE = compile_lazily(r"\$\{\{ ?vars\.(\w{0,200}(?:API_?KEY|PASSWORD|SECRET|TOKEN)\w{0,200}) ?\}\}")
 _DATABASE_CLIENTS = frozenset({"mongo", "mongodump", "mongosh", "pg_dump", "pg_restore", "psql", "redis-cli"})
 _PATH_PROGRAMS = _LISTS.words("path_programs")
+_BEFORE_URL = frozenset({"--url", "-f", "-s", "-S", "-L", "-fsS", "-fsSL", "-sS", "-sSf", "-sSL", "-k", "-v", "-i"})
 _NETWORK_PROBES = frozenset({"dig", "host", "nc", "nslookup", "ping", "ssh-keyscan"})
 _CUTS_TEXT = compile_lazily(r"\| (?:awk|cut|sed) ")
 _SSH_CLIENTS = frozenset({"rsync", "scp", "sftp", "ssh"})
@@ -304,14 +306,8 @@ def _mark(word: str, secret: str, context: JobContext) -> str:
 
 def _check_build_argument(words: list[str], index: int, at: At, context: JobContext) -> None:
     """Check `--build-arg NAME`.  It takes the value from the environment, and the image stores it."""
-    name = (
-        words[index].removeprefix("--build-arg=")
-        if words[index].startswith("--build-arg=")
-        else words[index]
-        if index and words[index - 1] == "--build-arg"
-        else ""
-    )
-    if name.isidentifier():
+    is_argument = words[index].startswith("--build-arg=") or (index and words[index - 1] == "--build-arg")
+    if is_argument and (name := words[index].removeprefix("--build-arg=")).isidentifier():
         for secret in secrets_in_word(f"${{{name}}}", context):
             record_disclosure(secret, "image", " ".join(words), at, context)
 
@@ -321,7 +317,7 @@ def secrets_in_word(word: str, context: JobContext) -> list[str]:
     text through are considered."""
     text, secrets = _SPAN.sub("", word[:MAX_WORD]), list[str]()
     while (start := text.find("$(")) >= 0:
-        end = _find_closing_bracket(text, start + 2)
+        end = find_closing_bracket(text, start + 2)
         inner = text[start + 2 : end]
         names = [segment.split()[0].rsplit("/", 1)[-1] for segment in inner.split(" | ") if segment.split()]
         is_setting = any(
@@ -363,15 +359,6 @@ def _shown_name(expression: str) -> str:
     return re.sub(r"_?\{\d\}", "", parts[-1]) if parts else ""
 
 
-def _find_closing_bracket(text: str, pos: int) -> int:
-    depth = 1
-    for index in range(pos, len(text)):
-        depth += {"(": 1, ")": -1}.get(text[index], 0)
-        if depth == 0:
-            return index
-    return len(text)
-
-
 def exposure_type(word: str, words: list[str], index: int, secret: str) -> str:
     """Return how a word exposes a secret: `argument`, `url` or `webhook`."""
     name = words[0].rsplit("/", 1)[-1] if words else ""
@@ -379,17 +366,8 @@ def exposure_type(word: str, words: list[str], index: int, secret: str) -> str:
         mask_references(re.sub(r"\$[A-Za-z_]\w*", lambda match: "x" * len(match[0]), word)).split("/")[0]
     ) == {"x"}
     before = words[index - 1] if index else ""
-    addressed = (
-        name in HTTP_CLIENTS
-        and whole
-        and not _OPTIONS.search(secret)
-        and (
-            not before.startswith("-")
-            or before == "--url"
-            or before in {"-f", "-s", "-S", "-L", "-fsS", "-fsSL", "-sS", "-sSf", "-sSL", "-k", "-v", "-i"}
-        )
-    )
-    if addressed or is_chat_webhook(secret):
+    is_operand = not before.startswith("-") or before in _BEFORE_URL
+    if (name in HTTP_CLIENTS and whole and is_operand and not _OPTIONS.search(secret)) or is_chat_webhook(secret):
         return "webhook" if "HOOK" in secret.upper() or names_messages(secret) else "url"
     parts = [part for value in _NEXT_ASSIGNMENT.split(word[:MAX_WORD]) for part in _VALUE.findall(value)]
     values = [part for part in parts if secret in part] or [part for part in parts if "$" in part]

@@ -151,13 +151,11 @@ def _written_predicate(
             return _predicate_from_text(files[candidate], context, files, maker)
     name = PurePosixPath(path).name  # after `cd`, the path of the same file is shorter
     matching = [candidate for candidate in (*actions.sboms, *files) if PurePosixPath(candidate).name == name]
-    if len(matching) == 1:
-        return (
-            _predicate_from_sbom(actions.sboms[matching[0]], maker)
-            if matching[0] in actions.sboms
-            else _predicate_from_text(files[matching[0]], context, files, maker)
-        )
-    return None
+    if len(matching) != 1:
+        return None
+    if matching[0] in actions.sboms:
+        return _predicate_from_sbom(actions.sboms[matching[0]], maker)
+    return _predicate_from_text(files[matching[0]], context, files, maker)
 
 
 def _predicate_from_text(content: str, context: JobContext, files: Mapping[str, str], maker: str) -> Predicate:
@@ -175,16 +173,13 @@ def _predicate_from_text(content: str, context: JobContext, files: Mapping[str, 
     )
 
 
+def describe_sbom(sbom: Sbom, maker: str) -> Predicate:
+    """Return an SBOM as a predicate. `maker`: the job that created it."""
+    return Predicate(_BODIES.get(sbom.form, "other"), sbom.source, sbom.platform, sbom.omits, made_by=maker)
+
+
 def _predicate_from_sbom(sbom: Sbom, maker: str) -> Predicate:
-    if not sbom.form:
-        return Predicate()
-    return Predicate(
-        body=_BODIES.get(sbom.form, "other"),
-        source=sbom.source,
-        platform=sbom.platform,
-        omits=sbom.omits,
-        made_by=maker,
-    )
+    return describe_sbom(sbom, maker) if sbom.form else Predicate()
 
 
 def _may_be_written(path: str, actions: Actions) -> bool:

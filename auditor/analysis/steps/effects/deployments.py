@@ -125,19 +125,14 @@ def image_setting(command: Command, word: str, key: str, value: str, context: Jo
     last = key.replace("]", "").replace("[", ".").rsplit(".", 1)[-1].lower()
     at = command.locate_argument(word)
     path = key.lower()
-    if last in {"digest", "imagedigest", "image_digest", "sha", "sha256"} and (
-        "image" in path or last not in {"sha", "sha256"}
-    ):
-        if value == "null":
-            value = ""
-        return ImageSetting(key=str(key), form="digest", trace=digest_trace(value, context, command), at=at)
+    if last in {"digest", "imagedigest", "image_digest"} or (last in {"sha", "sha256"} and "image" in path):
+        trace = digest_trace("" if value == "null" else value, context, command)
+        return ImageSetting(key=str(key), form="digest", trace=trace, at=at)
     if last in {"tag", "imagetag", "image_tag", "newtag"} or (last == "version" and "image" in path):
         if "@" in mask_references(value):
-            return ImageSetting(
-                key=str(key), form="digest", trace=image_origin("x/x:" + value, context, command.files), at=at
-            )
-        trace = Trace(kind="tag", text=remove_marks(value)[:300])
-        return ImageSetting(key=str(key), form="tag", trace=trace, at=at)
+            trace = image_origin("x/x:" + value, context, command.files)
+            return ImageSetting(key=str(key), form="digest", trace=trace, at=at)
+        return ImageSetting(key=str(key), form="tag", trace=Trace(kind="tag", text=remove_marks(value)[:300]), at=at)
     if last in {"image", "repository", "imageref", "image_ref"} or last.endswith("image"):
         setting = reference_setting(command, word, key, value, context)
         is_name = last == "repository" and not any(split(value)[1:])
@@ -148,14 +143,10 @@ def image_setting(command: Command, word: str, key: str, value: str, context: Jo
 def reference_setting(command: Command, word: str, key: str, value: str, context: JobContext) -> ImageSetting | None:
     """Return the image that a complete reference sets, None if it has neither tag nor digest."""
     _, tag, digest = split(value)
-    if tag or digest or value.startswith("$"):
-        return ImageSetting(
-            key=str(key),
-            form="reference",
-            trace=image_origin(value, context, command.files),
-            at=command.locate_argument(word),
-        )
-    return None
+    if not (tag or digest or value.startswith("$")):
+        return None
+    trace = image_origin(value, context, command.files)
+    return ImageSetting(key=str(key), form="reference", trace=trace, at=command.locate_argument(word))
 
 
 def pulled_setting(command: Command, word: str, key: str, value: str, context: JobContext) -> ImageSetting | None:

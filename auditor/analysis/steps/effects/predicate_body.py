@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Mapping
+from itertools import pairwise
 
 from auditor.model.facts.actions import Body
 from auditor.readers.text.regex import compile_lazily
@@ -77,26 +78,19 @@ def _find_object(text: str, read: Read, depth: int) -> str | None:
         return _constructed_object(inner, opening.start())
     words = inner.split()
     file_content = next((content for word in words if (content := read(word)) is not None), None)
-    filters = [
-        word.strip("'\"")
-        for before, word in zip(["", *words], words, strict=False)
-        if _FILTER.match(word.strip("'\"")) and before not in {"--arg", "-f"}
-    ]
+    operands = (word.strip("'\"") for before, word in pairwise(["", *words]) if before not in {"--arg", "-f"})
     if file_content is None or not set(_find_programs(inner)) <= {"jq", "gojq", "jaq", "cat"}:
         return None
     json_object = _find_object(file_content.strip(), read, depth + 1)
-    for path in filters:
+    for path in filter(_FILTER.match, operands):
         json_object = _select_path(json_object, path.strip("."))
     return json_object
 
 
 def _find_programs(inner: str) -> list[str]:
     """Return the names of the programs in a pipe."""
-    return [
-        segment.split()[0].rsplit("/", 1)[-1]
-        for segment in inner.split(" | ")
-        if segment.split() and segment.split()[0][:1] != "."
-    ]
+    names = (name for segment in inner.split(" | ") for name in segment.split()[:1])
+    return [name.rpartition("/")[2] for name in names if not name.startswith(".")]
 
 
 def _constructed_object(inner: str, start: int) -> str | None:
@@ -104,7 +98,7 @@ def _constructed_object(inner: str, start: int) -> str | None:
     before = inner[:start].split()
     if before and before[-1].strip("'\"") in {"+", "*", "=", "|=", "+=", "//"}:
         return None
-    end = _find_object_end(inner, start)
+    end = _find_mark(inner, start + 1, "}") + 1
     behind = inner[end:]
     piped = _PIPED.match(behind)
     if piped is not None:
@@ -131,24 +125,15 @@ def parse_members(text: str) -> Mapping[str, str]:
     while position < len(text):
         end = _find_mark(text, position, ":,}")
         key = text[position:end].strip().strip("\"'()")
-        if end >= len(text) or text[end] != ":":
-            if key:
-                result[key.lstrip("$")] = ""
-            if end >= len(text) or text[end] == "}":
-                return result
-            position = end + 1
-            continue
-        stop = _find_mark(text, end + 1, ",}")
-        result[key] = text[end + 1 : stop].strip()
-        if stop >= len(text) or text[stop] == "}":
-            return result
-        position = stop + 1
+        if text[end : end + 1] == ":":
+            start, end = end + 1, _find_mark(text, end + 1, ",}")
+            result[key] = text[start:end].strip()
+        elif key:
+            result[key.lstrip("$")] = ""
+        if text[end : end + 1] != ",":
+            break
+        position = end + 1
     return result
-
-
-def _find_object_end(text: str, start: int) -> int:
-    """Return the position after the object that starts at `start`."""
-    return min(_find_mark(text, start + 1, "}") + 1, len(text))
 
 
 def _find_mark(text: str, position: int, marks: str) -> int:

@@ -2,17 +2,8 @@
 
 from __future__ import annotations
 
+from auditor.readers.text.word_lists import WordLists
+
 # cosign, pkg/cosign/attestation and cmd/cosign/cli/options/predicate.go
-COSIGN_TYPES = {
-    "custom": "https://cosign.sigstore.dev/attestation/v1",
-    "slsaprovenance": "https://slsa.dev/provenance/v0.2",
-    "slsaprovenance02": "https://slsa.dev/provenance/v0.2",
-    "slsaprovenance1": "https://slsa.dev/provenance/v1",
-    "spdx": "https://spdx.dev/Document",
-    "spdxjson": "https://spdx.dev/Document",
-    "cyclonedx": "https://cyclonedx.org/bom",
-    "link": "https://in-toto.io/Link/v1",
-    "vuln": "https://cosign.sigstore.dev/attestation/vuln/v1",
-    "openvex": "https://openvex.dev/ns",
-}
+COSIGN_TYPES = WordLists(__file__, "predicate_types.yaml").mapping("cosign_types")
 """Short name -> predicate type in the statement. Other names are used unchanged."""

@@ -47,15 +47,12 @@ def find_created_sboms(
         return _create_with_syft(words, context, files, read_variable)
     if name == "trivy":
         return _create_with_trivy(words, context, files, read_variable)
-    if (name == "docker" and words[1:3] in (["scout", "sbom"], ["sbom"])) or words[:2] == ["docker", "sbom"]:
+    if (name == "docker" and words[1:3] == ["scout", "sbom"]) or words[:2] == ["docker", "sbom"]:
         return _create_with_docker(words, context, files)
     if name == "cdxgen":
         arguments = options.parse(words[1:], _CDXGEN)
-        subject = (
-            arguments.positional[-1]
-            if arguments.last("-t", "--type") in {"docker", "oci", "container", "podman"} and arguments.positional
-            else "."
-        )
+        is_image = arguments.last("-t", "--type") in {"docker", "oci", "container", "podman"}
+        subject = arguments.positional[-1] if is_image and arguments.positional else "."
         sbom = Sbom(_sbom_subject(subject, context, files), "cyclonedx", omits=sbom_exclusions.cdxgen(arguments))
         return [(file, sbom) for file in arguments.all("-o", "--output") or ["bom.json"]], sbom
     return None
@@ -183,10 +180,9 @@ def _create_with_docker(words: list[str], context: JobContext, files: Mapping[st
 def _sbom_subject(subject: str, context: JobContext, files: Mapping[str, str]) -> Trace:
     """Return the origin of the subject. It can have a scheme, such as `registry:IMAGE` or `dir:PATH`."""
     scheme, colon, name = subject.partition(":")
-    if colon and scheme in {"dir", "file", "oci-dir", "docker-archive", "oci-archive", "sbom", "singularity"}:
-        return Trace(kind="other", text=remove_marks(subject)[:300])
     if colon and scheme in {"registry", "docker", "podman", "containerd"}:
         return image_origin(name, context, files)
-    if subject.startswith((".", "/")) or subject.endswith(("/", ".tar")):
+    is_file = colon and scheme in {"dir", "file", "oci-dir", "docker-archive", "oci-archive", "sbom", "singularity"}
+    if is_file or subject.startswith((".", "/")) or subject.endswith(("/", ".tar")):
         return Trace(kind="other", text=remove_marks(subject)[:300])
     return image_origin(subject, context, files)

@@ -62,11 +62,8 @@ def change_folder(command: Command, context: JobContext) -> None:
     """Record the current folder after `cd FOLDER`."""
     folder = next((word for word in command.words[1:] if not word.startswith("-")), "")
     if "$" not in folder and not command.conditional:
-        context.actions.current["folder"] = (
-            ""
-            if folder.startswith(("/", "~")) or not folder
-            else join_path(context.actions.current.get("folder", ""), folder).removeprefix("./")
-        )
+        current, leaves = context.actions.current, not folder or folder.startswith(("/", "~"))
+        current["folder"] = "" if leaves else join_path(current.get("folder", ""), folder)
 
 
 def resolve_output(text: str, command: Command, context: JobContext, depth: int = 0) -> str | None:
@@ -176,17 +173,14 @@ def _record_edited_text(file: str, command: Command, context: JobContext, change
 
 def _parse_sed(words: list[str]) -> tuple[list[str], list[str]]:
     """Return the commands and the files in the arguments of `sed`."""
-    commands, plain, remaining = list[str](), list[str](), words[1:]
-    while remaining:
-        if remaining[0] in {"-e", "--expression"}:
-            commands.append(remaining[1] if len(remaining) > 1 else "")
-            remaining = remaining[2:]
-            continue
-        if remaining[0].startswith("-e") and len(remaining[0]) > 2:
-            commands.append(remaining[0][2:])
-        elif not remaining[0].startswith("-") and remaining[0]:
-            plain.append(remaining[0])
-        remaining = remaining[1:]
+    commands, plain, remaining = list[str](), list[str](), iter(words[1:])
+    for word in remaining:
+        if word in {"-e", "--expression"}:
+            commands.append(next(remaining, ""))
+        elif word.startswith("-e"):
+            commands.append(word[2:])
+        elif word and not word.startswith("-"):
+            plain.append(word)
     return (commands, plain) if commands else (plain[:1], plain[1:])
 
 
@@ -282,13 +276,9 @@ def apply_yq(text: str, expression: str, command: Command) -> str | None:
         )
         if variable is None and parts[2][:1] == ".":
             return None
-        for document in documents:
-            if not _set_value(
-                document,
-                [next(group for group in match.groups() if group is not None) for match in _STEP.finditer(parts[1])],
-                value,
-            ):
-                return None
+        steps = ["".join(groups) for groups in _STEP.findall(parts[1])]
+        if not all(_set_value(document, steps, value) for document in documents):
+            return None
     return "\n---\n".join(json.dumps(document, ensure_ascii=False, default=str) for document in documents)
 
 
@@ -298,7 +288,6 @@ def _set_value(document: Any, steps: list[str], value: str) -> bool:
             document = document[int(step)]
         elif isinstance(document, dict):
             document = document.setdefault(step, {})
-            continue
         else:
             return False
     if isinstance(document, dict) and steps:

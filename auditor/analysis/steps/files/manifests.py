@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import suppress
 
-import msgspec
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
@@ -17,6 +17,7 @@ from auditor.analysis.steps.files.path_patterns import matches, matches_path
 from auditor.analysis.steps.files.workspace import join_path
 from auditor.analysis.steps.images.digest_origin import image_origin, locate_file
 from auditor.analysis.steps.options import Options
+from auditor.analysis.tools.loading import load_hook
 from auditor.model.facts.actions import ImageSetting, Trace
 from auditor.model.place import At
 from auditor.readers.shell.state import Command
@@ -39,9 +40,7 @@ _HIDDEN = compile_lazily("\ue004([0-9]{1,9})\ue004")
 _PLACEHOLDER = compile_lazily(r"[<_%{#A-Z][^$:/]*")
 _KIND = compile_lazily(r"""(?m)^kind:[ \t]*["']?([^\s"']*)""")
 _KINDS_WITHOUT_PODS = _LISTS.words("kinds_without_pods")
-
-TemplateImages = Callable[[list[str], Command, JobContext], list[ImageSetting]]
-"""Returns the images in the output of `helm template`, from the words of that command."""
+_TEMPLATE_IMAGES = "helm.helm_images.template_images"
 
 
 class AppliedManifests(Struct):
@@ -53,9 +52,7 @@ class AppliedManifests(Struct):
     """Whether none of the objects runs Pods."""
 
 
-def applied_images(
-    arguments: Options, command: Command, context: JobContext, template_images: TemplateImages
-) -> tuple[str, list[ImageSetting]] | None:
+def applied_images(arguments: Options, command: Command, context: JobContext) -> tuple[str, list[ImageSetting]] | None:
     """Return the effect and the images of `kubectl apply`, None if its manifests are unknown.  Raises Unreadable."""
     applied = AppliedManifests()
     folders = arguments.all("-k", "--kustomize")
@@ -63,9 +60,8 @@ def applied_images(
         folders += kustomize_folder(split_words(command.stdin[2:-1]))
     if folders:
         return _images_from_kustomization(folders, command, context)
-    is_template = command.stdin.startswith("$(helm template ") and " | " not in command.stdin
-    if is_template:
-        return "deploy", template_images(split_words(command.stdin[2:-1]), command, context)
+    if command.stdin.startswith("$(helm template ") and " | " not in command.stdin:
+        return "deploy", load_hook(_TEMPLATE_IMAGES)(split_words(command.stdin[2:-1]), command, context)
     files = context.actions.storage
     paths = [locate_file(name, context) for name in arguments.all("-f", "--filename")]
     rendered = [
@@ -132,9 +128,7 @@ def kustomize_folder(words: list[str]) -> list[str]:
     return options.parse(words[2:], _KUSTOMIZE_OPTIONS).positional[:1] or ["."]
 
 
-def rendered_images(
-    command: Command, context: JobContext, template_images: TemplateImages
-) -> dict[str, list[ImageSetting]]:
+def rendered_images(command: Command, context: JobContext) -> dict[str, list[ImageSetting]]:
     """Return the files that `kustomize build` or `helm template` writes, with the images in them."""
     tool = (command.name, *command.words[1:2])
     if tool not in {("kustomize", "build"), ("kubectl", "kustomize"), ("helm", "template")}:
@@ -143,7 +137,7 @@ def rendered_images(
     if not targets:
         return {}
     if command.name == "helm":
-        return dict.fromkeys(targets, template_images(command.words, command, context))
+        return dict.fromkeys(targets, load_hook(_TEMPLATE_IMAGES)(command.words, command, context))
     try:
         effect_and_images = _images_from_kustomization(kustomize_folder(command.words), command, context)
     except Unreadable:
@@ -162,16 +156,12 @@ def _names_kind_without_pods(path: str) -> bool:
 def _create_setting(image: str, key: str, command: Command, context: JobContext) -> ImageSetting:
     """Return the setting for an image in a manifest. Without tag and digest, the image has the tag `latest`. After
     a push, a placeholder is unknown: no cluster can run it, so a step that was not evaluated replaces it."""
-    jobs = (*context.earlier_jobs.values(), context.actions)
-    if _PLACEHOLDER.fullmatch(image) and any(job.publishes or job.pushed_images for job in jobs):
+    if _PLACEHOLDER.fullmatch(image) and any(job.publishes or job.pushed_images for job in context.jobs):
         return unknown_setting(image, command)
-    setting = reference_setting(command, "", key, image, context)
-    return setting or ImageSetting(
-        key=key,
-        form="reference",
-        trace=image_origin(f"{split(image)[0] or 'image'}:latest", context, command.files),
-        at=command.at,
-    )
+    if (setting := reference_setting(command, "", key, image, context)) is not None:
+        return setting
+    trace = image_origin(f"{split(image)[0] or 'image'}:latest", context, command.files)
+    return ImageSetting(key=key, form="reference", trace=trace, at=command.at)
 
 
 def _manifest_text(name: str, command: Command, context: JobContext) -> str | None:
@@ -183,17 +173,11 @@ def _manifest_text(name: str, command: Command, context: JobContext) -> str | No
         return file_text.read_file(name, command, context)
     prefix = f"{join_path('', name)}/"
     written = [path.removeprefix(prefix) for file in command.files if (path := join_path("", file)).startswith(prefix)]
-    names = [
-        path
-        for path in dict.fromkeys([*context.workspace.files(folder), *written])
-        if "/" not in path and path.endswith(_SUFFIXES)
-    ]
+    paths = dict.fromkeys([*context.workspace.files(folder), *written])
+    names = [path for path in paths if "/" not in path and path.endswith(_SUFFIXES)]
     texts = [file_text.read_file(f"{name.rstrip('/')}/{file}", command, context) for file in names[: MAX_FILES + 1]]
-    return (
-        "\n---\n".join(text for text in texts if text is not None)
-        if 0 < len(texts) <= MAX_FILES and None not in texts
-        else None
-    )
+    found = [text for text in texts if text is not None]
+    return "\n---\n".join(found) if 0 < len(found) == len(texts) <= MAX_FILES else None
 
 
 def _read_images(text: str, applied: AppliedManifests) -> bool:
@@ -247,22 +231,13 @@ def list_jobs(name: str, command: Command, context: JobContext) -> list[Node]:
     return [document for document in documents if document.text_at("kind") == "Job"]
 
 
-def runs_only_jobs(names: list[str], command: Command, context: JobContext) -> bool:
-    """Return whether files can be read, and their only workloads are Jobs and CronJobs."""
+def runs_only(workloads: set[str], names: list[str], command: Command, context: JobContext) -> bool:
+    """Return whether files, which need not be valid YAML, can be read and run Pods only with these kinds."""
     try:
         kinds = [set(_KIND.findall(_manifest_text(name, command, context) or "")) for name in names]
     except Unreadable:
         return False
-    return bool(kinds) and all(each and each - _KINDS_WITHOUT_PODS <= {"CronJob", "Job"} for each in kinds)
-
-
-def templates_run_no_pods(names: list[str], command: Command, context: JobContext) -> bool:
-    """Return whether templates, which need not be valid YAML, can be read and contain only kinds that run no Pods."""
-    try:
-        kinds = [_KIND.findall(_manifest_text(name, command, context) or "") for name in names]
-    except Unreadable:
-        return False
-    return bool(kinds) and all(found and _KINDS_WITHOUT_PODS.issuperset(found) for found in kinds)
+    return bool(kinds) and all(each and each - _KINDS_WITHOUT_PODS <= workloads for each in kinds)
 
 
 def _find_container_images(node: Node, depth: int) -> Iterator[str]:
@@ -300,7 +275,7 @@ def _images_from_kustomization(
         image_name = _edited_image(setting)
         matching = {name for name in names if matches(image_name, name)}
         why = "" if matching else f"no manifest uses the image {image_name[:120]}"
-        settings.append(msgspec.structs.replace(setting, why=setting.why or why))
+        settings.append(replace(setting, why=setting.why or why))
         covered |= matching
     for reference in applied.images:
         name = split(reference)[0]
@@ -339,21 +314,15 @@ def _list_applied_edits(folders: list[str], command: Command, context: JobContex
         if parse_kustomization(folder, command, context) is not None
     }
     return [setting for setting in settings if setting.at not in others] or [
-        msgspec.structs.replace(setting, why=f"it changes {others[setting.at][:120]}, which is not applied")
-        for setting in settings
+        replace(setting, why=f"it changes {others[setting.at][:120]}, which is not applied") for setting in settings
     ]
 
 
 def parse_kustomization(folder: str, command: Command, context: JobContext) -> Node | None:
     """Return the kustomization in a folder, None if there is none or it is invalid."""
-    text = next(
-        (
-            content
-            for name in ("kustomization.yaml", "kustomization.yml", "Kustomization")
-            if (content := file_text.read_file(_join_path(folder, name), command, context)) is not None
-        ),
-        None,
-    )
+    names = ("kustomization.yaml", "kustomization.yml", "Kustomization")
+    texts = (file_text.read_file(_join_path(folder, name), command, context) for name in names)
+    text = next((each for each in texts if each is not None), None)
     try:
         return parse(text, documents=1)[0] if text else None
     except (TextError, IndexError):
@@ -396,14 +365,8 @@ def images_in_values(files: list[str], chart: str, command: Command, context: Jo
     """Return the images that the script writes to the values files of a release or chart. Raises Unreadable."""
     images: dict[str, ImageSetting] = {}
     for name in [_join_path(chart.rstrip("/"), "values.yaml"), *files]:
-        path = next(
-            (
-                path
-                for path in file_text.candidate_paths(name, context)
-                if path in context.actions.edited_texts or path in command.files
-            ),
-            None,
-        )
+        paths = file_text.candidate_paths(name, context)
+        path = next((each for each in paths if each in context.actions.edited_texts or each in command.files), None)
         if path is None:
             is_downloaded = name in files and context.actions.storage.may_be_downloaded(locate_file(name, context))
             if is_downloaded and context.workspace.path(locate_file(name, context)) is None:

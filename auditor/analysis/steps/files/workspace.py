@@ -249,11 +249,8 @@ class Workspace(Struct):
         """Return a path relative to the repository. Returns "" for a path outside of it, or with one of the `refused`
         characters."""
         relative = name.removeprefix(f"{self.mount}/").removeprefix("./")
-        return (
-            ""
-            if relative.startswith(("/", "~")) or any(map(relative.__contains__, refused)) or len(relative) > 400
-            else relative
-        )
+        is_refused = relative.startswith(("/", "~")) or any(map(relative.__contains__, refused)) or len(relative) > 400
+        return "" if is_refused else relative
 
 
 def parse_script(document: Document, path: str) -> Script | None:

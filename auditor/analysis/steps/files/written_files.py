@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from msgspec.structs import replace
 
 from auditor.analysis.steps import options
-from auditor.analysis.steps.commands.interpreting import interpret, template_images
+from auditor.analysis.steps.commands.interpreting import interpret
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.files import manifests
 from auditor.analysis.steps.files.path_patterns import split_path
@@ -59,7 +59,7 @@ def interpret_with_files(command: Command, context: JobContext) -> None:
     elif command.words[1:4] == ["edit", "set", "image"]:
         for setting in actions.image_settings[setting_count:]:
             files.edited_kustomizations[setting.at] = locate_file(".", context)
-    for name, images in manifests.rendered_images(command, context, template_images).items():
+    for name, images in manifests.rendered_images(command, context).items():
         written[name] = JobFile(images=images)
     if written and len(files.by_path) < MAX_FILES:
         files.by_path |= {locate_file(name, context): file for name, file in written.items()}

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import msgspec
+from msgspec.structs import replace
 
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.images import tags
@@ -14,6 +14,7 @@ from auditor.readers.shell.state import Command
 from auditor.readers.text.images import split
 from auditor.readers.text.references import is_reference
 from auditor.readers.text.regex import compile_lazily
+from auditor.words import clip
 
 BUILD_TOOLS = frozenset({"dotnet", "gradle", "gradlew", "mvn", "mvnw", "sbt"})
 """Programs whose plugins build images."""
@@ -80,6 +81,13 @@ def record_unnamed_push(command: Command, context: JobContext) -> None:
     """Record a command that certainly pushes, although the number, names and tags of its images are unknown."""
     record_builds(command, [], context, pushes=True)
     context.actions.current[UNNAMED_PUSH] = command.name
+
+
+def record_possible_push(command: Command, context: JobContext) -> None:
+    """Record a command whose settings decide whether it pushes an image."""
+    text = clip(" ".join(command.words))
+    message = f"`{text}` may push an image that is not specified in the pipeline"
+    context.add_unknown_effect(message, command.at, text, "push")
 
 
 def has_plugin_build(commands: list[Command], context: JobContext) -> bool:
@@ -163,12 +171,10 @@ def _resolve_tag(publication: Publish, tag: str, context: JobContext) -> list[Pu
     values = list_tag_values(tag, context)
     words = [value for value in values if _LITERAL_TAG.fullmatch(value)]
     if "latest" in words or len(words) == len(values):
-        literal = (
-            msgspec.structs.replace(publication, tag=word, tag_kind=tags.tag_kind(word, context)) for word in words
-        )
+        literal = (replace(publication, tag=word, tag_kind=tags.tag_kind(word, context)) for word in words)
         return [publication, *literal]
     is_open = publication.tag_kind != "release" and any(is_unresolved(value, context) for value in values)
-    return [msgspec.structs.replace(publication, unresolved=True) if is_open else publication]
+    return [replace(publication, unresolved=True) if is_open else publication]
 
 
 def record_push(command: Command, reference: str, context: JobContext) -> None:
@@ -193,7 +199,7 @@ def record_push(command: Command, reference: str, context: JobContext) -> None:
         is_source = build.image == local_name and (local_tag or "latest") in build.tags
         is_renamed = bool(origin) and (is_source or len(builds) == 1)
         if (build.image == image or is_renamed) and not build.pushes:
-            builds[index] = msgspec.structs.replace(build, image=image, pushes=not _LOCAL_REGISTRY.match(image))
+            builds[index] = replace(build, image=image, pushes=not _LOCAL_REGISTRY.match(image))
     context.actions.pushed_references.append(f"{name}:{tag or 'latest'}")
     scans = _list_build_scans(reference, context) if context.actions.scans else ()
     record_publication(context, name, tag or "latest", command.at, by="build", defaulted=not tag, scans=scans)
@@ -234,13 +240,7 @@ def record_copy(command: Command, source: str, reference: str, context: JobConte
     name, tag, digest = split(reference)
     if digest and not tag:
         return
+    origin = image_origin(source, context, command.files)
     record_publication(
-        context,
-        name,
-        tag or "latest",
-        command.at,
-        by="promotion",
-        defaulted=not tag,
-        source=image_origin(source, context, command.files),
-        joined=joined,
+        context, name, tag or "latest", command.at, by="promotion", defaulted=not tag, source=origin, joined=joined
     )

@@ -126,16 +126,14 @@ def _builds_and_deploys(name: str, inputs: Mapping[str, Text], context: JobConte
     has_registry = any("identity" in key or "registry" in key for key in inputs)
     if "stack" in name or names_other_environment(context.environment) or not has_registry:  # Swarm only pulls
         return False
-    jobs = (*context.earlier_jobs.values(), context.actions)
-    return not any(job.publishes or job.pushed_images for job in jobs) and context.workspace.has_dockerfile()
+    return not any(job.publishes or job.pushed_images for job in context.jobs) and context.workspace.has_dockerfile()
 
 
 def _creates_image_tag(inputs: Mapping[str, Text], context: JobContext) -> bool:
     """Return whether an action is told to create a tag after a registry login, and nothing else pushes."""
-    jobs = (*context.earlier_jobs.values(), context.actions)
     has_tag = any(key == "tag" or _TAG_INPUT.fullmatch(_SEPARATOR.sub("", key)) for key in inputs)
     creates = any(_BUILD_INPUT.fullmatch(key) and value.text.lower() == "true" for key, value in inputs.items())
-    if not (has_tag and creates) or any(job.publishes or job.pushed_images for job in jobs):
+    if not (has_tag and creates) or any(job.publishes or job.pushed_images for job in context.jobs):
         return False
     return any(login.target == "registry" for login in context.actions.logins)
 
@@ -355,7 +353,7 @@ def note_script_images(command: Command, context: JobContext) -> None:
     has_login = any(login.target == "registry" for login in actions.logins) or any(
         map(is_for_image_registry, context.secrets)
     )
-    has_pushed = any(job.publishes or job.possible_pushes for job in (*context.earlier_jobs.values(), actions))
+    has_pushed = any(job.publishes or job.possible_pushes for job in context.jobs)
     may_log_in = has_login or bool(context.secrets - {"GITHUB_TOKEN"}) or bool(context.identity_tokens)
     try:
         text = (context.read_text(name, command.files) or "") if may_log_in or has_pushed else ""

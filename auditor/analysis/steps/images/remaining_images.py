@@ -58,12 +58,8 @@ def add_remaining_images(jobs: Collection[Actions], pushed: PushedImages, owner:
                     for image, (_, value) in zip(images, settings, strict=True)
                 ]
                 kinds = {trace.kind for trace in services.traces.values()} or {"unknown"}
-                if (
-                    services.is_task
-                    and (job.follows_push or pushed.may_be_for_tasks)
-                    and not images
-                    and "unknown" in kinds
-                ):
+                may_run_own = services.is_task and (job.follows_push or pushed.may_be_for_tasks)
+                if may_run_own and not images and "unknown" in kinds:
                     trace = Trace(kind="unknown", text="task definition")
                     images = [ImageSetting(key="image", form="reference", trace=trace, at=touch.at)]
                 job.touches[index] = _with_services(touch, images, services)

@@ -21,3 +21,13 @@ def find_pairs(text: str, *, spaced: bool = False) -> Iterator[tuple[str, str]]:
         if match[2] or match[3] or not spaced:
             start, end = match.span(5 if match[4] else 6)
             yield match[1], text[start:end]
+
+
+def find_closing_bracket(text: str, start: int) -> int:
+    """Return the position of the parenthesis that closes one before `start`, or the length of the text."""
+    depth = 1
+    for index in range(start, len(text)):
+        depth += {"(": 1, ")": -1}.get(text[index], 0)
+        if depth == 0:
+            return index
+    return len(text)

@@ -221,13 +221,10 @@ class ScriptInputs(Struct, kw_only=True):
             return join([*self.files[path.text], *written], "\n")
         if written:
             return blend(written)
-        if (foreign := self.code.read_foreign(self.code.resolve_path(self.folder, path.text))) is not None:
+        resolved = self.code.resolve_path(self.folder, path.text)
+        if (foreign := self.code.read_foreign(resolved)) is not None:
             return foreign
-        name = (
-            None
-            if "$" in path.text
-            else self.code.context.find_own_path(self.code.resolve_path(self.folder, path.text))
-        )
+        name = None if "$" in path.text else self.code.context.find_own_path(resolved)
         try:  # a file with a version or commit
             text = self.code.context.workspace.text(name, {}) if name and _VERSION_FILE.search(name) else None
         except Unreadable:
@@ -243,11 +240,7 @@ class ScriptInputs(Struct, kw_only=True):
         )
         for part in output if path == "$GITHUB_ENV" and not has_delimiter else ():
             is_name = part.text.startswith(CHOSEN) and not any("<<" in other.text for other in self.files[path])
-            self.record(
-                [Traced(part.texts, tuple(o for o in part.origins if is_name or o.form == "lines"))],
-                at,
-                is_whole=is_name,
-            )
+            self.record([part if is_name else part.only("lines")], at, is_whole=is_name)
         self.record(output if path == "$GITHUB_PATH" else (), at)
 
     def _run_node(self, node: tree.Node, stdin: Traced) -> Output:

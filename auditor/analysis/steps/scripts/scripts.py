@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from itertools import chain
 from operator import attrgetter
 
-import msgspec
+from msgspec.structs import replace
 
 from auditor.analysis.steps.commands import declared_steps
 from auditor.analysis.steps.commands.checks import waiting
@@ -147,7 +147,7 @@ def _interpret_commands(state: State, context: JobContext) -> None:
         if shared and not is_awaited and command.name in {"break", "continue"}:
             shared = set()
         first, is_certain = len(actions.touches), shared and waiting.shares_condition(command, shared)
-        record(msgspec.structs.replace(command, conditional=False) if is_certain else command, context)
+        record(replace(command, conditional=False) if is_certain else command, context)
         if command.follows_error and first < len(actions.touches):
             from auditor.analysis.tools.hooks.ssh.server_rollbacks import convert_trap_rollback
 
@@ -198,10 +198,7 @@ def _record_script(state: State, context: JobContext) -> None:
         described = {index for command in state.commands for index in command.unread}
         _add_unread((index for index in range(len(state.unread)) if index not in described), state, context)
     if state.sourced_files:
-        origin = next(
-            (trace for path in state.sourced_files if (trace := file_origin(path, context, state.files)) is not None),
-            None,
-        )
+        origin = next(filter(None, (file_origin(path, context, state.files) for path in state.sourced_files)), None)
         is_unknown = context.actions.storage.may_be_downloaded(locate_file(state.sourced_files[0], context))
         context.actions.sourced_origin = origin or (UNKNOWN if is_unknown else Trace(kind="other"))
     context.actions.storage.outside_folder = ""
@@ -294,10 +291,10 @@ def name_output(alias: str, trace: Trace, context: JobContext) -> None:
     if trace.kind == "check":
         for index, check in enumerate(actions.digest_checks):
             if check.honoured and not check.output:
-                actions.digest_checks[index] = msgspec.structs.replace(check, output=alias)
+                actions.digest_checks[index] = replace(check, output=alias)
     for index in (index for leaf in origins.leaves(trace) for index in list_builds(leaf, context)):
         if not actions.builds[index].digest_output:
-            actions.builds[index] = msgspec.structs.replace(actions.builds[index], digest_output=alias)
+            actions.builds[index] = replace(actions.builds[index], digest_output=alias)
 
 
 def list_builds(origin: Trace, context: JobContext) -> list[int]:
@@ -314,4 +311,4 @@ def note_missing_outputs(context: JobContext) -> None:
         if alias not in context.actions.outputs and "digest" in (alias + variable).lower():
             for index, build in enumerate(context.actions.builds):
                 if not build.digest_output and not build.declared_output:
-                    context.actions.builds[index] = msgspec.structs.replace(build, declared_output=alias)
+                    context.actions.builds[index] = replace(build, declared_output=alias)

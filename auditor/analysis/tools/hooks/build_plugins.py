@@ -8,13 +8,13 @@ from auditor.analysis.steps.images.images import (
     UNNAMED_BUILD,
     UNNAMED_IMAGE,
     record_builds,
+    record_possible_push,
     record_unnamed_push,
 )
 from auditor.analysis.tools.hooks import jib
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
-from auditor.words import clip
 
 _JIB = compile_lazily(r"(?:[\w:-]*:)?jib|(?:[\w.]+:)?jib(?:-maven-plugin(?::[\d.]+)?)?:build")
 _LOCAL_BUILD = compile_lazily(r"(?:[\w:-]*:)?jibDockerBuild|(?:[\w.]+:)?jib(?:-maven-plugin(?::[\d.]+)?)?:dockerBuild")
@@ -56,7 +56,7 @@ def record_image(tasks: list[str], command: Command, context: JobContext) -> Non
     elif command.name == "nx" and "true" in {given.get("push"), command.variable("INPUT_PUSH")}:
         record_unnamed_push(command, context)
     elif given.get("dockerPush", "false") != "false":
-        _record_possible_push(command, context)
+        record_possible_push(command, context)
 
 
 def _record_spring_image(given: dict[str, str], command: Command, context: JobContext) -> None:
@@ -69,7 +69,7 @@ def _record_spring_image(given: dict[str, str], command: Command, context: JobCo
         _record_push(names, command, context)
     else:
         context.actions.current[UNNAMED_BUILD] = command.name
-        _record_possible_push(command, context)
+        record_possible_push(command, context)
 
 
 def _record_dotnet_image(given: dict[str, str], command: Command, context: JobContext) -> None:
@@ -84,7 +84,7 @@ def _record_dotnet_image(given: dict[str, str], command: Command, context: JobCo
         images = [f"{registry}/{name or UNNAMED_IMAGE}:{each}" for each in (tags or tag).split(";") if each]
         _record_push(images, command, context)
     else:
-        _record_possible_push(command, context)
+        record_possible_push(command, context)
 
 
 def _list_quarkus_images(given: dict[str, str]) -> list[str]:
@@ -99,7 +99,7 @@ def _record_push(images: list[str], command: Command, context: JobContext) -> No
     elif command.name in BUILD_TOOLS and not _may_sign(context):
         record_unnamed_push(command, context)
     else:
-        _record_possible_push(command, context)
+        record_possible_push(command, context)
 
 
 def _may_sign(context: JobContext) -> bool:
@@ -107,9 +107,3 @@ def _may_sign(context: JobContext) -> bool:
         return any(_SIGNS.search(context.read_text(name, {}) or "") for name in _BUILD_FILES)
     except Unreadable:
         return True
-
-
-def _record_possible_push(command: Command, context: JobContext) -> None:
-    text = clip(" ".join(command.words))
-    message = f"`{text}` may push an image that is not specified in the pipeline"
-    context.add_unknown_effect(message, command.at, text, "push")

@@ -17,17 +17,12 @@ _OTHER_TASK = compile_lazily(
 
 
 def record_migrations(command: Command, context: JobContext) -> bool:
+    deploys = "deploy" in command.words and {"--dry-run", "-n"}.isdisjoint(command.words)
     try:
-        _record_capfile(command, context)
+        if deploys and _RAILS.search(capfile := context.read_text("Capfile", {}) or ""):
+            recipe = servers.read_recipe("cap", context)
+            is_default = recipe and not _OTHER_TASK.search("\n".join([capfile, recipe, *command.words]))
+            migrations.record_change("cap", command, context, "", "db:migrate" if is_default else None)
     except Unreadable as trouble:
         context.mark_unknown(("touches",), trouble.reason, command.at)
     return False
-
-
-def _record_capfile(command: Command, context: JobContext) -> None:
-    if "deploy" not in command.words or not {"--dry-run", "-n"}.isdisjoint(command.words):
-        return
-    if _RAILS.search(capfile := context.read_text("Capfile", {}) or ""):
-        recipe = servers.read_recipe("cap", context)
-        is_default = recipe and not _OTHER_TASK.search("\n".join([capfile, recipe, *command.words]))
-        migrations.record_change("cap", command, context, "", "db:migrate" if is_default else None)

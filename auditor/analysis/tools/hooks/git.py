@@ -166,19 +166,11 @@ def gh(command: Command, context: JobContext) -> None:
     if words[:2] == ["release", "create"] or publishes_draft:
         arguments = options.parse(words[2:], find_options("gh", "release"))
         target = arguments.last("--target", "--ref")
-        record_creation(
-            command,
-            context,
-            command.name,
-            "release",
-            revision=normalize_revision(target) if target or arguments.is_on("--verify-tag") else None,
-        )
+        revision = normalize_revision(target) if target or arguments.is_on("--verify-tag") else None
+        record_creation(command, context, command.name, "release", revision=revision)
     elif words[:1] == ["api"]:
         text = " ".join(words)
-        writes = any(
-            word in {"-f", "-F", "--field", "--raw-field", "--input", "POST", "PATCH", "PUT", "-XPOST"}
-            for word in words
-        )
+        writes = not set(list_words("gh", "changing of api")).isdisjoint(words)
         if "/git/refs" in text and "refs/tags/" in text and writes:
             record_creation(command, context, command.name, "tag", forced="PATCH" in words)
         elif "/releases" in text and writes:

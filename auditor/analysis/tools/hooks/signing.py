@@ -6,8 +6,8 @@ from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.effects import sboms
 from auditor.analysis.steps.effects.attesting import (
-    Predicate,
     SigningMethod,
+    describe_sbom,
     predicate_uri,
     read_predicate,
     record_attestation,
@@ -24,11 +24,7 @@ _KMS = ("awskms://", "gcpkms://", "azurekms://", "hashivault://", "k8s://", "pkc
 def cosign(command: Command, context: JobContext) -> None:
     arguments = options.parse(command.words[1:], _COSIGN)
     verb, images = arguments.verb, arguments.positional[1:]
-    if (
-        verb not in {"sign", "attest"}
-        or (arguments.has("--upload") and not arguments.is_on("--upload"))
-        or arguments.is_on("--no-upload")
-    ):
+    if verb not in {"sign", "attest"} or arguments.is_off("--upload") or arguments.is_on("--no-upload"):
         return
     key, secret = _signing_key(arguments.last("--key"), command, context)
     signing = SigningMethod("cosign", key, secret, command.at, command.weakness)
@@ -75,30 +71,13 @@ def notation(command: Command, context: JobContext) -> None:
 
 def syft(command: Command, context: JobContext) -> None:
     """Record `syft attest`, which creates and signs an SBOM."""
-    created = (
-        sboms.find_created_sboms(command.words, context, command.files, command.variable)
-        if "attest" in command.words[1:]
-        else None
-    )
-    if created is None:
+    if "attest" not in command.words[1:]:
         return
-    arguments = options.parse(command.words[1:], sboms.SYFT)
-    source, form, platform, omits = created[1]
+    if (created := sboms.find_created_sboms(command.words, context, command.files, command.variable)) is None:
+        return
+    arguments, sbom = options.parse(command.words[1:], sboms.SYFT), created[1]
     key, secret = _signing_key(arguments.last("--key"), command, context)
-    predicate = Predicate(
-        "cyclonedx" if form == "cyclonedx" else "spdx" if form == "spdx" else "other",
-        source,
-        platform,
-        omits,
-        made_by=context.identity,
-    )
     signing = SigningMethod("syft", key, secret, command.at, command.weakness)
-    record_attestation(
-        context,
-        signing,
-        arguments.positional[-1],
-        source,
-        "",
-        predicate_uri("cyclonedx" if form == "cyclonedx" else "spdxjson"),
-        predicate,
-    )
+    uri = predicate_uri("cyclonedx" if sbom.form == "cyclonedx" else "spdxjson")
+    predicate = describe_sbom(sbom, context.identity)
+    record_attestation(context, signing, arguments.positional[-1], sbom.source, "", uri, predicate)

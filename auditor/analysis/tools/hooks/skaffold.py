@@ -5,21 +5,20 @@ from __future__ import annotations
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.images.images import (
+    record_possible_push,
     record_unnamed_push,
 )
 from auditor.readers.shell.state import Command
-from auditor.words import clip
 
 
 def record_build(command: Command, context: JobContext) -> bool:
     """Record `skaffold build`. Without `--push`, its configuration and the current cluster decide whether it pushes."""
-    arguments, text = options.parse(command.words[1:], frozenset()), clip(" ".join(command.words))
+    arguments = options.parse(command.words[1:], frozenset())
     if arguments.is_on("--dry-run") or "--push=false" in command.words:
         return True
     context.actions.may_have_digest |= arguments.has("--file-output", "--quiet", "-q")
     if arguments.is_on("--push"):
         record_unnamed_push(command, context)
     elif not context.actions.has_own_cluster:
-        message = f"`{text}` may push an image that is not specified in the pipeline"
-        context.add_unknown_effect(message, command.at, text, "push")
+        record_possible_push(command, context)
     return True

@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import nested
-from auditor.analysis.steps.commands.migrations import indirect_migrations
+from auditor.analysis.steps.commands.migrations.indirect_migrations import SENT, mark_sent_migrations
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.tools.effects import find_credentials
@@ -22,7 +22,6 @@ from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
 
 TOOL = "aws ssm"
-_SENT = "`aws ssm send-command` does not wait for the script"
 _WAITS, _FIRST_TOUCH, _FIRST_PROBE = "ssm waits", "ssm touch", "ssm probe"
 """Keys in `Actions.current` that describe the last script."""
 _SCRIPT = "ssm script "
@@ -81,8 +80,8 @@ def _record_script(command: Command, credentials: list[str], context: JobContext
     touches, probes = len(actions.touches), len(actions.probes)
     actions.current |= {_FIRST_TOUCH: str(touches), _FIRST_PROBE: str(probes), _SCRIPT + command.output: str(touches)}
     servers.record_commands(commands, command.at, context, record)
-    indirect_migrations.mark_sent_migrations(touches, context)
-    actions.probes[probes:] = [replace(each, fails=False, why=each.why or _SENT) for each in actions.probes[probes:]]
+    mark_sent_migrations(touches, context)
+    actions.probes[probes:] = [replace(each, fails=False, why=each.why or SENT) for each in actions.probes[probes:]]
     return True
 
 
@@ -94,7 +93,7 @@ def _record_result(command: Command, credentials: list[str], context: JobContext
     for index in range(int(actions.current[_FIRST_TOUCH]), len(actions.touches)):
         if TOOL in {(touch := actions.touches[index]).tool, touch.program} and touch.verb != "observe":
             actions.touches[index] = replace(touch, tool="ssh", program=TOOL, waits=doubt)
-    sent = [probe for probe in actions.probes[int(actions.current[_FIRST_PROBE]) :] if probe.why == _SENT]
+    sent = [probe for probe in actions.probes[int(actions.current[_FIRST_PROBE]) :] if probe.why == SENT]
     if is_required:
         actions.probes += [replace(probe, fails=True, why="") for probe in sent]
         del actions.current[_WAITS]

@@ -7,6 +7,7 @@ import re
 from typing import Literal
 
 from auditor.analysis.steps.context import Clues, JobContext
+from auditor.analysis.steps.scripts.key_values import find_closing_bracket
 from auditor.analysis.tools.unread import Invocation
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
@@ -38,7 +39,7 @@ def find_waiting(context: JobContext) -> Literal["", "deployment", "unknown"]:
     except Unreadable:
         return "unknown"
     services = [part for text in texts for part in _SERVICE.split(text)[1:]]
-    values = [{value.strip() for value in _WAIT.findall(_cut_arguments(part))} for part in services]
+    values = [{value.strip() for value in _WAIT.findall(part[: find_closing_bracket(part, 0)])} for part in services]
     if all(each == {"true"} for each in values):
         return "unknown" if any(_HIDDEN_SERVICE.search(_SERVICE.sub("", text)) for text in texts) else "deployment"
     has_shared_setting = sum(len(_WAIT.findall(text)) for text in texts) > sum(map(len, values))
@@ -48,7 +49,7 @@ def find_waiting(context: JobContext) -> Literal["", "deployment", "unknown"]:
 def builds_image(deployment: Invocation, context: JobContext) -> bool:
     """Return whether a service has no existing image, so that the deployment builds one. Raises Unreadable."""
     services = (part for text in _read_application(context) for part in _SERVICE.split(_COMMENT.sub("", text))[1:])
-    return any(not _EXISTING_IMAGE.search(_cut_arguments(part)) for part in services)
+    return any(not _EXISTING_IMAGE.search(part[: find_closing_bracket(part, 0)]) for part in services)
 
 
 def select_passed_variables(names: set[str], context: JobContext) -> set[str]:
@@ -64,16 +65,6 @@ def select_passed_variables(names: set[str], context: JobContext) -> set[str]:
         return count > 0 and name not in rest and not re.search(rf"\b{name.partition('_')[0].lower()}\b", rest)
 
     return set() if _RUNS_COMMANDS.search(text) else set(filter(is_passed, names))
-
-
-def _cut_arguments(text: str) -> str:
-    """Return the text before the parenthesis that closes a call."""
-    depth = 0
-    for index, character in enumerate(text):
-        depth += (character == "(") - (character == ")")
-        if depth < 0:
-            return text[:index]
-    return text
 
 
 def _read_application(context: JobContext) -> list[str]:

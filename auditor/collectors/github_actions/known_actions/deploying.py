@@ -23,7 +23,7 @@ from auditor.analysis.steps.effects.deployments import (
     referenced_images,
 )
 from auditor.analysis.steps.files import manifests
-from auditor.analysis.steps.files.manifests import templates_run_no_pods
+from auditor.analysis.steps.files.manifests import runs_only
 from auditor.analysis.tools.effects import known_environment
 from auditor.collectors.github_actions.known_actions.running import build_arguments, record_script, record_scripts
 from auditor.collectors.github_actions.known_actions.step import ActionStep, mask_expressions
@@ -150,7 +150,7 @@ def deploy_to_nais(step: ActionStep) -> None:
     images = referenced_images(command, [image], step.context)
     images += assigned_images(command, map(str.strip, command.variable("VAR").split(",")), step.context)
     resources = [name.strip() for name in command.variable("RESOURCE").split(",") if name.strip()]
-    verb = "change" if templates_run_no_pods(resources, command, step.context) else "deploy"
+    verb = "change" if runs_only(set(), resources, command, step.context) else "deploy"
     record_touch(
         step.context,
         step.at,

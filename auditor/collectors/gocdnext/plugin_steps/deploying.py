@@ -31,9 +31,8 @@ def kubectl(step: Step) -> None:
 def kustomize(step: Step) -> None:
     command = step.command(["kubectl", *_cluster_options(step)], at=step.input_location("action", "path"))
     setter = step.command(["kustomize"], at=step.input_location("images"))
-    for image in map(str.strip, step.value("images").replace(",", "\n").splitlines()):
-        if image and (change := cluster.kustomize_image(setter, image, step.context)) is not None:
-            step.context.actions.image_settings.append(change)
+    images = [image.strip() for image in step.value("images").replace(",", "\n").splitlines()]
+    step.context.actions.image_settings += cluster.list_kustomize_images(images, setter, step.context)
     action = step.value("action")
     if action in {"apply", "diff", "validate"}:
         command.words += ["apply" if action == "apply" else "diff", "-k", step.value("path")]

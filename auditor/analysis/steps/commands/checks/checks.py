@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import re
 from itertools import pairwise
 
 from auditor.analysis.steps import options
@@ -52,29 +51,20 @@ _EXIT_CODE_FROM = frozenset({"--exit-code-from"})  # the service of Compose whos
 _SESSION_OPTIONS = frozenset({"-e", "-s", "--session", "--sessions"})
 _CHECK_TASK = compile_lazily(r"(?:\w{1,20}:)?(?:analy[sz]e|check(?=:)|ci|lint)(?::[\w-]{1,30})?")
 _TEST_TASK = compile_lazily(r"(?:test|spec|parallel:spec|parallel:test)(?::(?!prepare|db)[\w:]+)?")
-_KIND_PATTERNS: tuple[tuple[str, re.Pattern[str]], ...] = (
-    (
-        "lint",
-        compile_lazily(
-            r"lint|vet|fmt|format|check-?style|typecheck|type-check|clippy|tsc|eslint|ruff|flake8|mypy|style"
-            r"|analy[sz]e|ktlint|detekt|spotless"
-        ),
+_KIND_PATTERNS = {
+    "lint": compile_lazily(
+        r"lint|vet|fmt|format|check-?style|typecheck|type-check|clippy|tsc|eslint|ruff|flake8|mypy|style"
+        r"|analy[sz]e|ktlint|detekt|spotless"
     ),
-    (
-        "tests",
-        compile_lazily(
-            r"^(?!(?:notify|seed|upload)[:_-](?!and)|check[:_-]links?$|links?[:_-]check$)(?:.*[:_-])?"
-            r"(?:tests?|verify|check|e2e|integration|unit|spec|coverage|coveralls|pytest|jest|vitest|mocha)"
-            r"(?:$|[:_.-])|^test|Test$|^verify$"
-        ),
+    "tests": compile_lazily(
+        r"^(?!(?:notify|seed|upload)[:_-](?!and)|check[:_-]links?$|links?[:_-]check$)(?:.*[:_-])?"
+        r"(?:tests?|verify|check|e2e|integration|unit|spec|coverage|coveralls|pytest|jest|vitest|mocha)"
+        r"(?:$|[:_.-])|^test|Test$|^verify$"
     ),
-    (
-        "build",
-        compile_lazily(
-            r"^(?:build|compile|package|install|assemble|bundle|publish|dist|all|bootJar|jar)(?:$|[:_-])|:build$"
-        ),
+    "build": compile_lazily(
+        r"^(?:build|compile|package|install|assemble|bundle|publish|dist|all|bootJar|jar)(?:$|[:_-])|:build$"
     ),
-)
+}
 _CHECKING_FILE = compile_lazily(r"^(?:check|verify)[_-](?=[\w-]+\.(?:py|[cm]?[jt]s)$)")
 """The verb in a name such as `verify-env.ts`, which does not indicate tests."""
 _DEPLOY_TASK = compile_lazily(r"(?:[\w:-]*:(?<!test:)(?<!build:))?(?:deploy[\w-]*|(?!pre(?:pare)?[A-Z])[a-z]\w*Deploy)")
@@ -402,7 +392,7 @@ def _kinds(word: str) -> list[str]:
         return ["lint"]
     if word in TESTERS:
         return ["tests"]
-    for kind, pattern in _KIND_PATTERNS:
+    for kind, pattern in _KIND_PATTERNS.items():
         if pattern.search(_CHECKING_FILE.sub("", word)):
             return [kind]
     return []

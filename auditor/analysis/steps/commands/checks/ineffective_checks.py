@@ -126,11 +126,8 @@ def _reason_for_sonar(words: list[str], command: Command, context: JobContext) -
     names = ["sonar-project.properties"] if command.name == "sonar-scanner" else list_words(command.name, "build_files")
     files = [context.read_text(name, command.files) or "" for name in names]
     settings = _WAITS.findall(" ".join(words))[-1:] or [value for text in files for value in _WAITS.findall(text)]
-    return (
-        ""
-        if "true" in [value.lower() for value in settings]
-        else "it does not wait for the quality gate (`sonar.qualitygate.wait` is false by default)"
-    )
+    waits = "true" in map(str.lower, settings)
+    return "" if waits else "it does not wait for the quality gate (`sonar.qualitygate.wait` is false by default)"
 
 
 def _reason_for_golangci(words: list[str], command: Command, context: JobContext) -> str:
@@ -139,10 +136,8 @@ def _reason_for_golangci(words: list[str], command: Command, context: JobContext
     if "--no-config" in words or any(word.startswith("--issues-exit-code") for word in words):
         return ""
     config = options.parse(words, frozenset({"-c", "--config"})).last("-c", "--config")
-    folders = [
-        "/".join([".."] * level) or "."
-        for level in range(1 if context.folder == "." else context.folder.count("/") + 2)
-    ]
+    folders = ["/".join([".."] * level) or "." for level in range(context.folder.count("/") + 2)]
+    folders = ["."] if context.folder == "." else folders
     for name in [config] if config else [f"{folder}/{file}" for folder in folders for file in _GOLANGCI]:
         text = context.read_text(name, command.files)
         if text is not None:
@@ -151,11 +146,8 @@ def _reason_for_golangci(words: list[str], command: Command, context: JobContext
             if str(run.get("issues-exit-code")) == "0":
                 return f"`issues-exit-code` is 0 in {file_name}"
             disables_all = linters.get("disable-all") is True or linters.get("default") == "none"
-            return (
-                f"{file_name} enables no linters"
-                if disables_all and not linters.get("enable") and not any(map(_CHOSEN.fullmatch, words))
-                else ""
-            )
+            enables_some = linters.get("enable") or any(map(_CHOSEN.fullmatch, words))
+            return f"{file_name} enables no linters" if disables_all and not enables_some else ""
     return ""
 
 

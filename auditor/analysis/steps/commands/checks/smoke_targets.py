@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-import msgspec
+from msgspec.structs import replace
 
 from auditor.analysis.scope.declared import matches_any
 from auditor.model.configuration import Scope
@@ -62,7 +62,7 @@ def opens_tunnel(words: list[str]) -> bool:
 def check_target(smoke: Smoke, deployed: list[Touch], scope: Scope, *, tunnelled: bool) -> Smoke:
     """Set `elsewhere`: the reason why the smoke test does not call the deployed service. It is None if only the host
     name suggests this."""
-    return msgspec.structs.replace(smoke, elsewhere=_wrong_target(smoke.host, deployed, scope, tunnelled=tunnelled))
+    return replace(smoke, elsewhere=_wrong_target(smoke.host, deployed, scope, tunnelled=tunnelled))
 
 
 def _wrong_target(host: str, deployed: list[Touch], scope: Scope, *, tunnelled: bool) -> str | None:
@@ -74,11 +74,9 @@ def _wrong_target(host: str, deployed: list[Touch], scope: Scope, *, tunnelled: 
         return ""
     service = _SERVICE.match(host)
     if service is not None:
-        return (
-            ""
-            if service[1] in namespaces
-            else f"{host} is in namespace {service[1]}, but the deployment is in {', '.join(sorted(map(str, namespaces)))}"
-        )
+        deployed_in = ", ".join(sorted(map(str, namespaces)))
+        reason = f"{host} is in namespace {service[1]}, but the deployment is in {deployed_in}"
+        return "" if service[1] in namespaces else reason
     stage = [*scope.stage.namespaces, *scope.stage.environments]
     if any(matches_any(stage, namespace) for namespace in namespaces if namespace) or any(
         matches_any(stage, touch.environment) for touch in deployed

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from itertools import pairwise
 
 from msgspec import UNSET
 from msgspec.structs import replace
@@ -83,14 +84,8 @@ def record_probe(
     if not is_certain:  # without an address, it may only test files
         is_possible |= not any(map(_ADDRESS.search, [*command.variables, *command.prefix, *command.words]))
     touches = context.actions.touches
-    follows = [
-        name
-        for name, probe in (
-            ("deploy", any(t.verb == "deploy" for t in touches)),
-            ("wait", any(t.waits for t in touches if t.verb == "observe")),
-        )
-        if probe
-    ]
+    follows = ["deploy"] if any(each.verb == "deploy" for each in touches) else []
+    follows += ["wait"] if any(each.verb == "observe" and each.waits for each in touches) else []
     why = why or command.weakness
     if command.is_output_tested and tool in _REQUESTS:  # no response and an error response both fail the test
         why = SOMETIMES if command.is_test_conditional else ""
@@ -322,20 +317,13 @@ def sends_data(request: Command) -> bool:
 
 def is_download(command: Command) -> bool:
     """Return whether a request downloads a file. Other requests only test the server."""
-    name, words = command.name, command.words[1:]
-    for index, word in enumerate(words):
-        following = words[index + 1] if index + 1 < len(words) else ""
+    for word, following in pairwise([*command.words[1:], ""]):
         if word in {"-o", "--output", "-O"} and following in {"/dev/null", "-"}:
             continue
         if word in {"-O", "--output", "--output-dir", "-P"} or (word.startswith("-o") and word != "-o/dev/null"):
             return True
-        if (
-            name == "curl"
-            and word[:1] == "-"
-            and word[1:2] != "-"
-            and word[-1:] in {"o", "O"}
-            and following not in {"/dev/null", "-"}
-        ):
+        ends_flags = word[:1] == "-" and word[1:2] != "-" and word[-1:] in {"o", "O"}
+        if command.name == "curl" and ends_flags and following not in {"/dev/null", "-"}:
             return True
     return command.is_output_installed
 
@@ -353,12 +341,7 @@ def record_request_in_pod(command: Command, context: JobContext) -> None:
     request = words[words.index("--") + 1 :] if "--" in words else []
     if request and request[0].rsplit("/", 1)[-1] in _REQUESTS:
         detached = command.words[1:2] == ["run"] and not {"-i", "-it", "--stdin", "--attach", "-ti"} & set(words)
-        why = (
-            NO_FAIL
-            if ignores_errors(request)
-            else "the Pod runs in the background, so its failure is not detected"
-            if detached
-            else ""
-        )
+        why = "the Pod runs in the background, so its failure is not detected" if detached else ""
+        why = NO_FAIL if ignores_errors(request) else why
         host = smoke_targets.requested_host(request)
         record_probe(command, context, "kubectl", why, host if host.count(".") > 1 else "", calls_service=True)

@@ -8,6 +8,7 @@ from auditor.analysis.steps.commands.checks import polls
 from auditor.analysis.steps.commands.checks.smoke_tests import STEP_NAME
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.options import Options
+from auditor.analysis.vocabulary.secrets import is_for_kubernetes
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
 
@@ -36,28 +37,16 @@ def parse_kubectl_wait(operands: list[str], arguments: Options) -> Waits:
     resource = next((word for word in operands if "/" in word), " ".join(operands[:1]))
     kind, _, name = resource.partition("/")
     kind = kind.lower().split(".", 1)[0]
-    condition = "".join(arguments.last("--for").lower().split())
+    written = arguments.last("--for")
+    condition = "".join(written.lower().split())
+    phase = condition.rpartition("=")[2] if "{.status.phase}" in condition and "=" in condition else ""
     if kind in {"rollout", "rollouts", "ro"}:
-        is_sufficient = condition in {
-            "condition=healthy",
-            "condition=completed",
-            "condition=healthy=true",
-            "condition=completed=true",
-        } or ("{.status.phase}" in condition and condition.endswith("=healthy"))
-        return (
-            "rollout",
-            name,
-            "" if is_sufficient else f"`--for={arguments.last('--for')}` does not wait until the Rollout is complete",
-        )
+        is_complete = condition.removesuffix("=true") in {"condition=healthy", "condition=completed"}
+        why = f"`--for={written}` does not wait until the Rollout is complete"
+        return "rollout", name, "" if is_complete or phase == "healthy" else why
     if kind in {"canary", "canaries"}:
-        is_sufficient = condition.startswith("condition=promoted") or (
-            "{.status.phase}" in condition and condition.endswith("=succeeded")
-        )
-        return (
-            "rollout",
-            name,
-            "" if is_sufficient else f"`--for={arguments.last('--for')}` does not wait for the promotion",
-        )
+        is_promoted = condition.startswith("condition=promoted") or phase == "succeeded"
+        return "rollout", name, "" if is_promoted else f"`--for={written}` does not wait for the promotion"
     return "deployment", name, ""
 
 
@@ -89,27 +78,17 @@ def parse_argocd_wait(arguments: Options) -> tuple[str, str]:
     operations."""
     if arguments.positional[1:2] != ["wait"]:
         return "", ""
-    chosen = arguments.has("--sync", "--operation", "--suspended", "--degraded")
-    return "application", "it does not wait until the application is healthy" if chosen and not arguments.has(
-        "--health"
-    ) else ""
+    skips_health = arguments.has("--sync", "--operation", "--suspended", "--degraded") and not arguments.has("--health")
+    return "application", "it does not wait until the application is healthy" if skips_health else ""
 
 
 def missing_kubeconfig(command: Command, context: JobContext, arguments: Options) -> str:
     """Return why a command cannot connect to the cluster, "" if it can: the job has a secret with a kubeconfig, but
     does not use it."""
-    if (
-        context.cluster is not None
-        or context.identity_tokens
-        or arguments.has("--kubeconfig", "--token", "--server", "-s")
-        or command.variable("KUBECONFIG")
-    ):
+    is_given = arguments.has("--kubeconfig", "--token", "--server", "-s") or command.variable("KUBECONFIG")
+    has_default = any(name.endswith(".kube/config") for name in command.files) or "KUBECONFIG" in context.secrets
+    has_login = context.identity_tokens or not _MAY_HAVE_ACCESS.isdisjoint(context.actions.current)
+    if context.cluster is not None or is_given or has_default or has_login:
         return ""
-    if (
-        not _MAY_HAVE_ACCESS.isdisjoint(context.actions.current)
-        or any(name.endswith(".kube/config") for name in command.files)
-        or "KUBECONFIG" in context.secrets
-    ):
-        return ""
-    kubeconfigs = context.kubeconfigs()
+    kubeconfigs = context.secrets_like(is_for_kubernetes)
     return f"it has no kubeconfig, because the secret {kubeconfigs[0]} is not used" if kubeconfigs else ""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Iterable, Sequence
 
 from msgspec.structs import replace
@@ -35,10 +36,10 @@ _COMMAND_START = compile_lazily(
     r"|(?:nice|nohup|time|timeout|xargs)\b|[a-z].* -[\w-]"
 )
 _SQL_CLIENT = compile_lazily(r"(?i)^(?!.*\.(?:[cm]?[jt]s|py|rb|sh)$).*(?:postgres|sql)")
-_SENT = "`aws ssm send-command` does not wait for the script"
+SENT = "`aws ssm send-command` does not wait for the script"
 _STARTED_JOB = "`az containerapp job start` does not wait for the job"
 _RESULTS = {
-    **dict.fromkeys(("command-executed", "get-command-invocation", "list-command-invocations", "list-commands"), _SENT),
+    **dict.fromkeys(("command-executed", "get-command-invocation", "list-command-invocations", "list-commands"), SENT),
     **dict.fromkeys(("task", "tasks"), nested.STARTED_CF_TASK),
     "describe-tasks": nested.STARTED_TASK,
     "execution": _STARTED_JOB,
@@ -72,14 +73,7 @@ def _read_direction(command: Command, context: JobContext, *, is_local: bool) ->
     path = tasks.find_script_path(command)
     if is_local and not (command.started_count or "eval" in command.words or migration_sources.is_compiled(path)):
         return "up" if path and migration_libraries.only_migrates_forward(path, command, context) else None
-    return migration_sources.find_direction(command, context)
-
-
-def read_image_direction(image: str, command: Command, context: JobContext) -> str | None:
-    """Return the subcommands that an image for migrations runs by default, None if they are unknown."""
-    from auditor.analysis.steps.commands.migrations import migration_sources
-
-    return migration_sources.find_image_direction(image, command, context)
+    return migration_sources.find_text_direction(shlex.join(command.words), command, context)
 
 
 def record_unknown_migration(command: Command, context: JobContext) -> None:
@@ -127,11 +121,8 @@ def _record_possible_script(command: Command, context: JobContext) -> None:
 def _names_migration(command: Command) -> bool:
     """Return whether the name and the arguments of a script indicate that it applies migrations."""
     name = _find_script_name(command)
-    return (
-        bool(name)
-        and migration_names.names_migration(name)
-        and not any(map(migrations.names_reverting_script, name.split()[:1]))
-    )
+    reverts = any(map(migrations.names_reverting_script, name.split()[:1]))
+    return migration_names.names_migration(name) and not reverts
 
 
 def _find_script_name(command: Command) -> str:
@@ -284,7 +275,7 @@ def mark_sent_migrations(first: int, context: JobContext) -> None:
     touches = context.actions.touches
     for index, touch in enumerate(touches[first:], first):
         if touch.verb == "migrate" and touch.fails:
-            touches[index] = replace(touch, fails=False, why=_SENT)
+            touches[index] = replace(touch, fails=False, why=SENT)
 
 
 def mark_awaited_migrations(words: list[str], context: JobContext) -> None:

@@ -38,11 +38,6 @@ def is_compiled(path: str) -> bool:
     return _COMPILED.fullmatch(path) is not None
 
 
-def find_direction(command: Command, context: JobContext) -> str | None:
-    """Return the subcommands of the migration tools that a script or task runs, None if they are unknown."""
-    return find_text_direction(shlex.join(command.words), command, context)
-
-
 def find_text_direction(text: str, client: Command, context: JobContext) -> str | None:
     """Return the subcommands of the migration tools in a shell command, None if they are unknown."""
     return _Sources(client, context).read(text)

@@ -41,7 +41,7 @@ def find_direction(name: str, settings: Options, command: Command, context: JobC
     title = context.actions.current.get(STEP_NAME, "")
     if command.name == "cf" or migration_sources.REVERTS.search(f"{name} {title}"):
         return None
-    if any(job.sets_task_command for job in (context.actions, *context.earlier_jobs.values())):
+    if any(job.sets_task_command for job in context.jobs):
         return None
     if _LITERAL_NAME.fullmatch(name) and not mentions_migration(name):  # the definitions belong to other tasks
         return migration_sources.find_image_direction(settings.last("--image"), command, context)
@@ -58,8 +58,7 @@ def find_direction(name: str, settings: Options, command: Command, context: JobC
 
 def _find_image(context: JobContext) -> str:
     """Return an image for migrations that the run pushes, "" if there is none."""
-    jobs = [context.actions, *context.earlier_jobs.values()]
-    images = (image for job in jobs for image in (*job.pushed_images, *(each.image for each in job.publishes)))
+    images = (image for job in context.jobs for image in (*job.pushed_images, *(each.image for each in job.publishes)))
     return next((image for image in images if mentions_migration(image.rpartition("/")[2])), "")
 
 

@@ -136,7 +136,7 @@ def find_sql_direction(words: list[str], context: JobContext) -> str | None:
     """Return `run` or `down` for a command that runs SQL files, None if the pipeline may generate SQL that reverts."""
     if any(map(_BACK_FILE.fullmatch, words)):
         return "down"
-    notes = {job.current.get(_GENERATED_SQL) for job in (context.actions, *context.earlier_jobs.values())}
+    notes = {job.current.get(_GENERATED_SQL) for job in context.jobs}
     return "down" if "down" in notes else None if "unknown" in notes else "run"
 
 

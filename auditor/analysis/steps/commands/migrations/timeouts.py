@@ -23,20 +23,15 @@ _VARIABLES = ("PGOPTIONS", "GOOSE_DBSTRING", "DATABASE_URL", "FLYWAY_INIT_SQL", 
 
 def disabled_timeouts(command: Command) -> list[Remark]:
     """Return a remark for each timeout that the options, input or variables of a command disable."""
-    texts: list[tuple[str, str]] = [(word, word) for word in command.words[1:]]
-    texts += [
-        (" ".join(command.words[1:]), ""),
-        (command.stdin, ""),
-        *((value, "") for value in command.prefix.values()),
+    others = [" ".join(command.words[1:]), command.stdin, *command.prefix.values(), *map(command.variable, _VARIABLES)]
+    texts = [(word, command.locate_argument(word)) for word in command.words[1:]] + [
+        (text, command.at) for text in others
     ]
-    texts += [(command.variable(name), "") for name in _VARIABLES]
     remarks: dict[str, Remark] = {}
-    for text, word in texts:
+    for text, at in texts:
         for match in _ZERO.finditer(unquote(text[:20_000])):
             name = match["name"].lower().replace("-", "_").removeprefix("x_")
-            remarks.setdefault(
-                name, Remark(message=f"`{name}` is disabled.", at=command.locate_argument(word) if word else command.at)
-            )
+            remarks.setdefault(name, Remark(message=f"`{name}` is disabled.", at=at))
     return list(remarks.values())
 
 

@@ -7,5 +7,6 @@ lists:
   options of pr: --base --body --body-file --head --repo --subject --title -B -F -H -R -b -t
   options of workflow: --field --raw-field --ref --repo -F -R -f -r
   options of release: --notes --notes-file --ref --target --title -F -n -t
+  changing of api: --field --input --raw-field -F -XPOST -f PATCH POST PUT
 examples:
   gh release create v1.0.0: {effect: release}

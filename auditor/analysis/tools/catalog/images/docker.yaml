@@ -9,6 +9,7 @@ lists:
   options of imagetools: --annotation --builder --file --metadata-file --progress --tag -f -t
   options: --config --context --host --log-level -H -c
   changing: create deploy down restart rm rollback rollout run start stop up update
+  templates of bake: docker-bake.json docker-bake.hcl docker-bake.override.json docker-bake.override.hcl
 defaults: {platform: other, waits: with --wait}
 values:
   other: --add-host --annotation --attest --authfile --build-arg --build-context --builder --cache-from --cache-to

@@ -68,7 +68,7 @@ def _may_run_image(commands: list[Command], context: JobContext) -> bool:
     """Return whether the commands, the run or the files of the repository show any use of images."""
     words = [*context.variables, *(word for command in commands for word in command.words)]
     return (
-        any(job.builds or job.publishes for job in (context.actions, *context.earlier_jobs.values()))
+        any(job.builds or job.publishes for job in context.jobs)
         or any(map(_NAMES_IMAGE.search, words))
         or context.workspace.has_dockerfile()
         or bool(context.workspace.list_compose_files())

@@ -11,7 +11,7 @@ from auditor.analysis.steps.images.images import (
     record_push,
 )
 from auditor.analysis.tools.effects import Deployment
-from auditor.analysis.tools.hooks.clouds import client
+from auditor.analysis.tools.hooks.clouds import client, task_definitions
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
@@ -32,8 +32,6 @@ def record_lightsail_push(command: Command, context: JobContext) -> bool:
 
 def note_task_definition(command: Command, context: JobContext) -> bool:
     """Note the images of a task definition, which a later deployment runs."""
-    from auditor.analysis.tools.hooks.clouds import task_definitions
-
     arguments = options.parse(command.words, _OPTIONS)
     definition = arguments.last("--container-definitions") or arguments.last("--cli-input-json")
     context.actions.task_images = task_definitions.find_registered_images(definition, command, context)
@@ -43,8 +41,6 @@ def note_task_definition(command: Command, context: JobContext) -> bool:
 
 def note_started_task(command: Command, context: JobContext) -> bool:
     """Note that a task runs the images of the last task definition."""
-    from auditor.analysis.tools.hooks.clouds import task_definitions
-
     images = context.actions.task_images
     task_definitions.note_task(images, images[0].at if images else command.at, context)
     return False
@@ -56,8 +52,6 @@ def note_scheduled_task(command: Command, context: JobContext) -> bool:
 
 def add_task_images(deployment: Deployment, command: Command, context: JobContext) -> None:
     """Add the images of the task definition that a service gets. `aws ecs deploy` reads it from a file."""
-    from auditor.analysis.tools.hooks.clouds import task_definitions
-
     definition = options.parse(command.words, _OPTIONS).last("--task-definition", "--cli-input-json")
     if definition and not deployment.images:
         is_file = client.list_operands(command)[1:2] == ["deploy"]

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from itertools import filterfalse
+
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.effects.deployments import referenced_images
@@ -9,7 +11,6 @@ from auditor.analysis.steps.files.manifests import unknown_setting
 from auditor.analysis.tools.effects import Deployment
 from auditor.analysis.tools.unread import Invocation
 from auditor.analysis.vocabulary.stages import names_production
-from auditor.model.facts.actions import ImageSetting
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
@@ -29,28 +30,22 @@ def builds_image(deployment: Invocation, context: JobContext) -> bool:
 
 
 def add_images(deployment: Deployment, command: Command, context: JobContext) -> None:
-    deployment.images = deployment.images or _find_images(command, context)
-
-
-def _find_images(command: Command, context: JobContext) -> list[ImageSetting]:
-    """Return the images of the functions. Of a table with an image for each stage, that of production counts."""
+    """Add the images of the functions. Of a table with an image for each stage, that of production counts."""
+    if deployment.images:
+        return
     references: list[str] = []
     if (images := _list_images(command.words, context)) is None:
-        return [unknown_setting("serverless.yml", command)]
+        deployment.images = [unknown_setting("serverless.yml", command)]
+        return
     for document, image in images:
         text = image.text if image.kind == "scalar" else image.text_at("uri")
         if (own := _OWN_VALUE.fullmatch(text)) and (value := document.get(*own[1].split("."))) is not None:
             stages = [node.text for stage, node in value.pairs() if names_production(stage)]
             text = value.text if value.kind == "scalar" else "".join(stages[:1]) or text
         references += [context.fill(_VARIABLE.sub(r"${\1}", text))] if text else []
-    return [
-        setting
-        for text in dict.fromkeys(references)
-        if not _OWN_IMAGE.fullmatch(text)
-        for setting in (
-            [unknown_setting(text, command)] if _is_computed(text) else referenced_images(command, [text], context)
-        )
-    ]
+    for text in filterfalse(_OWN_IMAGE.fullmatch, dict.fromkeys(references)):
+        found = [unknown_setting(text, command)] if _is_computed(text) else referenced_images(command, [text], context)
+        deployment.images += found
 
 
 def _is_computed(reference: str) -> bool:

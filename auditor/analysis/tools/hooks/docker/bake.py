@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools.hooks.docker import compose
+from auditor.analysis.tools.loading import list_words
 from auditor.readers.shell.state import Command
 from auditor.readers.text import yaml
 from auditor.readers.text.files import Unreadable
@@ -13,13 +14,7 @@ from auditor.readers.text.hcl.cursor import HclError
 from auditor.readers.text.hcl.parse import parse
 from auditor.readers.text.hcl.tree import Expr
 
-_FILES = (
-    *compose.FILES,
-    "docker-bake.json",
-    "docker-bake.hcl",
-    "docker-bake.override.json",
-    "docker-bake.override.hcl",
-)
+_FILES = (*compose.FILES, *list_words("docker", "templates of bake"))
 _MAX_STEPS = 10_000
 _MAX_TEXT = 1000
 

@@ -32,9 +32,7 @@ _STARTS = frozenset({"create", "deploy", "scale", "up", "update"})
 
 def docker(command: Command, context: JobContext, run_tool: RunTool | None = None) -> None:
     """Record the effects of docker, podman, nerdctl and buildah. Without `run_tool`, the effect of `run` is unknown."""
-    words = [word for word in command.words[1:] if word]
-    while words and words[0].startswith("-"):
-        words = words[2:] if words[0] in find_options("docker") else words[1:]
+    words = options.skip([word for word in command.words[1:] if word], find_options("docker"))
     verb, operands = (words[0], words[1:]) if words else ("", [])
     operands = skip_options(operands) if verb == "compose" else operands
     if verb in {"container", "image", "builder", "manifest"} and operands:
@@ -44,9 +42,7 @@ def docker(command: Command, context: JobContext, run_tool: RunTool | None = Non
     if verb == "run" and record_service(command, operands, context):
         return
     if verb == "buildx" and operands:
-        verb, operands = (
-            ("build", operands[1:]) if operands[0] in {"build", "b"} else ("buildx " + operands[0], operands[1:])
-        )
+        verb, operands = "build" if operands[0] in {"build", "b"} else "buildx " + operands[0], operands[1:]
     if verb in {"build", "bud", "build-using-dockerfile"}:
         _build(command, operands, context)
     elif verb == "pull":
@@ -58,8 +54,7 @@ def docker(command: Command, context: JobContext, run_tool: RunTool | None = Non
         context.actions.current[TAG_SOURCE + operands[1]] = operands[0]
     elif verb == "buildx imagetools" and operands[:1] == ["create"]:
         arguments = options.parse(operands[1:], find_options("docker", "imagetools"))
-        for file in arguments.all("--metadata-file"):
-            context.actions.digest_files[file] = "promotion"
+        context.actions.digest_files |= dict.fromkeys(arguments.all("--metadata-file"), "promotion")
         sources, tags = arguments.positional, arguments.all("-t", "--tag")
         if not tags and len(sources) > 1 and "$" in sources[0]:  # it requires a tag, so the first word contains options
             tags, sources = [f"{UNNAMED_IMAGE}:${{options}}"], sources[1:]
@@ -92,8 +87,7 @@ def _bake(command: Command, words: list[str], context: JobContext) -> None:
     from auditor.analysis.tools.hooks.docker import bake
 
     arguments = options.parse(words, _BUILD | {"--set"})
-    for file in arguments.all("--metadata-file"):
-        context.actions.digest_files[file] = "build"
+    context.actions.digest_files |= dict.fromkeys(arguments.all("--metadata-file"), "build")
     images = bake.list_images(arguments.all("-f", "--file"), arguments.positional, command, context)
     keys = [value.partition("=")[0] for value in arguments.all("--set")]
     if images and not any(".tags" in key or ".output" in key or key[:1] == "$" for key in keys):
@@ -109,9 +103,8 @@ def _build(command: Command, words: list[str], context: JobContext) -> None:
     names = arguments.all("-t", "--tag") or [
         part.partition("=")[2] for part in output.split(",") if part.startswith("name=")
     ]
-    for option in ("--metadata-file", "--iidfile", "--digestfile"):
-        for file in arguments.all(option):
-            context.actions.digest_files[file] = "build"
+    files = arguments.all("--metadata-file", "--iidfile", "--digestfile")
+    context.actions.digest_files |= dict.fromkeys(files, "build")
     note_exported_archive(output, names, context)
     context.actions.inputs += list_layer_caches(arguments.all("--cache-from"), command.at)
     for target in arguments.all("--cache-to"):
@@ -133,8 +126,7 @@ def _build(command: Command, words: list[str], context: JobContext) -> None:
 
 def _push(command: Command, words: list[str], context: JobContext) -> None:
     arguments = options.parse(words, _COPY)
-    for file in arguments.all("--digestfile"):
-        context.actions.digest_files[file] = "build"
+    context.actions.digest_files |= dict.fromkeys(arguments.all("--digestfile"), "build")
     image = arguments.positional[-1] if arguments.positional else ""
     local_names = [local for local in context.actions.local_images if split(local)[0] == split(image)[0]]
     loaded = [name for name in context.actions.storage.loaded_builds if split(name)[0] == split(image)[0]]
@@ -170,16 +162,12 @@ def run_service(command: Command, words: list[str], context: JobContext, run_too
 
 def kaniko(command: Command, context: JobContext) -> None:
     arguments = options.parse(command.words[1:], require_program("kaniko").options)
-    for file in arguments.all("--digest-file", "--image-name-with-digest-file", "--image-name-tag-with-digest-file"):
-        context.actions.digest_files[file] = "build"
+    files = arguments.all("--digest-file", "--image-name-with-digest-file", "--image-name-tag-with-digest-file")
+    context.actions.digest_files |= dict.fromkeys(files, "build")
     destinations = arguments.all("-d", "--destination")
     if arguments.is_on("--cache") and not arguments.is_on("--no-push-cache"):  # `--no-push` does not apply to the cache
-        record_cache_export(
-            context,
-            arguments.last("--cache-repo") or (f"{split(destinations[0])[0]}/cache" if destinations else ""),
-            "kaniko",
-            command.at,
-        )
+        default = f"{split(destinations[0])[0]}/cache" if destinations else ""
+        record_cache_export(context, arguments.last("--cache-repo") or default, "kaniko", command.at)
     record_builds(command, destinations, context, pushes=not arguments.is_on("--no-push"))
 
 
@@ -191,8 +179,7 @@ def crane(command: Command, context: JobContext) -> None:
     if verb in {"copy", "cp", "sync"} and len(operands) > 1:
         for target in operands[1:]:
             record_copy(command, operands[0], target, context)
-        for file in arguments.all("--digestfile"):
-            context.actions.digest_files[file] = "promotion"
+        context.actions.digest_files |= dict.fromkeys(arguments.all("--digestfile"), "promotion")
     elif verb == "tag" and len(operands) > 1:
         name, _, _ = split(operands[0])
         for target in operands[1:]:
@@ -209,15 +196,8 @@ def ko(command: Command, context: JobContext) -> None:
         context.actions.may_have_digest = True  # it prints references with digests
         name = command.variable("KO_DOCKER_REPO") or UNNAMED_IMAGE
         tags = [tag for value in arguments.all("-t", "--tags") for tag in value.split(",")] or ["latest"]
-        for file in arguments.all("--image-refs"):
-            context.actions.digest_files[file] = "build"
-        record_builds(
-            command,
-            [f"{name}:{tag}" for tag in tags],
-            context,
-            pushes=not (
-                arguments.is_on("--local", "-L") or (arguments.has("--push") and not arguments.is_on("--push"))
-            ),
-        )
+        context.actions.digest_files |= dict.fromkeys(arguments.all("--image-refs"), "build")
+        is_local = arguments.is_on("--local", "-L") or arguments.is_off("--push")
+        record_builds(command, [f"{name}:{tag}" for tag in tags], context, pushes=not is_local)
     if arguments.verb == "apply":
         context.add_unknown_command("ko apply", command.at)

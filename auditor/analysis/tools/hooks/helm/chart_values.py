@@ -40,11 +40,6 @@ def unused_value(chart: str, key: str, context: JobContext) -> str:
     return ""
 
 
-def uses_value(chart: str, key: str, context: JobContext) -> bool:
-    """Return whether the chart may use a value. Raises Unreadable."""
-    return not unused_value(chart, key, context)
-
-
 def find_image_values(chart: str, context: JobContext) -> dict[str, str]:
     """Return the values that the templates of a chart use in `image:`, each with its part: `tag`, `digest` or `image`
     for the whole reference. Raises Unreadable."""
@@ -97,6 +92,5 @@ def _template_words(chart: str, context: JobContext) -> frozenset[str] | None:
     texts = _read_templates(name, context)
     if not texts or any(_WHOLE.search(text) for text in texts):
         return None
-    return frozenset(word for text in texts for word in _WORD.findall(text)) | frozenset(
-        part for text in texts for word in _WORD.findall(text) for part in word.split("-")
-    )
+    words = [word for text in texts for word in _WORD.findall(text)]
+    return frozenset(part for word in words for part in (word, *word.split("-")))

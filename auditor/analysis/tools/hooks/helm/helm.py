@@ -59,25 +59,11 @@ def record_command(command: Command, context: JobContext) -> None:
         remote_manifests.record_chart_images(chart, arguments, images, command, context)
         values = [remove_marks(helm_settings.locate(path, context)) for path in arguments.all("-f", "--values")]
         located = helm_settings.locate(_chart_reference(chart, arguments, context), context, "Chart.yaml")
-        context.actions.releases.append(
-            Release(
-                chart="",
-                written=remove_marks(located),
-                settings=helm_settings.rollout_switches(arguments, context),
-                values=values,
-                at=command.at,
-            )
-        )
-    record_deployment(
-        command,
-        context,
-        arguments,
-        effect,
-        "helm",
-        images=images,
-        name=operands[0] if name_count and operands else "",
-        waits=waits,
-    )
+        settings = helm_settings.rollout_switches(arguments, context)
+        release = Release(chart="", written=remove_marks(located), settings=settings, values=values, at=command.at)
+        context.actions.releases.append(release)
+    name = operands[0] if name_count and operands else ""
+    record_deployment(command, context, arguments, effect, "helm", images=images, name=name, waits=waits)
 
 
 def _find_packaged_folder(chart: str, context: JobContext) -> str:

@@ -24,11 +24,9 @@ def parse_options(words: list[str]) -> Options:
     arguments = options.parse(words, HELM, aliases=ALIASES)
     literal = [word for word in arguments.positional if not word.startswith("$")]
     has_operands = arguments.verb in {"install", "upgrade"} and len(literal) == 3
-    return (
-        replace(arguments, positional=sorted(arguments.positional, key=lambda word: word not in literal))
-        if has_operands
-        else arguments
-    )
+    if has_operands:
+        arguments.positional.sort(key=lambda word: word not in literal)
+    return arguments
 
 
 def template_images(words: list[str], command: Command, context: JobContext) -> list[ImageSetting]:
@@ -37,21 +35,6 @@ def template_images(words: list[str], command: Command, context: JobContext) -> 
     name_count = 0 if arguments.has("-g", "--generate-name") or len(arguments.positional) < 3 else 1
     chart = arguments.positional[1 + name_count] if len(arguments.positional) > 1 + name_count else ""
     return image_settings(command, arguments, context, chart)
-
-
-def _boolean_settings(arguments: Options) -> list[str]:
-    """Return the settings that are true or false. Other settings can contain secrets."""
-    settings = [
-        setting.strip()
-        for name in ("--set", "--set-string")
-        for value in arguments.all(name)
-        for setting in helm_settings.split_settings(value)
-    ]
-    return [
-        setting
-        for setting in settings
-        if setting.rpartition("=")[2].lower() in {"true", "false"} and len(setting) < 200
-    ]
 
 
 def image_settings(command: Command, arguments: Options, context: JobContext, chart: str) -> list[ImageSetting]:
@@ -77,9 +60,10 @@ def _ineffective_reason(image: ImageSetting, arguments: Options, chart: str, con
         return why
     if image.form != "digest":
         return ""
-    for switch in _boolean_settings(arguments):
+    for switch in helm_settings.list_assignments(arguments):
         key, _, value = switch.rpartition("=")
-        if "digest" in key.lower() and value.lower() == "false" and chart_values.uses_value(chart, key, context):
+        disables = "digest" in key.lower() and value.lower() == "false" and len(switch) < 200
+        if disables and not chart_values.unused_value(chart, key, context):
             return f"`{switch}` disables the digest"
     renderer = arguments.last("--post-renderer")
     text = context.workspace.text(renderer, {}) if renderer else None
@@ -93,13 +77,8 @@ def _settings_from_options(command: Command, arguments: Options, context: JobCon
 
     settings: dict[str, ImageSetting] = {}
     image_values = functools.cache(lambda: chart_values.find_image_values(chart, context))
-    for name in (
-        "--set-json",
-        "--set",
-        "--set-string",
-        "--set-file",
-        "--set-literal",
-    ):  # later options take precedence, independently of their order on the command line
+    # Later options take precedence, independently of their order on the command line.
+    for name in ("--set-json", "--set", "--set-string", "--set-file", "--set-literal"):
         for value in arguments.all(name):
             for assignment in helm_settings.split_settings(value) if name != "--set-json" else [value]:
                 key, equals, text = assignment.partition("=")

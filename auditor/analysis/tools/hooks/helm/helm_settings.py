@@ -57,21 +57,19 @@ def locate(name: str, context: JobContext, entry: str = "") -> str:
     return path if path != name and context.workspace.path(join_path(path, entry)) else name
 
 
+def list_assignments(arguments: Options) -> list[str]:
+    """Return each `KEY=VALUE` in `--set` and `--set-string`."""
+    return [each.strip() for value in arguments.all("--set", "--set-string") for each in split_settings(value)]
+
+
 def rollout_switches(arguments: Options, context: JobContext) -> list[str] | None:
     """Return the settings of a command and its values files as KEY=VALUE. Options take precedence over files.
 
     Returns None if an unreadable file or a post-renderer may change the relevant settings.
     """
-    assignments = [
-        assignment.strip()
-        for name in ("--set", "--set-string")
-        for value in arguments.all(name)
-        for assignment in split_settings(value)
-    ]
+    assignments = list_assignments(arguments)
     settings: dict[str, str] = {}
-    is_incomplete = arguments.has("--reuse-values", "--reset-then-reuse-values") or arguments.has(
-        "--set-json", "--set-file"
-    )
+    is_incomplete = arguments.has("--reuse-values", "--reset-then-reuse-values", "--set-json", "--set-file")
     for path in arguments.all("-f", "--values"):
         file_settings = context.read_values(locate(path, context)) if "$" not in path else None
         if file_settings is None:
@@ -82,7 +80,7 @@ def rollout_switches(arguments: Options, context: JobContext) -> list[str] | Non
         key, equals, value = assignment.partition("=")
         if equals and len(assignment) < 200 and is_public_value(value.strip().strip("'\"")):
             settings[key.strip()] = value.strip().strip("'\"")
-    if arguments.has("--post-renderer") or arguments.last("--post-renderer"):
+    if arguments.has("--post-renderer"):
         return None
     if is_incomplete and not any(_LIKELY.search(assignment.partition("=")[0]) for assignment in assignments):
         return None

@@ -18,16 +18,25 @@ from auditor.model.facts.actions import ImageSetting, Trace
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 
+_DEPLOYS = frozenset({"deploy", "redeploy", "setup"})
+
 
 def record_command(command: Command, context: JobContext) -> None:
-    kamal_hooks.run_with_hooks(command, context, client.record_command)
+    """Record a command between the hooks that it runs."""
+    arguments = options.parse(command.words[1:], kamal_settings.OPTIONS)
+    has_hooks = arguments.verb in _DEPLOYS and not arguments.is_on("--skip-hooks", "-H")
+    if has_hooks:
+        kamal_hooks.record_hooks(kamal_hooks.BEFORE, command, context)
+    client.record_command(command, context)
+    if has_hooks:
+        kamal_hooks.record_hooks(kamal_hooks.AFTER, command, context)
 
 
 def record_push(command: Command, context: JobContext) -> bool:
     """Record the image that a command builds and pushes."""
     arguments = options.parse(command.words[1:], kamal_settings.OPTIONS)
     words, skips_push = arguments.positional, arguments.has("--skip-push", "--skip_push", "-P")
-    builds = arguments.verb in {"deploy", "redeploy", "setup"} and not skips_push
+    builds = arguments.verb in _DEPLOYS and not skips_push
     pushes = builds or arguments.verb == "push" or words[:2] in (["build", "push"], ["build", "deliver"])
     if skips_push or (pushes and any("$" in word for word in words)):
         context.actions.current[SKIPPED_PUSH] = command.name

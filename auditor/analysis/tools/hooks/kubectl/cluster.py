@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from itertools import pairwise
+from typing import Any
 
 from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.checks import smoke_tests, waiting
-from auditor.analysis.steps.commands.interpreting import template_images
+from auditor.analysis.steps.commands.checks.polls import note_polling
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.effects.deployments import (
     assigned_images,
@@ -52,45 +54,26 @@ _READING_VERBS = _LISTS.words("reading_verbs")
 
 
 def record_deployment(
-    command: Command,
-    context: JobContext,
-    arguments: Options,
-    verb: str,
-    tool: str,
-    *,
-    images: list[ImageSetting] | None = None,
-    name: str = "",
-    waits: str = "",
-    why: str = "",
-    command_text: str = "",
-    environment: str = "",
-    is_task: bool = False,
-    without_rollouts: bool = False,
+    client: Command, context: JobContext, arguments: Options, verb: str, tool: str, why: str = "", **details: Any
 ) -> None:
-    """Record what a command does to the cluster that its options or the current context select."""
+    """Record what a command does to the cluster that its options or the current context select. `why`: the reason why it
+    cannot fail, if its options show one. `details`: further arguments of `record_touch`."""
+    current, waits = context.actions.current, details.get("waits")
+    cluster = arguments.last("--kube-context", "--context") or client.variable("HELM_KUBECONTEXT")
+    why = why or (client.weakness if waits and verb != "deploy" else "" if client.fails else client.why)
     record_touch(
         context,
-        command.at,
+        client.at,
         verb,
         tool,
-        namespace=arguments.last("--namespace") or context.actions.current.get("namespace", ""),
-        cluster=arguments.last("--kube-context", "--context")
-        or command.variable("HELM_KUBECONTEXT")
-        or context.actions.current.get("cluster", ""),
-        environment=environment,
-        credentials=context.kube_credentials(command, arguments.last("--kubeconfig")),
-        images=images,
-        command=command_text,
-        name=name,
-        waits=waits,
-        platform="task" if is_task else UNSET,
-        manifests=manifests.list_files(arguments, command, context) if (tool, verb) == ("kubectl", "deploy") else None,
+        namespace=arguments.last("--namespace") or current.get("namespace", ""),
+        cluster=cluster or current.get("cluster", ""),
+        credentials=context.kube_credentials(client, arguments.last("--kubeconfig")),
+        manifests=manifests.list_files(arguments, client, context) if (tool, verb) == ("kubectl", "deploy") else None,
         workloads=waiting.list_workloads(arguments) if tool == "kubectl" else None,
-        without_rollouts=without_rollouts,
-        program="oc" if command.name == "oc" else "",
-        why=why
-        or (command.weakness if waits and verb != "deploy" else "" if command.fails else command.why)
-        or (waiting.missing_kubeconfig(command, context, arguments) if waits else ""),
+        program="oc" if client.name == "oc" else "",
+        why=why or (waiting.missing_kubeconfig(client, context, arguments) if waits else ""),
+        **details,
     )
 
 
@@ -127,25 +110,11 @@ def kubectl(command: Command, context: JobContext) -> None:
         waits, name, why = waiting.parse_kubectl_wait(operands, arguments) if verb == "wait" else ("", "", "")
         if waiting.polls_rollout(command, operands):  # the test of its output decides, and not its exit code
             command, waits, name = replace(command, fails=True, conditional=False), "rollout", operands[1]
-        if (
-            command.is_polled
-            and operands[:1] in (["application"], ["rollout"])
-            and ".status." in " ".join(command.words)
-        ):
-            from auditor.analysis.steps.commands.checks.polls import note_polling
-
+        reads_status = operands[:1] in (["application"], ["rollout"]) and ".status." in " ".join(command.words)
+        if command.is_polled and reads_status:
             note_polling(command, context)
-        record_deployment(
-            command,
-            context,
-            arguments,
-            "observe",
-            "kubectl",
-            name=name,
-            waits=waits,
-            why=why,
-            command_text="wait" if waits else "",
-        )
+        text = "wait" if waits else ""
+        record_deployment(command, context, arguments, "observe", "kubectl", why, name=name, waits=waits, command=text)
         return
     if verb == "tag" and _record_stage_tags(command, context, arguments):
         return
@@ -168,6 +137,10 @@ def kubectl(command: Command, context: JobContext) -> None:
         context.add_unknown_command(f"kubectl {verb}", command.at)
     sets_image = "set image" if [verb, *operands[:1]] == ["set", "image"] else ""
     kind = "".join(operands[1:2] if sets_image else operands[:1]).partition("/")[0].partition(".")[0].lower()
+    files = arguments.all("-f", "--filename")
+    is_task = effect == "deploy" and (
+        verb == "run" or kind in _TASKS or manifests.runs_only({"CronJob", "Job"}, files, command, context)
+    )
     record_deployment(
         command,
         context,
@@ -176,13 +149,8 @@ def kubectl(command: Command, context: JobContext) -> None:
         "kubectl",
         images=images,
         waits=waits,
-        command_text=sets_image,
-        is_task=effect == "deploy"
-        and (
-            verb == "run"
-            or kind in _TASKS
-            or manifests.runs_only_jobs(arguments.all("-f", "--filename"), command, context)
-        ),
+        command=sets_image,
+        platform="task" if is_task else UNSET,
         without_rollouts=bool(waits) and not may_have_rollouts(context.workspace),
     )
 
@@ -246,7 +214,7 @@ def _effect_and_images(
     if verb in {"apply", "replace"} or (verb == "create" and arguments.has("-f", "--filename", "-k", "--kustomize")):
         migration_jobs.record_jobs(arguments.all("-f", "--filename"), command, context)
         try:
-            effect_and_images = manifests.applied_images(arguments, command, context, template_images)
+            effect_and_images = manifests.applied_images(arguments, command, context)
         except Unreadable as trouble:
             context.mark_unknown(("touches",), trouble.reason, command.at)
             return "deploy", []
@@ -309,18 +277,9 @@ def _record_argo_rollouts(command: Command, context: JobContext, arguments: Opti
     images = assigned_images(command, operands[3:], context, any_key=True) if sets_image else []
     waits, name, why = waiting.parse_argo_wait(verb, operands[2:] if sets_image else operands[1:], arguments)
     skips_steps = verb == "promote" and any(word in {"--full", "--full=true"} for word in command.words)
-    command_text = "promote --full" if skips_steps else ""
+    effect, text = _find_effect("argo-rollouts", verb, command, context), "promote --full" if skips_steps else ""
     record_deployment(
-        command,
-        context,
-        arguments,
-        _find_effect("argo-rollouts", verb, command, context),
-        "argo-rollouts",
-        images=images,
-        name=name,
-        waits=waits,
-        why=why,
-        command_text=command_text,
+        command, context, arguments, effect, "argo-rollouts", why, images=images, name=name, waits=waits, command=text
     )
 
 
@@ -329,16 +288,15 @@ def kustomize(command: Command, context: JobContext) -> None:
     if command.words[1:2] == ["build"]:
         remote_manifests.record_manifests([], manifests.kustomize_folder(command.words), command, context)
     if command.words[1:4] == ["edit", "set", "image"]:
-        for word in command.words[4:]:
-            image = kustomize_image(command, word, context)
-            if image is not None:
-                context.actions.image_settings.append(image)
+        context.actions.image_settings += list_kustomize_images(command.words[4:], command, context)
 
 
-def kustomize_image(command: Command, word: str, context: JobContext) -> ImageSetting | None:
-    """Return the image of an argument `NAME=REFERENCE`, `NAME:TAG` or `NAME@DIGEST`."""
-    key, equals, value = word.partition("=")
-    return reference_setting(command, word, key if equals else "image", value if equals else word, context)
+def list_kustomize_images(words: list[str], command: Command, context: JobContext) -> Iterator[ImageSetting]:
+    """Yield the image of each argument `NAME=REFERENCE`, `NAME:TAG` or `NAME@DIGEST`."""
+    for word in words:
+        key, equals, value = word.partition("=")
+        if image := reference_setting(command, word, key if equals else "image", value if equals else word, context):
+            yield image
 
 
 def argocd(command: Command, context: JobContext) -> None:
@@ -346,11 +304,7 @@ def argocd(command: Command, context: JobContext) -> None:
     if arguments.positional[:1] == ["app"] and len(arguments.positional) > 1:
         assignments = arguments.all("--helm-set", "--helm-set-string", "-p", "--parameter")
         images = assigned_images(command, assignments, context)
-        images += [
-            image
-            for value in arguments.all("--kustomize-image")
-            if (image := kustomize_image(command, value, context)) is not None
-        ]
+        images += list_kustomize_images(arguments.all("--kustomize-image"), command, context)
         verb = _find_effect("argocd", arguments.positional[1], command, context)
         if arguments.positional[1] == "set":
             context.actions.image_settings += images

@@ -21,6 +21,4 @@ def kubectx(command: Command, context: JobContext) -> None:
 
 def create_cluster(command: Command, context: JobContext) -> None:
     """Record that kind, k3d or minikube create a cluster that exists only during the job."""
-    context.actions.has_own_cluster = context.actions.has_own_cluster or bool(
-        {"create", "start"} & set(command.words[1:3])
-    )
+    context.actions.has_own_cluster |= not {"create", "start"}.isdisjoint(command.words[1:3])

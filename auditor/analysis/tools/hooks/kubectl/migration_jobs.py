@@ -27,8 +27,10 @@ def record_jobs(names: list[str], command: Command, context: JobContext) -> None
             indirect_migrations.record_server_migrations(nested.unwrap_command(client, words, context), context)
         titles = [title, *(each.text_at("name") for each in containers if migration_names.mentions_migration(title))]
         if len(touches) == count and any(map(migration_names.names_migration, titles)):
+            from auditor.analysis.steps.commands.migrations.migration_sources import find_image_direction
+
             image = containers[0].text_at("image") if len(containers) == 1 and not words else ""
-            verbs = indirect_migrations.read_image_direction(image, client, context)
+            verbs = find_image_direction(image, client, context)
             migrations.record_change(command.name, client, context, "", verbs)
         touches[count:] = [
             replace(touch, name=title, cluster=touch.cluster or cluster, fails=None if touch.fails else False)

@@ -14,12 +14,11 @@ _KIND = compile_lazily(rb"""kind["']?:[^\n]{0,200}\b(?:Rollout|Canary)\b""")
 def may_have_rollouts(workspace: Workspace) -> bool:
     """Return whether a manifest or template in the repository contains a Rollout or Canary, or has too many to search."""
     if workspace.has_rollouts is None:
-        workspace.has_rollouts = _search(workspace)
+        root = workspace.roots[0]
+        paths = [
+            each for each in walk(root) if not isinstance(each, tuple) and each.suffix in {".yaml", ".yml", ".tpl"}
+        ]
+        # The source `kubernetes` reports manifests that cannot be read.
+        found = (files.contains(path, _KIND, root=root, limit=MAX_SETTINGS) for path in paths)
+        workspace.has_rollouts = len(paths) > MAX_FILES or any(found)
     return workspace.has_rollouts
-
-
-def _search(workspace: Workspace) -> bool:
-    root = workspace.roots[0]
-    paths = [path for path in walk(root) if not isinstance(path, tuple) and path.suffix in {".yaml", ".yml", ".tpl"}]
-    # The source `kubernetes` reports manifests that cannot be read.
-    return len(paths) > MAX_FILES or any(files.contains(path, _KIND, root=root, limit=MAX_SETTINGS) for path in paths)

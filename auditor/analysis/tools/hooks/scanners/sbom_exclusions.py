@@ -15,11 +15,7 @@ from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 Variable = Callable[[str], str]
-_SYFT = {
-    "exclude": ("exclude",),
-    "base": ("default-catalogers", "catalogers"),
-    "select-catalogers": ("select-catalogers",),
-}
+_SYFT = {"base": ("default-catalogers", "catalogers")}
 _FLAGS = {"base": ("--override-default-catalogers", "--catalogers")}
 CDXGEN = ("--exclude", "--exclude-regex", "--exclude-type", "--filter", "--only")
 _EVERY = frozenset({"all", "image", "package", "file"})

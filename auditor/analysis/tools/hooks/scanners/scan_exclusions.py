@@ -89,6 +89,16 @@ def settings_file(context: JobContext, names: Iterable[str], written: Mapping[st
     return None
 
 
+def parse_toml(name: str, text: str) -> dict[str, Any]:
+    """Parse a settings file in TOML. Raises Unreadable."""
+    import tomllib
+
+    try:
+        return tomllib.loads(text)
+    except (ValueError, RecursionError):
+        raise Unreadable(f"{name}: invalid TOML") from None
+
+
 def trivy_cause(settings: Settings) -> ScanCause:
     """Return the type of the reason that `trivy` returns."""
     kinds = settings.parts("pkg-types", "vuln-type")
@@ -122,37 +132,23 @@ def trivy_skips(settings: Settings, context: JobContext, subject: str) -> str:
     if not patterns:
         return ""
     if subject == "image":
-        work_folders = _WORKDIR.findall(context.workspace.text("Dockerfile", {}) or "")[-1:]
-        for work_folder in [
-            work_folder.rstrip("/")
-            for work_folder in work_folders
-            if work_folder.startswith("/") and work_folder.strip("/")
-        ]:
-            for pattern in patterns:
-                folder = "/" + pattern.strip("/").removesuffix("/**")
-                if work_folder == folder or work_folder.startswith(folder + "/"):
-                    return f"it skips {clip(pattern)}, which contains the application according to the Dockerfile"
+        work_folder = "".join(_WORKDIR.findall(context.workspace.text("Dockerfile", {}) or "")[-1:]).rstrip("/")
+        for pattern in patterns if work_folder else ():
+            if f"{work_folder}/".startswith(f"/{pattern.strip('/').removesuffix('/**')}/"):
+                return f"it skips {clip(pattern)}, which contains the application according to the Dockerfile"
         return ""
     manifests = context.workspace.manifests() or []
-    scanned = [
-        path for path in manifests if not any(_matches(pattern, path, context.workspace.mount) for pattern in patterns)
-    ]
-    skipped = [path for path in manifests if path not in scanned]
-    if manifests and not scanned:
-        return f"it skips {skipped[0]}, which lists the dependencies"
+    if manifests and all(any(_matches(each, path, context.workspace.mount) for each in patterns) for path in manifests):
+        return f"it skips {manifests[0]}, which lists the dependencies"
     return ""
 
 
 def _matches(pattern: str, path: str, mount: str) -> bool:
     relative = pattern.removeprefix("./").removeprefix(f"{mount}/").rstrip("/")
-    return (
-        path == relative
-        or path.startswith(relative + "/")
-        or fnmatchcase(path, relative)
-        or (
-            relative.startswith("**/")
-            and (fnmatchcase(path, relative[3:]) or fnmatchcase(path.rsplit("/", 1)[-1], relative[3:]))
-        )
+    if f"{path}/".startswith(f"{relative}/") or fnmatchcase(path, relative):
+        return True
+    return relative.startswith("**/") and any(
+        fnmatchcase(each, relative[3:]) for each in (path, path.rsplit("/", maxsplit=1)[-1])
     )
 
 
@@ -184,12 +180,7 @@ def gitleaks(config: str, command: Command, context: JobContext, source: str = "
     text = inline or context.read_text(name, command.files)
     if text is None:
         return ""
-    import tomllib
-
-    try:
-        settings = tomllib.loads(text)
-    except (ValueError, RecursionError):
-        raise Unreadable(f"{name}: invalid TOML") from None
+    settings = parse_toml(name, text)
     extend = settings.get("extend")
     extended = isinstance(extend, dict) and bool(extend.get("useDefault") or extend.get("path") or extend.get("url"))
     if not settings.get("rules") and not extended:
@@ -200,14 +191,8 @@ def gitleaks(config: str, command: Command, context: JobContext, source: str = "
 
 def osv(config: str, written: Mapping[str, str], context: JobContext) -> str:
     """Return why osv-scanner ignores all packages with this configuration file, "" if it does not. Raises Unreadable."""
-    import tomllib
-
     name = config or "osv-scanner.toml"
-    text = context.read_text(name, written)
-    try:
-        settings = tomllib.loads(text or "")
-    except (ValueError, RecursionError):
-        raise Unreadable(f"{name}: invalid TOML") from None
+    settings = parse_toml(name, context.read_text(name, written) or "")
     ignored = {
         str(override.get("ecosystem", "")).partition(":")[0]
         for override in _as_list(settings.get("PackageOverrides"))
@@ -245,11 +230,7 @@ def _allows_all(allowlist: Any) -> bool:
         any(matches_any_text(pattern) for pattern in field if isinstance(pattern, str)) for field in fields[:2]
     ]
     if str(allowlist.get("condition", "OR")).upper() in {"AND", "&&"}:
-        return (
-            all(matches_all[index] if field else True for index, field in enumerate(fields[:2]))
-            and any(matches_all)
-            and not any(fields[2:])
-        )
+        return any(matches_all) and matches_all == list(map(bool, fields[:2])) and not any(fields[2:])
     return any(matches_all)
 
 
@@ -269,14 +250,8 @@ def grype(settings: Settings, context: JobContext) -> str:
         package = dict(conditions.pop("package").pairs()) if "package" in conditions else {}
         if [(name, node.text) for name, node in conditions.items()] == [("fix-state", "fixed")] and not package:
             return "its settings ignore all findings that have a fix"
-        if (
-            not conditions
-            and len(package) == 1
-            and any(
-                (key == "location" and matches_all_files(node.text, context))
-                or (key == "name" and matches_any_text(node.text))
-                for key, node in package.items()
-            )
-        ):
+        is_any_file = "location" in package and matches_all_files(package["location"].text, context)
+        is_any_name = "name" in package and matches_any_text(package["name"].text)
+        if not conditions and len(package) == 1 and (is_any_file or is_any_name):
             return "its settings ignore all packages"
     return ""

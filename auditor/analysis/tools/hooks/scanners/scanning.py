@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 from msgspec import UNSET
 from msgspec.structs import replace
 
@@ -27,6 +29,12 @@ _OTHERS = _LISTS.words("other_scanner_options")
 _SECRETS = _LISTS.words("secret_scanner_options")
 
 _TRIVY_SUBJECTS = _LISTS.mapping("trivy_subjects")
+_TRIVY_SCANNERS = {
+    "vuln": "vulnerabilities",
+    "secret": "secrets",
+    "misconfig": "misconfigurations",
+    "config": "misconfigurations",
+}
 _ORDER = ("negligible", "low", "medium", "high", "critical")
 _SECRET_RULES = frozenset({"p/gitleaks", "p/secrets", "r/generic.secrets"})
 
@@ -35,12 +43,9 @@ def trivy(command: Command, context: JobContext) -> None:
     arguments = _parse(command)
     verb, targets = arguments.verb, arguments.positional[1:]
     subject = _TRIVY_SUBJECTS.get(verb, "")
-    listing = parse_format(arguments.last("--format", "-f")) != "other" and not arguments.has(
-        "--scanners", "--security-checks"
-    )
-    if (
-        not subject or listing or exit_codes.idle_argument(command)
-    ):  # an SBOM; without `--scanners`, Trivy does not scan
+    lists_packages = parse_format(arguments.last("--format", "-f")) != "other"  # an SBOM needs `--scanners` for a scan
+    only_lists = lists_packages and not arguments.has("--scanners", "--security-checks")
+    if not subject or only_lists or exit_codes.idle_argument(command):
         return
     if any(
         arguments.is_on(f"--{name}") or command.variable(f"TRIVY_{name.upper().replace('-', '_')}").lower() == "true"
@@ -76,32 +81,16 @@ def trivy(command: Command, context: JobContext) -> None:
     )
     report = locate_file(output, context) if (output := arguments.last("--output", "-o")) else ""
     context.actions.storage.scan_reports.pop(report, None)
-    for name, finds in (
-        ("vuln", "vulnerabilities"),
-        ("secret", "secrets"),
-        ("misconfig", "misconfigurations"),
-        ("config", "misconfigurations"),
-    ):
-        if name in scanners:
-            trace = image_origin(targets[0], context, command.files) if subject == "image" and targets else NOTHING
-            unfixed = settings.value("ignore-unfixed").lower() in {"true", "1"} and finds == "vulnerabilities"
-            reason = exit_code_reason or (exclusion if finds == "vulnerabilities" else "")
-            cause = "exit_code" if exit_code_reason else scan_exclusions.trivy_cause(settings) if reason else UNSET
-            record_command_scan(
-                command,
-                context,
-                "trivy",
-                subject,
-                finds,
-                severities,
-                trace,
-                reason,
-                ignores_unfixed=unfixed,
-                cause=cause,
-            )
-            is_complete = (subject, name) == ("image", "vuln") and not (exclusion or command.weakness)
-            if report and is_complete and exit_code_reason and arguments.last("--format", "-f") in {"json", "sarif"}:
-                context.actions.storage.scan_reports[report] = context.actions.scans[-1]
+    record = partial(record_command_scan, command, context, "trivy", subject)
+    for name, finds in (each for each in _TRIVY_SCANNERS.items() if each[0] in scanners):
+        trace = image_origin(targets[0], context, command.files) if subject == "image" and targets else NOTHING
+        unfixed = settings.value("ignore-unfixed").lower() in {"true", "1"} and finds == "vulnerabilities"
+        reason = exit_code_reason or (exclusion if finds == "vulnerabilities" else "")
+        cause = "exit_code" if exit_code_reason else scan_exclusions.trivy_cause(settings) if reason else UNSET
+        record(finds, severities, trace, reason, ignores_unfixed=unfixed, cause=cause)
+        is_complete = (subject, name) == ("image", "vuln") and not (exclusion or command.weakness)
+        if report and is_complete and exit_code_reason and arguments.last("--format", "-f") in {"json", "sarif"}:
+            context.actions.storage.scan_reports[report] = context.actions.scans[-1]
     # The default scanners also find secrets. This is only a check, so that a weak scan is not reported twice.
     if subject in {"filesystem", "repository"} and targets and not settings.value("scanners"):
         why = exit_code_reason or command.weakness or exclusion or scan_exclusions.limited_folder(targets[0], context)

@@ -38,8 +38,7 @@ def builds_image(context: JobContext) -> bool:
 
 def find_waiting(context: JobContext) -> Literal["deployment", "unknown"]:
     """Return what a release waits for. This is unknown if the job or an earlier one turns off the health checks."""
-    jobs = (context.actions, *context.earlier_jobs.values())
-    commands = (each for job in jobs for clues in job.clues.values() for each in clues.server_commands)
+    commands = (each for job in context.jobs for clues in job.clues.values() for each in clues.server_commands)
     return "deployment" if all(_WITHOUT_CHECKS.isdisjoint(each.words[:4]) for each in commands) else "unknown"
 
 

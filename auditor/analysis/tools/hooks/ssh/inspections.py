@@ -118,9 +118,8 @@ def requires_active_unit(commands: list[Command]) -> bool:
     for command in dropwhile(lambda each: each.name != "sleep", commands):
         if command.name == commands[0].name == "systemctl" and reads_unit(command):
             is_tested = _IS_ACTIVE.search(command.expected_output) and not command.is_test_conditional
-            if (is_tested or not command.weakness) and list_units(command) == list_units(commands[0]) == list_units(
-                command
-            )[:1]:
+            units = list_units(command)
+            if (is_tested or not command.weakness) and len(units) <= 1 and units == list_units(commands[0]):
                 return True
     return False
 

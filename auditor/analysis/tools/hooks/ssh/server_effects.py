@@ -205,12 +205,8 @@ def stops_started(commands: list[Command]) -> bool:
         start, words = commands[first], command.words
         verb = next((index for index, word in enumerate(words) if word in {"down", "stop"}), 0)
         is_same = words[:verb] == start.words[:verb] and command.prefix == start.prefix and stops_service(command)
-        if (
-            verb
-            and is_same
-            and {"up", *_STARTS} & set(start.words[verb : verb + 1])
-            and set(command.guards) <= set(start.guards)
-        ):
+        was_started = not {"up", *_STARTS}.isdisjoint(start.words[verb : verb + 1])
+        if verb and is_same and was_started and set(command.guards) <= set(start.guards):
             choices = [value for values in command.variables.values() if len(values) > 1 for value in values if value]
             has_slots = any(value in _join(command) for value in choices) or any(
                 command.variable(name) != start.variable(name) for name in ("COMPOSE_FILE", "COMPOSE_PROJECT_NAME")

@@ -99,8 +99,7 @@ def _skip_pinned(images: list[str], paths: list[str], commands: list[Command], c
 
 
 def _is_pushed(image: str, context: JobContext) -> bool:
-    jobs = (context.actions, *context.earlier_jobs.values())
-    return any(split(image)[0] in (*job.pushed_images, *(each.image for each in job.publishes)) for job in jobs)
+    return any(split(image)[0] in (*job.pushed_images, *(each.image for each in job.publishes)) for job in context.jobs)
 
 
 def _select(services: list[tuple[str, Node]], arguments: options.Options) -> list[tuple[str, Node]]:

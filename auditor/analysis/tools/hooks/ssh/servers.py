@@ -133,12 +133,8 @@ def _mark_possible_wait(context: JobContext) -> None:
     """Mark it as unknown whether the job waits for its deployments to the server of its latest command."""
     touches = context.actions.touches
     for index, touch in enumerate(touches):
-        if (touch.verb, touch.waits, touch.tool, touch.cluster) == (
-            "deploy",
-            "",
-            touches[-1].tool,
-            touches[-1].cluster,
-        ):
+        is_same_server = (touch.tool, touch.cluster) == (touches[-1].tool, touches[-1].cluster)
+        if touch.verb == "deploy" and not touch.waits and is_same_server:
             touches[index] = replace(touch, waits="unknown")
 
 
@@ -182,18 +178,13 @@ def _loads_archive(commands: list[Command], images: list[ImageSetting], context:
     def list_verbs(script: Iterable[Command]) -> set[str]:
         return {match[1] for command in script if (match := _GETS_IMAGE.match(" ".join(command.words[:8])))}
 
-    jobs = (context.actions, *context.earlier_jobs.values())
-    earlier = (each for job in jobs for clues in reversed(job.clues.values()) for each in clues.server_commands)
+    earlier = (each for job in context.jobs for clues in reversed(job.clues.values()) for each in clues.server_commands)
     verbs = list_verbs(commands) or list_verbs(islice(earlier, _MAX_EARLIER))
-    if verbs != {"load"} or any(job.publishes or job.pushed_images for job in jobs):
+    if verbs != {"load"} or any(job.publishes or job.pushed_images for job in context.jobs):
         return False
-    built = {build.image for job in jobs for build in job.builds}
+    built = {build.image for job in context.jobs for build in job.builds}
     names = [split(image.trace.text)[0] for image in images if image.trace.kind != "unknown"]
     return all("/" not in name or name in built or server_images.is_product(name) for name in names)
-
-
-def _has_copied(context: JobContext) -> bool:
-    return any(touch.tool in {"rsync", "scp"} for touch in context.actions.touches)
 
 
 def find_waiting(commands: list[Command], *, serves_files: bool = True) -> Literal["", "deployment", "unknown"]:
@@ -314,7 +305,7 @@ def _find_deployment(
 ) -> tuple[dict[str, Any], int]:
     """Return the details of the deployment, and the position after it. `handlers`: the commands after failed tests.
     `earlier`: the commands of earlier steps that can fetch the new version."""
-    has_new_code = any(each.name in server_effects.SERVICE_MANAGERS for each in commands) and _has_copied(context)
+    has_new_code = any(touch.tool in {"rsync", "scp"} for touch in context.actions.touches)
     details, end = dict[str, Any](), 0
     for number, command in enumerate(commands, 1):
         words = command.words[1:]

@@ -32,13 +32,9 @@ def record_command(command: Command, context: JobContext) -> None:
     if verb == "change" or words[:1] == ["plan"]:
         remote_manifests.record_modules(context.resolve_path(arguments.last("-chdir") or "."), command, context)
     images = terraform_variables.find_images(command, context)
-    if (
-        not images
-        and verb == "change"
-        and words[0] == "apply"
-        and not arguments.has("-destroy", "-refresh-only", "-target")
-        and "-target" not in command.variable("TF_CLI_ARGS_apply")
-    ):
+    applies = verb == "change" and words[:1] == ["apply"]
+    is_partial = arguments.has("-destroy", "-refresh-only", "-target")
+    if applies and not (images or is_partial or "-target" in command.variable("TF_CLI_ARGS_apply")):
         images = terraform_images.find_module_images(module, folder, command, context)
         note_package(module, command.at, context)
     if command.name == "pulumi" and {"up", "update"} & set(words[:1]):
@@ -58,7 +54,7 @@ def record_command(command: Command, context: JobContext) -> None:
             "terraform" if command.name in {"tofu", "terragrunt"} else command.name,
             credentials=context.login_credentials() or context.secrets_like(is_for_cloud),
             images=images,
-            folder=folder if verb == "change" and words[:1] == ["apply"] else "",
+            folder=folder if applies else "",
             platform="task" if deploys and module.runs_only_tasks() else UNSET,
             waits=module.find_waiting() if deploys else "",
             why=command.why if deploys and not command.fails else "",

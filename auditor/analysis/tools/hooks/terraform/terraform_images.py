@@ -46,8 +46,7 @@ _VARIABLE = compile_lazily(r"^(?:\$\{var\.(\w+)\}|var\.(\w+)$)")
 
 def find_module_images(module: Module, folder: str, command: Command, context: JobContext) -> list[ImageSetting]:
     """Return the images that a module computes or takes from a private registry, if the run or the module may push one."""
-    jobs = [*context.earlier_jobs.values(), context.actions]
-    has_pushed = any(job.publishes or job.possible_pushes for job in jobs)
+    has_pushed = any(job.publishes or job.possible_pushes for job in context.jobs)
     texts = [_COMMENT.sub("", text) for text in module.texts]
     if any(_IGNORED.search(text) and _SERVICE.search(text) for text in texts):  # another tool deploys the image
         return []
@@ -65,9 +64,9 @@ def find_module_images(module: Module, folder: str, command: Command, context: J
     if not has_pushed and not any(map(_BUILDS.search, texts)):
         return []
     # A variable after `:` can also contain a digest.
-    may_have_digest = any(map(exports_digest, jobs)) or bool(context.actions.publishes)
-    pushed = {publish.image.rpartition("/")[2] for job in jobs for publish in job.publishes}
-    pushed |= {image.rpartition("/")[2] for job in jobs for image in job.pushed_images}
+    may_have_digest = any(map(exports_digest, context.jobs)) or bool(context.actions.publishes)
+    pushed = {publish.image.rpartition("/")[2] for job in context.jobs for publish in job.publishes}
+    pushed |= {image.rpartition("/")[2] for job in context.jobs for image in job.pushed_images}
     images = []
     for key, value in settings:
         image, tag, digest = split(value)
