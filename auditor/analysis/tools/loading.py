@@ -174,7 +174,6 @@ def list_words(program: str, name: str) -> list[str]:
     return tool.words(name) if (tool := find_program(program)) is not None else []
 
 
-@functools.cache
 def find_options(program: str, subcommand: str = "") -> frozenset[str]:
     """Return the options with a value that `lists` has for the hook of a program, or of one subcommand."""
     return frozenset(list_words(program, f"options of {subcommand}" if subcommand else "options"))
