@@ -33,9 +33,8 @@ def kubectl(step: Step) -> None:
 def kustomize(step: Step) -> None:
     command = step.command(["kubectl", *_cluster_options(step)], at=step.input_location("action", "path"))
     setter = step.command(["kustomize"], at=step.input_location("images"))
-    for image in map(str.strip, step.value("images").replace(",", "\n").splitlines()):
-        if image and (change := cluster.kustomize_image(setter, image, step.context)) is not None:
-            step.context.actions.image_settings.append(change)
+    images = [image.strip() for image in step.value("images").replace(",", "\n").splitlines()]
+    step.context.actions.image_settings += cluster.list_kustomize_images(images, setter, step.context)
     action = step.value("action")
     if action in {"apply", "diff", "validate"}:
         command.words += ["apply" if action == "apply" else "diff", "-k", step.value("path")]
@@ -65,7 +64,7 @@ def _run_chained_commands(step: Step) -> None:
 
 def migrate(step: Step) -> None:
     command = step.split_command()
-    verbs = migrations.CHANGES[step.plugin.name]
+    verbs = migrations.list_changes(step.plugin.name)
     changes = [
         word
         for word in command.words[1:]
