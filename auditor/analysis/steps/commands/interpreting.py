@@ -6,7 +6,6 @@ import re
 from collections.abc import Callable
 from functools import cache
 from itertools import filterfalse
-from typing import Any
 
 from msgspec.structs import replace
 
@@ -52,11 +51,6 @@ _LISTS = WordLists(__file__, "programs.yaml")
 def values_reader(workspace: Workspace) -> Callable[[str], dict[str, str] | None]:
     """Return `helm_settings.read_values_file` for a repository. It reads each file once."""
     return cache(lambda name: load_hook("helm.helm_settings.read_values_file")(name, workspace))
-
-
-def template_images(*arguments: Any) -> Any:
-    """Call `helm_images.template_images`, which is imported on first use."""
-    return load_hook("helm.helm_images.template_images")(*arguments)
 
 
 HARMLESS = _LISTS.words("harmless")
@@ -113,9 +107,8 @@ def _interpret_built_in(command: Command, context: JobContext) -> None:
         return
     if name in _BASIC and name == command.words[0]:
         return
-    for nested_command in (
-        nested.nested_commands(command, context) if name != "ssh" else ()
-    ):  # its handler reads the script
+    remote = nested.nested_commands(command, context) if name != "ssh" else ()  # its handler reads the script
+    for nested_command in remote:
         migrations.forget_local_database(context)
         migrations.record_migration(started_tool(nested_command) or nested_command, context)
         if nested_command.name in HTTP_CLIENTS and has_trait(name, "remote_requests"):
@@ -162,7 +155,7 @@ def started_tool(command: Command) -> Command | None:
     if started is not None and command.name == "corepack":
         return started if started.name in {"npm", "npx", "pnpm", "yarn"} else None
     if started is not None and command.name == "go":
-        is_known = is_evaluated(started.name) or started.name in migrations.CHANGES or started.name in checks.LINTERS
+        is_known = is_evaluated(started.name) or migrations.list_changes(started.name) or started.name in checks.LINTERS
         return started if is_known else None
     return started
 
@@ -182,10 +175,9 @@ def _list_passed_words(words: list[str]) -> list[str]:
 
 
 def _is_known(program: str) -> bool:
-    tables = (HARMLESS, RUNS_CODE, SHELLS, WRAPPERS, RUNNERS, migrations.TOOLS, checks.PROGRAMS)
-    return any(program in table for table in tables) or (
-        (tool := find_tool([program])) is not None and tool.is_evaluated
-    )
+    tables = (HARMLESS, RUNS_CODE, SHELLS, WRAPPERS, RUNNERS, checks.PROGRAMS)
+    is_described = (tool := find_tool([program])) is not None and tool.is_evaluated
+    return is_described or migrations.is_tool(program) or any(program in table for table in tables)
 
 
 def _run_dependency_audit(command: Command, context: JobContext) -> bool:

@@ -29,9 +29,7 @@ _RUNS_CODE = compile_lazily(
 """Names and modules that start programs or code that is not read. `?` stands for a computed call, member or import."""
 _WAITS = compile_lazily(r"(?i)sleep|wait|poll|^set(?:Timeout|Interval)$|^while$|health|smoke|verify|invoke|upload")
 """Words of a script that may wait, or that only sends files."""
-_ASYNCHRONOUS = frozenset(
-    {"apprunner", "cloudformation", "codedeploy", "ecr", "ecs", "elasticbeanstalk", "lambda", "sts"}
-)
+_ASYNCHRONOUS = _LISTS.words("asynchronous_services")
 _CREATE_CLIENT = frozenset({"client", "create_client", "resource"})
 _ELEMENT = compile_lazily(r"process\.(?:argv|env)\[[^]]*\]|[\w.]+\[(?:[ij]|index)\]")
 _OWN_REQUIRE = "const require = createRequire(import.meta.url)"
@@ -87,11 +85,8 @@ def read_script(
     try:
         for current in paths:
             is_own = context.find_own_path(context.resolve_path(current)) == context.resolve_path(current)
-            text = (
-                context.read_text(current, {})
-                if is_own and command.files.keys().isdisjoint({current, f"./{current}"})
-                else None
-            )
+            is_unchanged = command.files.keys().isdisjoint({current, f"./{current}"})
+            text = context.read_text(current, {}) if is_own and is_unchanged else None
             if text is None or len(text) > _MAX_SIZE or len(paths) > _MAX_FILES:
                 return []
             file, packages = (_read_python if is_python else _read_javascript)(text), set[str]()
@@ -101,11 +96,8 @@ def read_script(
                 paths += [each for each in found if each not in paths and not each.endswith(".json")]
                 if not found:
                     parts = module.removeprefix("node:").split("." if is_python else "/")
-                    packages.add(
-                        "?"
-                        if module.startswith((".", "/", "@/", "~", "#", "$"))
-                        else "/".join(parts[: 1 + module.startswith("@")])
-                    )
+                    is_local = module.startswith((".", "/", "@/", "~", "#", "$"))
+                    packages.add("?" if is_local else "/".join(parts[: 1 + module.startswith("@")]))
             if any(map(_RUNS_CODE.fullmatch, file.names | file.calls | packages)) or not packages <= (
                 libraries or packages
             ):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Iterable, Sequence
 
 from msgspec.structs import replace
@@ -29,17 +30,16 @@ _FUNCTION_OPTIONS = ("--data", "--function", "--function-name", "--payload", "-d
 _MAX_TASK_WORDS = 500
 _DEFINES_TASK = compile_lazily(r"(?i)container_?definitions|containerapp job|register-task-definition|run jobs")
 _TASK_COMMAND = compile_lazily(r"(?i)(?<![\w /])(?:args|command|entrypoint)\b| (?:command|entrypoint) ?[:=]")
-_WRAPPED_TOOLS = frozenset({*migrations.CHANGES, "prisma"}) - {"migrate"}
 _SEARCH_TOOLS = frozenset({"ack", "ag", "ast-grep", "rg", "ugrep"})
 _COMMAND_START = compile_lazily(
     r"$|\S*[=/]|(?:bunx?|bundle|docker|env|exec|np[mx]|php|pipenv|pnpm|poetry|python3?|sudo|uvx?|yarn)\b"
     r"|(?:nice|nohup|time|timeout|xargs)\b|[a-z].* -[\w-]"
 )
 _SQL_CLIENT = compile_lazily(r"(?i)^(?!.*\.(?:[cm]?[jt]s|py|rb|sh)$).*(?:postgres|sql)")
-_SENT = "`aws ssm send-command` does not wait for the script"
+SENT = "`aws ssm send-command` does not wait for the script"
 _STARTED_JOB = "`az containerapp job start` does not wait for the job"
 _RESULTS = {
-    **dict.fromkeys(("command-executed", "get-command-invocation", "list-command-invocations", "list-commands"), _SENT),
+    **dict.fromkeys(("command-executed", "get-command-invocation", "list-command-invocations", "list-commands"), SENT),
     **dict.fromkeys(("task", "tasks"), nested.STARTED_CF_TASK),
     "describe-tasks": nested.STARTED_TASK,
     "execution": _STARTED_JOB,
@@ -73,14 +73,7 @@ def _read_direction(command: Command, context: JobContext, *, is_local: bool) ->
     path = tasks.find_script_path(command)
     if is_local and not (command.started_count or "eval" in command.words or migration_sources.is_compiled(path)):
         return "up" if path and migration_libraries.only_migrates_forward(path, command, context) else None
-    return migration_sources.find_direction(command, context)
-
-
-def read_image_direction(image: str, command: Command, context: JobContext) -> str | None:
-    """Return the subcommands that an image for migrations runs by default, None if they are unknown."""
-    from auditor.analysis.steps.commands.migrations import migration_sources
-
-    return migration_sources.find_image_direction(image, command, context)
+    return migration_sources.find_text_direction(shlex.join(command.words), command, context)
 
 
 def record_unknown_migration(command: Command, context: JobContext) -> None:
@@ -128,11 +121,8 @@ def _record_possible_script(command: Command, context: JobContext) -> None:
 def _names_migration(command: Command) -> bool:
     """Return whether the name and the arguments of a script indicate that it applies migrations."""
     name = _find_script_name(command)
-    return (
-        bool(name)
-        and migration_names.names_migration(name)
-        and not any(map(migrations.names_reverting_script, name.split()[:1]))
-    )
+    reverts = any(map(migrations.names_reverting_script, name.split()[:1]))
+    return migration_names.names_migration(name) and not reverts
 
 
 def _find_script_name(command: Command) -> str:
@@ -206,7 +196,7 @@ def _record_cloud_job(command: Command, context: JobContext) -> None:
     inner = [launchers.started_program(each) or each for each in nested.nested_commands(command, context)]
     title = context.actions.current.get(STEP_NAME, "")
     is_named = migration_names.mentions_migration(name) or migration_names.is_migration_title(title)
-    if any(map(_names_migration, inner)) or (is_named and all(each.name not in migrations.TOOLS for each in inner)):
+    if any(map(_names_migration, inner)) or (is_named and not any(migrations.is_tool(each.name) for each in inner)):
         command = replace(command, fails=False, why=why) if why and command.fails else command
         if inner:
             verbs = _read_direction(inner[0], context, is_local=False) if len(inner) == 1 else None
@@ -236,7 +226,7 @@ def _record_function_call(command: Command, context: JobContext) -> None:
 def record_wrapped_migration(command: Command, context: JobContext) -> None:
     """Record a migration tool in the arguments of an unknown program, which may ignore its failure."""
     words = " ".join(command.words[1:]).split()
-    start = next((index for index, word in enumerate(words) if word.rpartition("/")[2] in _WRAPPED_TOOLS), None)
+    start = next((index for index, word in enumerate(words) if _names_tool(word.rpartition("/")[2])), None)
     touches, first = context.actions.touches, len(context.actions.touches)
     if start is None or any(each.verb == "migrate" and each.at == command.at for each in touches):
         return
@@ -245,6 +235,10 @@ def record_wrapped_migration(command: Command, context: JobContext) -> None:
     if not migration_names.names_other_work(" ".join([command.name, *words[:start][:1]])):
         migrations.record_migration(replace(command, words=words[start:]), context)
         touches[first:] = [replace(each, fails=None) if each.fails else each for each in touches[first:]]
+
+
+def _names_tool(word: str) -> bool:
+    return word == "prisma" or (word != "migrate" and bool(migrations.list_changes(word)))
 
 
 def _is_in_sentence(tool: str, command: Command) -> bool:
@@ -281,7 +275,7 @@ def mark_sent_migrations(first: int, context: JobContext) -> None:
     touches = context.actions.touches
     for index, touch in enumerate(touches[first:], first):
         if touch.verb == "migrate" and touch.fails:
-            touches[index] = replace(touch, fails=False, why=_SENT)
+            touches[index] = replace(touch, fails=False, why=SENT)
 
 
 def mark_awaited_migrations(words: list[str], context: JobContext) -> None:
