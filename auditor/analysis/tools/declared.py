@@ -56,8 +56,10 @@ class Use(Struct, frozen=True):
     location: str
     rule: Rule
     outcome: Literal["recorded", "assumed", "ignored"]
-    """`recorded`: the row adds a change; `assumed`: it only replaces unknown effects; `ignored`: a built-in description
+    """`recorded`: the row adds a change; `assumed`: it removes a doubt about production; `ignored`: a built-in description
     applies, or the files show all effects."""
+    note: str = ""
+    """Why a row with a change is an assumption."""
 
 
 class DeclaredTools:
@@ -77,7 +79,7 @@ class DeclaredTools:
         return (each for each in self._programs if posixpath.basename(each[0][0]) == name)
 
     def find_action(self, name: str) -> tuple[UserTool, str] | None:
-        """Return the description of `OWNER/NAME[/PATH]` or `./PATH`, and its key. An exact name precedes globs."""
+        """Return the description of `OWNER/NAME[/PATH]` or `./PATH`, and its key. The most specific key applies."""
         name = name.lower().rstrip("/")
         matching = [
             (tool, key)
@@ -85,7 +87,7 @@ class DeclaredTools:
             for key in tool.actions
             if fnmatchcase(name, key.rstrip("/")) and name.startswith(".") == key.startswith(".")
         ]
-        return min(matching, key=lambda each: "*" in each[1], default=None)
+        return min(matching, key=lambda each: ("*" in each[1], -len(each[1])), default=None)
 
 
 def skip_interpreter(words: Sequence[str]) -> list[str]:
@@ -99,7 +101,7 @@ def skip_interpreter(words: Sequence[str]) -> list[str]:
 
 
 def list_assumptions(uses: Iterable[Use]) -> list[Assumed]:
-    """Return an assumption for each row that removes a doubt without adding a change, and for each ignored row."""
+    """Return an assumption for each row that removes a doubt about production, and for each ignored row."""
     return list(dict.fromkeys(_to_assumption(use) for use in uses if use.outcome != "recorded"))
 
 
@@ -108,6 +110,5 @@ def _to_assumption(use: Use) -> Assumed:
         value = f"{use.location} is ignored, because `auditor` determines the effects itself"
         return Assumed(what=f"description of `{use.name}`", value=value, line=f"remove the row in {use.location}")
     effect = f"`{use.rule.effect}`" if use.rule.effect else "only the command that it runs"
-    value = f"{effect}, as declared in {use.location}"
-    value += ". Only the change that its files show is evaluated" if use.rule.effect in CHANGES else ""
+    value = f"{effect}, as declared in {use.location}" + (f". {use.note}" if use.note else "")
     return Assumed(what=f"effect of `{use.name}`", value=value, line=f"edit the row in {use.location}")

@@ -109,8 +109,9 @@ def _record_change(call: Call, tool: str, command: Command, context: JobContext,
 
 
 def adjust_verb(verb: str, call: Call, command: Command, context: JobContext) -> str:
-    """Return `observe` for a dry run, and `rollback` for a deployment that a failed smoke test starts."""
-    if verb and call.holds(_DRY_RUN):
+    """Return `observe` for a dry run, and `rollback` for a deployment that a failed smoke test starts. If a row runs another
+    command, the options can belong to that command."""
+    if verb and not call.rule.runs and call.holds(_DRY_RUN):
         return "observe"
     return "rollback" if verb == "deploy" and command in context.actions.rollback_commands else verb
 

@@ -16,6 +16,7 @@ from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools import templates
 from auditor.analysis.tools.loading import Tool, find_program
 from auditor.analysis.tools.schema import Rule
+from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
 
@@ -54,6 +55,16 @@ class Call(Struct, frozen=True):
     def holds(self, condition: str, default: str = "never") -> bool | None:
         """Return whether a condition holds, None if this is unknown."""
         return templates.holds(condition or default, self.words, self.read)
+
+    def list_targets(self) -> list[str]:
+        """Return the environment, namespace and cluster that the row has templates for."""
+        return [self.fill(each) for each in (self.rule.environment, self.rule.namespace, self.rule.cluster) if each]
+
+    def rank_risk(self) -> tuple[bool, bool, int]:
+        """Return a key that sorts rows by what an audit misses without them."""
+        effect, target = self.rule.effect, " ".join(self.list_targets())
+        stage = 1 if names_production(target) else -names_other_environment(target)
+        return effect not in _WITHOUT_CHANGE, effect not in {"build", "upload", "upload_chart"}, stage
 
     def name_program(self, command: Command) -> str:
         """Return the program of a command, with its subcommand if the description lists both as its name."""
@@ -120,12 +131,15 @@ def match_words(
 def select_row(
     tool: Tool, key: str, rules: Iterable[Rule], words: Sequence[str], read: templates.ReadValue
 ) -> Call | None:
-    """Return the first row whose condition holds. If an unknown value decides, only a row with a change applies."""
+    """Return the first row whose condition holds. If unknown values decide, return the change with the most risk."""
+    possible = []
     for rule in rules:
         applies = templates.holds(rule.when or "always", words, read)
         if applies or (applies is None and rule.effect not in _WITHOUT_CHANGE):
-            return Call(tool, key, rule, words, read)
-    return None
+            possible.append(Call(tool, key, rule, words, read))
+        if applies:
+            break
+    return max(possible, key=Call.rank_risk) if possible[1:] else next(iter(possible), None)
 
 
 def _with_operands(read: templates.ReadValue, operands: Sequence[str]) -> templates.ReadValue:

@@ -5,7 +5,8 @@ for an option, `{$NAME}` for a variable, `{1}` for the first operand after the s
 from the second, and `{last}` for the last one. `{a|b:default}` is the first of them that is set.
 
 A condition is `always`, `never`, `unknown`, `with TEST...` (one test holds) or `unless TEST...` (none holds). A test is
-`NAME` (it is set, and not to `false`) or `NAME=VALUE`, with the names of a placeholder.
+`NAME` (it is set, and not to `false`) or `NAME=VALUE`, with the names of a placeholder. For values such as `0` and `off`,
+the test `NAME` is unknown.
 """
 
 from typing import Annotated, Any, Literal
@@ -45,7 +46,7 @@ class Rule(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, omit_d
     code; `none`; or `unknown`. Built-in tools have two more: `likely_deploy` is unknown, but counts as a deployment if it
     receives credentials. With `group`, the verb after the subcommand decides."""
     when: Condition = ""
-    """Condition under which this row applies. If it reads an unknown value, only a row that changes something applies."""
+    """Condition under which this row applies. If it reads an unknown value, the possible row with the most risk applies."""
     tool: str = ""
     """Name of the tool in reports. The default is the program or action."""
     environment: str = ""

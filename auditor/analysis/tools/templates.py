@@ -9,6 +9,8 @@ from auditor.readers.text.references import split_words
 
 ReadValue = Callable[[str], str]
 """Returns the value for a name in a placeholder, "" if it is not set."""
+_MAY_BE_FALSE = frozenset({"0", "n", "no", "none", "off"})
+"""Values that turn off a switch in some programs, and are ordinary values in others."""
 
 
 def fill(template: str, read: ReadValue) -> str:
@@ -60,11 +62,11 @@ def _test(test: str, words: Sequence[str], read: ReadValue) -> bool | None:
     if name.startswith("-"):
         values = [word.partition("=")[2] for word in words if word.startswith(f"{written}=")]
         following = (value for option, value in pairwise([*words, ""]) if option == written)
-        values += [value if expected or value == "false" else "true" for value in following]
+        values += [value if expected or value.lower() == "false" else "true" for value in following]
     else:
         values = [read(written)]
     values = [value.lower() for value in values if value]
-    known = [value for value in values if "$" not in value]
+    known = [value for value in values if "$" not in value and (expected or value not in _MAY_BE_FALSE)]
     if expected in known if expected else known and "false" not in known:
         return True
     return None if len(known) < len(values) else False

@@ -174,7 +174,7 @@ def _normalize_program(entry: Node) -> str:
 
 def _convert_switches(rule: Rule) -> Rule:
     """Replace `true` and `false` in conditions by `always` and `never`."""
-    values = {name: getattr(rule, name) for name in CONDITIONS}
+    values = {name: " ".join(getattr(rule, name).split()) for name in CONDITIONS}
     return replace(rule, **{name: _SWITCHES.get(value.lower(), value) for name, value in values.items()})
 
 

@@ -70,7 +70,7 @@ def test_a_script_in_the_working_directory_of_its_step(tmp_path):
         ("programs: [./bin/ship]\ncommands: {status: none}", "bash bin/ship release", {}),
         ("programs: [./bin/ship]\ncommands: {status: none}", "./bin/ship release", script('eval "$1$X"')),
         ('programs: [./bin/ship]\ncommands: {"*": none, release: deploy}', "./bin/ship $VERB", {}),
-        ('programs: [./bin/ship]\ncommands: {"*": none, release: deploy}', "./bin/ship --zone a release", {}),
+        ('programs: [./bin/ship]\ncommands: {"*": none, release: deploy}', "./bin/ship eu release", {}),
         ('programs: [./bin/ship]\ncommands: {"*": none, release: unknown}', "./bin/ship release", {}),
         (NONE, "cd other && ./bin/ship", {"other/bin/ship": "#!/usr/bin/env ruby"}),
         (NONE, "./tools/ship", {}),
@@ -165,6 +165,73 @@ def test_a_harmless_row_that_is_used_is_an_assumption(tmp_path):
     found = collect(tmp_path, "./bin/migrate-docs run", description)
     assert (found.changes, found.unknown) == ([], [])
     assert found.assumed == {"effect of `./bin/migrate-docs run`": "`none`, as declared in tools/ship.yaml:3"}
+
+
+def ship(row):
+    return f'programs: [./bin/ship]\ncommands: {{"*": {row}}}'
+
+
+STAGING = "{effect: deploy, environment: staging}"
+PRODUCTION = "{effect: deploy, environment: production}"
+OPERAND = 'programs: [./bin/ship]\ncommands: {up: {effect: deploy, environment: "{1}"}, status: observe}'
+
+
+@pytest.mark.parametrize(
+    ("arguments", "description"),
+    [
+        ("--env production --dry-run=0", SHIP),
+        ("--env production --dry-run=no", SHIP),
+        ("version", f"programs: [./bin/ship]\ncommands: {{version: {PRODUCTION}}}"),
+        ("--after status up production", OPERAND),
+        ("up --from staging production", OPERAND),
+        ("up --force production web", OPERAND),
+        ("--to ${{ vars.TO }}", ship(f"[{{when: with --to=qa, effect: deploy, environment: qa}}, {PRODUCTION}]")),
+        ("--only=${{ vars.ONLY }}", ship(f"[{{when: with --only, effect: build}}, {PRODUCTION}]")),
+        ("off", ship(f"[{{when: unless 1, effect: observe}}, {PRODUCTION}]")),
+        ("", ship('{when: " ", effect: deploy, environment: production}')),
+    ],
+)
+def test_ambiguous_arguments_do_not_hide_a_deployment(tmp_path, arguments, description):
+    assert collect(tmp_path, f"./bin/ship {arguments}", description).changes == DEPLOYED
+
+
+@pytest.mark.parametrize(
+    ("arguments", "description", "note"),
+    [
+        ("--env production --dry-run", SHIP, "These arguments change nothing"),
+        ("--help production", SHIP, "These arguments change nothing"),
+        ("", ship(STAGING), "Its target is `staging`, not production"),
+        ("${{ vars.ARGUMENTS }}", SHIP.replace("{env}", "{env:qa}"), "Its target is `qa`, not production"),
+        ("--env qa --to production", SHIP, "Its target is `qa`, not production"),
+        ("--env qa", SHIP, ""),
+        ("--env production; ./bin/ship --env production", SHIP, ""),
+    ],
+)
+def test_a_row_that_rules_out_production_is_an_assumption(tmp_path, arguments, description, note):
+    assumed = collect(tmp_path, f"./bin/ship {arguments}", description).assumed
+    assert assumed.get("effect of `./bin/ship`", "").partition(". ")[2] == note
+
+
+@pytest.mark.parametrize("row", ["change", STAGING])
+def test_a_row_does_not_weaken_a_deployment_in_the_catalog(tmp_path, row):
+    assert collect(tmp_path, "./bin/ship", ship(row), script("zappa deploy prod")).unknown == ["zappa deploy prod"]
+
+
+@pytest.mark.parametrize(("end", "waits"), [("", "deployment"), (" || true", "unknown")])
+def test_a_script_that_ignores_the_failure_may_not_wait(tmp_path, end, waits):
+    found = collect(tmp_path, "./bin/ship", ship("{effect: deploy, waits: always}"), script(f"go-live deploy{end}"))
+    assert [each.waits for each in found.job.touches] == [waits]
+
+
+def test_a_migration_runs_at_the_target_of_its_row(tmp_path):
+    description = ship('{effect: change, environment: production, runs: "{1..}"}')
+    found = collect(tmp_path, "./bin/ship 'rails db:migrate' -v", description)
+    assert found.changes == ["migrate rails production", "change ./bin/ship production"]
+
+
+def test_the_most_specific_glob_applies(tmp_path):
+    description = f'actions: {{"other/*": none, "other/ship/*": {ROW}}}'
+    assert collect(tmp_path, [step("other/ship/up@v2", **TARGET)], description).changes == ["deploy own production"]
 
 
 def test_a_harmless_script_can_still_set_outputs(tmp_path):

@@ -74,6 +74,9 @@ def _match_program(program: list[str], tool: UserTool, command: Command, context
         arguments.remove(subcommand)
     own = replace(command, words=[program[0], *arguments], prefix=prefix, is_expanded=False, started_count=0)
     call = match_command(tool, own, context)
+    other = match_command(tool, own, context, frozenset(word for word in arguments if word.startswith("-")))
+    if other.key not in {"", "*"} or other.key == call.key:  # an option that is not in `values` can have a value
+        call = max(call, other, key=Call.rank_risk) if other.operands or other.key != call.key else call
     if not call.rule.is_described or (call.rule.effect not in CHANGES and _may_do_more(call, program)):
         return None
     rule = replace(call.rule, tool=call.rule.tool or " ".join(program))

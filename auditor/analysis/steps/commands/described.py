@@ -24,6 +24,7 @@ _GROUP_OPTIONS = frozenset(
 )
 """Options with a value that can precede the verb of a subcommand."""
 _INFORMATION = (["--version"], ["-h"], ["help"], ["version"])
+_TARGET = ("cluster", "environment", "namespace")
 
 
 def record_command(command: Command, context: JobContext, interpret: Interpret) -> bool:
@@ -46,20 +47,27 @@ def record_command(command: Command, context: JobContext, interpret: Interpret) 
     return True
 
 
-def record_call(call: Call, command: Command, context: JobContext, interpret: Interpret) -> bool:
-    """Record the effect of a row, and the command that it runs. Return False if the effect is unknown."""
-    if "--help" in command.words[1:3] or command.words[1:] in _INFORMATION:
+def record_call(call: Call, command: Command, context: JobContext, interpret: Interpret, shown: int = 0) -> bool:
+    """Record the effect of a row, and the command that it runs. Return False if the effect is unknown. `shown`: the number
+    of migrations that were just recorded for the arguments of the command."""
+    if "--help" in command.words[1:3] or (command.words[1:] in _INFORMATION and call.key != command.words[1]):
         return True
-    words = call.fill_words(call.rule.runs)
+    words, first = call.fill_words(call.rule.runs), len(context.actions.touches) - shown
+    is_script = len(words) == 1 or " " in "".join(words[:1])  # options of the tool can follow a quoted command
     started = nested.unwrap_command(
-        replace(command, is_expanded=False), ["sh", "-c", *words] if len(words) == 1 else words, context
+        replace(command, is_expanded=False), ["sh", "-c", words[0]] if is_script else words, context
     )
     if words and call.rule.effect in {"", "none"}:
         for each in started:
             interpret(each, context)
-    elif words:
+    elif words and not shown:
         record_server_migrations(started, context)
+    touches = context.actions.touches
+    end = len(touches)
     record_effect(call, command, context)
+    if words and call.rule.effect not in {"", "none"} and touches[end:]:  # the migrations run at the target of the row
+        target = {name: value for name in _TARGET if (value := getattr(touches[end], name))}
+        touches[first:end] = [replace(each, **target) for each in touches[first:end]]
     return call.rule.is_described
 
 
@@ -72,7 +80,8 @@ def record_declared(match: Match, step: DeclaredStep, interpret: Interpret) -> N
         if len(words) > 1 and call.rule.effect in {"", "none"}:  # the path of a script selects its description
             interpret(replace(command, words=words), context)
         else:
-            record_call(call, command, context, interpret)
+            shown = [each.verb == "migrate" and each.at == command.at for each in step.list_changes()]
+            record_call(call, command, context, interpret, len(shown) if all(shown) else 0)
 
     is_built_in = (tool := find_tool(command.words)) is not None and tool.is_evaluated
     step.apply([match.call], record, may_add=not is_built_in)

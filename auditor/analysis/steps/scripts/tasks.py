@@ -100,7 +100,7 @@ def _interpret_call(call: Command, started: Sequence[Command], context: JobConte
     def interpret(command: Command) -> None:
         interpreter.interpret(command)
         if command.at != call.at:
-            step.note_position()
+            step.note_position(command)
 
     if (match := find_match(call, context)) is None:
         read(interpreter)

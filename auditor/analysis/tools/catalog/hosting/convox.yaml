@@ -13,7 +13,7 @@ commands:
   apps delete, env set, env unset, restart, scale: change
   exec, run: {effect: change, runs: "{2..}"}
   apps, builds, env, ps, rack, releases, services: {when: unless 1, effect: observe}
-  apps info, env get, logs, releases info: observe
+  apps info, builds info, builds logs, env get, logs, ps info, releases info: observe
   login: none
 actions:
   convox/action-deploy: {runs: "convox deploy --rack={rack} --app={app}", env: {CONVOX_PASSWORD: password}}
@@ -21,6 +21,9 @@ examples:
   CONVOX_PASSWORD=$SHOP_KEY convox -r acme/production deploy -a shop:
     {effect: deploy, cluster: acme/production, name: shop, credentials: SHOP_KEY, builds: true, waits: true}
   "convox run web bin/rails db:migrate -a shop": [{effect: migrate, tool: rails}, {effect: change, tool: convox}]
+  "convox run web 'bin/rails db:migrate' -r staging": [{effect: migrate, cluster: staging}, {effect: change}]
+  convox run web -- bin/cleanup --dry-run: {effect: change}
+  convox ps info web-1 -r production: {effect: observe}
   convox releases -a shop: {effect: observe}
   convox rack params set count=0: {effect: unknown}
 action_examples:

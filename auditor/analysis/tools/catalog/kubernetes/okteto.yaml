@@ -5,6 +5,7 @@ values:
   name: --name
   namespace: -n --namespace $OKTETO_NAMESPACE
   other: --branch --file --label --repository --scope --sourceUrl --timeout --token --var -b -f -r -s -t
+  general: --context --log-level --log-output -c -l
 defaults: {namespace: "{namespace}", name: "{name}", platform: other}
 commands:
   deploy: {effect: deploy, waits: with --wait -w}
@@ -16,7 +17,7 @@ commands:
   context, kubeconfig, validate: none
 examples:
   okteto deploy -n prod --name shop: {effect: deploy, namespace: prod, name: shop, waits: false}
-  okteto deploy -n prod --wait: {effect: deploy, waits: true}
+  okteto --log-level debug deploy -n prod --wait: {effect: deploy, waits: true}
   okteto pipeline deploy -n prod --wait=false: {effect: deploy, waits: false}
   okteto preview deploy pr-1: {effect: deploy, environment: preview, name: pr-1}
   okteto namespace delete prod: {effect: unknown}
