@@ -203,6 +203,7 @@ def test_ambiguous_arguments_do_not_hide_a_deployment(tmp_path, arguments, descr
         ("", ship(STAGING), "Its target is `staging`, not production"),
         ("${{ vars.ARGUMENTS }}", SHIP.replace("{env}", "{env:qa}"), "Its target is `qa`, not production"),
         ("--env qa --to production", SHIP, "Its target is `qa`, not production"),
+        ("--env qa --env ${{ vars.TO }}", SHIP, "Its target is `qa ${{ vars.TO }}`, not production"),
         ("--env qa", SHIP, ""),
         ("--env production; ./bin/ship --env production", SHIP, ""),
     ],

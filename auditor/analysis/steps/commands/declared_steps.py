@@ -121,11 +121,12 @@ def _is_finding(effect: UnknownCommand, calls: Sequence[Call]) -> bool:
 
 
 def _find_assumed_target(calls: Sequence[Call], replaced: Sequence[UnknownCommand]) -> str:
-    """Return a target in another stage if only the rows name it, or if the commands also name production."""
+    """Return a target in another stage if only the rows name it, or if the commands also name an unknown target or
+    production."""
     targets = [target for call in calls for target in call.list_targets()]
     if not any(names_production(each.command) for each in replaced):
         fixed = {target for call in calls for target in replace(call, read=lambda _: "").list_targets()}
-        return next((each for each in targets if each in fixed and names_other_environment(each)), "")
+        return next(filter(names_other_environment, (each for each in targets if each in fixed or " $" in each)), "")
     return "" if any(map(names_production, targets)) else next(filter(names_other_environment, targets), "")
 
 
