@@ -266,6 +266,7 @@ def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope:
             assignments=[f"{name}={value.text}" for name, value in node.job.inputs.items()],
             credentials=set(context.secrets),
             images=[image] if _has_image(node, job) else [],
+            hint=hint,
         )
         job.is_unread_deployment = True
         context.mark_unknown(("digest_checks", "releases", "smokes"), node.problem, at, hint)
