@@ -9,9 +9,8 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
-from auditor.analysis.production import classification as signs
+from auditor.analysis.production import classification, conflicts, options
 from auditor.analysis.production import comparison as compare
-from auditor.analysis.production import conflicts, options
 from auditor.analysis.production.changes import Change, Result, has_declared_targets, has_production_credential
 from auditor.analysis.production.comparison import Repository
 from auditor.analysis.production.pushed_images import PULLED_IMAGE
@@ -127,17 +126,17 @@ _NAMES_AND_ASSUMPTIONS = (
     Rule("other-main-site", "assumed_no", "it names another stage, and production jobs deploy another main site",
          lambda c, _: c.sign == "other" and bool(c.clues.main_site) and not c.declaration and c.word),
     Rule("image-cleanup", "no", "it only deletes images from a registry",
-         lambda c, _: c.sign == "other" and signs.deletes_images(c)),
+         lambda c, _: c.sign == "other" and classification.deletes_images(c)),
     Rule("temporary-cluster", "no", "it changes a cluster that it starts itself",
-         lambda c, _: c.sign == "other" and signs.has_own_cluster(c)),
+         lambda c, _: c.sign == "other" and classification.has_own_cluster(c)),
     Rule("preview", "no", "it deploys the preview of a pull request",
-         lambda c, _: c.sign == "other" and signs.deploys_preview(c)),
+         lambda c, _: c.sign == "other" and classification.deploys_preview(c)),
     Rule("other-stage-word", "no", "the nearest stage word names another stage",
          lambda c, _: c.sign == "other" and c.stage == "other" and c.word),
     Rule("unlisted-target", "no", "its target is under `scope.stage`, or `scope.production` lists only other targets",
-         lambda c, _: c.sign == "other" and (signs.has_listed_stage(c) or signs.has_unlisted_target(c)) and _find_target(c)),
+         lambda c, _: c.sign == "other" and (classification.has_listed_stage(c) or classification.has_unlisted_target(c)) and _find_target(c)),
     Rule("no-access", "no", "the step has no access to another system",
-         lambda c, _: c.sign == "other" and signs.lacks_access(c)),
+         lambda c, _: c.sign == "other" and classification.lacks_access(c)),
     Rule("no-deployment", "no", "the step does other work than a deployment, such as a login or documentation",
          lambda c, _: c.sign == "other"),
     Rule("release-channel", "assumed_no", "it runs for branches such as `beta`, while another job deploys releases",
@@ -177,7 +176,7 @@ _REMAINING = (
          and _find_target(c)),
     Rule("unlikely-commit", "question", "it commits files, and nothing shows that they are deployed to production",
          lambda c, _: bool(c.touch.commits) and c.sign == "unclear" and c.touch.namespace is not None
-         and not (signs.has_target_stage(c) or signs.has_unlisted_target(c)), is_unlikely=True),
+         and not (classification.has_target_stage(c) or classification.has_unlisted_target(c)), is_unlikely=True),
     Rule("same-tool", "no", "the step deploys nothing, and the job already changes production with the same tool",
          compare.repeats_tool),
     Rule("cluster-component", "no", "it changes the namespace of a cluster component, such as `cert-manager`",
@@ -185,7 +184,7 @@ _REMAINING = (
     Rule("unknown-namespace", "question", "the files do not contain its namespace",
          lambda c, _: c.touch.namespace is None),
     Rule("similar-target", "question", "its target resembles production, but `scope` does not list it",
-         lambda c, _: signs.has_unlisted_target(c) and any(map(resembles_production, list_targets(c.touch))) and _find_target(c)),
+         lambda c, _: classification.has_unlisted_target(c) and any(map(resembles_production, list_targets(c.touch))) and _find_target(c)),
     Rule("unclear-change", "question", "a name indicates a stage, but the effect, the access or the triggers do not match",
          lambda c, _: c.sign == "unclear" and c.stage is not None and c.word),
     Rule("unknown-target", "question", "no name shows its target",

@@ -18,19 +18,8 @@ from auditor.readers.shell.simple import SHELLS
 
 CHANGES = frozenset({"change", "deploy", "migrate", "rollback"})
 """The effects that change an external system."""
-_INTERPRETERS = SHELLS | {
-    "bun",
-    "deno",
-    "node",
-    "perl",
-    "php",
-    "powershell",
-    "pwsh",
-    "python",
-    "ruby",
-    "ts-node",
-    "tsx",
-}
+_LANGUAGES = ("bun", "deno", "node", "perl", "php", "powershell", "pwsh", "python", "ruby", "ts-node", "tsx")
+_INTERPRETERS = SHELLS.union(_LANGUAGES)
 _INTERPRETER_WORDS = frozenset({"--", "-B", "-File", "-NoProfile", "-e", "-eu", "-eux", "-ex", "-u", "-x", "run"})
 """Arguments before a script that do not change which code runs."""
 

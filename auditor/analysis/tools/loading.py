@@ -73,7 +73,7 @@ def _complete(row: Rule, defaults: Rule) -> Rule:
 
 
 class _Catalog:
-    """The built-in tools. A description is decoded when it is first used."""
+    """The built-in descriptions, and the name of the file for each program, action and key."""
 
     def __init__(self, documents: Mapping[str, dict[str, Any]]) -> None:
         self.documents = documents
@@ -85,10 +85,6 @@ class _Catalog:
             for action in split_key(key)
         }
         self.keys = {variable: name for name, each in documents.items() for variable in each.get("keys", ())}
-        self.load = functools.cache(self._load)
-
-    def _load(self, name: str) -> Tool:
-        return Tool(name, msgspec.convert(self.documents[name], Description))
 
 
 def list_files() -> list[str]:
@@ -111,15 +107,15 @@ def _load_catalog() -> _Catalog:
     return _Catalog(documents)
 
 
+@functools.cache
 def load_tool(name: str) -> Tool:
-    """Return a built-in tool by the name of its file."""
-    return _load_catalog().load(name)
+    """Return a built-in tool by the name of its file. Its description is decoded when it is first used."""
+    return Tool(name, msgspec.convert(_load_catalog().documents[name], Description))
 
 
 def find_program(program: str) -> Tool | None:
     """Return the built-in tool that lists a program."""
-    catalog = _load_catalog()
-    return catalog.load(catalog.programs[program]) if program in catalog.programs else None
+    return load_tool(name) if (name := _load_catalog().programs.get(program)) else None
 
 
 def require_program(program: str) -> Tool:
@@ -131,21 +127,14 @@ def require_program(program: str) -> Tool:
 
 def find_key(variable: str) -> Tool | None:
     """Return the built-in tool that reads its key from a variable."""
-    catalog = _load_catalog()
-    return catalog.load(catalog.keys[variable]) if variable in catalog.keys else None
+    return load_tool(name) if (name := _load_catalog().keys.get(variable)) else None
 
 
 def find_action(name: str) -> tuple[Tool, str] | None:
     """Return the built-in tool for an action or workflow in lowercase, and the most specific key that matches it."""
-    catalog = _load_catalog()
-    key = next(filter(catalog.actions.__contains__, list_action_keys(name)), None)
-    return None if key is None else (catalog.load(catalog.actions[key]), key)
-
-
-def list_action_keys(name: str) -> list[str]:
-    """Return the keys that can describe an action, the most specific first."""
-    parts = name.split("/")
-    return [name, *("/".join([*parts[:length], "*"]) for length in range(len(parts), 0, -1))]
+    files, parts = _load_catalog().actions, name.split("/")
+    keys = [name, *("/".join([*parts[:length], "*"]) for length in range(len(parts), 0, -1))]
+    return next(((load_tool(files[key]), key) for key in keys if key in files), None)
 
 
 def find_action_row(name: str) -> Rule:

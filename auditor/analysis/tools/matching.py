@@ -23,6 +23,9 @@ from auditor.readers.text.regex import compile_lazily
 _VERSION = compile_lazily(r"[-_]?v?\d[\d.]*$")
 RELEASE_TRACKS = frozenset({"alpha", "beta"})
 _WITHOUT_CHANGE = frozenset({"check", "none", "observe", "scan"})
+Waiting = Literal["", "deployment", "unknown"]
+WAITING: dict[bool | None, Waiting] = {True: "deployment", False: "", None: "unknown"}
+"""Whether the condition `waits` holds -> the value of `Touch.waits`."""
 
 
 class Call(Struct, frozen=True):
@@ -71,10 +74,9 @@ class Call(Struct, frozen=True):
         name = " ".join([command.name, *command.words[1:2]])
         return name if name in self.tool.description.programs else command.name
 
-    def waiting(self) -> Literal["", "deployment", "unknown"]:
+    def waiting(self) -> Waiting:
         """Return what the call waits for, as in `Touch.waits`."""
-        waits = self.holds(self.rule.waits, "never" if self.rule.effect in {"change", "observe"} else "unknown")
-        return "unknown" if waits is None else "deployment" if waits else ""
+        return WAITING[self.holds(self.rule.waits, "never" if self.rule.effect in {"change", "observe"} else "unknown")]
 
 
 def find_tool(words: Sequence[str]) -> Tool | None:

@@ -98,9 +98,9 @@ class Rule(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, omit_d
     env: dict[str, str] = {}
     """Variable of the command in `runs` -> the input of the action with its value."""
     installs: str = ""
-    """Template for the packages or addresses whose code it installs."""
+    """Template for the packages or addresses whose code it installs. Only `auditor explain --command` uses it."""
     stores: str = ""
-    """Template for the addresses to which it writes files."""
+    """Template for the addresses to which it writes files. Only `auditor explain --command` uses it."""
     hook: str = ""
     """Built-in tools only: `MODULE.FUNCTION` that runs first. CONTRIBUTING.md describes when this row still applies."""
     deployment_hook: str = ""

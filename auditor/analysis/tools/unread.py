@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from itertools import pairwise
-from typing import Literal
 
 from msgspec import Struct
 
@@ -13,7 +12,7 @@ from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.tools import templates
 from auditor.analysis.tools.hooks.kubectl.progressive_delivery import may_have_rollouts
 from auditor.analysis.tools.loading import find_action_row, find_program, load_hook
-from auditor.analysis.tools.matching import match_words
+from auditor.analysis.tools.matching import WAITING, Waiting, match_words
 from auditor.analysis.tools.schema import Rule
 from auditor.analysis.vocabulary.purposes import find_action_tool
 from auditor.model.facts.actions import Platform
@@ -47,12 +46,9 @@ class Target(Struct, frozen=True):
     action: bool = False
     """Whether an unknown action that is named after the tool deploys."""
 
-    def waiting(
-        self, words: list[str], inputs: Mapping[str, str] | None = None
-    ) -> Literal["", "deployment", "unknown"]:
+    def waiting(self, words: list[str], inputs: Mapping[str, str] | None = None) -> Waiting:
         """Return what a command with these words, or an action with these inputs, waits for, as in `Touch.waits`."""
-        waits = templates.holds(self.waits or "unknown", words, lambda name: (inputs or {}).get(name, ""))
-        return "unknown" if waits is None else "deployment" if waits else ""
+        return WAITING[templates.holds(self.waits or "unknown", words, lambda name: (inputs or {}).get(name, ""))]
 
 
 class Invocation(Struct, frozen=True):

@@ -19,17 +19,8 @@ from auditor.model.configuration import DeclaredTool
 from auditor.readers.text.decode import Mismatch, decode_node, did_you_mean
 from auditor.readers.text.yaml import Node
 
-BUILT_IN_KEYS = frozenset(
-    {
-        "action_examples",
-        "key_platform",
-        "lists",
-        "plugins",
-        "renamed",
-        "traits",
-        *(name for name in Rule.__struct_fields__ if name.endswith("hook")),
-    },
-)
+_HOOK_KEYS = tuple(name for name in Rule.__struct_fields__ if name.endswith("hook"))
+BUILT_IN_KEYS = frozenset({"action_examples", "key_platform", "lists", "plugins", "renamed", "traits", *_HOOK_KEYS})
 """The keys that only built-in descriptions can have."""
 EFFECTS = tuple(effect for effect in get_args(Effect) if effect not in {"group", "likely_deploy"})
 """The effects that users can declare."""

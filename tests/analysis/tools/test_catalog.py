@@ -35,10 +35,11 @@ def test_the_command_of_an_example_has_exactly_its_effects(tmp_path, command, ex
     ] == expected
 
 
-def test_each_file_program_and_action_has_one_description():
+def test_each_file_program_action_and_key_has_one_description():
     names = Counter(("file", tool.name) for tool in TOOLS)
     names += Counter(("program", name) for tool in TOOLS for name in tool.description.programs)
     names += Counter(("action", name) for tool in TOOLS for name in tool.actions)
+    names += Counter(("key", name) for tool in TOOLS for name in tool.description.keys)
     assert [name for name, count in names.items() if count > 1] == []
 
 
@@ -63,13 +64,14 @@ def test_each_hook_exists():
     assert all(callable(loading.load_hook(name)) for name in names - {""})
 
 
-def test_each_placeholder_of_a_command_has_a_value():
+def test_each_placeholder_and_condition_of_a_command_has_a_value():
     for tool in TOOLS:
         texts = [
             value for rule in list_rules(tool) for value in msgspec.structs.astuple(rule) if isinstance(value, str)
         ]
-        names = {name for text in texts for name in templates.list_names(text) if name[0].isalpha()}
-        assert names <= {*tool.values, "last"}, tool.name
+        tests = [test for rule in list_rules(tool) for test in rule.when.split()[1:]]
+        names = {name for text in texts for name in templates.list_names(text)} | {t.partition("=")[0] for t in tests}
+        assert {name for name in names if name[0].isalpha()} <= {*tool.values, "last"}, tool.name
 
 
 def test_each_tool_that_describes_commands_has_an_example():

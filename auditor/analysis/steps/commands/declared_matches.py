@@ -19,7 +19,7 @@ from auditor.readers.shell.runners import RUNNERS
 from auditor.readers.shell.state import Command
 
 _MAX_CREDENTIALS = 3
-MAX_DEPTH = 5
+_MAX_DEPTH = 5
 """Levels of described commands that run each other."""
 
 
@@ -36,7 +36,7 @@ class Match(Struct, frozen=True):
 
 def find_match(command: Command, context: JobContext) -> Match | None:
     """Return the row for a command, also if a launcher or an interpreter starts it."""
-    if not context.workspace.tools.names or len(context.actions.open_rows) >= MAX_DEPTH:
+    if not context.workspace.tools.names or len(context.actions.open_rows) >= _MAX_DEPTH:
         return None
     for words in _list_started(command.words):
         for program, tool in context.workspace.tools.list_programs(posixpath.basename(words[0])):
