@@ -8,14 +8,14 @@ from __future__ import annotations
 
 import itertools
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
+from typing import Protocol
 
-from auditor.readers.github_expressions import Expression, ExpressionError, evaluate, parse
+from auditor.collectors.github_actions.calls.expand import JobNode
+from auditor.readers.github_expressions import Expression, ExpressionError, Values, evaluate, parse
 from auditor.readers.github_expressions.parse import Access, Call, Logical
+from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
-
-if TYPE_CHECKING:
-    from auditor.collectors.github_actions.values.lookup import Lookup
 
 MAX_ALTERNATIVES = 16
 MAX_LENGTH = 1000
@@ -28,11 +28,29 @@ _KEY = compile_lazily(r"[\w./-]+")
 _PLACEHOLDER = compile_lazily(r"\{\{|\}\}|\{(\d{1,3})\}")
 
 
+class Contexts(Protocol):
+    """The members of `Lookup` that are needed to rewrite an expression."""
+
+    @property
+    def node(self) -> JobNode: ...
+
+    @property
+    def leg(self) -> Mapping[str, Text]: ...
+
+    def __call__(self, path: tuple[str, ...], /) -> Values: ...
+
+    def fill(self, text: str) -> str: ...
+
+    def list_legs(self) -> tuple[dict[str, Text], ...]: ...
+
+    def descend(self, levels: int) -> Contexts: ...
+
+
 class _UnsupportedExpression(Exception):
     """The expression cannot be rewritten."""
 
 
-def rewrite_outputs(body: str, lookup: Lookup) -> str | None:
+def rewrite_outputs(body: str, lookup: Contexts) -> str | None:
     """Return the text that replaces an expression, None if it uses no outputs or cannot be rewritten."""
     if len(body) > MAX_LENGTH or _PLAIN.fullmatch(body) or not _MAY_USE_OUTPUTS.search(body) or "secrets" in body:
         return None
@@ -49,7 +67,7 @@ def rewrite_outputs(body: str, lookup: Lookup) -> str | None:
     return None if any("{" in item or "}" in item for item in operands) else f"${{{{ {' || '.join(operands)} }}}}"
 
 
-def _list_texts(expression: Expression, lookup: Lookup) -> list[str]:
+def _list_texts(expression: Expression, lookup: Contexts) -> list[str]:
     """Return the texts that an expression can have. Raises _UnsupportedExpression."""
     if (texts := evaluate(expression, lookup).texts) is not None:
         candidates = list(texts)
@@ -80,7 +98,7 @@ def _format(template: str, values: list[str]) -> str:
     return _PLACEHOLDER.sub(lambda match: "".join(values[int(match[1]) :][:1]) if match[1] else match[0][0], template)
 
 
-def _list_operands(expression: Logical, lookup: Lookup) -> list[str]:
+def _list_operands(expression: Logical, lookup: Contexts) -> list[str]:
     """Return the texts of `A || B` and `CONDITION && A`, without those that are false."""
     if expression.operator == "&&":
         is_possible = all(evaluate(operand, lookup).can_be(True) for operand in expression.operands)
@@ -94,7 +112,7 @@ def _list_operands(expression: Logical, lookup: Lookup) -> list[str]:
     return texts
 
 
-def _list_members(expression: Access, lookup: Lookup) -> list[str]:
+def _list_members(expression: Access, lookup: Contexts) -> list[str]:
     """Return the references to the members of a context or of a JSON document."""
     paths = [".".join(keys) for keys in _combine([_list_keys(key, lookup) for key in expression.keys])]
     if not isinstance(expression.root, str):
@@ -109,7 +127,7 @@ def _list_members(expression: Access, lookup: Lookup) -> list[str]:
     return texts
 
 
-def _list_keys(key: str | Expression | None, lookup: Lookup) -> list[str]:
+def _list_keys(key: str | Expression | None, lookup: Contexts) -> list[str]:
     """Return the names that a key can have, `*` if they are unknown."""
     names = None if key is None else [key] if isinstance(key, str) else evaluate(key, lookup).texts
     return list(names) if names and all(map(_KEY.fullmatch, names)) else ["*"]
@@ -123,7 +141,7 @@ def _append(reference: str, path: str) -> str:
     return f"${{{{ {match[1]}.{path} }}}}"
 
 
-def _list_matrix_values(path: str, lookup: Lookup) -> list[str]:
+def _list_matrix_values(path: str, lookup: Contexts) -> list[str]:
     """Return the texts of a value of the matrix. Of a computed matrix, only digests are followed to their output,
     because other values must remain recognizable as values of the matrix."""
     matrix = lookup.node.job.matrix
