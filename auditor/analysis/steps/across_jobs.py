@@ -7,7 +7,7 @@ from collections.abc import Collection
 from msgspec.structs import replace
 
 from auditor.analysis.scope.declared import matches_any, on_production
-from auditor.analysis.steps.commands.checks.smoke_targets import check_target
+from auditor.analysis.steps.commands.checks.smoke_targets import explain_wrong_target
 from auditor.analysis.steps.commands.checks.smoke_tests import mark_later_probes
 from auditor.analysis.steps.context import Actions
 from auditor.analysis.vocabulary.stages import OTHER_STAGE_WORDS, names_other_environment
@@ -33,7 +33,7 @@ def add_smoke_tests(actions: Actions, earlier_jobs: Collection[Actions], scope: 
     earlier_deployments = [touch for touches in changes for touch in touches if touch.verb == "deploy"]
     deployed = [*earlier_deployments, *(touch for touch in actions.touches if touch.verb == "deploy")]
     smoke_tests = [
-        check_target(probe, deployed, scope, tunnelled=actions.has_tunnel)
+        replace(probe, elsewhere=explain_wrong_target(probe.host, deployed, scope, tunnelled=actions.has_tunnel))
         for index, probe in enumerate(actions.probes)
         if (earlier_deployments or "deploy" in probe.follows) and actions.probes.index(probe) == index
     ]

@@ -54,9 +54,11 @@ from auditor.readers.shell.state import Command, Script
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.references import is_reference, split_words
 from auditor.readers.text.regex import compile_lazily
+from auditor.words import clip
 
 READABLE = "Make it readable for the user who runs the audit."
 
+_WRITE_VALUE = "Write the value in the pipeline file."
 # Marks an expression that the CI product does not replace.
 UNRESOLVED = "\ue000"
 
@@ -64,21 +66,15 @@ _VARIABLE = compile_lazily(r"\$(?:\{([A-Za-z_][A-Za-z0-9_]*)(?:(?:#[\w.-]+)?\})?
 _NAME = compile_lazily(r"[A-Za-z_][A-Za-z0-9_]*")
 _OUTPUT_OF_JOB = compile_lazily(r"\$\{\{ jobs\.(?:[^\s{}]*/)?")
 _STEP_OF_ACTION = compile_lazily(r"\bsteps\.(?:[\w -]{1,100}/){1,10}(?=[\w-]+\.)")
+CheckKind = Literal["build", "lint", "secrets", "tests", "vulnerabilities"]
 TagKind = Literal["release", "candidate", "commit", "pull_request", "moving", "other"]
 
 
 class UnknownValue(Unreadable):
     """A setting whose value the files do not contain."""
 
-    HINT = "Write the value in the pipeline file."
-
     def __init__(self, setting: str) -> None:
         super().__init__(f"{setting} is set by a value that the file does not contain")
-
-
-def hint_for(trouble: Unreadable) -> str:
-    """Return what the user can do about an unreadable file or an unknown value."""
-    return UnknownValue.HINT if isinstance(trouble, UnknownValue) else READABLE
 
 
 class Reference(Struct, frozen=True):
@@ -622,6 +618,18 @@ class JobContext(Struct, kw_only=True):
         """Mark lists of actions as unknown, usually because a file cannot be read."""
         for name in lists:
             self.actions.unknown_lists.setdefault(name, UnknownList(reason, at, hint))
+
+    def mark_unreadable(self, lists: tuple[str, ...], trouble: Unreadable, at: At) -> None:
+        """Mark lists of actions as unknown because of an unreadable file or an unknown value."""
+        self.mark_unknown(lists, trouble.reason, at, _WRITE_VALUE if isinstance(trouble, UnknownValue) else READABLE)
+
+    def add_check(self, kind: CheckKind, why: str, at: At) -> None:
+        """Record a check. `why`: the reason why it cannot fail the job, "" if it can."""
+        self.actions.checks.append(Check(of=kind, blocks=not why, why=why, at=at))
+
+    def add_unknown_call(self, command: Command) -> None:
+        """Record a command as unknown, with all its arguments."""
+        self.add_unknown_command(clip(" ".join(command.words)), command.at)
 
     def add_unknown_command(self, command: str, at: At, kind: str = "") -> None:
         """Record a command about which nothing is known. `kind`: a noun for its message, such as `action`."""

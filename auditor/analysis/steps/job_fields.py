@@ -113,14 +113,11 @@ def remove_duplicates(actions: Actions) -> None:
         if len(items) > 1:
             kept, by_location = [], dict[At, list[object]]()
             for item in items:
-                if item not in (neighbors := by_location.setdefault(item.at, [])) or _is_wait(item):
+                is_wait = isinstance(item, Touch) and item.verb == "observe" and item.waits
+                if item not in (neighbors := by_location.setdefault(item.at, [])) or is_wait:
                     neighbors.append(item)
                     kept.append(item)
             items[:] = kept
-
-
-def _is_wait(item: object) -> bool:
-    return isinstance(item, Touch) and item.verb == "observe" and bool(item.waits)
 
 
 def job_gap(identity: str, field: str, reason: str, hint: str, at: At) -> Gap:

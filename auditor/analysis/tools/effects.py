@@ -15,7 +15,7 @@ from auditor.analysis.steps.images.images import record_builds
 from auditor.analysis.tools.matching import Call
 from auditor.analysis.vocabulary.secrets import is_for_cloud
 from auditor.analysis.vocabulary.stages import names_other_environment, resembles_production
-from auditor.model.facts.actions import Check, ImageSetting, Platform
+from auditor.model.facts.actions import ImageSetting, Platform
 from auditor.model.place import At
 from auditor.readers.shell.state import Command
 
@@ -60,25 +60,17 @@ def _record_check(call: Call, tool: str, command: Command, context: JobContext) 
     rule, blocks = call.rule, call.holds(call.rule.blocks, "always")
     why = "" if blocks else rule.why or NO_EXIT
     if blocks is None:
-        reason = UnknownValue(f"the exit code of {tool}").reason
-        context.mark_unknown(
-            ("scans", "checks") if rule.effect == "scan" else ("checks",), reason, command.at, UnknownValue.HINT
-        )
+        lists = ("scans", "checks") if rule.effect == "scan" else ("checks",)
+        context.mark_unreadable(lists, UnknownValue(f"the exit code of {tool}"), command.at)
     elif rule.effect == "check":
-        why = why or command.why
-        context.actions.checks.append(Check(of=rule.check or "tests", blocks=not why, why=why, at=command.at))
+        context.add_check(rule.check or "tests", why or command.why, command.at)
     else:
         finds = rule.finds or "vulnerabilities"
+        subject, severities = "image" if rule.images else _SUBJECTS[finds], parse_severities(call.fill(rule.severities))
+        target = image_origin(call.fill(rule.images), context, command.files) if rule.images else NOTHING
+        cause = "exit_code" if why else UNSET
         record_command_scan(
-            command,
-            context,
-            tool,
-            "image" if rule.images else _SUBJECTS[finds],
-            finds,
-            parse_severities(call.fill(rule.severities)),
-            image_origin(call.fill(rule.images), context, command.files) if rule.images else NOTHING,
-            why,
-            cause="exit_code" if why else UNSET,
+            command, context, tool, subject, finds, why, severities=severities, target=target, cause=cause
         )
 
 

@@ -20,9 +20,8 @@ from auditor.collectors.github_actions import KINDS, PRODUCT, Config, known_acti
 from auditor.collectors.github_actions.budget import MAX_OPERATIONS, MAX_TEST_PAIRS, Budget, TooLargeError
 from auditor.collectors.github_actions.calls.declared_actions import translate_actions
 from auditor.collectors.github_actions.calls.other_repositories import OtherRepositories
-from auditor.collectors.github_actions.events.events import Event
+from auditor.collectors.github_actions.events.events import Event, list_tag_patterns
 from auditor.collectors.github_actions.events.pipelines import Pipeline, divide
-from auditor.collectors.github_actions.events.tag_filters import list_tag_patterns
 from auditor.collectors.github_actions.events.upstream_runs import follows_push
 from auditor.collectors.github_actions.jobs.analyzed import AnalyzedJob, Repository
 from auditor.collectors.github_actions.jobs.jobs import analyze_jobs, job_facts

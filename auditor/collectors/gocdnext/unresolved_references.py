@@ -44,7 +44,8 @@ def find_in_pipeline_variables(pipeline: Pipeline, version: Version) -> Iterator
 
 
 def _diagnostic(job: Job, job_text: JobText, reference: Reference, code: str, problem: str) -> Diagnostic:
-    message = f'job "{job.name}": `{_format_reference(reference)}` in `{job_text.key}` {problem}'
+    written = " ".join(reference.raw.split())[:120]
+    message = f'job "{job.name}": `{written}` in `{job_text.key}` {problem}'
     return Diagnostic(code, message, job_text.text.at)
 
 
@@ -56,10 +57,6 @@ def _problem_of_variable(job: Job, pipeline: Pipeline, name: str) -> tuple[str, 
     if name in pipeline.variables or name in job.variables or name in (job.matrix or {}):
         return "variable-of-variable", "refers to a variable instead of a secret in `secrets`, so the job fails"
     return "secret-not-listed", "refers to a secret that is not in `secrets`, so the job fails"
-
-
-def _format_reference(reference: Reference) -> str:
-    return " ".join(reference.raw.split())[:120]
 
 
 def _find_problem(

@@ -123,13 +123,13 @@ def _expand_words(
             last = word.pieces[-1] if texts and word.pieces and texts[-1].endswith(("}", ")")) else None
             if last is not None and last.operator in {"%", "%%"} and last.argument is not None:
                 arguments[-1].removed_suffix = last.argument.raw_text()
-            if arguments and not is_single and (len(texts) != 1 or any(map(_is_list, word.pieces))):
+            if (
+                arguments
+                and not is_single
+                and (len(texts) != 1 or any(each.text == "*" or each.is_list for each in word.pieces))
+            ):
                 arguments[-1].has_certain_count = False
     return list(arguments)
-
-
-def _is_list(piece: Piece) -> bool:
-    return piece.text == "*" or piece.is_list
 
 
 def expand_array(

@@ -55,19 +55,19 @@ class Command(Struct, eq=False):
 
     words: list[str]
     at: At
-    fails: bool
+    fails: bool = True
     """Whether a failure of this command fails the job."""
-    why: str
+    why: str = ""
     """The reason if it does not."""
-    stops: bool
+    stops: bool = False
     """Whether the success of this command fails the job."""
-    conditional: bool
+    conditional: bool = False
     """Whether the command may not run."""
-    variables: Mapping[str, tuple[str, ...]]
+    variables: Mapping[str, tuple[str, ...]] = {}
     """Variables when the command runs, with all possible values."""
-    files: Mapping[str, str]
+    files: Mapping[str, str] = {}
     """Files that the script has written when the command runs, with their text."""
-    prefix: Mapping[str, str]
+    prefix: Mapping[str, str] = {}
     """Variables that are set only for this command (`NAME=value COMMAND`)."""
     stdin: str = ""
     output: str = ""

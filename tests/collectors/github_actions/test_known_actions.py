@@ -17,8 +17,8 @@ from auditor.analysis.tools.matching import Call
 from auditor.analysis.tools.schema import Description, Rule
 from auditor.collectors.github_actions.known_actions import run_action
 from auditor.collectors.github_actions.known_actions.described import record_call
-from auditor.collectors.github_actions.known_actions.notifications import is_notification
 from auditor.collectors.github_actions.known_actions.step import ActionStep, Start
+from auditor.collectors.github_actions.steps.step_notifications import is_notification
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
 from auditor.model.place import At

@@ -16,7 +16,6 @@ from auditor.analysis.tools.effects import record_effect
 from auditor.analysis.tools.loading import Tool, load_hook
 from auditor.analysis.tools.matching import Call, find_tool, match_command
 from auditor.readers.shell.state import Command
-from auditor.words import clip
 
 Interpret = Callable[[Command, JobContext], None]
 _GROUP_OPTIONS = frozenset(
@@ -43,7 +42,7 @@ def record_command(command: Command, context: JobContext, interpret: Interpret) 
             return False
         is_unknown = not record_call(call, command, context, interpret)
     if is_unknown:
-        context.add_unknown_command(clip(" ".join(command.words)), command.at)
+        context.add_unknown_call(command)
     return True
 
 

@@ -9,7 +9,7 @@ from itertools import filterfalse
 
 from msgspec.structs import replace
 
-from auditor.analysis.steps.commands import authorized_requests, described, launchers, local_commands, nested, triggers
+from auditor.analysis.steps.commands import described, launchers, nested, triggers
 from auditor.analysis.steps.commands.checks import checks, polls, smoke_targets, smoke_tests
 from auditor.analysis.steps.commands.checks.run_checks import record_run_check
 from auditor.analysis.steps.commands.declared_matches import find_match
@@ -29,11 +29,13 @@ from auditor.analysis.steps.inputs.verifications import record_image_verificatio
 from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.analysis.steps.scripts import tasks
 from auditor.analysis.tools.hooks import git
-from auditor.analysis.tools.hooks.docker import builders, remote_docker
+from auditor.analysis.tools.hooks.docker import remote_docker
+from auditor.analysis.tools.hooks.docker.images import record_unknown_push
 from auditor.analysis.tools.hooks.scanners import scanning
 from auditor.analysis.tools.hooks.ssh import servers
 from auditor.analysis.tools.loading import has_trait, is_evaluated, load_hook
 from auditor.analysis.tools.matching import find_tool
+from auditor.analysis.tools.unread import find_target
 from auditor.analysis.vocabulary.purposes import is_sentence, names_deployment
 from auditor.analysis.vocabulary.secrets import may_be_deploy_hook
 from auditor.readers.shell import powershell
@@ -46,6 +48,16 @@ from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
 
 _LISTS = WordLists(__file__, "programs.yaml")
+_MANAGES_MACHINE = compile_lazily(
+    r"(?:killall|pkill|pgrep|pidof|openconnect|openfortivpn|openvpn(?!.* --(?:down|route-up|up) )|wg|wg-quick"
+    r"|(?:netbird|tailscale) (?:down|logout|status|up))(?: |$)"
+)
+"""Commands that stop processes or connect to a private network."""
+_READS_OR_CONFIGURES = compile_lazily(
+    r"(?:--help|--version|about|du|help|list|listremotes|ls(?:[dfl]|json)?|obscure|size|version|whoami"
+    r"|config (?:create|dump|file|get|list|paths|show|touch))(?: |$)"
+)
+"""Subcommands of the clients that upload files or source code."""
 
 
 def values_reader(workspace: Workspace) -> Callable[[str], dict[str, str] | None]:
@@ -199,7 +211,7 @@ def _run_dependency_audit(command: Command, context: JobContext) -> bool:
 def _run_other_program(command: Command, context: JobContext) -> None:
     """Record a request, a smoke test, or a program whose effect is unknown."""
     name, text = command.name, clip(" ".join([command.words[0], *filterfalse(is_sentence, command.words[1:])]))
-    if messages.is_deployment_marker(command.words) or local_commands.is_local(command, context):
+    if messages.is_deployment_marker(command.words) or _is_local(command, context):
         return
     if command.is_expanded:
         return
@@ -241,7 +253,7 @@ def _run_other_program(command: Command, context: JobContext) -> None:
     elif name not in HARMLESS or (name in _PACKAGE_MANAGERS and command.words[2:]) or checks.runs_own_program(command):
         installs = "deploy" in text and _INSTALLS_PACKAGES.fullmatch(" ".join(command.words))
         context.add_unknown_command(installs[1] if installs else text, command.at)
-        builders.record_unknown_push(command, context)
+        record_unknown_push(command, context)
         servers.note_recipe(name, command.at, context)
         smoke_tests.record_unread_test(command, context)
 
@@ -266,7 +278,7 @@ def _record_request(command: Command, context: JobContext) -> None:
     is_download = smoke_tests.is_download(command) and (
         command.is_output_installed or not smoke_tests.names_service_test(command, context)
     )
-    if not sends and not is_download and not authorized_requests.record_possible_change(command, context):
+    if not sends and not is_download and not triggers.record_possible_change(command, context):
         smoke_tests.record_request(command, context, smoke_targets.requested_host(command.words))
     if sends and not git.record_api_request(command, context) and not messages.is_message(command.words):
         _record_sent_request(command, text, context)
@@ -277,12 +289,20 @@ def _record_sent_request(command: Command, text: str, context: JobContext) -> No
     secrets = context.secrets_in(" ".join(command.words))
     is_git_host = any(host in text for host in ("api.github.com", "/api/v3/", "gitlab", "/api/v4/", "bitbucket"))
     if is_git_host and ("refs/tags/" in text or "/repository/tags" in text):
-        git.record_creation(command, context, command.name, "tag")
+        git.record_creation(context, command.at, command.name, "tag")
     elif is_git_host and "/releases" in text:
-        git.record_creation(command, context, command.name, "release")
+        git.record_creation(context, command.at, command.name, "release")
     elif is_git_host or not secrets or ("webhook" in text and "deploy" not in text):
         context.add_unknown_effect("the effect of the request with `curl` is unknown", command.at, "curl")
     elif smoke_tests.is_in_test(context) and not names_deployment(text):
         smoke_tests.record_probe(command, context, command.name, calls_service=True, is_possible=True)
     else:
         record_touch(context, command.at, "change", "curl", credentials=secrets)
+
+
+def _is_local(command: Command, context: JobContext) -> bool:
+    """Return whether a command only manages the temporary machine of its job, or reads or configures a client."""
+    words = command.words[1:]
+    if _MANAGES_MACHINE.match(" ".join([command.name, *words])):
+        return context.actions.has_temporary_machine
+    return bool(_READS_OR_CONFIGURES.match(" ".join(words[:2]))) and find_target(command.name, []).platform == "source"

@@ -1,4 +1,4 @@
-"""Record deployments that a platform runs when a job pushes to its Git remote or calls its deploy hook."""
+"""Record the work that a platform starts when a job pushes to its Git remote or calls a URL with a secret."""
 
 from __future__ import annotations
 
@@ -6,12 +6,13 @@ from itertools import pairwise
 from typing import Any
 
 from auditor.analysis.steps.commands.checks import smoke_targets, smoke_tests
-from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.steps.effects import messages
 from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.tools.hooks.ssh import dokku
 from auditor.analysis.vocabulary.purposes import names_deployment, names_other_work, names_start_of_deployment
-from auditor.analysis.vocabulary.secrets import names_chat_service
+from auditor.analysis.vocabulary.secrets import is_confidential, may_deploy_with, names_chat_service
+from auditor.model.place import At
 from auditor.readers.shell.state import Command
 from auditor.readers.text.references import mask_references
 from auditor.readers.text.regex import compile_lazily
@@ -33,6 +34,8 @@ _HOOK_URL = compile_lazily(
 )
 _NO_HOOK = compile_lazily(r"(?i)health|/(?:ping|ready|status|version)\b|github|gitlab|/api/v[34]/|bitbucket")
 _AUTOMATIC = compile_lazily(r"(?i)\bauto(?:matic(?:ally)?)?\b")
+_ADDRESS = compile_lazily(r"(?:https?://)?[^/?]*")
+_GIT_HOST = compile_lazily(r"(?i)github|gitlab|bitbucket")
 
 
 def record_platform_push(command: Command, remote: str, context: JobContext) -> bool:
@@ -61,8 +64,12 @@ def record_hook(command: Command, context: JobContext) -> bool:
     variables = sorted(_STORED_VARIABLE.findall(" ".join(command.words)), key=lambda name: "TOKEN" not in name)
     hooks = hooks or [name for name in variables if _HOOK.search(name) and not names_chat_service(name)]
     if hooks:
-        record_touch(context, command.at, "deploy", command.name, credentials=hooks, unread=True, platform="other")
+        record_hook_request(context, command.at, command.name, hooks)
     return bool(hooks)
+
+
+def record_hook_request(context: JobContext, at: At, tool: str, secrets: list[str], program: str = "") -> None:
+    record_touch(context, at, "deploy", tool, credentials=secrets, unread=True, platform="other", program=program)
 
 
 def find_url_secrets(url: str, context: JobContext) -> list[str]:
@@ -128,3 +135,38 @@ def _starts_deployment(command: Command, context: JobContext) -> bool:
         and all(touch.verb in {"migrate", "observe"} or touch.tool == command.name for touch in touches)
         and not any(names_deployment(effect.command) for effect in actions.unknown_effects)
     )
+
+
+def record_possible_change(request: Command, context: JobContext) -> bool:
+    """Record a request with a secret as a possible change, unless it saves the response. Return False for a request
+    that can be a smoke test. Even without data, a request can change a service, as `GET /reload?key=SECRET` does."""
+    urls = list_urls(request)
+    addresses = {name for url in urls for name in context.secrets_in(_find_address(url))}
+    secrets = [name for name in context.secrets_in(" ".join(request.words)) if name not in addresses]
+    secrets = [name for name in secrets if is_confidential(name) and may_deploy_with(name)]
+    if not secrets or not any(map(_may_start_work, urls)):
+        return False
+    host = smoke_targets.requested_host(request.words)
+    is_local = smoke_targets.is_own_host(host) and not context.actions.has_tunnel
+    if is_local or _GIT_HOST.search(host) or smoke_targets.is_third_party(request.words):
+        return False
+    if messages.is_message(request.words) or smoke_tests.suggests_test(request, urls, context):
+        return False
+    if any(path != "/dev/null" for path in request.writes):  # a download is neither a change nor a smoke test
+        return True
+    record_touch(context, request.at, "change", "curl")  # no credentials: a production secret would make it certain
+    context.actions.clues.setdefault(request.at, Clues()).is_possible = True
+    if request.is_output_tested:
+        smoke_tests.record_probe(request, context, request.name, host=host, is_possible=True)
+    return True
+
+
+def _find_address(url: str) -> str:
+    """Return the part of a URL before its path."""
+    match = _ADDRESS.match(mask_references(url))
+    return url[: match.end()] if match is not None else ""
+
+
+def _may_start_work(url: str) -> bool:
+    """Return whether a URL names more than the start page or the state of a service."""
+    return not smoke_tests.is_health_path(mask_references(url)[len(_find_address(url)) :])

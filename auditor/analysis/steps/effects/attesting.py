@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from pathlib import PurePosixPath
-from typing import Literal
+from typing import Any, Literal
 
 from msgspec import Struct
 
@@ -51,20 +51,21 @@ def predicate_uri(name: str) -> str:
     return COSIGN_TYPES.get(name or "custom", remove_marks(name))
 
 
+def _list_signing_fields(signing: SigningMethod, image: str, trace: Trace) -> dict[str, Any]:
+    """Return the fields that signatures and attestations share."""
+    method = {"tool": signing.tool, "key": signing.key, "secret": signing.secret, "at": signing.at}
+    return {
+        "image": remove_marks(split(image)[0]),
+        "target": trace,
+        "fails": not signing.why,
+        "why": signing.why,
+        **method,
+    }
+
+
 def record_signature(context: JobContext, signing: SigningMethod, image: str, trace: Trace) -> None:
     """Record the signature of an image."""
-    context.actions.signs.append(
-        Sign(
-            tool=signing.tool,
-            image=remove_marks(split(image)[0]),
-            target=trace,
-            key=signing.key,  # type: ignore[arg-type]
-            secret=signing.secret,
-            fails=not signing.why,
-            why=signing.why,
-            at=signing.at,
-        )
-    )
+    context.actions.signs.append(Sign(**_list_signing_fields(signing, image, trace)))
 
 
 def record_attestation(
@@ -81,9 +82,6 @@ def record_attestation(
         content = Predicate(body="other", source=NOTHING, made_by=content.made_by)
     context.actions.attests.append(
         Attest(
-            tool=signing.tool,
-            image=remove_marks(split(image)[0]),
-            target=trace,
             predicate=remove_marks(predicate),
             predicate_type=predicate_type,
             body=content.body,
@@ -92,12 +90,8 @@ def record_attestation(
             omits=content.omits,
             builder=remove_marks(content.builder),
             made_by=content.made_by,
-            key=signing.key,  # type: ignore[arg-type]
-            secret=signing.secret,
-            fails=not signing.why,
-            why=signing.why,
             where=signing.where,
-            at=signing.at,
+            **_list_signing_fields(signing, image, trace),
         )
     )
 

@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps.context import Checkout, Edit, JobContext, remove_marks
 from auditor.analysis.steps.files.manifest_edits import workspace_path
-from auditor.analysis.steps.images.tag_values import list_tag_values
+from auditor.analysis.steps.images.tags import list_tag_values
 from auditor.analysis.vocabulary.purposes import stages_of_name, stages_of_title
 from auditor.analysis.vocabulary.stages import (
     DEVELOPMENT_WORDS,

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from msgspec import UNSET
+from typing import Any
+
 from msgspec.structs import replace
 
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.images.digest_origin import locate_file
-from auditor.model.facts.actions import Check, Scan, ScanCause, Trace
+from auditor.model.facts.actions import Scan
 from auditor.model.place import At
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
@@ -25,55 +26,20 @@ def parse_severities(text: str) -> list[str]:
     return [part.strip().upper() for part in text.split(",") if part.strip()]
 
 
-def record_scan(
-    context: JobContext,
-    tool: str,
-    subject: str,
-    finds: str,
-    severities: list[str],
-    trace: Trace,
-    why: str,
-    at: At,
-    *,
-    ignores_unfixed: bool = False,
-    cause: ScanCause = UNSET,
-) -> None:
-    """Record a scan. `why` is the reason why findings do not fail the job, "" if they do."""
-    context.actions.scans.append(
-        Scan(
-            tool=tool,
-            subject=subject,
-            finds=finds,
-            severities=severities,
-            fails=not why,
-            ignores_unfixed=ignores_unfixed,
-            target=trace,
-            why=why,
-            cause=cause,
-            at=at,
-        )
-    )
-    context.actions.checks.append(Check(of=_CHECKS[finds], blocks=not why, why=why, at=at))  # type: ignore[arg-type]
+def record_scan(context: JobContext, tool: str, subject: str, finds: str, why: str, at: At, **details: Any) -> None:
+    """Record a scan. `why` is the reason why findings do not fail the job, "" if they do. `details`: further fields of
+    `Scan`. By default, all findings count."""
+    details = {"severities": [], "ignores_unfixed": False, **details}
+    scan = Scan(tool=tool, subject=subject, finds=finds, fails=not why, why=why, at=at, **details)
+    context.actions.scans.append(scan)
+    context.add_check(_CHECKS[finds], why, at)  # type: ignore[arg-type]
 
 
 def record_command_scan(
-    command: Command,
-    context: JobContext,
-    tool: str,
-    subject: str,
-    finds: str,
-    severities: list[str],
-    trace: Trace,
-    why: str,
-    *,
-    ignores_unfixed: bool = False,
-    cause: ScanCause = UNSET,
+    command: Command, context: JobContext, tool: str, subject: str, finds: str, why: str, **details: Any
 ) -> None:
     """Record the scan of a command. `why`: the reason why its options ignore findings."""
-    why = why or command.weakness
-    record_scan(
-        context, tool, subject, finds, severities, trace, why, command.at, ignores_unfixed=ignores_unfixed, cause=cause
-    )
+    record_scan(context, tool, subject, finds, why or command.weakness, command.at, **details)
     _mark_reports(command, context)
 
 

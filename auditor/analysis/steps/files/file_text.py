@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Callable
+from contextlib import suppress
 from typing import Any
 
 from auditor.analysis.steps.context import JobContext
@@ -141,7 +142,9 @@ def record_edit(command: Command, context: JobContext) -> bool:
             context.actions.file_writers[path] = command
     if command.name == "sed" and any(word.startswith(("-i", "--in-place")) for word in words[1:]):
         commands, files = _parse_sed(words)
-        for file in _expand_edited(files, command, context):
+        with suppress(Unreadable):  # the command that reads the files has a gap
+            files = [name for word in files for name in _expand(word, command, context)]
+        for file in files:
             _record_edited_text(file, command, context, lambda text: _apply_sed(text, commands, context))
         return True
     if command.name == "yq" and {"-i", "--inplace"} & set(words[1:]):
@@ -150,13 +153,6 @@ def record_edit(command: Command, context: JobContext) -> bool:
             _record_edited_text(file, command, context, lambda text: apply_yq(text, plain[0], command))
         return True
     return False
-
-
-def _expand_edited(words: list[str], command: Command, context: JobContext) -> list[str]:
-    try:
-        return [name for word in words for name in _expand(word, command, context)]
-    except Unreadable:  # the command that reads the files has a gap
-        return words
 
 
 def _record_edited_text(file: str, command: Command, context: JobContext, change: Any) -> None:

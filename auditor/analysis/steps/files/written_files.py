@@ -33,7 +33,11 @@ def interpret_with_files(command: Command, context: JobContext) -> None:
     actions, files = context.actions, context.actions.storage
     sboms, digest_files, setting_count = dict(actions.sboms), actions.digest_files, len(actions.image_settings)
     operands = [word for word in command.words[1:] if not word.startswith("-")] if command.name in _WITH_FILES else []
-    if command.name == "cd" and operands and (files.outside_folder or _is_outside(operands[0])):
+    if (
+        command.name == "cd"
+        and operands
+        and (files.outside_folder or "$" in operands[0] or operands[0].startswith(("/", "~")))
+    ):
         files.outside_folder = locate_file(operands[0], context)
     if command.name in {"docker", "podman"}:
         _note_archives(command, operands, context)
@@ -104,10 +108,6 @@ def _find_piped_file(command: Command, context: JobContext) -> str:
     names = (name for name, content in command.files.items() if content.strip() in {text, command.stdin})
     by_path = {locate_file(name, context): name for name in names}
     return by_path.popitem()[1] if len(by_path) == 1 else ""
-
-
-def _is_outside(folder: str) -> bool:
-    return "$" in folder or folder.startswith(("/", "~"))
 
 
 def _copy_files(source: str, target: str, context: JobContext) -> dict[str, JobFile]:

@@ -7,7 +7,7 @@ from msgspec.structs import replace
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.images import tags
 from auditor.analysis.steps.images.digest_origin import NOTHING, UNNAMED_PUSH, find_built_image, image_origin
-from auditor.analysis.steps.images.tag_values import is_unresolved, list_tag_values
+from auditor.analysis.steps.images.tags import is_unresolved, list_tag_values
 from auditor.model.facts.actions import Build, Check, Publish, Trace
 from auditor.model.place import At
 from auditor.readers.shell.state import Command

@@ -14,7 +14,7 @@ from auditor.analysis.steps.images.digest_access import SCRIPT, may_receive_dige
 from auditor.analysis.steps.images.digest_origin import UNNAMED_PUSH
 from auditor.analysis.steps.images.images import UNNAMED_IMAGE, record_builds
 from auditor.analysis.steps.images.passed_tags import find_option_images, find_passed_tag, list_options
-from auditor.analysis.steps.images.tag_values import list_tag_values
+from auditor.analysis.steps.images.tags import list_tag_values
 from auditor.analysis.steps.scripts.origins import SOUND
 from auditor.analysis.tools.loading import find_action_row, list_words
 from auditor.analysis.vocabulary.secrets import is_for_image_registry

@@ -1,4 +1,4 @@
-"""Determine the type of an image tag, such as a release, a commit or a mutable tag."""
+"""Determine the values that an image tag can have, and its type, such as a release, a commit or a mutable tag."""
 
 from __future__ import annotations
 
@@ -40,6 +40,12 @@ _TAGGED_IMAGE = compile_lazily(r"\w[\w.-]*(?:(?::\d+)?/[\w./-]+)?:[\w.-]+")
 _OUTPUT_OWNER = compile_lazily(r"\b(?:jobs|needs|steps)\.[\w/ -]{1,200}\.outputs\.")
 """The ID of a step or job, such as `get-version`, does not show what its outputs contain."""
 _BRANCHES = compile_lazily(r"BRANCH|REF_NAME|REF_SLUG|_REF$", re.IGNORECASE)
+_MAX_DEPTH = 4
+_DEFAULT = compile_lazily(r"\$\{(\w+):?[-=]([\w.-]+)\}")
+_OF_RUN = compile_lazily(
+    r"(?i)branch|commit|uuid|random|timestamp|(?<![a-z])(?:date(?:time)?|hash|id|now|num|number|ref|sha|slug|time)(?![a-z])"
+)
+"""Words for values that describe a run. They are neither `latest` nor a version."""
 
 
 def tag_kind(tag: str, context: JobContext) -> TagKind:
@@ -186,3 +192,33 @@ def _output_kind(output: Reference, context: JobContext) -> TagKind:
         return kind
     is_version = actions is not None and output.name in actions.versions
     return "release" if is_version or _RELEASES.search(output.name) else "other"
+
+
+def list_tag_values(tag: str, context: JobContext, depth: int = 0) -> tuple[str, ...]:
+    """Return the texts that a tag can have. A reference remains if the files do not show its values."""
+    if depth > _MAX_DEPTH or not is_reference(tag):
+        return (tag,)
+    values = [value for value in _list_direct_values(tag, context) if value]
+    if not values or values == [tag]:
+        return (tag,)
+    found = (list_tag_values(value, context, depth + 1) if value != tag else (tag,) for value in values[:8])
+    return tuple(dict.fromkeys(value for each in found for value in each))
+
+
+def _list_direct_values(tag: str, context: JobContext) -> tuple[str, ...]:
+    if default := _DEFAULT.fullmatch(tag):
+        return context.variables.get(default[1]) or (default[2],)
+    references = context.references(tag)
+    if len(references) != 1 or references[0].text != tag:
+        return ()
+    reference = references[0]
+    if reference.form == "output":
+        job = context.earlier_jobs.get(reference.job)
+        return job.tag_values.get(reference.name, ()) if job is not None else ()
+    return context.variables.get(reference.name, ()) if reference.form == "variable" else context.list_results(tag)
+
+
+def is_unresolved(value: str, context: JobContext) -> bool:
+    """Return whether a value of a tag can be `latest` or a version. A tag with a literal part is neither."""
+    kind = tag_kind(value, context)
+    return kind == "release" or (kind == "other" and is_reference(value) and not _OF_RUN.search(value))

@@ -97,9 +97,10 @@ def run_script(
     )
     state, error = run_once(text, state, needs_all_variables=True, note_work=note_work, may_repeat=may_repeat)
     if isinstance(error, ShellError):
-        _mark_unreadable(context, f"the script cannot be parsed: {error.reason}", locate(error.line))
+        context.actions.unreadable_reason = f"the script cannot be parsed: {error.reason}"
+        context.actions.unreadable_at = locate(error.line)
     elif error is not None:
-        _mark_unreadable(context, error.reason, locate(0))
+        context.actions.unreadable_reason, context.actions.unreadable_at = error.reason, locate(0)
     if error is not None or state.unparsed_task:
         _doubt_arguments(text, state, context)
     context.actions.evaluated_commands = state.steps
@@ -171,10 +172,6 @@ def _interpret_commands(state: State, context: JobContext) -> None:
 def _add_unread(indexes: Iterable[int], state: State, context: JobContext) -> None:
     for message, at, text, is_hidden in map(state.unread.__getitem__, indexes):
         context.add_unknown_effect(message, at, text, "hidden" if is_hidden else "")
-
-
-def _mark_unreadable(context: JobContext, reason: str, at: At) -> None:
-    context.actions.unreadable_reason, context.actions.unreadable_at = reason, at
 
 
 def _doubt_arguments(text: str, state: State, context: JobContext) -> None:

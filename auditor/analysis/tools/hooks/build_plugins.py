@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.images.images import (
     BUILD_TOOLS,
@@ -107,3 +109,14 @@ def _may_sign(context: JobContext) -> bool:
         return any(_SIGNS.search(context.read_text(name, {}) or "") for name in _BUILD_FILES)
     except Unreadable:
         return True
+
+
+def record_local_image(command: Command, context: JobContext) -> bool:
+    """Record a build in a job that has neither a registry nor the credentials for one. Return False for other commands."""
+    actions, text = context.actions, " ".join([*command.words, *command.variables, *context.variables])
+    has_access = actions.logins or context.identity_tokens or context.secrets - {"GITHUB_TOKEN"}
+    is_local = actions.has_temporary_machine and not has_access and not re.search("(?i)container_?re", text)
+    if not (is_local and any(word.endswith(("PublishContainer", "DefaultContainer")) for word in command.words)):
+        return False
+    context.add_unknown_call(command)
+    return True

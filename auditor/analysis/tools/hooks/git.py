@@ -11,6 +11,7 @@ from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.steps.images import tags
 from auditor.analysis.tools.loading import find_options, list_words
 from auditor.model.facts.actions import TagCreation
+from auditor.model.place import At
 from auditor.readers.shell.state import Command
 from auditor.readers.text.references import is_reference, mask_references
 from auditor.readers.text.regex import compile_lazily
@@ -92,7 +93,7 @@ def _push(command: Command, words: list[str], checkout: Checkout, context: JobCo
             for name, revision in context.actions.tag_revisions.items()
             if revision and (following or any(name in spec for spec in specs))
         ]
-        record_creation(command, context, "git", "tag", forced=forced, revision=revisions[0] if revisions else "")
+        record_creation(context, command.at, "git", "tag", forced=forced, revision=revisions[0] if revisions else "")
     has_branch = not are_tags[0] and specs[0] != "tag" if specs else not arguments.is_on("--tags", "--mirror")
     if has_branch:
         _push_branch(command, arguments.positional, checkout, context)
@@ -141,11 +142,10 @@ def _is_tag(spec: str, index: int, specs: list[str], context: JobContext) -> boo
 
 
 def record_creation(
-    command: Command, context: JobContext, tool: str, kind: str, *, forced: bool = False, revision: str | None = ""
+    context: JobContext, at: At, tool: str, kind: str, revision: str | None = "", *, forced: bool = False
 ) -> None:
-    context.actions.tag_creations.append(
-        TagCreation(tool=tool, what=kind, forced=forced, revision=revision, at=command.at)  # type: ignore[arg-type]
-    )
+    creation = TagCreation(tool=tool, what=kind, forced=forced, revision=revision, at=at)  # type: ignore[arg-type]
+    context.actions.tag_creations.append(creation)
 
 
 def normalize_revision(revision: str) -> str:
@@ -167,18 +167,18 @@ def gh(command: Command, context: JobContext) -> None:
         arguments = options.parse(words[2:], find_options("gh", "release"))
         target = arguments.last("--target", "--ref")
         revision = normalize_revision(target) if target or arguments.is_on("--verify-tag") else None
-        record_creation(command, context, command.name, "release", revision=revision)
+        record_creation(context, command.at, command.name, "release", revision=revision)
     elif words[:1] == ["api"]:
         text = " ".join(words)
         writes = not set(list_words("gh", "changing of api")).isdisjoint(words)
         if "/git/refs" in text and "refs/tags/" in text and writes:
-            record_creation(command, context, command.name, "tag", forced="PATCH" in words)
+            record_creation(context, command.at, command.name, "tag", forced="PATCH" in words)
         elif "/releases" in text and writes:
             is_edit = "PATCH" in words and not any(
                 word.startswith(("--input", "draft=", "tag_name=")) for word in words
             )
             if not is_edit and "draft=true" not in words:
-                record_creation(command, context, command.name, "release")
+                record_creation(context, command.at, command.name, "release")
         elif writes:
             context.add_unknown_command(f"{command.name} api", command.at)
     elif words[:2] == ["workflow", "run"]:
@@ -262,4 +262,4 @@ def _record_file_update(command: Command, context: JobContext) -> bool:
 def release_tool(command: Command, context: JobContext) -> None:
     """Record the release that semantic-release, goreleaser or release-it creates."""
     if not {"--dry-run", "--snapshot", "--version", "-v", "check", "build", "healthcheck"} & set(command.words):
-        record_creation(command, context, command.name, "release")
+        record_creation(context, command.at, command.name, "release")

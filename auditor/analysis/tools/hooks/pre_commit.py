@@ -9,7 +9,7 @@ from msgspec.structs import replace
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import launchers
 from auditor.analysis.steps.commands.checks import checks, exit_codes
-from auditor.analysis.steps.context import JobContext, UnknownValue, hint_for
+from auditor.analysis.steps.context import JobContext, UnknownValue
 from auditor.analysis.tools.hooks.scanners import scanning
 from auditor.analysis.tools.hooks.scanners.scan_exclusions import settings_file
 from auditor.analysis.tools.loading import find_options, find_program, load_hook
@@ -53,7 +53,7 @@ def record_hooks(command: Command, context: JobContext) -> None:
         if len(hooks) > MAX_HOOKS:
             raise Unreadable(f"`{command.name}` runs more than {MAX_HOOKS} hooks")
     except Unreadable as trouble:
-        context.mark_unknown(("checks",), trouble.reason, command.at, hint_for(trouble))
+        context.mark_unreadable(("checks",), trouble, command.at)
         return
     has_files = arguments.has("--all-files", "-a", "--last-commit", *_SELECTING) or any(
         "$" in word for word in command.words

@@ -94,11 +94,11 @@ def _record_result(command: Command, credentials: list[str], context: JobContext
         if TOOL in {(touch := actions.touches[index]).tool, touch.program} and touch.verb != "observe":
             actions.touches[index] = replace(touch, tool="ssh", program=TOOL, waits=doubt)
     sent = [probe for probe in actions.probes[int(actions.current[_FIRST_PROBE]) :] if probe.why == SENT]
+    actions.probes += [
+        replace(each, fails=True, why="", possible=each.possible if is_required else True) for each in sent
+    ]
     if is_required:
-        actions.probes += [replace(probe, fails=True, why="") for probe in sent]
         del actions.current[_WAITS]
-    else:
-        actions.probes += [replace(probe, fails=True, why="", possible=True) for probe in sent]
     waits = "" if doubt else waits
     record_touch(context, command.at, "observe", "ssh", credentials=credentials, waits=waits, program=TOOL)
 

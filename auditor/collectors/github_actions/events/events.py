@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from msgspec import Struct
+from msgspec import UNSET, Struct, UnsetType
 from msgspec.structs import replace
 
 from auditor.collectors.github_actions.events.event_types import BRANCH, TAG, find_event_type
@@ -17,6 +17,7 @@ from auditor.collectors.github_actions.parsing.workflow import Trigger, Workflow
 from auditor.model.facts.pipelines import Cause
 from auditor.readers.filter_patterns import list_filter_values, select_names
 from auditor.readers.github_expressions import ANY_TEXT, Values, known
+from auditor.readers.text.regex import compile_lazily
 
 _MAX_CHAIN = 3
 """GitHub starts at most this number of workflows after each other with `workflow_run`."""
@@ -29,6 +30,10 @@ _ONLY_OPEN = frozenset(
 
 Workflows = Mapping[str, Sequence[Workflow]]
 """The workflows of a repository by `name`, which several can share."""
+_ANY_TAG = compile_lazily(r"github\.ref(?:_name)?\s*(?:,|[!=]=)\s*'(?:refs/tags/?|refs/heads/[^']*)'")
+"""A comparison with the same result for every tag."""
+_TAG_NAME = compile_lazily(r"\bref(?:_name)?\b|\bevent\.release\.(?:tag_name|name|target_commitish)\b|\.outputs\.")
+"""Values that can depend on the name of the tag."""
 
 
 class Event(Struct, frozen=True, kw_only=True):
@@ -186,3 +191,14 @@ def _list_origins(workflows: Sequence[Workflow], others: Workflows) -> list[tupl
                 origins.append(("workflow_run" if level else trigger.event, trigger.event.startswith("pull_request")))
         workflows = list(earlier.values())
     return list(dict.fromkeys(origins))
+
+
+def list_tag_patterns(event: Event, workflow: Workflow) -> list[str] | UnsetType:
+    """Return the filter for the tags of an event. UNSET for other events, and if a condition may select among the tags."""
+    if event.cause != "tag":
+        return UNSET
+    conditions = [job.condition for job in workflow.jobs.values()]
+    conditions += [step.condition for job in workflow.jobs.values() for step in job.steps]
+    if any(condition and _TAG_NAME.search(_ANY_TAG.sub("", condition.text)) for condition in conditions):
+        return UNSET
+    return list(event.trigger.tags) or ["**", *(f"!{pattern}" for pattern in event.trigger.tags_ignore)]

@@ -1,4 +1,4 @@
-"""Record what actions fetch: caches, artifacts, files of releases and manifests."""
+"""Determine what actions fetch: caches, artifacts, refs, files of releases and manifests."""
 
 from __future__ import annotations
 
@@ -6,12 +6,15 @@ from auditor.analysis.steps.inputs.fetched import Download, RunArtifact
 from auditor.analysis.steps.inputs.sources import describe_release, name_repository
 from auditor.collectors.github_actions.inputs.caches import list_caches
 from auditor.collectors.github_actions.known_actions.step import ActionStep
+from auditor.collectors.github_actions.parsing.workflow import Step
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.collectors.github_actions.values.references import UPSTREAM_RUN
+from auditor.readers.github_expressions import Prefix
 from auditor.readers.text.regex import compile_lazily
 
 _RELEASE = compile_lazily(r"release-download|download-release|fetch-(?:gh-)?release|release-asset-download")
 _LATEST = frozenset({"", "latest"})
+_INPUT = compile_lazily(r"\binputs\.|\bclient_payload\b")
 
 
 def record_fetched_files(step: ActionStep, lookup: Lookup) -> None:
@@ -51,3 +54,21 @@ def _describe_artifact(step: ActionStep, repository: str) -> RunArtifact:
     searches = step.name.startswith("dawidd6/") or not step.inputs.keys().isdisjoint({"workflow", "branch", "repo"})
     branch = "" if searches_forks(step) or run else step.value("branch") or step.value("commit")
     return RunArtifact(pattern, step.at, run or ("*" if searches else ""), repository, step.value("workflow"), branch)
+
+
+def downloads_into_workspace(step: Step) -> bool:
+    """Return whether a step extracts an artifact of the run that started the workflow over the files of the job. It can
+    replace the scripts and the configuration of later tools."""
+    inputs = {name.lower().replace("_", "-"): text.text.strip() for name, text in step.inputs.items()}
+    is_download = step.uses is not None and "download-artifact" in step.uses.text
+    has_run = "workflow_run.id" in inputs.get("run-id", "")
+    return is_download and has_run and "name" in inputs and inputs.get("path", ".") in {".", "./"}
+
+
+def find_chosen_ref(step: Step, lookup: Lookup) -> str:
+    """Return the ref of a checkout if it is an input that accepts any text, otherwise ""."""
+    ref = next((text for name, text in step.inputs.items() if name.lower() == "ref"), None)
+    if ref is None or not any(isinstance(option, Prefix) for option in lookup.value_of(ref).options):
+        return ""
+    written = lookup.fill(ref.text)
+    return written if _INPUT.search(written) else ""

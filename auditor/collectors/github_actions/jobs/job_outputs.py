@@ -12,8 +12,7 @@ from auditor.analysis.steps.files.storage import Storage
 from auditor.analysis.steps.files.workspace import Workspace
 from auditor.analysis.steps.images.digest_origin import output_origin
 from auditor.analysis.steps.images.implied_images import note_digests
-from auditor.analysis.steps.images.tag_values import list_tag_values
-from auditor.analysis.steps.images.tags import list_tag_kinds
+from auditor.analysis.steps.images.tags import list_tag_kinds, list_tag_values
 from auditor.analysis.steps.scripts import origins
 from auditor.analysis.steps.scripts.origins import Origin
 from auditor.analysis.steps.scripts.scripts import name_output

@@ -29,23 +29,9 @@ from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.model.place import At
 from auditor.readers.text.references import split_words
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.word_lists import WordLists
 
-_TEXT_INPUTS = frozenset(
-    {
-        "body",
-        "channelid",
-        "message",
-        "text",
-        "title",
-        "description",
-        "envs",
-        "exclude",
-        "payload",
-        "user",
-        "username",
-        "remote_user",
-    }
-)
+_TEXT_INPUTS = WordLists(__file__, "job_signs.yaml").words("text_inputs")
 """Inputs of actions whose text does not name a target."""
 _CAUSES = {"deployment": "dispatch", "registry_package": "upstream", "release": "release"}
 """Events that start a release, although their general cause does not show this."""

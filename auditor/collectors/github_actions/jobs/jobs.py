@@ -82,7 +82,7 @@ from auditor.collectors.github_actions.jobs.legs import (
     find_stage_key,
     is_free_text,
 )
-from auditor.collectors.github_actions.jobs.possible_releases import note_unexplained_login
+from auditor.collectors.github_actions.jobs.possible_releases import note_possible_tags, note_unexplained_login
 from auditor.collectors.github_actions.jobs.runners import has_own_runner, list_runners, runs_on_windows
 from auditor.collectors.github_actions.jobs.selected_stages import note_selected_stage
 from auditor.collectors.github_actions.jobs.selections import (
@@ -91,7 +91,6 @@ from auditor.collectors.github_actions.jobs.selections import (
     remove_other_secrets,
 )
 from auditor.collectors.github_actions.jobs.targets import find_target_input, name_target
-from auditor.collectors.github_actions.jobs.unread_tags import note_possible_tags
 from auditor.collectors.github_actions.steps.steps import StepReader
 from auditor.collectors.github_actions.steps.weakening import count_actions
 from auditor.collectors.github_actions.values.conditions import list_side_pushes

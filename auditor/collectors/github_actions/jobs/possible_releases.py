@@ -1,10 +1,11 @@
-"""Find the unread commands and workflows that can publish an image, although no name says so."""
+"""Find the unread commands, actions and workflows that may publish an image, or create a Git tag or a release."""
 
 from __future__ import annotations
 
 from auditor.analysis.production.signs import JobSigns, Question
 from auditor.analysis.steps.images.images import PULLED
 from auditor.analysis.vocabulary.purposes import names_other_work, names_test
+from auditor.analysis.vocabulary.secrets import is_for_git_host
 from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.collectors.github_actions.credentials.permissions import permissions_of
 from auditor.model.record import Remark
@@ -15,6 +16,16 @@ _IMAGES = compile_lazily(r"(?i)image|docker|container")
 _ACTION = compile_lazily(r"\S+@\S+")
 """The name and inputs of an action show whether it pushes an image."""
 _PUBLISHES = compile_lazily(r"(?i)push|publish")
+_USES = compile_lazily(r"[\w.-]+/(?:[\w./-]*/)?([\w.-]+)/?@\S+")
+_CREATES_TAG = compile_lazily(
+    r"(?i)(?:auto(?:matic)?|bump|create|git(?:hub)?|push|release|semantic).?(?:a.)?(?:new.)?(?:release|tag|version)"
+    r"|version.?bump|tag.?(?:and.)?(?:release|version)|release.automation"
+)
+_VERSIONING = compile_lazily(r"(?i)bump|git.?tag|semantic|[-_]and[-_]")
+"""Names that indicate a Git tag even beside another subject."""
+_OTHER_SUBJECT = compile_lazily(
+    r"(?i)(?<![a-z])(?:get|pr|read)(?![a-z])|branch|changelog|comment|docker|draft|image|jira|note|octopus|pull|sentry"
+)
 
 
 def note_unexplained_login(job: JobSigns, node: JobNode) -> None:
@@ -48,3 +59,21 @@ def _may_push(command: str) -> bool:
 def may_publish(name: str) -> bool:
     """Return whether the name of a workflow leaves open that it publishes an image."""
     return bool(_BUILDS.search(name) or _IMAGES.search(name)) or not names_other_work(name)
+
+
+def note_possible_tags(job: JobSigns, node: JobNode) -> None:
+    """Record a gap if an action or workflow is named after creating tags, and can write to the repository. The gap is
+    for one field, so that the controls for images, which read only `tag_creations.what`, keep their results."""
+    context = job.context
+    for effect in context.actions.unknown_effects if job.is_releasing and not context.actions.tag_creations else ():
+        if (uses := _USES.fullmatch(effect.command)) is None:
+            continue
+        names = [uses[1], *job.clues(effect.at).titles[:1]]
+        is_other = any(map(_OTHER_SUBJECT.search, names)) and not _VERSIONING.search(uses[1])
+        if is_other or not any(map(_CREATES_TAG.search, names)):
+            continue
+        has_token = node.job.inherits_secrets or any(node.problem or is_for_git_host(name) for name in context.secrets)
+        if has_token or permissions_of(node).allows_write("contents"):
+            hint = node.hint or "Create the tag with `git tag` or `gh release create`, or add a waiver."
+            reason = f"{effect.message}. It may create a tag"
+            context.mark_unknown(("tag_creations.tool",), reason, effect.at, hint)

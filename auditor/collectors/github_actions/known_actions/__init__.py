@@ -7,11 +7,12 @@ keeps state. A hook receives the `ActionStep`. If it returns False, the command 
 
 from __future__ import annotations
 
+from auditor.analysis.steps.commands.checks.checks import find_action_checks
 from auditor.analysis.tools.loading import find_action, find_action_row, load_hook
 from auditor.analysis.tools.matching import select_row
 from auditor.analysis.tools.schema import Rule
 from auditor.collectors.github_actions.known_actions.described import HOOKS, record_call
-from auditor.collectors.github_actions.known_actions.running import record_named_check, run_possible_commands
+from auditor.collectors.github_actions.known_actions.running import run_possible_commands
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.readers.text.regex import compile_lazily
 
@@ -64,5 +65,6 @@ def run_action(step: ActionStep) -> bool:
     if not (is_unknown or runs_commands) or any(load_hook(name, HOOKS)(step) for name in _RULES_FOR_NAMES):
         return True
     run_possible_commands(step)
-    record_named_check(step)
+    for kind in find_action_checks(step.name):
+        step.record_check(kind)
     return False

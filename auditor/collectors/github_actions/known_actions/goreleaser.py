@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from auditor.analysis.steps import options
 from auditor.analysis.steps.files.workspace import join_path
 from auditor.analysis.steps.images.images import record_build
+from auditor.analysis.tools.loading import find_options, list_words
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
@@ -15,18 +16,8 @@ from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 from auditor.words import clip
 
-_FILES = (
-    ".config/goreleaser.yml",
-    ".config/goreleaser.yaml",
-    ".goreleaser.yml",
-    ".goreleaser.yaml",
-    "goreleaser.yml",
-    "goreleaser.yaml",
-)
-_OPTIONS = frozenset(
-    {"--config", "-f", "--id", "--parallelism", "-p", "--skip", "--timeout"}
-    | {f"--release-{part}{kind}" for part in ("notes", "header", "footer") for kind in ("", "-tmpl")}
-)
+_FILES = list_words("goreleaser", "option_files of release")
+_OPTIONS = find_options("goreleaser", "release")
 _NO_RELEASE = ("--snapshot", "--skip-publish", "--version", "-v", "--help")
 # Section with images -> its name in `--skip`.
 _SECTIONS = {"dockers": "docker", "docker_manifests": "docker", "dockers_v2": "docker", "kos": "ko"}

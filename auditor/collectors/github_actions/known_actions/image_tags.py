@@ -21,16 +21,6 @@ from auditor.readers.text.references import split_words
 from auditor.readers.text.regex import compile_lazily
 
 _TEMPLATE = compile_lazily(r"(?<!\$)\{\{\s*#?/?\s*(\w+)[^{}]*\}\}")
-_PRIORITIES = {
-    "schedule": 1000,
-    "semver": 900,
-    "pep440": 900,
-    "match": 800,
-    "edge": 700,
-    "ref": 600,
-    "raw": 200,
-    "sha": 100,
-}
 _DEFAULT_RULES = ("type=schedule", "type=ref,event=branch", "type=ref,event=tag", "type=ref,event=pr")
 _ALL_STARTS = (Start("push", "refs/heads/"), Start("push", "refs/tags/"), Start("pull_request", "refs/pull/"))
 _DEFAULT_BRANCHES = frozenset({"main", "master", "trunk"})
@@ -84,7 +74,8 @@ def name_images(step: ActionStep) -> None:
     """Add the outputs of `docker/metadata-action`. It builds and pushes nothing."""
     images = [name for line in _lines(step.value("images")) if (name := _parse_image(line))]
     rules = [_parse_rule(line) for line in _lines(step.value("tags")) or _DEFAULT_RULES]
-    rules.sort(key=lambda rule: -_priority(rule))
+    defaults = dict(entry.split("=") for entry in step.rule.lists["priorities"].split())
+    rules.sort(key=lambda rule: -_priority(rule, defaults))
     flavor = _parse_flavor(_lines(step.value("flavor")))
     tag_lists = [_create_tags(rules, flavor, start) for start in step.starts or _ALL_STARTS]
     tags = list(dict.fromkeys(tag for tag_list in tag_lists for tag in tag_list))
@@ -220,9 +211,9 @@ def _parse_rule(line: str) -> Attributes:
     return {"type": "raw"} | _parse_attributes(line)
 
 
-def _priority(rule: Attributes) -> int:
+def _priority(rule: Attributes, defaults: Mapping[str, str]) -> int:
     priority = rule.get("priority", "")
-    return int(priority) if priority.isdecimal() and len(priority) < 10 else _PRIORITIES.get(rule["type"], 0)
+    return int(priority if priority.isdecimal() and len(priority) < 10 else defaults.get(rule["type"], 0))
 
 
 def _parse_flavor(lines: list[str]) -> Flavor:

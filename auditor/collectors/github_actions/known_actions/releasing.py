@@ -6,10 +6,11 @@ from typing import Literal
 
 from auditor.analysis.steps.effects import uploading
 from auditor.analysis.tools.hooks import git
+from auditor.analysis.tools.loading import list_words
 from auditor.analysis.vocabulary.purposes import find_action_tool
 from auditor.collectors.github_actions.known_actions.running import record_scripts
 from auditor.collectors.github_actions.known_actions.step import ActionStep
-from auditor.model.facts.actions import TagCreation, Trace
+from auditor.model.facts.actions import Trace
 from auditor.readers.text.regex import compile_lazily
 
 _PUBLISHES = compile_lazily(r"changeset|publish|release")
@@ -18,31 +19,19 @@ _STORE = compile_lazily(
     r"|testflight(?:-build)?)(?:-publish)?"
 )
 _ONLY_TAGS = compile_lazily(r"(?:\w+ ){0,2}changeset (?:git-)?tag")
-_VERSION_OUTPUTS = (
-    "tag_name",
-    "version",
-    "new_tag",
-    "new_version",
-    "new_release_version",
-    "new_release_git_tag",
-)
-
-
-def _record(step: ActionStep, kind: Literal["tag", "release"], revision: str | None) -> None:
-    creation = TagCreation(tool=step.tool, what=kind, forced=False, revision=revision, at=step.at)
-    step.context.actions.tag_creations.append(creation)
+_VERSION_OUTPUTS = list_words("semantic-release", "version_outputs")
 
 
 def create_release(step: ActionStep) -> None:
     """Record a release on GitHub. If its tag does not exist, GitHub creates it at the target, by default the latest
     commit of the default branch."""
     target = step.first_value("target_commitish", "commit", "commitish")
-    _record(step, "release", git.normalize_revision(target) if target else None)
+    git.record_creation(step.context, step.at, step.tool, "release", git.normalize_revision(target) if target else None)
 
 
 def release_from_commits(step: ActionStep, kind: Literal["tag", "release"] = "release") -> None:
     """Record a release whose version the action determines from the commits."""
-    _record(step, kind, git.normalize_revision(step.value("commit_sha")))
+    git.record_creation(step.context, step.at, step.tool, kind, git.normalize_revision(step.value("commit_sha")))
     for output in _VERSION_OUTPUTS:
         step.outputs[output] = Trace(kind="tag", text=f"${{{output}}}")
 
@@ -74,16 +63,16 @@ def publish_packages(step: ActionStep) -> None:
     if len(actions.uploads) == upload_count and not _ONLY_TAGS.fullmatch(script):
         uploading.record_upload(step.context, "package", step.tool, "", step.input_location("publish-script"))
     if step.may_be_enabled("create-github-releases", default=True):
-        _record(step, "release", "")
+        git.record_creation(step.context, step.at, step.tool, "release", "")
     elif step.may_be_enabled("push-git-tags", default=(step.version or 2) >= 2):
-        _record(step, "tag", "")
+        git.record_creation(step.context, step.at, step.tool, "tag", "")
 
 
 def release_charts(step: ActionStep) -> None:
     """Record `helm/chart-releaser-action`, which creates a release with a tag for each chart with a new version."""
     uploading.record_upload(step.context, "chart", step.tool, "", step.at)
     if not step.is_enabled("skip_upload"):
-        _record(step, "release", "")
+        git.record_creation(step.context, step.at, step.tool, "release", "")
 
 
 def publish_to_named_store(step: ActionStep) -> bool:

@@ -7,10 +7,8 @@ import re
 from msgspec.structs import replace
 
 from auditor.analysis.steps.commands import triggers
-from auditor.analysis.steps.commands.checks.checks import find_action_checks
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.credentials.leaked_secrets import record_arguments
-from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.steps.scripts.scripts import run_script
 from auditor.analysis.tools import templates
 from auditor.analysis.tools.loading import has_trait, is_evaluated
@@ -130,16 +128,7 @@ def call_deploy_hook(step: ActionStep) -> bool:
     keys = "".join(f"/{step.value(name)}" for name in step.inputs if _REQUEST_KEY.search(name))
     secrets = [name for url in urls for name in triggers.find_url_secrets(url + keys, step.context)]
     if secrets:
-        record_touch(
-            step.context,
-            step.at,
-            "deploy",
-            "curl",
-            credentials=secrets,
-            unread=True,
-            platform="other",
-            program=step.name,
-        )
+        triggers.record_hook_request(step.context, step.at, "curl", secrets, program=step.name)
     return bool(secrets)
 
 
@@ -151,12 +140,6 @@ def run_possible_commands(step: ActionStep) -> None:
     if script and not (_NAMES.fullmatch(script.strip()) or "slash-command" in step.name):
         run_script(script, lambda _: at, step.context)
     step.context.actions.unreadable_reason, step.context.actions.unreadable_at = "", None  # the input is no script
-
-
-def record_named_check(step: ActionStep) -> None:
-    """Record the checks that an unknown action is named after."""
-    for kind in find_action_checks(step.name):
-        step.record_check(kind)
 
 
 def run_playbook(step: ActionStep) -> None:

@@ -6,7 +6,6 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps.commands.checks.ineffective_checks import parse_settings
 from auditor.analysis.steps.effects.scanning import record_scan
-from auditor.analysis.steps.images.digest_origin import NOTHING
 from auditor.analysis.tools.loading import load_hook
 from auditor.collectors.github_actions.known_actions.running import build_arguments, record_command, record_scripts
 from auditor.collectors.github_actions.known_actions.step import ActionStep
@@ -80,7 +79,7 @@ def review_dependencies(step: ActionStep) -> None:
     severities = [name.upper().replace("MODERATE", "MEDIUM") for name in names] if level != "low" else []
     why = "`warn-only` ignores findings" if step.may_be_enabled("warn-only") else step.why
     at = step.input_location("warn-only", "fail-on-severity")
-    record_scan(step.context, step.tool, "filesystem", "vulnerabilities", severities, NOTHING, why, at)
+    record_scan(step.context, step.tool, "filesystem", "vulnerabilities", why, at, severities=severities)
 
 
 def _read_review_settings(step: ActionStep) -> dict[str, Text]:

@@ -3,16 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
-from typing import Literal
 
 from msgspec import Struct, field
 
 from auditor.analysis.steps.commands.interpreting import interpret
-from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.context import CheckKind, JobContext
 from auditor.analysis.steps.files.storage import JobFile
 from auditor.analysis.steps.images.digest_origin import locate_file
 from auditor.analysis.tools.schema import Rule
-from auditor.model.facts.actions import Check, Trace
+from auditor.model.facts.actions import Trace
 from auditor.model.place import At
 from auditor.readers.github_expressions import find_expressions
 from auditor.readers.shell.state import Command
@@ -106,22 +105,15 @@ class ActionStep(Struct):
         origin = Trace(kind="build", job=self.context.identity, text=path)
         self.context.actions.storage.by_path[locate_file(path, self.context)] = JobFile(origin=origin)
 
-    def record_check(self, kind: Literal["build", "lint", "secrets", "tests", "vulnerabilities"]) -> None:
+    def record_check(self, kind: CheckKind) -> None:
         """Record a check that fails the step."""
-        self.context.actions.checks.append(Check(of=kind, blocks=not self.why, why=self.why, at=self.at))
+        self.context.add_check(kind, self.why, self.at)
 
     def command(self, words: list[str], *, at: At | None = None, prefix: Mapping[str, str] | None = None) -> Command:
         """Build a command that the action runs."""
+        variables, files = self.context.variables, self.context.actions.files
         return Command(
-            words,
-            at or self.at,
-            fails=not self.why,
-            why=self.why,
-            stops=False,
-            conditional=False,
-            variables=self.context.variables,
-            files=self.context.actions.files,
-            prefix=prefix or {},
+            words, at or self.at, not self.why, self.why, variables=variables, files=files, prefix=prefix or {}
         )
 
     def run(self, words: list[str], *, at: At | None = None, prefix: Mapping[str, str] | None = None) -> None:

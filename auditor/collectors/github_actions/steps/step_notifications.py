@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
 from msgspec import Struct
 
-from auditor.collectors.github_actions.known_actions.notifications import is_notification
+from auditor.analysis.steps.effects.messages import is_message
+from auditor.analysis.tools.loading import find_action_row
 from auditor.collectors.github_actions.parsing.workflow import Step
 from auditor.collectors.github_actions.values.conditions import (
     SUCCEEDED,
@@ -17,9 +18,17 @@ from auditor.collectors.github_actions.values.conditions import (
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.model.facts.actions import Touch
 from auditor.model.facts.pipelines import Notification
+from auditor.model.place import At
+from auditor.readers.shell.run import run
+from auditor.readers.shell.state import State
+from auditor.readers.shell.tree import ShellError
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.located import Text
+from auditor.readers.text.regex import compile_lazily
 
 Counts = tuple[int, int]
 """The numbers of changes and of unknown commands before a step."""
+_CALL = compile_lazily(r"\.(?:createComment|createCommitComment|createReview|issues\.create)\s*\(|hooks\.slack\.com")
 
 
 class StepNotifications(Struct):
@@ -78,3 +87,26 @@ def _reports_own_change(touches: list[Touch], before_action: Counts, before_mess
 def _has_change(touches: list[Touch]) -> bool:
     """Return whether a command changes something or waits for a deployment."""
     return any(touch.verb != "observe" or touch.waits for touch in touches)
+
+
+def is_notification(action: str, inputs: Mapping[str, Text], script: str, env: Mapping[str, Text]) -> bool:
+    """Return whether a step sends a message.
+
+    - `action`: the name of the action in lower case, without the reference; "" for a script.
+    - `inputs`: the inputs of the action, in lower case.
+    - `script`: the shell script of the step.
+    - `env`: the environment variables of the step.
+    """
+    if action:
+        javascript = inputs["script"].text if action == "actions/github-script" and "script" in inputs else ""
+        return "notifies" in find_action_row(action).traits or _CALL.search(javascript) is not None
+    at = At(source="")
+    variables: dict[str, tuple[str, ...]] = {name: (text.text,) for name, text in env.items()}
+    state = State(
+        locate=lambda _: at, find_script=lambda _: None, resolve_expression=lambda text: text, variables=variables
+    )
+    try:
+        run(script, state)
+    except (ShellError, Unreadable):
+        return False
+    return any(is_message([str(word) for word in command.words]) for command in state.commands)

@@ -22,8 +22,7 @@ from auditor.analysis.steps.images.implied_images import (
     may_push_image,
     note_possible_scan,
 )
-from auditor.analysis.steps.images.tag_values import list_tag_values
-from auditor.analysis.steps.images.tags import list_tag_kinds
+from auditor.analysis.steps.images.tags import list_tag_kinds, list_tag_values
 from auditor.analysis.steps.inputs.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.inputs.downloads import finish_downloads
 from auditor.analysis.steps.job_fields import ACTIONS
@@ -37,8 +36,11 @@ from auditor.collectors.github_actions.calls import other_actions
 from auditor.collectors.github_actions.calls.declared_actions import find_declaration
 from auditor.collectors.github_actions.credentials.account_uses import AccountUses
 from auditor.collectors.github_actions.credentials.step_credentials import StepCredentials, count_effects
-from auditor.collectors.github_actions.inputs import request_code
-from auditor.collectors.github_actions.inputs.fetching_actions import record_fetched_files
+from auditor.collectors.github_actions.inputs.fetching_actions import (
+    downloads_into_workspace,
+    find_chosen_ref,
+    record_fetched_files,
+)
 from auditor.collectors.github_actions.inputs.outsider_inputs import OutsiderInputs
 from auditor.collectors.github_actions.inputs.value_inputs import ValueInputs, keep_outputs, step_outputs_key
 from auditor.collectors.github_actions.jobs.images import COMMIT, container_image, referenced_code
@@ -482,7 +484,7 @@ class StepReader(Struct, kw_only=True):
         loaded_secrets.note_action(action.name, self.context)
         if action.name == "actions/checkout":
             self._check_out(step, action, lookup)
-        self.has_upstream_files |= request_code.downloads_into_workspace(step)
+        self.has_upstream_files |= downloads_into_workspace(step)
         if action.name == "actions/github-script" and (code := step.inputs.get("script")) is not None:
             self.values.may_be_replaced |= "exportVariable" in code.text
         unknown_count = len(self.context.actions.unknown_effects)
@@ -571,7 +573,7 @@ class StepReader(Struct, kw_only=True):
     def _check_out(self, step: Step, action: ActionStep, lookup: Lookup) -> None:
         """Record which code `actions/checkout` provides to later steps."""
         if not step.inputs.keys() & {"path", "repository"}:
-            self.chosen_ref = request_code.find_chosen_ref(step, lookup)
+            self.chosen_ref = find_chosen_ref(step, lookup)
         repository, folder = action.value("repository"), action.value("path", ".")
         own_names = {"", lookup.run.repository.lower(), self.context.identity.partition("#")[0].lower()}
         if repository.lower() in own_names or _RUN_REPOSITORY.match(repository):

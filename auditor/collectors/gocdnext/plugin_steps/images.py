@@ -7,7 +7,7 @@ from auditor.analysis.steps.images.digest_origin import NOTHING, image_origin
 from auditor.analysis.steps.images.images import record_build, record_publication
 from auditor.analysis.steps.inputs.sources import list_layer_caches
 from auditor.collectors.gocdnext.plugin_steps.step import Step
-from auditor.model.facts.actions import Check, Trace
+from auditor.model.facts.actions import Trace
 from auditor.readers.text.images import split
 from auditor.readers.text.references import split_words
 
@@ -55,7 +55,7 @@ def build(step: Step) -> None:
         declared=unwritten_alias,
         platforms=platforms,
     )
-    step.context.actions.checks.append(Check(of="build", blocks=True, at=step.at))
+    step.context.add_check("build", "", step.at)
 
 
 def _record_layer_cache(step: Step, image: str) -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from auditor.analysis.tools.hooks import git
 from auditor.collectors.gocdnext.plugin_steps.step import Step
-from auditor.model.facts.actions import DigestCheck, RunCheck, TagCreation, Trace
+from auditor.model.facts.actions import DigestCheck, RunCheck, Trace
 from auditor.model.record import Remark
 from auditor.words import clip
 
@@ -13,16 +13,12 @@ _REQUIRE = "require-digest-match"
 
 def tag(step: Step) -> None:
     revision = git.normalize_revision(step.value("revision"))
-    step.context.actions.tag_creations.append(
-        TagCreation(tool="tag", what="tag", forced=step.is_enabled("force"), revision=revision, at=step.at)
-    )
+    git.record_creation(step.context, step.at, "tag", "tag", revision, forced=step.is_enabled("force"))
 
 
 def release(step: Step) -> None:
     # upstream: klinux/gocdnext plugins/github-release/entrypoint.sh, up to 0.93
-    step.context.actions.tag_creations.append(
-        TagCreation(tool="github-release", what="release", forced=False, revision=None, at=step.at)
-    )
+    git.record_creation(step.context, step.at, "github-release", "release", revision=None)
 
 
 def bump(step: Step) -> None:

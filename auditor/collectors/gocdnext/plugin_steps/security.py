@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from msgspec import UNSET
 
-from auditor.analysis.steps.context import hint_for, remove_marks
+from auditor.analysis.steps.context import remove_marks
 from auditor.analysis.steps.effects import sboms
 from auditor.analysis.steps.effects.attesting import (
     SigningMethod,
@@ -102,18 +102,8 @@ def trivy(step: Step) -> None:
     except Unreadable as error:
         step.context.mark_unknown(("scans", "checks"), error.reason, step.at)
         return
-    record_scan(
-        step.context,
-        "trivy",
-        subject,
-        category,
-        severities,
-        trace,
-        reason,
-        at,
-        ignores_unfixed=step.value("ignore-unfixed") == "true",
-        cause=cause,
-    )
+    details = {"severities": severities, "target": trace, "ignores_unfixed": step.value("ignore-unfixed") == "true"}
+    record_scan(step.context, "trivy", subject, category, reason, at, cause=cause, **details)
 
 
 def gitleaks(step: Step) -> None:
@@ -129,12 +119,10 @@ def gitleaks(step: Step) -> None:
             step.value("config"), step.command([]), step.context, step.value("path")
         )
     except Unreadable as error:
-        step.context.mark_unknown(("scans", "checks"), error.reason, step.at, hint_for(error))
+        step.context.mark_unreadable(("scans", "checks"), error, step.at)
         return
     at = step.input_location("exit-code" if reason else "scan-mode")
-    record_scan(
-        step.context, "gitleaks", "repository", "secrets", [], NOTHING, reason, at, cause=_exit_code_cause(step)
-    )
+    record_scan(step.context, "gitleaks", "repository", "secrets", reason, at, cause=_exit_code_cause(step))
 
 
 def _why_fail_on_ignores(step: Step) -> str:
@@ -159,17 +147,15 @@ def osv(step: Step) -> None:
         step.context.mark_unknown(("scans", "checks"), error.reason, step.at)
         return
     at = step.input_location("dir" if reason == no_sources_reason else "fail-on")
-    record_scan(step.context, "osv-scanner", "filesystem", "vulnerabilities", [], NOTHING, reason, at)
+    record_scan(step.context, "osv-scanner", "filesystem", "vulnerabilities", reason, at)
 
 
 def semgrep(step: Step) -> None:
     reason = _why_fail_on_ignores(step)
-    record_scan(
-        step.context, "semgrep", "filesystem", "vulnerabilities", [], NOTHING, reason, step.input_location("fail-on")
-    )
+    record_scan(step.context, "semgrep", "filesystem", "vulnerabilities", reason, step.input_location("fail-on"))
 
 
 def nuclei(step: Step) -> None:
     reason, cause = _why_exit_code_ignores(step), _exit_code_cause(step)
     severities, at = parse_severities(step.value("fail-on")), step.input_location("exit-code")
-    record_scan(step.context, "nuclei", "filesystem", "vulnerabilities", severities, NOTHING, reason, at, cause=cause)
+    record_scan(step.context, "nuclei", "filesystem", "vulnerabilities", reason, at, severities=severities, cause=cause)

@@ -55,17 +55,7 @@ class Step(Struct):
     def command(self, words: list[str], *, at: At | None = None, prefix: Mapping[str, str] | None = None) -> Command:
         """Build a command that the plugin runs. If it fails, the job fails."""
         environment = {name: values for name, values in self.context.variables.items() if any(values)}
-        return Command(
-            words,
-            at or self.at,
-            fails=True,
-            why="",
-            stops=False,
-            conditional=False,
-            variables=environment,
-            files={},
-            prefix=prefix or {},
-        )
+        return Command(words, at or self.at, variables=environment, prefix=prefix or {})
 
     def split_command(self, *options: str, prefix: Mapping[str, str] | None = None) -> Command:
         """Build the command `PROGRAM OPTIONS... COMMAND`. Like the entry points, it splits `command` at blanks, keeps

@@ -40,11 +40,6 @@ def path_of(*parts: str, **parameters: str | int) -> str:
     return f"{path}?{urlencode(parameters)}" if parameters else path
 
 
-def server_root(url: str) -> str:
-    """Return the URL of a server without the root of its API."""
-    return url.rstrip("/").removesuffix(ROOT)
-
-
 class Responses:
     """Decodes the responses of a server, wherever they come from. All methods raise Missing."""
 
@@ -118,7 +113,7 @@ class Api(Responses):
     """A server, with the token in the environment variable `variable`. "" sends no credentials."""
 
     def __init__(self, url: str, variable: str, context: CollectContext, option: str = "url") -> None:
-        self.url, self.context = server_root(url), context
+        self.url, self.context = url.rstrip("/").removesuffix(ROOT), context
         self.host = urlsplit(self.url).netloc + urlsplit(self.url).path
         self.skew = 0
         """Seconds by which the clock of the server is ahead, according to its last response."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from itertools import pairwise
+from typing import get_args
 
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import launchers
@@ -22,7 +23,6 @@ from auditor.readers.shell.state import Command, State
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
-from auditor.words import clip
 
 _LISTS = WordLists(__file__, "checks.yaml")
 _HARMLESS_BUILDS = _LISTS.words("harmless_build_tools")
@@ -34,12 +34,7 @@ PROGRAMS = LINTERS | TESTERS | _RUNNERS
 _BUILT_IN_TASKS = _LISTS.words("built_in_tasks")
 _TASK_NAME = compile_lazily(r"[\w:./-]{1,60}")
 _FRAMEWORKS = _LISTS.words("frameworks")
-_COMMANDS = {
-    "lint": _LISTS.words("lint_commands"),
-    "tests": _LISTS.words("tests_commands"),
-    "build": _LISTS.words("build_commands"),
-}
-_PHRASES = [(kind, text.split()) for kind, texts in _COMMANDS.items() for text in sorted(texts)]
+_PHRASES = [(kind, text.split()) for kind in get_args(Kind) for text in sorted(_LISTS.words(f"{kind}_commands"))]
 _KIND_OF_COMMAND = {"lint": "lint", "spec": "tests", "test": "tests", "build": "build"}
 _OTHER_BUILDS = frozenset({"compile", "package"})
 UNCOMMITTED = "uncommitted changes"
@@ -125,7 +120,7 @@ def record_check(command: Command, context: JobContext) -> bool:
         for session in (each for each in names if not _DEPLOY_TASK.fullmatch(each) and "deploy" not in words):
             _add_check("lint" if _kinds(session) == ["lint"] or session == "pre-commit" else "tests", command, context)
         if not command.is_expanded and ("deploy" in words or any(map(_DEPLOY_TASK.fullmatch, names))):
-            context.add_unknown_command(clip(" ".join(command.words)), command.at)
+            context.add_unknown_call(command)
         return True
     if name in LINTERS or name in TESTERS:
         if "--version" not in words and words[:1] != ["version"] and (name not in _VERBS or _VERBS[name] & set(words)):
@@ -153,7 +148,7 @@ def record_check(command: Command, context: JobContext) -> bool:
     )
     has_task = has_task or (not kinds and _runs_unread_script(command, context))
     if has_task or (name in {"mvn", "mvnw"} and any(map(_MAVEN_DEPLOYMENT.fullmatch, words))):
-        context.add_unknown_command(clip(" ".join(command.words)), command.at)
+        context.add_unknown_call(command)
     for kind in kinds:
         _add_check(kind, command, context)
     if "lint" not in kinds and {"sonar", "sonarqube"} & {word.rsplit(":", 1)[-1] for word in words}:
@@ -311,7 +306,7 @@ def record_format_comparison(command: Command, context: JobContext) -> None:
         if not is_test or not _may_read_changes(command):
             return
         why = "it does not always run" if command.conditional else ""
-    context.actions.checks.append(Check(of="lint", blocks=not why, why=why, at=command.at))
+    context.add_check("lint", why, command.at)
 
 
 def _may_read_changes(command: Command) -> bool:
@@ -407,8 +402,7 @@ def _add_check(kind: str, command: Command, context: JobContext, *, tool: str = 
         why = why or reason
     why = why or command.weakness  # last, because other branches can make up for it
     context.actions.has_formatted |= command.name == "gofmt"  # scripts also test the output of `gofmt -d`
-    check = Check(of=kind, blocks=not why, why=why, at=command.at)  # type: ignore[arg-type]
-    context.actions.checks.append(check)
+    context.add_check(kind, why, command.at)  # type: ignore[arg-type]
     if kind == "tests":
         smoke_tests.record_probe(command, context, command.name, why)
 

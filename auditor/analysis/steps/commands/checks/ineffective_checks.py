@@ -14,7 +14,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.checks import exit_codes
-from auditor.analysis.steps.context import JobContext, hint_for
+from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools.loading import list_words
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
@@ -69,7 +69,7 @@ def ineffective_reason(kind: str, command: Command, context: JobContext) -> str:
             return reason or _reason_for_golangci(words, command, context)
         return reason or (_reason_in_build_file(name, words, command, context) if kind == "tests" else "")
     except Unreadable as trouble:
-        context.mark_unknown(("checks",), trouble.reason, command.at, hint_for(trouble))
+        context.mark_unreadable(("checks",), trouble, command.at)
         return ""
 
 

@@ -5,11 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from msgspec.structs import replace
-
 from auditor.analysis.scope.declared import matches_any
 from auditor.model.configuration import Scope
-from auditor.model.facts.actions import Smoke, Touch
+from auditor.model.facts.actions import Touch
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
@@ -59,13 +57,8 @@ def opens_tunnel(words: list[str]) -> bool:
     return bool(words) and (words[0].rsplit("/", 1)[-1] in _TUNNELS or "port-forward" in words or "proxy" in words[1:3])
 
 
-def check_target(smoke: Smoke, deployed: list[Touch], scope: Scope, *, tunnelled: bool) -> Smoke:
-    """Set `elsewhere`: the reason why the smoke test does not call the deployed service. It is None if only the host
-    name suggests this."""
-    return replace(smoke, elsewhere=_wrong_target(smoke.host, deployed, scope, tunnelled=tunnelled))
-
-
-def _wrong_target(host: str, deployed: list[Touch], scope: Scope, *, tunnelled: bool) -> str | None:
+def explain_wrong_target(host: str, deployed: list[Touch], scope: Scope, *, tunnelled: bool) -> str | None:
+    """Return why a smoke test does not call the deployed service, None if only the host name suggests this."""
     if _OWN.match(host):
         is_server = any(touch.unread and not touch.credential for touch in deployed)  # the runner deploys to itself
         return "" if tunnelled or is_server else f"{host} is the job itself, not the deployed service"

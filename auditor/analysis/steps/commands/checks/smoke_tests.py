@@ -203,7 +203,7 @@ def record_named_step(effects: list[UnknownCommand], context: JobContext) -> Non
     name = _name_step(context) if effects else ""
     if (_SERVICE_TEST.search(name) or "wait for deployment" in name) and not _AROUND_TESTS.search(name):
         words, at = effects[-1].command.removeprefix("& ").removeprefix(". ").split()[:1], effects[-1].at
-        command = Command(words, at, True, "", stops=False, conditional=False, variables={}, files={}, prefix={})
+        command = Command(words, at)
         record_probe(command, context, command.name, calls_service=True, is_possible=True)
 
 

@@ -1,9 +1,10 @@
-"""Recognize scripts in Python, JavaScript or TypeScript that only apply the pending migrations with a library."""
+"""Recognize code in Python, JavaScript, TypeScript or Elixir that only applies the pending migrations with a library."""
 
 from __future__ import annotations
 
 from auditor.analysis.steps.commands.script_summaries import Summary, read_script
 from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.files.workspace import Workspace
 from auditor.readers.shell.state import Command
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
@@ -23,6 +24,15 @@ _MAY_REMOVE = compile_lazily(
     r"|alter\w*|batch|copyFile\w*|cp(?:Sync)?|delete|f?truncate\w*|file|mark_\w+|migrateTo|prepare|run|table|update\w*"
 )
 _REMOVING_SQL = compile_lazily(r"(?i)\b(?:alter|delete\s+from|drop|truncate|update)\s|\.sql$|^downgrade$")
+_MAX_SIZE = 16384
+_CALL = compile_lazily(r"([A-Z][\w.]*)\.(\w+)(?:\(\))?")
+_ELIXIR_FUNCTION = compile_lazily(r"(?m)^[ \t]*defp? (\w+)")
+_ELIXIR_COMMENT = compile_lazily(r'(?ms)^[ \t]*#(?!\{)[^\n]*|@(?:module)?doc """.*?"""')
+_WORD = compile_lazily(r"\w+")
+_HIDES_CALLS = compile_lazily(r"(?m)^[ \t]*(?:defdelegate|defmacrop?|import|use)\b|\b(?:apply|spawn\w*)\b")
+_ECTO_FORWARD = compile_lazily(r"Ecto\.Migrator\.run\([&\w.]+,(?: \w+,)? :up,")
+_ELIXIR_NEUTRAL = compile_lazily(r"(?<![\w.])(?:(?:Application|Enum|IO|Logger)\.\w+|Ecto\.Migrator\.with_repo)")
+_OTHER_CALL = compile_lazily(r"\.[a-z_(]")
 
 
 def only_migrates_forward(path: str, command: Command, context: JobContext) -> bool:
@@ -48,4 +58,28 @@ def _removes_nothing(file: Summary) -> bool:
         _KNOWN_PACKAGES.union(_FORWARD_CALLS).issuperset(file.imports)
         and not any(map(_MAY_REMOVE.fullmatch, file.calls | file.renamed))
         and not any(map(_REMOVING_SQL.search, file.texts))
+    )
+
+
+def is_forward_release_call(expression: str, workspace: Workspace) -> bool:
+    """Return whether a call such as `Shop.Release.migrate` migrates up, and calls no other module of the application.
+    Raises Unreadable."""
+    if (call := _CALL.fullmatch(expression)) is None:
+        return False
+    file = f"/{call[1].rpartition('.')[2].lower()}.ex"
+    texts = (workspace.text(path, {}) or "" for path in workspace.all_files() if path.replace("_", "").endswith(file))
+    modules = [text for text in texts if f"defmodule {call[1]} do" in text]
+    if (
+        len(modules) != 1
+        or len(modules[0]) > _MAX_SIZE
+        or _HIDES_CALLS.search(text := _ELIXIR_COMMENT.sub("", modules[0]))
+    ):
+        return False
+    parts, reached, code = _ELIXIR_FUNCTION.split(text), [call[2]], ""
+    for function in reached:
+        body = "".join(each for name, each in zip(parts[1::2], parts[2::2], strict=True) if name == function)
+        reached += sorted(set(_WORD.findall(body)).intersection(parts[1::2]).difference(reached))
+        code += body
+    return bool(_ECTO_FORWARD.search(code)) and not _OTHER_CALL.search(
+        _ELIXIR_NEUTRAL.sub("", _ECTO_FORWARD.sub("", code))
     )

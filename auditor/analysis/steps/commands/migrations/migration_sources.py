@@ -10,8 +10,11 @@ from collections.abc import Iterable
 from msgspec.structs import replace
 
 from auditor.analysis.steps.commands import launchers, nested
-from auditor.analysis.steps.commands.migrations import elixir_releases, migration_names, migrations
-from auditor.analysis.steps.commands.migrations.migration_libraries import only_migrates_forward
+from auditor.analysis.steps.commands.migrations import migration_names, migrations
+from auditor.analysis.steps.commands.migrations.migration_libraries import (
+    is_forward_release_call,
+    only_migrates_forward,
+)
 from auditor.analysis.steps.context import Actions, JobContext
 from auditor.analysis.steps.scripts import tasks
 from auditor.readers.shell.state import Command, Script
@@ -153,7 +156,7 @@ class _Sources:
             found_path = self._find_source(path, folder)
             return ["up" if found_path and only_migrates_forward(found_path, command, self._context) else None]
         if command.words[1:-1] == ["eval"]:
-            return ["up" if elixir_releases.only_migrates_forward(command.words[2], self._context.workspace) else None]
+            return ["up" if is_forward_release_call(command.words[2], self._context.workspace) else None]
         if command.name in _NEUTRAL or command.words[:2] == ["command", "-v"]:
             return []
         if self._folder and "/" not in command.words[0] and self._find([command.name]).startswith(f"{self._folder}/"):

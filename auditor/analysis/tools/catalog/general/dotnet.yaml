@@ -3,4 +3,4 @@ programs: [dotnet]
 lists:
   checking_options of format: --verify-no-changes --check
   options of ef: --configuration --context --framework --output --project --runtime --startup-project -c -o -p -s
-defaults: {hook: dotnet.record_local_image}
+defaults: {hook: build_plugins.record_local_image}

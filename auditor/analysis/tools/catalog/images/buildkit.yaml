@@ -1,6 +1,6 @@
 # BuildKit and Depot, which have the options of `docker buildx`
 programs: [buildctl, buildctl-daemonless.sh, depot]
-hook: docker.builders.build_like_docker
+hook: docker.images.build_like_docker
 actions:
   depot/build-push-action: {hook: building.build_and_push}
   depot/bake-action: {hook: building.bake}

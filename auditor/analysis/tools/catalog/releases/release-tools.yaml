@@ -1,6 +1,14 @@
 # Tools that determine a version and create its release
 programs: [goreleaser, release-it, release-please, semantic-release, standard-version]
 hook: git.release_tool
+lists:
+  version_outputs: tag_name version new_tag new_version new_release_version new_release_git_tag
+  # `goreleaser release`
+  option_files of release: >-
+    .config/goreleaser.yml .config/goreleaser.yaml .goreleaser.yml .goreleaser.yaml goreleaser.yml goreleaser.yaml
+  options of release: >-
+    --config -f --id --parallelism -p --skip --timeout --release-notes --release-notes-tmpl --release-header
+    --release-header-tmpl --release-footer --release-footer-tmpl
 actions:
   goreleaser/goreleaser-action: {hook: goreleaser.run_goreleaser, folder: workdir, disabled_by: install-only=true}
   googleapis/release-please-action, google-github-actions/release-please-action:

@@ -27,11 +27,12 @@ def record_build(command: Command, context: JobContext) -> bool:
     if "--build-only" in command.words:
         record_fly_checks(command, context)
     configured_migrations.record_build_migrations(command, context)
+    apps = _APP.findall(_read_settings(arguments, context)) if not arguments.last("--app", "-a") else []
     if not arguments.is_on("--build-only"):
         if not arguments.has("--app", "-a"):
-            context.actions.clues.setdefault(command.at, Clues()).settings += _read_apps(arguments, context)
+            context.actions.clues.setdefault(command.at, Clues()).settings += apps
         return False
-    app = arguments.last("--app", "-a") or "".join(_read_apps(arguments, context)[:1]) or "${FLY_APP}"
+    app = arguments.last("--app", "-a") or "".join(apps[:1]) or "${FLY_APP}"
     tag = arguments.last("--image-label") or "deployment-${ID}"
     record_builds(command, [f"registry.fly.io/{app}:{tag}"], context, pushes=arguments.is_on("--push"))
     return True
@@ -42,10 +43,6 @@ def builds_image(deployment: Invocation, context: JobContext) -> bool:
     if deployment.verb not in {"deploy", "launch"} or deployment.arguments.has("--build-only", "--image", "-i"):
         return False
     return not _IMAGE.search(_read_settings(deployment.arguments, context))
-
-
-def _read_apps(arguments: options.Options, context: JobContext) -> list[str]:
-    return _APP.findall(_read_settings(arguments, context))
 
 
 def _read_settings(arguments: options.Options, context: JobContext) -> str:

@@ -14,7 +14,6 @@ from auditor.analysis.tools.hooks.clouds.client import list_operands
 from auditor.analysis.tools.hooks.ssh import server_files
 from auditor.analysis.tools.hooks.ssh.remote import ssh
 from auditor.readers.shell.state import Command
-from auditor.words import clip
 
 
 def record_build(command: Command, context: JobContext) -> bool:
@@ -26,7 +25,7 @@ def record_build(command: Command, context: JobContext) -> bool:
         record_builds(command, images, context, pushes=not arguments.has("--no-push"))
         return True
     if not command.started_count:
-        context.add_unknown_command(clip(" ".join(command.words)), command.at)
+        context.add_unknown_call(command)
     touches = context.actions.touches
     is_explained = context.actions.publishes or (touches and not any(touch.images for touch in touches))
     if not (command.is_expanded or (command.started_count and is_explained)):

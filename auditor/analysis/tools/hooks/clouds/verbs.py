@@ -55,7 +55,7 @@ def record_unknown_verb(command: Command, words: list[str], context: JobContext)
     """Record a command without a known verb as unknown, unless it only prepares."""
     subcommand = " ".join([*words[:1], *(word for word in words[1:2] if "$" not in word)])
     if words and not _PREPARATION.search(subcommand):
-        context.add_unknown_command(clip(" ".join(command.words)), command.at)
+        context.add_unknown_call(command)
 
 
 def record_variable_command(command: Command, words: list[str], context: JobContext) -> str:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.nested import skip_options
 from auditor.analysis.steps.context import JobContext
@@ -28,6 +30,7 @@ from auditor.readers.text.images import split
 _BUILD = require_program("docker").options
 _COPY = require_program("crane").options
 _STARTS = frozenset({"create", "deploy", "scale", "up", "update"})
+_BUILDERS = frozenset({"chartpress", "devcontainer", "earthly", "jupyter-repo2docker", "repo2docker"})
 
 
 def docker(command: Command, context: JobContext, run_tool: RunTool | None = None) -> None:
@@ -201,3 +204,27 @@ def ko(command: Command, context: JobContext) -> None:
         record_builds(command, [f"{name}:{tag}" for tag in tags], context, pushes=not is_local)
     if arguments.verb == "apply":
         context.add_unknown_command("ko apply", command.at)
+
+
+def build_like_docker(command: Command, context: JobContext) -> None:
+    """Record `depot build` and `buildctl build`, which name and push images with the options of `docker buildx`."""
+    verb = next((word for word in command.words[1:] if word in {"bake", "build"}), "")
+    if verb:
+        words = ["docker", "buildx", *command.words[command.words.index(verb) :]]
+        docker(replace(command, words=words), context)
+    else:
+        context.add_unknown_call(command)
+
+
+def record_unknown_push(command: Command, context: JobContext) -> None:
+    """Record the image of a builder with `--push` after a login at a registry. Other programs may push to Git instead."""
+    if command.name == "docker-compose" and not {"push", "--push"}.isdisjoint(command.words):
+        docker(replace(command, words=["docker", "compose", *command.words[1:]]), context)
+        return
+    has_login = any(login.target == "registry" for login in context.actions.logins)
+    if has_login and "--push" in command.words and "--dry-run" not in command.words and not context.actions.builds:
+        if command.name not in _BUILDERS:
+            context.actions.possible_pushes.append(command.at)
+            return
+        has_commit = command.name == "chartpress" and not any(word.startswith("--tag") for word in command.words)
+        record_builds(command, [UNNAMED_IMAGE + ":{{sha}}"] if has_commit else [], context, pushes=True)

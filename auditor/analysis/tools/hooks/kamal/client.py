@@ -1,10 +1,12 @@
-"""Record the commands of Kamal, and the image that it builds and deploys."""
+"""Record the commands of Kamal, the image that it builds and deploys, and the migrations in its hooks."""
 
 from __future__ import annotations
 
 from msgspec.structs import replace
 
 from auditor.analysis.steps import options
+from auditor.analysis.steps.commands import nested
+from auditor.analysis.steps.commands.migrations import indirect_migrations, migrations
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.images.images import (
     SKIPPED_PUSH,
@@ -13,12 +15,17 @@ from auditor.analysis.steps.images.images import (
 )
 from auditor.analysis.tools.effects import Deployment
 from auditor.analysis.tools.hooks.clouds import client
-from auditor.analysis.tools.hooks.kamal import kamal_hooks, kamal_settings
+from auditor.analysis.tools.hooks.kamal import kamal_settings
 from auditor.model.facts.actions import ImageSetting, Trace
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
 
 _DEPLOYS = frozenset({"deploy", "redeploy", "setup"})
+_BEFORE = ("pre-connect", "pre-build", "pre-deploy", "pre-app-boot")
+_AFTER = ("post-app-boot", "post-deploy")
+_OTHER_LANGUAGE = compile_lazily(r"#!(?!.*\b(?:ba|da|z)?sh\b)")
+_MIGRATES = compile_lazily(r"(?im)^(?![ \t]*(?:echo|printf?|puts)\b)[^#\n]*(?:migrat|db:)")
 
 
 def record_command(command: Command, context: JobContext) -> None:
@@ -26,10 +33,10 @@ def record_command(command: Command, context: JobContext) -> None:
     arguments = options.parse(command.words[1:], kamal_settings.OPTIONS)
     has_hooks = arguments.verb in _DEPLOYS and not arguments.is_on("--skip-hooks", "-H")
     if has_hooks:
-        kamal_hooks.record_hooks(kamal_hooks.BEFORE, command, context)
+        _record_hooks(_BEFORE, command, context)
     client.record_command(command, context)
     if has_hooks:
-        kamal_hooks.record_hooks(kamal_hooks.AFTER, command, context)
+        _record_hooks(_AFTER, command, context)
 
 
 def record_push(command: Command, context: JobContext) -> bool:
@@ -64,3 +71,20 @@ def add_image(deployment: Deployment, command: Command, context: JobContext) -> 
     trace = Trace(kind="tag", text=options.parse(command.words[1:], kamal_settings.OPTIONS).last("--version")[:300])
     image = ImageSetting(key="--version" if trace.text else "kamal deploy", form="tag", trace=trace, at=command.at)
     deployment.images = deployment.images or [image]
+
+
+def _record_hooks(names: tuple[str, ...], command: Command, context: JobContext) -> None:
+    """Record the migrations of hooks."""
+    try:
+        folder = kamal_settings.read_settings(command, context).hooks or ".kamal/hooks"
+        texts = [context.read_text(f"{folder}/{name}", {}) for name in names]
+    except Unreadable as trouble:
+        context.mark_unknown(("touches",), trouble.reason, command.at)
+        return
+    for text in filter(None, texts):
+        count = len(context.actions.touches)
+        if _OTHER_LANGUAGE.match(text) is None:
+            commands = nested.evaluate_script(command, text, context)
+            indirect_migrations.record_server_migrations(commands, context)
+        if len(context.actions.touches) == count and _MIGRATES.search(text):
+            migrations.record_change("kamal", command, context, "", None)

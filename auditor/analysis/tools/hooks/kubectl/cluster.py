@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from itertools import pairwise
-from typing import Any
+from typing import Any, NamedTuple
 
 from msgspec import UNSET
 from msgspec.structs import replace
@@ -26,7 +26,6 @@ from auditor.analysis.steps.inputs import remote_manifests
 from auditor.analysis.steps.options import Options
 from auditor.analysis.tools.hooks.kubectl import kube_contexts, migration_jobs
 from auditor.analysis.tools.hooks.kubectl.cluster_options import ALIASES, CONNECTION, HELM
-from auditor.analysis.tools.hooks.kubectl.generated_manifests import find_generator
 from auditor.analysis.tools.hooks.kubectl.progressive_delivery import may_have_rollouts
 from auditor.analysis.tools.loading import find_options, require_program
 from auditor.analysis.tools.matching import match_words
@@ -39,7 +38,6 @@ from auditor.readers.text.images import split
 from auditor.readers.text.references import mask_references, split_words
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
-from auditor.words import clip
 
 _LISTS = WordLists(__file__, "cluster.yaml")
 
@@ -84,7 +82,7 @@ def _find_effect(program: str, verb: str, command: Command, context: JobContext)
     may_be_value = "$" in verb or any(one.startswith("-") and two == verb for one, two in pairwise(command.words))
     verbs = command.words if may_be_value and effects.keys().isdisjoint(command.words) else [verb]
     if verb and verb not in effects and _READING_VERBS.isdisjoint(verbs):
-        context.add_unknown_command(clip(" ".join(command.words)), command.at)
+        context.add_unknown_call(command)
     return effects.get(verb, "observe")
 
 
@@ -183,7 +181,7 @@ def _apply_generated(
 ) -> tuple[str, list[ImageSetting]] | None:
     """Return effect and images of manifests that another kubectl command prints, None if they are unknown. The
     namespace of that command is added to `arguments`, because the manifests contain it."""
-    generator = find_generator(arguments, command)
+    generator = _find_generator(arguments, command)
     if generator is None:
         return None
     source = options.parse(generator.words, _KUBECTL, aliases=ALIASES)
@@ -356,3 +354,25 @@ def _helmfile_waiting(arguments: Options, context: JobContext) -> str:
     if may_have_rollouts(context.workspace):
         return ""
     return "deployment" if arguments.is_on("--wait") else "unknown"
+
+
+class _Generator(NamedTuple):
+    """A kubectl command whose output is applied: `kubectl create ... --dry-run=client -o yaml | kubectl apply -f -`."""
+
+    words: list[str]
+    """Its arguments."""
+    edits: list[str]
+    """The words of the commands through which the output is piped."""
+
+
+def _find_generator(arguments: Options, command: Command) -> _Generator | None:
+    """Return the kubectl command that wrote the only applied file or the standard input, None if there is none."""
+    names = arguments.all("-f", "--filename")
+    if len(names) != 1:
+        return None
+    text = (command.stdin if names[0] == "-" else command.files.get(names[0], "")).strip()
+    if not text.startswith(("$(kubectl ", "$(oc ")) or not text.endswith(")") or "\n$(" in text:
+        return None
+    words = [word.strip("'\"") for word in split_words(text[2:-1])]
+    end = words.index("|") if "|" in words else len(words)
+    return _Generator(words[1:end], words[end:])

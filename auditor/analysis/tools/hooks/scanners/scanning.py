@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.checks import exit_codes
-from auditor.analysis.steps.context import JobContext, UnknownValue, hint_for
+from auditor.analysis.steps.context import JobContext, UnknownValue
 from auditor.analysis.steps.effects.sboms import parse_format
 from auditor.analysis.steps.effects.scanning import NO_EXIT, parse_severities, record_command_scan
 from auditor.analysis.steps.images.digest_origin import NOTHING, image_origin, locate_file
@@ -18,7 +18,7 @@ from auditor.analysis.tools.hooks.scanners import scan_exclusions
 from auditor.analysis.tools.hooks.scanners.scan_exclusions import TRIVY_SETTINGS, Settings, settings_file
 from auditor.analysis.tools.loading import find_options
 from auditor.analysis.tools.matching import match_words, require_tool
-from auditor.model.facts.actions import Check, ScanCause
+from auditor.model.facts.actions import ScanCause
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.word_lists import WordLists
@@ -29,12 +29,7 @@ _OTHERS = _LISTS.words("other_scanner_options")
 _SECRETS = _LISTS.words("secret_scanner_options")
 
 _TRIVY_SUBJECTS = _LISTS.mapping("trivy_subjects")
-_TRIVY_SCANNERS = {
-    "vuln": "vulnerabilities",
-    "secret": "secrets",
-    "misconfig": "misconfigurations",
-    "config": "misconfigurations",
-}
+_TRIVY_SCANNERS = _LISTS.mapping("trivy_scanners")
 _ORDER = ("negligible", "low", "medium", "high", "critical")
 _SECRET_RULES = frozenset({"p/gitleaks", "p/secrets", "r/generic.secrets"})
 
@@ -72,9 +67,7 @@ def trivy(command: Command, context: JobContext) -> None:
     scanners = (settings.value("scanners") or ("misconfig" if subject == "configuration" else "vuln")).split(",")
     exit_code, severities = settings.value("exit-code"), parse_severities(settings.value("severity"))
     if "$" in exit_code:
-        context.mark_unknown(
-            ("scans", "checks"), UnknownValue("the exit code of trivy").reason, command.at, UnknownValue.HINT
-        )
+        context.mark_unreadable(("scans", "checks"), UnknownValue("the exit code of trivy"), command.at)
         return
     exit_code_reason = (
         NO_EXIT if not exit_code else "the exit code for findings is 0" if exit_code.strip("0") == "" else ""
@@ -87,14 +80,14 @@ def trivy(command: Command, context: JobContext) -> None:
         unfixed = settings.value("ignore-unfixed").lower() in {"true", "1"} and finds == "vulnerabilities"
         reason = exit_code_reason or (exclusion if finds == "vulnerabilities" else "")
         cause = "exit_code" if exit_code_reason else scan_exclusions.trivy_cause(settings) if reason else UNSET
-        record(finds, severities, trace, reason, ignores_unfixed=unfixed, cause=cause)
+        record(finds, reason, severities=severities, target=trace, ignores_unfixed=unfixed, cause=cause)
         is_complete = (subject, name) == ("image", "vuln") and not (exclusion or command.weakness)
         if report and is_complete and exit_code_reason and arguments.last("--format", "-f") in {"json", "sarif"}:
             context.actions.storage.scan_reports[report] = context.actions.scans[-1]
     # The default scanners also find secrets. This is only a check, so that a weak scan is not reported twice.
     if subject in {"filesystem", "repository"} and targets and not settings.value("scanners"):
         why = exit_code_reason or command.weakness or exclusion or scan_exclusions.limited_folder(targets[0], context)
-        context.actions.checks.append(Check(of="secrets", blocks=not why, why=why, at=command.at))
+        context.add_check("secrets", why, command.at)
 
 
 def _parse(command: Command) -> Options:
@@ -125,7 +118,6 @@ def grype(command: Command, context: JobContext) -> None:
     short = {"fail-on-severity": ("--fail-on", "-f"), "exclude": ("--exclude",), "only-fixed": ("--only-fixed",)}
     settings = Settings(lambda name: _option_value(arguments, *short[name]), command.variable, "GRYPE_", file)
     level = settings.value("fail-on-severity").lower()
-    severities = _severities_from(level)
     image = subject_name if colon and scheme in {"registry", "docker", "podman", "sbom"} else subject
     if scheme == "sbom":
         if subject_name not in context.actions.sboms:
@@ -145,9 +137,9 @@ def grype(command: Command, context: JobContext) -> None:
         "grype",
         "filesystem" if files else "image",
         "vulnerabilities",
-        severities,
-        trace,
         (scan_exclusions.grype(settings, context) or missed) if level else NO_EXIT,
+        severities=_severities_from(level),
+        target=trace,
         ignores_unfixed=settings.value("only-fixed") == "true",
         cause=UNSET if level else "exit_code",
     )
@@ -167,11 +159,13 @@ def snyk(command: Command, context: JobContext) -> None:
         return
     if words[:1] == ["container"]:
         trace = image_origin(words[-1], context, command.files)
-        record_command_scan(command, context, "snyk", "image", "vulnerabilities", severities, trace, why)
+        record_command_scan(
+            command, context, "snyk", "image", "vulnerabilities", why, severities=severities, target=trace
+        )
     elif words[:1] == ["iac"]:
-        record_command_scan(command, context, "snyk", "configuration", "misconfigurations", severities, NOTHING, why)
+        record_command_scan(command, context, "snyk", "configuration", "misconfigurations", why, severities=severities)
     elif words[:1] in (["test"], ["code"], ["monitor"]):
-        record_command_scan(command, context, "snyk", "filesystem", "vulnerabilities", severities, NOTHING, why)
+        record_command_scan(command, context, "snyk", "filesystem", "vulnerabilities", why, severities=severities)
 
 
 def secrets(command: Command, context: JobContext) -> None:
@@ -190,11 +184,9 @@ def secrets(command: Command, context: JobContext) -> None:
         elif name == "trufflehog" and verb == "filesystem":
             why = why or scan_exclusions.limited_folder(next(iter(arguments.positional[1:]), "."), context)
     except Unreadable as trouble:
-        context.mark_unknown(("scans", "checks"), trouble.reason, command.at, hint_for(trouble))
+        context.mark_unreadable(("scans", "checks"), trouble, command.at)
         return
-    record_command_scan(
-        command, context, name.removesuffix("-hook"), "repository", "secrets", [], NOTHING, why, cause=cause
-    )
+    record_command_scan(command, context, name.removesuffix("-hook"), "repository", "secrets", why, cause=cause)
 
 
 def _gitleaks_exclusion(arguments: Options, command: Command, context: JobContext) -> str:
@@ -223,20 +215,22 @@ def record_other_scan(command: Command, context: JobContext, name: str = "") -> 
         if name == "osv-scanner":
             why = why or _osv_exclusion(command, context)
     except Unreadable as trouble:
-        context.mark_unknown(("scans", "checks"), trouble.reason, command.at, hint_for(trouble))
+        context.mark_unreadable(("scans", "checks"), trouble, command.at)
         return
     if require_tool(command).unlisted.finds == "misconfigurations":
-        record_command_scan(command, context, name, "configuration", "misconfigurations", [], NOTHING, why, cause=cause)
+        record_command_scan(command, context, name, "configuration", "misconfigurations", why, cause=cause)
         return
     if any(scan_exclusions.matches_all_files(pattern, context) for pattern in arguments.all("--exclude")):
         why = why or "`--exclude` excludes all files"
     rules = arguments.all("--config", "-c") or command.variable("SEMGREP_RULES").split()
     if name == "semgrep" and not _SECRET_RULES.isdisjoint(rules):
-        record_command_scan(command, context, name, "filesystem", "secrets", [], NOTHING, why, cause=cause)
+        record_command_scan(command, context, name, "filesystem", "secrets", why, cause=cause)
         if _SECRET_RULES.issuperset(rules):
             return
     severities = _severities_from(arguments.last("--audit-level").lower().replace("moderate", "medium"))
-    record_command_scan(command, context, name, "filesystem", "vulnerabilities", severities, NOTHING, why, cause=cause)
+    record_command_scan(
+        command, context, name, "filesystem", "vulnerabilities", why, severities=severities, cause=cause
+    )
 
 
 def _osv_exclusion(command: Command, context: JobContext) -> str:
