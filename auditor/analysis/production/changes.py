@@ -141,7 +141,8 @@ def _migrates_with_identity(touch: Touch, job: JobSigns) -> bool:
     clues = job.clues(touch.at)
     stages = stages_of_arguments([*clues.arguments, *clues.settings]).union(*map(stages_of_title, clues.titles))
     has_login = job.has_identity or job.has_own_runner
-    if job.context.earlier_jobs and job.is_releasing and _is_for_migrations(job):
+    is_named = job.context.earlier_jobs and job.is_releasing and "migrat" in job.names[0].lower()
+    if is_named and not any(map(names_other_work, job.names)):
         stages, has_login = stages or job.named_stages, True
     if job.has_own_runner and any(each.verb == "deploy" for each in job.actions.touches):
         tests = (check.at for check in job.actions.checks if check.of == "tests")
@@ -149,10 +150,6 @@ def _migrates_with_identity(touch: Touch, job: JobSigns) -> bool:
         is_for_tests = is_tested or any(map(names_other_work, clues.titles))
         stages = stages or (set() if is_for_tests else job.named_stages)
     return has_login and stages == {"production"} and not job.actions.has_services
-
-
-def _is_for_migrations(job: JobSigns) -> bool:
-    return "migrat" in job.names[0].lower() and not any(map(names_other_work, job.names))
 
 
 def is_byproduct(touch: Touch, job: JobSigns) -> bool:

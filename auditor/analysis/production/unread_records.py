@@ -49,7 +49,9 @@ def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | No
         if not deploys:
             names = [name for step in steps for name in (*list_names(step.effect, job), *step.credentials)]
             may_deploy = any(step.effect.runs in {"hidden", "deployment"} for step in steps) or not all(
-                is_maintenance(step.effect, job) or _is_scheduled_task(step, job) for step in steps
+                is_maintenance(step.effect, job)
+                or ("schedule" in job.causes and is_task(step.effect, step.credentials, job))
+                for step in steps
             )
             limit_question(context.actions, names, may_deploy=may_deploy)
             if len(steps) == 1 and effect.command.startswith(BRANCH_PUSH) and not context.actions.unknown_lists:
@@ -136,10 +138,6 @@ def _describe_platform(tool: str, effect: UnknownCommand, job: JobSigns) -> dict
     if waits == "deployment" and later:  # a script on a server may start the uploaded version
         waits = find_waiting([command for at in later for command in job.clues(at).server_commands])
     return {"platform": target.platform, "waits": waits, "why": clues.why if waits == "deployment" else ""}
-
-
-def _is_scheduled_task(step: UnreadStep, job: JobSigns) -> bool:
-    return "schedule" in job.causes and is_task(step.effect, step.credentials, job)
 
 
 def limit_question(

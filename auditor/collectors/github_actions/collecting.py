@@ -145,7 +145,8 @@ def _analyze_files(
         file_id = context.fact_id(files.root / files.folder / file_name)
         if workflow is not None:  # its jobs are still evaluated, because the other repository can change
             file.refused = check_other_calls(workflow, partial(_find_exact_workflow, repository.others))
-        if workflow is None or (_is_only_called(workflow) and workflow.path in called):
+        events = {trigger.event for trigger in workflow.triggers} if workflow is not None else set()
+        if workflow is None or (events == {"workflow_call"} and workflow.path in called):
             yield from _file_facts(file, file_id, "", document)
             continue
         result, has_callers = unchanged.get(workflow.path), workflow.path in called
@@ -289,10 +290,6 @@ def _hosted_name(files: WorkflowFiles) -> str:
 def _runs_after_another(file: WorkflowFile) -> bool:
     """Return whether a workflow can download the artifacts of another one, which must then be evaluated first."""
     return file.workflow is not None and file.workflow.trigger("workflow_run") is not None
-
-
-def _is_only_called(workflow: Workflow) -> bool:
-    return {trigger.event for trigger in workflow.triggers} == {"workflow_call"}
 
 
 def _pipeline_id(repository: str, file_name: str, pipeline: Pipeline) -> str:

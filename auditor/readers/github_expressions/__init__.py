@@ -9,7 +9,7 @@ Values may be partially known: `evaluate` returns all values that an expression 
 - `templates`: texts that contain expressions, and the conditions of `if`.
 """
 
-from auditor.readers.github_expressions.evaluate import ANY_STATUS, Status, evaluate
+from auditor.readers.github_expressions.evaluate import ANY_STATUS, ReadContext, Status, evaluate
 from auditor.readers.github_expressions.parse import (
     Expression,
     ExpressionError,
@@ -19,7 +19,9 @@ from auditor.readers.github_expressions.parse import (
     uses_status,
 )
 from auditor.readers.github_expressions.templates import (
+    Condition,
     evaluate_condition,
+    fill,
     fill_values,
     find_expressions,
     parse_condition,
@@ -41,14 +43,17 @@ __all__ = [
     "ANY_TEXT",
     "UNKNOWN",
     "Anything",
+    "Condition",
     "Expression",
     "ExpressionError",
     "Prefix",
+    "ReadContext",
     "Status",
     "Value",
     "Values",
     "evaluate",
     "evaluate_condition",
+    "fill",
     "fill_values",
     "find_expressions",
     "known",

@@ -47,7 +47,7 @@ def contains(search: Value, item: Value) -> Truth:
     """Return whether a string contains another one, or a list contains a value."""
     if isinstance(search, list):
         results = [equals(item, option) for member in search for option in get_options(member)]
-        if any(_always_equals(item, member) for member in search):
+        if any(all(equals(item, option) == TRUE for option in get_options(member)) for member in search):
             return TRUE
         return EITHER if any(True in result for result in results) else FALSE
     if isinstance(search, Anything):
@@ -60,10 +60,6 @@ def contains(search: Value, item: Value) -> Truth:
     if isinstance(text, Prefix):
         return TRUE if fold_case(part) in fold_case(text.text) else EITHER
     return TRUE if fold_case(part) in fold_case(text) else FALSE
-
-
-def _always_equals(item: Value, member: Member) -> bool:
-    return all(equals(item, option) == TRUE for option in get_options(member))
 
 
 def starts_with(text: Value, start: Value) -> Truth:

@@ -68,12 +68,9 @@ def _wrapped_words(words: list[str], markers: list[str]) -> list[str]:
 def _interpreted_words(words: list[str]) -> list[str]:
     if words[:1] == ["-m"]:
         return words[1:]
-    is_framework = bool(words) and words[0].rsplit("/", 1)[-1] in {"manage.py", "artisan", "craft"}
-    return words if is_framework or _is_binstub(words) else []
-
-
-def _is_binstub(words: list[str]) -> bool:
-    return bool(words) and words[0].removeprefix("./").startswith(("bin/", "vendor/bin/")) and "." not in words[0][1:]
+    path = "".join(words[:1])
+    is_binstub = path.removeprefix("./").startswith(("bin/", "vendor/bin/")) and "." not in path[1:]
+    return words if is_binstub or path.rsplit("/", 1)[-1] in {"manage.py", "artisan", "craft"} else []
 
 
 def _launched_words(name: str, words: list[str]) -> list[str]:

@@ -144,7 +144,8 @@ def record_possible_change(request: Command, context: JobContext) -> bool:
     addresses = {name for url in urls for name in context.secrets_in(_find_address(url))}
     secrets = [name for name in context.secrets_in(" ".join(request.words)) if name not in addresses]
     secrets = [name for name in secrets if is_confidential(name) and may_deploy_with(name)]
-    if not secrets or not any(map(_may_start_work, urls)):
+    paths = (mask_references(url)[len(_find_address(url)) :] for url in urls)
+    if not secrets or all(map(smoke_tests.is_health_path, paths)):
         return False
     host = smoke_targets.requested_host(request.words)
     is_local = smoke_targets.is_own_host(host) and not context.actions.has_tunnel
@@ -165,8 +166,3 @@ def _find_address(url: str) -> str:
     """Return the part of a URL before its path."""
     match = _ADDRESS.match(mask_references(url))
     return url[: match.end()] if match is not None else ""
-
-
-def _may_start_work(url: str) -> bool:
-    """Return whether a URL names more than the start page or the state of a service."""
-    return not smoke_tests.is_health_path(mask_references(url)[len(_find_address(url)) :])

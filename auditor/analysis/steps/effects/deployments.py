@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from itertools import takewhile
+from typing import Any
 
 from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
@@ -47,17 +48,15 @@ def record_touch(
     disabled: list[Remark] | None = None,
     unread: bool = False,
     platform: Platform | UnsetType = UNSET,
-    workloads: list[str] | None = None,
-    manifests: list[At] | None = None,
-    without_rollouts: bool = False,
     folder: str = "",
     builds_image: bool = False,
-    program: str = "",
+    **optional: Any,
 ) -> None:
     """Record a change of an outside system, once for each credential that the command may use.
 
     `why`: the reason why a failure of the command does not fail the job. `disabled`: timeouts that the command
-    disables. `unread`: as in `Touch`. Changes in a cluster that exists only during the job are not recorded.
+    disables. `unread`: as in `Touch`. `optional`: further fields of `Touch`, such as `program`, which stay unset if they
+    are empty. Changes in a cluster that exists only during the job are not recorded.
     """
     if tool in _CLUSTER_TOOLS and _is_in_own_cluster(cluster, context):
         return
@@ -77,17 +76,14 @@ def record_touch(
             disabled_timeouts=disabled or [],
             name=resolved_name(name) or "",
             waits=waits,  # type: ignore[arg-type]
-            workloads=workloads or UNSET,
-            manifests=manifests or UNSET,
-            without_rollouts=without_rollouts or UNSET,
             platform=platform,
             builds_image=(builds_image and not images) or UNSET,
             folder=remove_marks(folder) or UNSET,
             fails=not why,
             why=why,
             unread=unread or UNSET,
-            program=program or UNSET,
             at=at,
+            **{field: value for field, value in optional.items() if value},
         )
         is_repeated = touch in context.actions.touches
         if verb == "deploy" and is_repeated:

@@ -50,7 +50,8 @@ def add_remaining_images(jobs: Collection[Actions], pushed: PushedImages, owner:
                 settings = _select_own_images(services, names, owner, scope)
                 is_pinned = has_digest or services.has_digest
                 reachable = pushed
-                if touch.tool == "pulumi" and job.follows_push and _is_without_digest(job):
+                is_isolated = touch.tool == "pulumi" and job.follows_push and not job.may_read_values
+                if is_isolated and not (run_has_digest(job, ()) or may_look_up_digest(job)):
                     is_pinned, reachable = services.has_digest, replace(pushed, has_digest=False)
                 images = [_describe(*each, touch, job, reachable, has_digest=is_pinned) for each in settings]
                 images = [
@@ -71,11 +72,6 @@ def add_remaining_images(jobs: Collection[Actions], pushed: PushedImages, owner:
                 is_pinned = has_digest or services.has_digest
                 images = [_describe(*each, touch, job, pushed, has_digest=is_pinned) for each in services.images]
                 set_received_images(job, index, images)
-
-
-def _is_without_digest(job: Actions) -> bool:
-    """Return whether a job neither obtains a digest itself nor reads one that another job exports."""
-    return not (job.may_read_values or run_has_digest(job, ()) or may_look_up_digest(job))
 
 
 def _with_services(touch: Touch, images: list[ImageSetting], services: Services) -> Touch:

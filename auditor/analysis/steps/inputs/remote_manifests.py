@@ -57,16 +57,13 @@ def record_chart_images(
     found = context.actions.fetched.chart_images.setdefault(command.at, [])
     for key, name in values.items():
         parent = key.removesuffix(".repository")
-        if not name or not parent.lower().endswith("image") or any(_replaces(other, parent) for other in replaced):
+        # A global setting can apply to each image.
+        is_replaced = any(other.startswith((parent, "global.")) or "." not in other for other in replaced)
+        if not name or not parent.lower().endswith("image") or is_replaced:
             continue
         registry, tag, digest = (values.get(f"{parent}.{part}", "") for part in ("registry", "tag", "digest"))
         reference = (f"{registry}/" if registry else "") + name + (f"@{digest}" if digest else f":{tag}" if tag else "")
         found.append(describe_registry("image", reference, command.at))
-
-
-def _replaces(setting: str, image: str) -> bool:
-    """Return whether a setting selects the version of an image in the values. Global ones can apply to each image."""
-    return setting.startswith((image, "global.")) or "." not in setting
 
 
 def record_manifests(files: Iterable[str], folders: Iterable[str], command: Command, context: JobContext) -> None:

@@ -13,6 +13,9 @@ from auditor.collectors.github_actions.jobs.outcomes import JobGraph
 from auditor.collectors.github_actions.parsing.workflow import local_path
 from auditor.model.facts.pipelines import Job
 
+UNUSED_FIELDS: dict[str, Any] = {"cluster": "", "docker": False, "notification": False, "plugin": "", "stage": ""}
+"""The fields of a job for which GitHub Actions has no setting."""
+
 
 def find_other_workflow(node: JobNode, repository: str) -> str:
     """Return the reference to the workflow that defines a job, "" if this workflow is in `repository` or was not read."""
@@ -39,17 +42,13 @@ def call_facts(graph: JobGraph, pipeline: str) -> Iterator[tuple[str, Job]]:
                     name=node.id,
                     images=[referenced_code(node.job.uses, "workflow")],
                     runs_request_code=False,
-                    notification=False,
-                    docker=False,
-                    stage="",
-                    plugin="",
                     environment="",
-                    cluster="",
                     isolated="",
                     needs=[],
                     after=[],
                     gates=[],
                     secrets=[],
+                    **UNUSED_FIELDS,
                     **no_effects,
                 ),
             )

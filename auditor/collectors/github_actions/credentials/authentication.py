@@ -555,11 +555,6 @@ def _has_role(actions: Actions, changes: list[Touch]) -> bool:
     return bool(logins) and all(any(item.kind == "role" for item in touch.access or ()) for touch in changes)
 
 
-def _requests_token(touch: Touch) -> bool:
-    """Return whether a tool uses the OIDC token of the job without a login step."""
-    return touch.tool in {"deployctl", "nais"} and not (touch.credential or touch.access)
-
-
 def find_authentication(
     actions: Actions, touches: list[Touch] | None, runner: Runner
 ) -> tuple[Authentication | None, tuple[str, str]]:
@@ -572,7 +567,11 @@ def find_authentication(
         return "none", ("", "")
     if any(credential.kind == "key" for touch in changes for credential in touch.access or ()):
         return "secret", ("", "")
-    has_role = _has_role(actions, changes) or all(map(_requests_token, changes))
+    # These tools use the OIDC token of the job without a login step.
+    requests_token = all(
+        each.tool in {"deployctl", "nais"} and not (each.credential or each.access) for each in changes
+    )
+    has_role = _has_role(actions, changes) or requests_token
     if runner.has_identity and (has_role or all(touch.tool in actions.identity_tools for touch in changes)):
         names = (item.name for touch in changes for item in touch.access or () if secret_names.names_key(item.name))
         doubt = _find_other_key(actions, changes)

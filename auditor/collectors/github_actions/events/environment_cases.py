@@ -8,8 +8,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.collectors.github_actions.calls.expand import JobNode
-from auditor.collectors.github_actions.events.event_cases import MAX_CASES
-from auditor.collectors.github_actions.events.events import Event
+from auditor.collectors.github_actions.events.events import MAX_CASES, Event
 from auditor.collectors.github_actions.values.lookup import Lookup, RunContext
 from auditor.readers.github_expressions import Prefix, Value, known
 from auditor.readers.github_expressions.evaluate import apply_test

@@ -19,8 +19,7 @@ from auditor.analysis.vocabulary.purposes import names_deployment, names_other_w
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.collectors.github_actions.budget import STEP
 from auditor.collectors.github_actions.calls.expand import JobNode, sort_jobs
-from auditor.collectors.github_actions.events.event_cases import list_cases
-from auditor.collectors.github_actions.events.events import Event
+from auditor.collectors.github_actions.events.events import Event, list_cases
 from auditor.collectors.github_actions.jobs.runners import runs_on_windows
 from auditor.collectors.github_actions.jobs.targets import uses_input
 from auditor.collectors.github_actions.parsing.actions import MAX_LEVELS

@@ -7,7 +7,9 @@ closed with or without a merge, and a run after another workflow that a pull req
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+import itertools
+import math
+from collections.abc import Container, Iterator, Mapping, Sequence
 
 from msgspec import UNSET, Struct, UnsetType
 from msgspec.structs import replace
@@ -34,6 +36,7 @@ _ANY_TAG = compile_lazily(r"github\.ref(?:_name)?\s*(?:,|[!=]=)\s*'(?:refs/tags/
 """A comparison with the same result for every tag."""
 _TAG_NAME = compile_lazily(r"\bref(?:_name)?\b|\bevent\.release\.(?:tag_name|name|target_commitish)\b|\.outputs\.")
 """Values that can depend on the name of the tag."""
+MAX_CASES = 12
 
 
 class Event(Struct, frozen=True, kw_only=True):
@@ -202,3 +205,17 @@ def list_tag_patterns(event: Event, workflow: Workflow) -> list[str] | UnsetType
     if any(condition and _TAG_NAME.search(_ANY_TAG.sub("", condition.text)) for condition in conditions):
         return UNSET
     return list(event.trigger.tags) or ["**", *(f"!{pattern}" for pattern in event.trigger.tags_ignore)]
+
+
+def list_cases(event: Event, names: Container[str]) -> list[Event]:
+    """Return an event for each ref and each option of the inputs in `names`, [] if there is only one or too many."""
+    inputs = event.trigger.inputs
+    choices = {name: declared.options for name, declared in inputs.items() if name in names and declared.options}
+    if not 1 < len(event.refs.options) * math.prod(map(len, choices.values())) <= MAX_CASES:
+        return []
+    cases = []
+    for options in itertools.product(*choices.values()):
+        chosen = {name: replace(inputs[name], options=(option,)) for name, option in zip(choices, options, strict=True)}
+        trigger = replace(event.trigger, inputs={**inputs, **chosen})
+        cases += [replace(event, refs=known(ref), trigger=trigger) for ref in event.refs.options]
+    return cases

@@ -13,7 +13,7 @@ from auditor.analysis.steps.scripts.traced_values import ValueOrigin
 from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.collectors.github_actions.events.pipelines import Pipeline
 from auditor.collectors.github_actions.inputs.artifact_inputs import list_artifact_inputs
-from auditor.collectors.github_actions.inputs.value_origins import list_origins
+from auditor.collectors.github_actions.inputs.value_origins import trace
 from auditor.collectors.github_actions.jobs.analyzed import AnalyzedJob, Repository
 from auditor.collectors.github_actions.jobs.earlier_jobs import EarlierJobs
 from auditor.collectors.github_actions.jobs.images import referenced_code
@@ -61,7 +61,7 @@ def _list_origins(owner: AnalyzedJob, others: EarlierJobs, text: str) -> Iterato
         text += f"${{{{ github.event{field[1]} }}}}"
     for job in (owner, *reversed(others.list_preceding(owner) if "steps." in text else [])):
         node = job.node.chain[-1] if "inputs." in text else job.node
-        yield from list_origins(Text(text, job.node.job.at), replace(job.lookup, node=node))
+        yield from trace(Text(text, job.node.job.at), replace(job.lookup, node=node)).origins
 
 
 def _refine(inputs: list[Input], run: Run, verified: list[str]) -> Iterator[Input]:

@@ -288,9 +288,7 @@ def _chooses(visit: Visit, item: Input) -> bool:
     its state at that time."""
     if item.origin == "event" and item.source not in {visit.event.name, ""}:
         return False
-    if item.name.startswith("github.event.comment"):
-        return visit.outsider.is_actor
-    if item.name.startswith("prompt of ") or item.name in {"github", "github.event"}:
+    if item.name.startswith(("github.event.comment", "prompt of ")) or item.name in {"github", "github.event"}:
         return visit.outsider.is_actor
     is_approved = item.fixed and visit.event.name == "pull_request_target" and not visit.outsider.is_actor
     return visit.outsider.is_author and not is_approved

@@ -46,11 +46,6 @@ _WORD = compile_lazily(
 _OF_REQUEST = compile_lazily(r"(?i)(?:head|pr)[_-]?(?:ref|sha|branch)|(?:comment[_-])?body|title|\w+_files")
 
 
-def list_origins(text: Text, lookup: Lookup) -> tuple[ValueOrigin, ...]:
-    """Return the origins of a text as it is written in the file. `ValueOrigin.as_input` converts them to inputs."""
-    return trace(text, lookup).origins
-
-
 def trace(text: Text, lookup: Lookup, run: RunContext | None = None) -> Traced:
     """Return the values of a text for all events of the job. `run`: the runs that decide `&&` and `||`."""
     if "${{" not in text.text:

@@ -30,8 +30,7 @@ from auditor.analysis.steps.inputs.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.job_fields import Publication, action_fields, job_gap, remove_duplicates
 from auditor.analysis.vocabulary.secrets import names_messages, only_reports
 from auditor.collectors.github_actions import PRODUCT
-from auditor.collectors.github_actions.calls.calls import call_facts, find_other_workflow
-from auditor.collectors.github_actions.calls.expand import JobNode
+from auditor.collectors.github_actions.calls.calls import UNUSED_FIELDS, call_facts, find_other_workflow
 from auditor.collectors.github_actions.calls.unread_calls import apply_call_declaration, record_unread_call
 from auditor.collectors.github_actions.credentials.application_keys import mark_application_keys
 from auditor.collectors.github_actions.credentials.authentication import (
@@ -468,17 +467,12 @@ def _build_job(
         fetches_request_code=fetches_request,
         without_release=without_release or UNSET,
         possibly_without_release=possibly_without_release or UNSET,
-        stage="",
         needs=[f"{identity}/{name}" for name in node.needs if name in by_node],
         after=others.list_stopping_ids(job),
         gates=None if isinstance(gates, Gap) else gates,
-        notification=False,
-        plugin="",
         environment=job.environment or "",
         unknown_environment=job.environment is None or bool(node.problem),
         preview_environment=is_preview or UNSET,
-        cluster="",
-        docker=False,
         isolated=find_other_workflow(node, repository.name),
         images=job.reader.images,
         runner_access=(lacks_login and has_own_runner(job.lookup)) or UNSET,
@@ -486,6 +480,7 @@ def _build_job(
         authentication=authentication,
         unread=actions.unknown_effects,
         possible_release=actions.possible_release or UNSET,
+        **UNUSED_FIELDS,
         **lists,
     )
     yield job.id, fact if repository.scope is UNDECLARED else _add_details(fact, job, others, pipeline, repository)
@@ -496,9 +491,10 @@ def _add_details(
 ) -> facts.Job:
     """Return the fact of a job with the fields that are not needed to assume the scope."""
     node, actions = job.node, job.actions
+    names = (each.job.name.text if each.job.name is not None else each.job.id for each in reversed(node.chain))
     return replace(
         fact,
-        check=_check_name(node),
+        check=" / ".join(names),
         has_dispatched_request=has_dispatched_request(actions.inputs) or UNSET,
         has_upstream_files=job.reader.has_upstream_files or UNSET,
         excludes_forks=node.id not in pipeline.graph.running_jobs(replace(pipeline.graph.run, outsider=Outsider())),
@@ -575,8 +571,3 @@ def _classify_publication(job: AnalyzedJob, pipeline: Pipeline, *, has_productio
     if job.signs.pipeline_stages != {"other"} or not {"tag", "release"}.isdisjoint(job.signs.causes):
         return "release"
     return "preview" if "pull_request" in job.signs.causes else "stage"
-
-
-def _check_name(node: JobNode) -> str:
-    """Return the name of the check that a job reports: its name, after those of the jobs that call it."""
-    return " / ".join(each.job.name.text if each.job.name is not None else each.job.id for each in reversed(node.chain))

@@ -25,7 +25,7 @@ from auditor.analysis.steps.effects.deployments import (
 from auditor.analysis.steps.files import manifests
 from auditor.analysis.steps.files.manifests import runs_only
 from auditor.analysis.tools.effects import known_environment
-from auditor.collectors.github_actions.known_actions.running import build_arguments, record_script, record_scripts
+from auditor.collectors.github_actions.known_actions.running import record_script, record_scripts
 from auditor.collectors.github_actions.known_actions.step import ActionStep, mask_expressions
 from auditor.model.facts.actions import ImageSetting
 from auditor.model.place import At
@@ -126,7 +126,7 @@ def deploy_to_kubernetes(step: ActionStep) -> None:
     command = step.command(["kubectl", "apply"], at=step.input_location("images"))
     for path in step.items("manifests"):
         command.words += ["-f", path]
-    target = build_arguments(step, "--namespace={namespace} --context={name}")  # `name`: of a private cluster
+    target = step.fill_words("--namespace={namespace} --context={name}")  # `name`: of a private cluster
     command.words += target
     if action == "reject":
         command.words[1:2] = ["rollout", "undo"]

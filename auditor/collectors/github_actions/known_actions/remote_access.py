@@ -10,7 +10,6 @@ from auditor.analysis.steps.commands import nested
 from auditor.analysis.tools.hooks.ssh import servers
 from auditor.analysis.vocabulary.purposes import find_action_tool
 from auditor.collectors.github_actions.known_actions.deploying import record_change
-from auditor.collectors.github_actions.known_actions.running import build_arguments
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.readers.text.references import split_words
 from auditor.readers.text.regex import compile_lazily
@@ -68,7 +67,7 @@ def run_over_ssh(step: ActionStep) -> None:
     keys = sorted(filter(_KEY_INPUT.fullmatch, step.inputs), key=lambda name: "passphrase" in name)
     file, copier = step.first_value("script_path", "script_file"), _find_copying_tool(step)
     script = _find_script(step) or (file and f"source {file}")
-    options = build_arguments(step, "{switches} {args}")
+    options = step.fill_words("{switches} {args}")
     is_dry_run = "--dry-run" in options or (copier == "rsync" and "-n" in options)  # lftp then copies newer files
     has_script = script or any(map(step.value, filter(_EARLIER_SCRIPT.fullmatch, step.inputs)))
     verb = "observe" if is_dry_run and not has_script else "change"
@@ -109,6 +108,6 @@ def _record_copied_files(step: ActionStep, host: str) -> None:
             if len(parts := path.rstrip("/").split("/")) >= int(level):
                 server_files.record_copy(host, "/".join([target, *parts[int(level) :]]), path, step.context)
     elif _find_copying_tool(step) == "rsync" and target:
-        words = [*build_arguments(step, "{switches} {args}"), *(f"--exclude={name}" for name in step.items("exclude"))]
+        words = [*step.fill_words("{switches} {args}"), *(f"--exclude={name}" for name in step.items("exclude"))]
         words += [*(split_words(step.value("source") or step.value("path")) or ["./"]), f"{host}:{target}"]
         server_files.record_copy_command(step.command(["rsync", *words]), step.context)

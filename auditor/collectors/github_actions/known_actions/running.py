@@ -38,18 +38,13 @@ _ARGUMENT_INPUT = compile_lazily(r"args|arguments|cmd|exec|run|(?:\w+_)?subcomma
 _ACCESS_INPUT = compile_lazily(r"cluster|comment|config|credential|key|password|region|role|token|version|zone")
 
 
-def build_arguments(step: ActionStep, template: str) -> list[str]:
-    """Return the words of a template with the values of inputs."""
-    return templates.fill_words(template, step.read)
-
-
 def record_command(step: ActionStep, template: str, /, **variables: str) -> None:
     """Record a command, given as a template. `variables`: variable of the command -> the input with its value."""
     at = step.input_location(*templates.list_names(template.lower()))
     if entrypoint := step.value("entrypoint"):  # GitHub replaces the program of a container action
         record_script(step, f"{entrypoint} {step.value('args')}", at)
         return
-    program, *arguments = build_arguments(step, template) or [":"]
+    program, *arguments = step.fill_words(template) or [":"]
     words = [program, *(arguments[1:] if arguments[:1] == [program] else arguments)]
     prefix = {variable: value for variable, name in variables.items() if (value := step.read(name))}
     record_arguments(words, at, step.context)

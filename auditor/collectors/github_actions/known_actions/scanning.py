@@ -7,7 +7,7 @@ from msgspec.structs import replace
 from auditor.analysis.steps.commands.checks.ineffective_checks import parse_settings
 from auditor.analysis.steps.effects.scanning import record_scan
 from auditor.analysis.tools.loading import load_hook
-from auditor.collectors.github_actions.known_actions.running import build_arguments, record_command, record_scripts
+from auditor.collectors.github_actions.known_actions.running import record_command, record_scripts
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Text
@@ -51,7 +51,7 @@ def grype(step: ActionStep) -> None:
 
 def snyk(step: ActionStep) -> None:
     """Record `snyk/actions/LANGUAGE`, `snyk/actions/docker` and `snyk/actions/iac`."""
-    words, image = build_arguments(step, "snyk {command:test} {args}"), step.value("image")
+    words, image = step.fill_words("snyk {command:test} {args}"), step.value("image")
     if (product := "container" if image else "iac" if step.name.endswith("/iac") else "") and product not in words:
         words.insert(1, product)
     step.run([*words, image] if image else words)

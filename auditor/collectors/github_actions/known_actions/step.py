@@ -10,6 +10,7 @@ from auditor.analysis.steps.commands.interpreting import interpret
 from auditor.analysis.steps.context import CheckKind, JobContext
 from auditor.analysis.steps.files.storage import JobFile
 from auditor.analysis.steps.images.digest_origin import locate_file
+from auditor.analysis.tools import templates
 from auditor.analysis.tools.schema import Rule
 from auditor.model.facts.actions import Trace
 from auditor.model.place import At
@@ -77,6 +78,10 @@ class ActionStep(Struct):
     def read(self, name: str) -> str:
         """Return the value for a name in a template: an input, or a variable for `$NAME`."""
         return self.command([]).variable(name[1:]) if name.startswith("$") else self.value(name.lower())
+
+    def fill_words(self, template: str) -> list[str]:
+        """Return the words of a template with the values of inputs."""
+        return templates.fill_words(template, self.read)
 
     def is_enabled(self, name: str, *, default: bool = False) -> bool:
         """Return whether a boolean input is `true`."""

@@ -13,7 +13,6 @@ from auditor.analysis.tools.loading import require_program
 from auditor.analysis.vocabulary.purposes import stages_of_arguments, stages_of_name, stages_of_title
 from auditor.analysis.vocabulary.stages import ends_with_other_environment, names_other_environment
 from auditor.collectors.github_actions.known_actions.deploying import find_images, record_change
-from auditor.collectors.github_actions.known_actions.running import build_arguments
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.readers.text.references import split_words
 from auditor.readers.text.regex import compile_lazily
@@ -142,7 +141,7 @@ def run_wrangler(step: ActionStep) -> None:
     for line in filter(str.strip, lines):
         words = ["wrangler", *split_words(line)]
         if "--env" not in line:
-            words += build_arguments(step, "--env={environment}")
+            words += step.fill_words("--env={environment}")
         if "pages" in words[:2] and "--branch" not in line and (branch := _find_pages_branch(step)):
             words.append(f"--branch={branch}")
         step.run(words, prefix=prefix)

@@ -53,13 +53,9 @@ def _signing_key(step: Step) -> tuple[str, str]:
             return "environment", value.removeprefix("env://")
         if name == "key" and value.startswith(_KMS):
             return "kms", ""
-        return kind, secrets[0] if secrets else _expression_name(value)
+        is_expression = value.startswith("${{") and value.endswith("}}")
+        return kind, secrets[0] if secrets else value[3:-2].strip() if is_expression else ""
     return "keyless", ""
-
-
-def _expression_name(value: str) -> str:
-    """Return the name in a `${{ NAME }}` expression, or ""."""
-    return value[3:-2].strip() if value.startswith("${{") and value.endswith("}}") else ""
 
 
 def _why_exit_code_ignores(step: Step) -> str:

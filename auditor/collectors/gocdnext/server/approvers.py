@@ -11,18 +11,19 @@ from msgspec.structs import replace
 from auditor.collectors import Yielded
 from auditor.collectors.gocdnext.pipeline import Approval
 from auditor.collectors.gocdnext.server.admin import Admin
-from auditor.collectors.gocdnext.server.compliance import is_enforced
-from auditor.collectors.gocdnext.server.definitions import Definition
+from auditor.collectors.gocdnext.server.definitions import POLICY_PREFIX, Definition
 from auditor.collectors.gocdnext.server.groups import APPROVING_ROLES
 from auditor.collectors.gocdnext.server.missing import Fields, Missing, Once
 from auditor.collectors.gocdnext.server.people import Account, Writer
 from auditor.collectors.gocdnext.server.projects import Project
-from auditor.collectors.gocdnext.server.records import User
+from auditor.collectors.gocdnext.server.records import Policy, User
 from auditor.model.facts.ci_server import ServerGate
 from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.git.history import AuthoredCommit
+from auditor.readers.http.client import RETRY_HINT
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.yaml import TextError, parse
 
 
 class _Pool(Struct):
@@ -184,3 +185,42 @@ def _find_authors(pool: _Pool, writers: list[Writer], project: Project) -> list[
             raise doubt
         project.require_current_checkout()
     return authors
+
+
+def is_enforced(gate: str, definition: Definition, admin: Admin) -> bool:
+    """Return whether a compliance policy ensures that no file can remove a gate or add a job before it. Raises Missing.
+
+    The server rejects files that use the prefix of policies. A policy with `position_before` or `position_after` is
+    placed next to a stage of the file, so the file can add an earlier stage.
+    """
+    # upstream: klinux/gocdnext server/pkg/compliance/merge.go, up to 0.93
+    if not gate.startswith(POLICY_PREFIX) or gate not in definition.pipeline.jobs:
+        return False
+    if any(not job.name.startswith(POLICY_PREFIX) for job in definition.order.jobs_before(gate)):
+        return False
+    stage = definition.pipeline.jobs[gate].stage
+    policies = [(policy, _stages(policy)) for policy in admin.policies()]
+    if stage is None or not any(stage.text in stages for _, stages in policies):
+        raise Missing(f"No enabled compliance policy of gocdnext contains the gate `{gate}`.", RETRY_HINT)
+    return _comes_first(stage.text, policies, frozenset())
+
+
+def _comes_first(stage: str, policies: list[tuple[Policy, set[str]]], seen: frozenset[str]) -> bool:
+    """Return whether a stage precedes all stages of a file, whatever their names are."""
+    if not stage.startswith(POLICY_PREFIX):
+        return False
+    return stage in seen or all(
+        _comes_first(anchor, policies, seen | {stage})
+        for policy, stages in policies
+        if stage in stages and policy.mode != "override"
+        for anchor in (policy.position_before, policy.position_after)
+        if anchor
+    )
+
+
+def _stages(policy: Policy) -> set[str]:
+    try:
+        lists = [tree.get("stages") for tree in parse(policy.config_yaml.encode(errors="replace"))]
+    except TextError as error:
+        raise Missing(f"Compliance policy `{policy.name}` could not be read: {error.message}.") from None
+    return {stage.text for stages in lists[:1] if stages is not None for stage in stages.children()}

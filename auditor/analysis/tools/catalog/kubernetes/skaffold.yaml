@@ -5,7 +5,7 @@ hook: clouds.client.record_command
 traits: [deploying_options, named_actions, verbs, writes_deploy]
 defaults: {platform: source, waits: unless --status-check=false}
 commands:
-  build: {hook: skaffold.record_build}
+  build: {hook: docker.images.skaffold}
 examples:
   skaffold run: {effect: deploy, waits: true}
   skaffold build --push=false: {effect: none}

@@ -68,8 +68,9 @@ def record_command(command: Command, context: JobContext) -> None:
     if not verb:
         return
     environment = "production" if arguments.is_on("--prod", "--production") else ""
-    if verb == "deploy" and tool.has("previews") and _is_preview(command):
-        environment = "preview"
+    may_preview = verb == "deploy" and tool.has("previews")
+    if may_preview and not _MAY_PROMOTE.search(_OPTION_VALUE.sub("-", " ".join(command.words))):
+        environment = "preview"  # neither `--prod` nor a variable that can contain it
     stage, verb = call.fill(rule.environment), _note_service(command, verb, words, context)
     cluster = arguments.last("--cluster", "--project", "--resource-group", "-g")
     details: dict[str, Any] = {"tool": command.name}
@@ -136,7 +137,7 @@ def _describe_deployment(
     if call.rule.deployment_hook:
         load_hook(call.rule.deployment_hook)(deployment, command, context)
     if not deployment.images and deployment.platform == "other":
-        deployment.images = load_hook("clouds.parameters.find_images")(command, context)
+        deployment.images = load_hook("clouds.cloudformation.find_images")(command, context)
     is_source = service in call.tool.words("source_services") and not any(
         each.startswith("--image") for each in command.words
     )
@@ -193,8 +194,3 @@ def _is_download(words: list[str]) -> bool:
     """Return whether a command copies files from a bucket to a folder of the job."""
     is_copy = len(words) > 2 and words[-3] in {"cp", "rsync", "sync"} and _BUCKET.match(words[-2]) is not None
     return is_copy and "://" not in words[-1] and not _OUTSIDE_JOB.match(words[-1])
-
-
-def _is_preview(command: Command) -> bool:
-    """Return whether a client deploys a preview, as it does without `--prod`. A variable can contain this flag."""
-    return _MAY_PROMOTE.search(_OPTION_VALUE.sub("-", " ".join(command.words))) is None

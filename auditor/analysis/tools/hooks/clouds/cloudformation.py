@@ -1,15 +1,17 @@
-"""Determine whether a CloudFormation or SAM template builds an image, or runs its code only on a schedule."""
+"""Determine the images that a template receives or builds, and whether a stack runs its code only on a schedule."""
 
 from __future__ import annotations
 
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools.effects import Deployment
-from auditor.analysis.tools.hooks.clouds.parameters import find_images
+from auditor.analysis.tools.hooks.terraform.terraform_variables import variable_setting
 from auditor.analysis.tools.loading import list_words
 from auditor.analysis.tools.unread import Invocation
+from auditor.model.facts.actions import ImageSetting
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.references import split_words
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
@@ -23,6 +25,7 @@ _SCHEDULERS = frozenset({"events.amazonaws.com", "scheduler.amazonaws.com"})
 _NAME = compile_lazily(r"\w+")
 _SAM_BUILD = compile_lazily(r"(?m)^ {1,40}Docker(?:Context|file):")
 _TEMPLATE = frozenset({"--template", "--template-body", "--template-file", "-t"})
+_PARAMETER = compile_lazily(r"ParameterKey=(\w+),ParameterValue=")
 
 
 def describe_stack(deployment: Deployment, command: Command, context: JobContext) -> None:
@@ -79,3 +82,26 @@ def _list_names(reference: Node | None) -> list[str]:
         return []
     values = [value for _, value in reference.pairs()] or [reference]
     return [name for value in values for name in _NAME.findall(value.text or value.text_at(0))]
+
+
+def find_images(command: Command, context: JobContext) -> list[ImageSetting]:
+    """Return the images in the parameters of a template or stack."""
+    settings = (variable_setting(*parameter, command, context) for parameter in _list_parameters(command))
+    return [setting for setting in settings if setting is not None]
+
+
+def _list_parameters(command: Command) -> list[tuple[str, str, str]]:
+    """Return the name, value and argument of each parameter of a template, also from a file that `jq` writes."""
+    parameters = []
+    for word in command.words[1:]:
+        written = command.files.get(word.removeprefix("file://").removeprefix("@"), "")
+        if written.startswith("$(jq "):
+            jq = split_words(written[2:].removesuffix(")"))
+            parameters += [
+                (jq[index + 1], jq[index + 2], word) for index, name in enumerate(jq[:-2]) if name == "--arg"
+            ]
+        text = word.partition("=")[2] if word.startswith("-") else word
+        for assignment in split_words(_PARAMETER.sub(r"\1=", text)) if "=" in text else ():
+            name, _, value = assignment.partition("=")
+            parameters += [(name, value, word)] if value else []
+    return parameters

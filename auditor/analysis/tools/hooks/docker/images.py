@@ -16,6 +16,7 @@ from auditor.analysis.steps.images.images import (
     note_exported_archive,
     record_builds,
     record_copy,
+    record_possible_push,
     record_push,
     record_unnamed_push,
 )
@@ -228,3 +229,16 @@ def record_unknown_push(command: Command, context: JobContext) -> None:
             return
         has_commit = command.name == "chartpress" and not any(word.startswith("--tag") for word in command.words)
         record_builds(command, [UNNAMED_IMAGE + ":{{sha}}"] if has_commit else [], context, pushes=True)
+
+
+def skaffold(command: Command, context: JobContext) -> bool:
+    """Record `skaffold build`. Without `--push`, its configuration and the current cluster decide whether it pushes."""
+    arguments = options.parse(command.words[1:], frozenset())
+    if arguments.is_on("--dry-run") or "--push=false" in command.words:
+        return True
+    context.actions.may_have_digest |= arguments.has("--file-output", "--quiet", "-q")
+    if arguments.is_on("--push"):
+        record_unnamed_push(command, context)
+    elif not context.actions.has_own_cluster:
+        record_possible_push(command, context)
+    return True

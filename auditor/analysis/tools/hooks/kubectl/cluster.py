@@ -334,6 +334,7 @@ def helmfile(command: Command, context: JobContext) -> None:
         return
     images = assigned_images(command, arguments.all("--set", "--state-values-set"), context)
     images = images or _images_of_unread_files(arguments.all("-f", "--file") or ["helmfile.yaml"], command)
+    waits = "deployment" if arguments.is_on("--wait") else "unknown"  # its files can decide this for each release
     record_touch(
         context,
         command.at,
@@ -344,16 +345,9 @@ def helmfile(command: Command, context: JobContext) -> None:
         cluster=arguments.last("--kube-context"),
         credentials=context.kube_credentials(command, arguments.last("--kubeconfig")),
         images=images if verb == "deploy" else [],
-        waits=_helmfile_waiting(arguments, context) if verb == "deploy" else "",
+        waits=waits if verb == "deploy" and not may_have_rollouts(context.workspace) else "",
         why="" if command.fails else command.why,
     )
-
-
-def _helmfile_waiting(arguments: Options, context: JobContext) -> str:
-    """Return what helmfile waits for. Without `--wait`, its files decide this for each release."""
-    if may_have_rollouts(context.workspace):
-        return ""
-    return "deployment" if arguments.is_on("--wait") else "unknown"
 
 
 class _Generator(NamedTuple):

@@ -35,7 +35,7 @@ _SECRET_RULES = frozenset({"p/gitleaks", "p/secrets", "r/generic.secrets"})
 
 
 def trivy(command: Command, context: JobContext) -> None:
-    arguments = _parse(command)
+    arguments = options.parse(command.words[1:], require_tool(command).options)
     verb, targets = arguments.verb, arguments.positional[1:]
     subject = _TRIVY_SUBJECTS.get(verb, "")
     lists_packages = parse_format(arguments.last("--format", "-f")) != "other"  # an SBOM needs `--scanners` for a scan
@@ -90,17 +90,13 @@ def trivy(command: Command, context: JobContext) -> None:
         context.add_check("secrets", why, command.at)
 
 
-def _parse(command: Command) -> Options:
-    return options.parse(command.words[1:], require_tool(command).options)
-
-
 def _option_value(arguments: Options, *names: str) -> str:
     """Return the values of an option, separated by commas. A flag without a value is `true`."""
     return ",".join(value or "true" for value in arguments.all(*names))
 
 
 def grype(command: Command, context: JobContext) -> None:
-    arguments = _parse(command)
+    arguments = options.parse(command.words[1:], require_tool(command).options)
     subject = arguments.verb
     if subject in {"db", "completion", "config", "explain", ""} or exit_codes.idle_argument(command):
         return
@@ -236,7 +232,7 @@ def record_other_scan(command: Command, context: JobContext, name: str = "") -> 
 def _osv_exclusion(command: Command, context: JobContext) -> str:
     """Return why osv-scanner cannot find vulnerabilities, "" if it can. Without `--allow-no-lockfiles`, it fails if it
     finds no packages. Raises Unreadable."""
-    arguments = _parse(command)
+    arguments = options.parse(command.words[1:], require_tool(command).options)
     folders = [word for word in arguments.positional if word not in {"scan", "source"}]
     if arguments.is_on("--allow-no-lockfiles") and not arguments.has("--lockfile", "-L", "--sbom", "-S"):
         reasons = [scan_exclusions.missed_dependencies(folder, context) for folder in folders]

@@ -208,7 +208,8 @@ def find_waiting(commands: list[Command], *, serves_files: bool = True) -> Liter
     if serves_files and not others:
         return "deployment"
     ignored = {each for each in _list_ignored_scripts(commands) if names_deployment(each.name) or not updates}
-    return "" if all(map(_only_restarts, others - ignored)) else "unknown"
+    only_restarts = all(each.why == BACKGROUND or _RESTARTS.match(" ".join(each.words)) for each in others - ignored)
+    return "" if only_restarts else "unknown"
 
 
 def _list_ignored_scripts(commands: list[Command]) -> set[Command]:
@@ -233,10 +234,6 @@ def _keeps_processes(command: Command) -> bool:
     if command.name == "awk" and "system" in " ".join(command.words):
         return False
     return is_reading or server_effects.only_writes_files(command) or dokku.keeps_checks(command)
-
-
-def _only_restarts(command: Command) -> bool:
-    return command.why == BACKGROUND or _RESTARTS.match(" ".join(command.words)) is not None
 
 
 def _may_any_wait(commands: list[Command], first: int = 0) -> bool:

@@ -10,13 +10,17 @@ from msgspec.structs import replace
 from auditor.collectors.gocdnext.pipeline import Approval
 from auditor.collectors.gocdnext.server import records
 from auditor.collectors.gocdnext.server.deployments.finding import PastDeployment, RunContext
-from auditor.collectors.gocdnext.server.deployments.labels import find_labels
 from auditor.collectors.gocdnext.server.missing import Missing
 from auditor.collectors.gocdnext.server.projects import Project
-from auditor.collectors.gocdnext.server.records import JobRun
+from auditor.collectors.gocdnext.server.records import JobRun, Run
 from auditor.model.facts.deployments import GateBypass
 from auditor.model.record import Remark
 from auditor.readers.git.history import FETCH_HISTORY
+from auditor.readers.http.errors import RequestError
+from auditor.readers.text.regex import compile_lazily
+
+_PULL_REQUEST = compile_lazily(r"https?://[^/]+/([\w.-]+/[\w.-]+)/pull/\d+")
+_CHECK_HINT = "Check the timeline of the pull request, and record the result as a waiver."
 
 
 class PassedGate(Struct, frozen=True):
@@ -190,3 +194,26 @@ def _check_deploy_target(deployment: PastDeployment, project: Project) -> None:
         if target.environment == deployment.environment and target.governing_gate:
             reason = f"The deploy target of `{target.environment}` has a gate of its own, whose approvals are not read."
             raise Missing(reason, "Add an approval gate before the job.", target.location.source)
+
+
+def find_labels(label: str, when: datetime, run: Run, project: Project) -> set[str]:
+    """Return the labels that the pull request of a run had at a time. `label`: one that the run has. Raises Missing.
+    gocdnext copies the labels once, from the webhook. A waiting gate and a rerun keep this copy."""
+    # upstream: klinux/gocdnext server/internal/store/runs_actions.go, up to 0.93
+    detail, context = run.cause_detail or {}, project.server.context
+    number, url = detail.get("pr_number"), _PULL_REQUEST.fullmatch(str(detail.get("pr_url")))
+    repository = url[1] if url is not None else "/".join(project.repository.name.split("/")[:2])
+    doubt = f"Label `{label}` reduced the required approvals, but it is unknown whether it was set at that time."
+    if type(number) is not int:
+        raise Missing(f"{doubt} The run does not name its pull request.", _CHECK_HINT, run.location.source)
+    try:
+        events = context.read_labels(repository, number, context) if context.read_labels is not None else None
+    except RequestError as error:
+        raise Missing(f"{doubt} {error.reason}", error.hint, error.source) from None
+    if events is None:
+        hint = f"Add {repository} to `sources.github.repositories` in auditor.yaml, and set GITHUB_TOKEN."
+        raise Missing(f"{doubt} Pull request {number} was not read from GitHub.", hint, run.location.source)
+    if all(event.label != label for event in events):  # it was renamed or deleted
+        raise Missing(f"{doubt} Pull request {number} has no event for it.", _CHECK_HINT, run.location.source)
+    last = {event.label: event for event in sorted(events, key=lambda event: event.when) if event.when <= when}
+    return {name for name, event in last.items() if event.is_added}
