@@ -37,8 +37,10 @@ def _list_lines(explanation: Explanation) -> Iterator[str]:
     for row in explanation.rows:
         yield f"Command: {one_line(row.command)}"
         yield f"  {'Built-in' if row.is_built_in else 'Your'} description: {one_line(row.location)}"
-        if row.key or "hook" not in row.fields:
-            yield f"  Row: {one_line(row.key)}" if row.key else "  No row matches."
+        if row.key:
+            yield f"  Row: {one_line(row.key)}"
+        elif "hook" not in row.fields and any(effect["effect"] == "unknown" for effect in explanation.effects):
+            yield "  No row matches."
         for name, value in row.fields.items():
             yield f"  {name.capitalize()}: {one_line(value)}{_REMARKS.get(name, '')}"
         if row.note:

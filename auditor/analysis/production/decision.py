@@ -108,7 +108,7 @@ def _list_assumptions(match: Match) -> Iterator[Assumed]:
     change, rule, word = match
     job, touch = change.job, change.touch
     if rule.result == "assumed_no":
-        value = "it is assumed not to change production, because other jobs deploy there"
+        value = f"it is assumed not to change production, because {rule.describe(word.text)}"
         yield Assumed(what=f"other stage in {job.identity}", value=value, line=job.setting("jobs"))
     if rule.result == "assumed" and not change.is_in_scope:
         value = rule.describe(word.text)

@@ -100,7 +100,7 @@ def _decode_list(kind: Any, node: Node, where: str) -> list[Any]:
         raise Mismatch(
             f"{where} must be a list, not {_describe(node)}",
             node,
-            f"Write `[{node.text}]`." if node.kind == "scalar" and node.text else "",
+            f"Write `[{node.text}]`." if node.kind == "scalar" and node.text else "Begin each entry with `- `.",
         )
     return [_decode(kind, item, f"{where}[{number}]") for number, item in enumerate(node.items)]
 

@@ -6,6 +6,9 @@ lists:
 actions:
   actions-rs/cargo: {runs: "cargo {command} {args}"}
   embarkstudios/cargo-deny-action: {runs: cargo deny check}
+examples:
+  cargo fmt --check: {effect: check, check: lint, blocks: true}
+  cargo fmt: {effect: check, check: lint, blocks: false}
 action_examples:
   - {uses: actions-rs/cargo@v1, with: {command: test}, effects: {checks: [{of: tests, blocks: true}]}}
   - uses: EmbarkStudios/cargo-deny-action@v2

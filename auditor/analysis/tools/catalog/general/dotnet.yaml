@@ -4,3 +4,6 @@ lists:
   checking_options of format: --verify-no-changes --check
   options of ef: --configuration --context --framework --output --project --runtime --startup-project -c -o -p -s
 defaults: {hook: dotnet.record_local_image}
+examples:
+  dotnet format --verify-no-changes: {effect: check, check: lint, blocks: true}
+  dotnet format: {effect: check, check: lint, blocks: false}

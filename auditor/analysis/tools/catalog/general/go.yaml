@@ -5,3 +5,6 @@ lists:
   ignoring_options of vet: -json
   checking_options of fmt: ""
   option_variables: GOFLAGS
+examples:
+  go test ./...: {effect: check, check: tests, blocks: true}
+  go test -count=0 ./...: {effect: check, check: tests, blocks: false}

@@ -13,6 +13,8 @@ actions:
   tox-dev/action-pre-commit-uv: {hook: scanning.run_hooks}
   clowdhaus/terraform-composite-actions/pre-commit: {effect: check, check: lint}
   pre-commit-ci/lite-action: {effect: none, lists: {app: pre-commit-ci-lite}}
+examples:
+  pre-commit run --all-files: [{effect: check, check: lint, blocks: true}, {effect: unknown}]
 action_examples:
   - {uses: tox-dev/action-pre-commit-uv@v1, effects: {checks: [{of: lint, blocks: true}]}}
   - {uses: pre-commit/action@v3.0.1, effects: {checks: [{of: lint, blocks: true}]}}
