@@ -3,8 +3,13 @@ package lib.stages_test
 import future.keywords.not
 
 test_production_is_a_whole_word_without_negation if {
-	every name in ["shop-prod", "shopPrd", "LIVE_KEY", "production"] { data.lib.stages.mentions_production(name) }
-	every name in ["product", "pre-prod", "nonprod", "delivery"] { not data.lib.stages.mentions_production(name) }
+	every name in ["shop-prod", "shopPrd", "LIVE_KEY", "production"] {
+		data.lib.stages.mentions_production(name)
+	}
+
+	every name in ["product", "pre-prod", "nonprod", "delivery"] {
+		not data.lib.stages.mentions_production(name)
+	}
 }
 
 test_another_environment_excludes_production if {
