@@ -31,7 +31,7 @@ _publishing contains publication.pipeline if some publication in publications
 
 _is_production_tag(tag) if {
 	tag == "latest"
-} else if data.lib.stages.is_production_name(regex.split(`[_.-]`, tag)[0])
+} else if data.lib.stages.is_production_name(regex.split("[_.-]", tag)[0])
 
 _is_final(job, publish, builder) if {
 	_is_production_tag(publish.tag)

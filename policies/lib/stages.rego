@@ -55,7 +55,6 @@ mentions_production(name) if _has_production_word(_separate(name))
 
 _has_production_word(text) if count(_words(text) & (_production | _production_or_product)) > 0
 
-_separate(name) := regex.replace(text, negated, " preprod") if {
-	negated := `(^|[^a-z])(no|non|not|pre)[^a-z]*(prd|production|prod)`
+_separate(name) := regex.replace(text, `(^|[^a-z])(no[nt]?|pre)[^a-z]*(prd|production|prod)`, " preprod") if {
 	text := lower(regex.replace(name, `([a-z])([A-Z])`, "$1 $2"))
 }
