@@ -100,14 +100,15 @@ def match_command(tool: Tool, command: Command, context: JobContext, valued: fro
     has_subcommand = " ".join([command.name, *command.words[1:2]]) in tool.description.programs and command.words[1:]
     arguments = options.parse(command.words[2 if has_subcommand else 1 :], tool.options | valued)
 
+    def read_variable(name: str) -> str:
+        return command.variable(name[1:]) or (name if name[1:] in context.secrets else "")
+
     def read(name: str) -> str:
-        if name.startswith("$"):
-            return command.variable(name[1:]) or (name if name[1:] in context.secrets else "")
         if name.startswith("-"):
             return arguments.last(name)
-        sources = tool.values.get(name, ())
+        sources = tool.values.get(name, [name])
         given = arguments.all(*sources)
-        variables = (read(each) for each in sources if each.startswith("$"))
+        variables = (read_variable(each) for each in sources if each.startswith("$"))
         return given[0] if len(given) == 1 else " ".join(given) or next(filter(None, variables), "")
 
     return match_words(tool, arguments.positional, command.words, read)

@@ -18,6 +18,7 @@ from auditor.config.tools import ToolFile
 from auditor.model.configuration import DeclaredTool
 from auditor.readers.text.decode import Mismatch, decode_node, did_you_mean
 from auditor.readers.text.yaml import Node
+from auditor.words import clip
 
 _HOOK_KEYS = tuple(name for name in Rule.__struct_fields__ if name.endswith("hook"))
 BUILT_IN_KEYS = frozenset({"action_examples", "key_platform", "lists", "plugins", "renamed", "traits", *_HOOK_KEYS})
@@ -137,7 +138,7 @@ def _check_keys(node: Node) -> None:
     for row in (node, *(row for _, row in _list_rows(node))):
         effect = row if row.kind == "scalar" and row is not node else row.get("effect")
         if effect is not None and effect.text not in EFFECTS:
-            raise Mismatch(f"unknown effect `{effect.text[:40]}`", effect, _suggest_effect(effect.text))
+            raise Mismatch(f"unknown effect `{clip(effect.text)}`", effect, _suggest_effect(effect.text))
         for key, value in row.pairs():
             if key in BUILT_IN_KEYS:
                 message = f"only built-in descriptions can have `{key}`"
@@ -156,11 +157,11 @@ def _normalize_program(entry: Node) -> str:
     words = entry.text.split()
     if not words or any(character in entry.text for character in "$*,"):
         hint = "Write each name or path as an entry of its own, without variables or wildcards: `[ship, ./bin/ship]`."
-        raise Mismatch(f"programs: `{entry.text[:80]}` is not a program", entry, hint)
+        raise Mismatch(f"programs: `{clip(entry.text)}` is not a program", entry, hint)
     program, *subcommand = skip_interpreter(words) or words
     if any(word.startswith("-") for word in (program, *subcommand)):
         hint = "Remove the option. To test for it, add a condition to a row, as in `when: with --force`."
-        raise Mismatch(f"programs: `{entry.text[:80]}` contains an option", entry, hint)
+        raise Mismatch(f"programs: `{clip(entry.text)}` contains an option", entry, hint)
     return " ".join([posixpath.join(".", posixpath.normpath(program)) if "/" in program else program, *subcommand])
 
 
@@ -198,7 +199,7 @@ def _check_sections(description: Description, node: Node) -> None:
     for name, line, rows in _list_entries(node, "actions"):
         if "@" in name or "/" not in name or " " in name:
             hint = "Write the value of `uses` without `@REF`, such as `OWNER/NAME` or `./.github/actions/NAME`."
-            raise Mismatch(f"actions: `{name[:120]}` is not the name of an action", rows, hint, place=(line, 1))
+            raise Mismatch(f"actions: `{clip(name)}` is not the name of an action", rows, hint, place=(line, 1))
 
 
 def _check_effect(rule: Rule, row: Node, defaults: Rule, section: str) -> None:

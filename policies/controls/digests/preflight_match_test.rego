@@ -107,11 +107,13 @@ test_unknown_unread_pipeline_may_test_the_release if {
 	deploy := {"touches": [data.lib.sample_test.deploy("prod", own)], "after": []}
 	release := data.lib.sample_test.publish("v1.0.0", "release", "build")
 	call := {"touches": [], "publishes": [], "inputs": [{"type": "workflow", "name": "o/w/deploy.yml@main"}]}
+	staging := [{"type": "workflow", "name": "o/w/staging.yml@main"}]
 	every fields, absent in {
 		{"publishes": [release]}: {"unread origins"},
 		{"publishes": null}: {"unread origins"},
 		{"publishes": null, "touches": [data.lib.sample_test.deploy("stage", own)]}: {"unread origins"},
 		{"possible_release": {}}: {"unread origins"},
+		{"possible_release": {}, "inputs": staging}: {"unread origins"},
 		{"publishes": []}: set(),
 	} {
 		jobs := {
