@@ -134,7 +134,8 @@ _NAMES_AND_ASSUMPTIONS = (
     Rule("other-stage-word", "no", "the nearest stage word names another stage",
          lambda c, _: c.sign == "other" and c.stage == "other" and c.word),
     Rule("unlisted-target", "no", "its target is under `scope.stage`, or `scope.production` lists only other targets",
-         lambda c, _: c.sign == "other" and (classification.has_listed_stage(c) or classification.has_unlisted_target(c)) and _find_target(c)),
+         lambda c, _: c.sign == "other" and (classification.has_listed_stage(c) or classification.has_unlisted_target(c))
+         and _find_target(c)),
     Rule("no-access", "no", "the step has no access to another system",
          lambda c, _: c.sign == "other" and classification.lacks_access(c)),
     Rule("no-deployment", "no", "the step does other work than a deployment, such as a login or documentation",
