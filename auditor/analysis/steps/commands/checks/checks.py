@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 from itertools import pairwise
-from typing import get_args
 
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import launchers
@@ -34,7 +33,12 @@ PROGRAMS = LINTERS | TESTERS | _RUNNERS
 _BUILT_IN_TASKS = _LISTS.words("built_in_tasks")
 _TASK_NAME = compile_lazily(r"[\w:./-]{1,60}")
 _FRAMEWORKS = _LISTS.words("frameworks")
-_PHRASES = [(kind, text.split()) for kind in get_args(Kind) for text in sorted(_LISTS.words(f"{kind}_commands"))]
+_COMMANDS: dict[Kind, frozenset[str]] = {
+    "lint": _LISTS.words("lint_commands"),
+    "tests": _LISTS.words("tests_commands"),
+    "build": _LISTS.words("build_commands"),
+}
+_PHRASES = [(kind, text.split()) for kind, texts in _COMMANDS.items() for text in sorted(texts)]
 _KIND_OF_COMMAND = {"lint": "lint", "spec": "tests", "test": "tests", "build": "build"}
 _OTHER_BUILDS = frozenset({"compile", "package"})
 UNCOMMITTED = "uncommitted changes"

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Literal, get_args
+from typing import Literal
 
 from auditor.analysis.vocabulary.words import split_words
 from auditor.readers.text.regex import compile_lazily
@@ -13,7 +13,11 @@ Kind = Literal["lint", "tests", "build"]
 _LISTS = WordLists(__file__, "named_checks.yaml")
 _FILLERS = _LISTS.words("fillers")
 _OTHER_WORK = _LISTS.words("other_work")
-_WORDS: dict[Kind, frozenset[str]] = {kind: _LISTS.words(kind) for kind in get_args(Kind)}
+_WORDS: dict[Kind, frozenset[str]] = {
+    "lint": _LISTS.words("lint"),
+    "tests": _LISTS.words("tests"),
+    "build": _LISTS.words("build"),
+}
 _CONJUNCTION = compile_lazily(r"(?i)(?<![a-z])and(?![a-z])|[,&+/]")
 _DETAILS = compile_lazily(r"(?i)\(.*|\$\{\{.*| (?:for|in|on|using|with) .*|\.\w{1,3}$")
 MAX_NAME = 200

@@ -29,7 +29,12 @@ _OTHERS = _LISTS.words("other_scanner_options")
 _SECRETS = _LISTS.words("secret_scanner_options")
 
 _TRIVY_SUBJECTS = _LISTS.mapping("trivy_subjects")
-_TRIVY_SCANNERS = _LISTS.mapping("trivy_scanners")
+_TRIVY_SCANNERS = {
+    "vuln": "vulnerabilities",
+    "secret": "secrets",
+    "misconfig": "misconfigurations",
+    "config": "misconfigurations",
+}
 _ORDER = ("negligible", "low", "medium", "high", "critical")
 _SECRET_RULES = frozenset({"p/gitleaks", "p/secrets", "r/generic.secrets"})
 

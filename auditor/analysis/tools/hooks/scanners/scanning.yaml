@@ -52,10 +52,3 @@ trivy_subjects:
   repo: repository
   repository: repository
   rootfs: filesystem
-
-# Scanner of Trivy -> what it finds.
-trivy_scanners:
-  vuln: vulnerabilities
-  secret: secrets
-  misconfig: misconfigurations
-  config: misconfigurations
