@@ -33,7 +33,7 @@ PROGRAMS = LINTERS | TESTERS | _RUNNERS
 _BUILT_IN_TASKS = _LISTS.words("built_in_tasks")
 _TASK_NAME = compile_lazily(r"[\w:./-]{1,60}")
 _FRAMEWORKS = _LISTS.words("frameworks")
-_COMMANDS: dict[Kind, frozenset[str]] = {
+_COMMANDS = {
     "lint": _LISTS.words("lint_commands"),
     "tests": _LISTS.words("tests_commands"),
     "build": _LISTS.words("build_commands"),
