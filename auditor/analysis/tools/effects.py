@@ -63,7 +63,8 @@ def _record_check(call: Call, tool: str, command: Command, context: JobContext) 
         lists = ("scans", "checks") if rule.effect == "scan" else ("checks",)
         context.mark_unreadable(lists, UnknownValue(f"the exit code of {tool}"), command.at)
     elif rule.effect == "check":
-        context.add_check(rule.check or "tests", why or command.why, command.at)
+        weakness = command.why if rule.check == "build" else command.weakness  # as in `record_builds`
+        context.add_check(rule.check or "tests", why or weakness, command.at)
     else:
         finds = rule.finds or "vulnerabilities"
         subject, severities = "image" if rule.images else _SUBJECTS[finds], parse_severities(call.fill(rule.severities))
