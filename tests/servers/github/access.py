@@ -10,6 +10,7 @@ from tests.servers.github.world import (
     RANKS,
     ROLE_IDS,
     WRITE,
+    App,
     Organization,
     Repository,
     Ruleset,
@@ -21,6 +22,27 @@ from tests.servers.github.world import (
 LEVELS = {"": 0, "read": 1, "write": 2, "admin": 3}
 OPEN = {"metadata", "contents", "pull_requests", "checks", "statuses", "actions", "deployments"}
 """What everyone can read in a public repository."""
+_SCOPES = {"members": {"read:org", "admin:org"}}
+"""Permission -> the scopes of which a classic token needs one. Any other needs `repo`, or `admin:org` for organizations."""
+_ROLES = {"administration": ADMIN, "secrets": WRITE, "variables": WRITE, "environments": WRITE}
+"""The role that a user needs besides the permission. For secrets and variables, GitHub calls it "collaborator access"."""
+
+
+def add_cli_token(world: World, user: str, *scopes: str) -> str:
+    """Return what `gh auth token` prints for a user. `scopes`: those that `gh auth refresh` has added."""
+    value = f"gho_{user}{len(scopes)}".ljust(40, "0")
+    world.tokens[value] = Token(value, user, scopes=("gist", "read:org", "repo", "workflow", *scopes))
+    return value
+
+
+def add_workflow_token(world: World, repository: str, **permissions: str) -> str:
+    """Return the built-in token of a workflow. By default, it has every read permission that a workflow can have."""
+    assert not any(name in {*_ROLES, "members"} or name.startswith("organization") for name in permissions)
+    world.apps.setdefault("github-actions", App("github-actions", 15368, repository.partition("/")[0]))
+    value = f"ghs_workflow{len(world.tokens)}x".ljust(40, "0")
+    granted = permissions or dict.fromkeys((*OPEN, "attestations"), "read")
+    world.tokens[value] = Token(value, app="github-actions", permissions=granted, repositories={repository})
+    return value
 
 
 class Refused(Exception):
@@ -52,6 +74,7 @@ class Call:
     endless: bool = False
     accepted: str = "metadata=read"
     """The permission that the endpoint requires."""
+    route: str = ""
 
     @property
     def actor(self) -> str | None:
@@ -99,12 +122,14 @@ def fine_grained(token: Token | None) -> bool:
 
 
 def grants(token: Token | None, permission: str, level: str = "read") -> bool:
-    """Return whether the token has the permission. A classic token has all permissions, and a fine-grained one can
-    never read checks."""
+    """Return whether the token has the permission. A fine-grained one can never read checks."""
     if token is None or (permission == "checks" and fine_grained(token)):
         return False
-    if token.permissions is None or (permission == "metadata" and level == "read"):
+    if permission == "metadata" and level == "read":
         return True
+    if token.permissions is None:
+        scopes = _SCOPES.get(permission, {"admin:org" if permission.startswith("organization") else "repo"})
+        return not scopes.isdisjoint(token.scopes)
     return LEVELS[token.permissions.get(permission, "")] >= LEVELS[level]
 
 
@@ -130,7 +155,7 @@ def sees_team(call: Call, organization: Organization, team: Team) -> bool:
 
 def need(call: Call, made: Repository, permission: str, level: str = "read") -> None:
     """Raise GitHub's error without the permission: 403 names the type of token, 404 hides what only an administrator
-    can see."""
+    can see. The endpoints of Actions return 403 for a missing role."""
     call.accepted = f"{permission}={level}"
     if not made.private and permission in OPEN and level == "read":
         return
@@ -138,12 +163,13 @@ def need(call: Call, made: Repository, permission: str, level: str = "read") -> 
         if call.token is None:
             raise Refused(401, "Requires authentication")
         raise Refused(403, f"Resource not accessible by {'integration' if call.token.app else 'personal access token'}")
-    if (
-        permission == "administration"
-        and call.token
-        and call.token.user
-        and not call.world.may(made, call.token.user, ADMIN)
-    ):
+    user = call.token and call.token.user
+    if user and permission in _ROLES and not call.world.may(made, user, _ROLES[permission]):
+        if permission != "administration" or "/actions/" in call.route:
+            name = "Actions policies" if permission == "administration" else permission
+            raise Refused(
+                403, f"You must have repository read permissions or have the repository {name} fine-grained permission."
+            )
         raise Refused(404, "Not Found")
 
 

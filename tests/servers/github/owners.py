@@ -28,6 +28,11 @@ NOTHING = {
     "updated_at": "2026-01-05T09:00:00Z",
 }
 """The profile of a user who entered no data."""
+_OWNERS_ONLY = {
+    "members": "You must be an owner of this organization to list outside collaborators.",
+    "organization_self_hosted_runners": "You must be an org admin or have the runners and runner groups fine-grained permission.",
+}
+"""The messages of status 403 for a missing role or scope. Other endpoints return 404."""
 
 
 def _owner(call: Call, name: str) -> Organization:
@@ -95,13 +100,15 @@ def member(call: Call, permission: str, *, owner: bool = False) -> Organization:
     """Return the organization if the token can read its private data."""
     found = _owner(call, "org")
     token = call.token
-    inside = token and (
-        call.world.apps[token.app].organization == found.login
-        if token.app
-        else token.user in (found.owners if owner else found.owners | found.members)
-    )
-    if not inside:
+    inside = not owner or _acts_as_owner(call, found)
+    if found.personal or not is_insider(call.world, token, found):
         raise Refused(404, "Not Found")
+    if not inside or (token and token.permissions is None and not grants(token, permission)):
+        raise (
+            Refused(403, _OWNERS_ONLY[permission])
+            if owner and permission in _OWNERS_ONLY
+            else Refused(404, "Not Found")
+        )
     if not grants(token, permission):
         raise Refused(
             403, f"Resource not accessible by {'integration' if token and token.app else 'personal access token'}"
@@ -163,7 +170,7 @@ def _members(call: Call) -> Any:
 
 @route("GET /orgs/{org}/outside_collaborators")
 def _outside_collaborators(call: Call) -> Any:
-    found = member(call, "members")
+    found = member(call, "members", owner=True)
     own = (made for made in call.world.repositories.values() if made.owner == found.login)
     return _list_users(
         call, found, {login for made in own for login in made.collaborators} - found.owners - found.members

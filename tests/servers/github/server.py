@@ -206,10 +206,8 @@ class GitHub:
             body = {"errors": [{"type": "RATE_LIMITED", "message": refused.message}]} if status == 200 else body
             headers |= refused.headers
         if call.token:
-            classic = call.token.permissions is None
-            headers |= (
-                {"X-OAuth-Scopes": "repo, read:org"} if classic else {"X-Accepted-GitHub-Permissions": call.accepted}
-            )
+            classic, scopes = call.token.permissions is None, ", ".join(call.token.scopes)
+            headers |= {"X-OAuth-Scopes": scopes} if classic else {"X-Accepted-GitHub-Permissions": call.accepted}
         data = body if isinstance(body, bytes) else json.dumps(body, separators=(",", ":")).encode()
         if status == 200 and handler.command == "GET":
             headers["ETag"] = f'W/"{hashlib.sha256(secret.encode() + data).hexdigest()}"'
@@ -263,6 +261,7 @@ class GitHub:
                 raise NotImplementedError(f"the fake has no {handler.command} {path}")
             raise Refused(404, "Not Found")
         name, endpoint, names = found
+        call.route = name
         call.names = {key: unquote(value) for key, value in names.items()}
         body = endpoint(call)
         if not isinstance(body, bytes):

@@ -326,7 +326,7 @@ class Organization:
 
 @dataclass
 class Token:
-    """A token of a user or an App. `permissions`: None for a classic token with all permissions of its user."""
+    """A token of a user or an App. `permissions`: None for a classic token, which has `scopes` instead."""
 
     value: str
     user: str | None = None
@@ -334,6 +334,8 @@ class Token:
     permissions: dict[str, str] | None = None
     repositories: set[str] | None = None
     expired: bool = False
+    scopes: tuple[str, ...] = ("admin:org", "repo", "workflow")
+    """The scopes of a classic token."""
 
 
 @dataclass
