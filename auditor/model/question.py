@@ -43,6 +43,8 @@ class Topic(Record, frozen=True, kw_only=True):
     its location belongs to the same question."""
     text: str = ""
     """What is unknown. Empty if the reason of the first gap states it."""
+    part_of: str | UnsetType = UNSET
+    """ID of a question whose answers also settle this one. If a gap has that question, both are one question."""
 
 
 class Assumption(Record, frozen=True, kw_only=True):

@@ -13,10 +13,12 @@ from urllib.parse import quote, urlencode, urlsplit
 import msgspec
 
 from auditor.collectors.github import attempts
-from auditor.collectors.github.credentials import limits
+from auditor.collectors.github.credentials import limits, roles
 from auditor.collectors.github.credentials.auth import Credentials
 from auditor.collectors.github.credentials.granting import (
+    describe_status,
     find_missing_permissions,
+    is_fine_grained,
     is_permission_error,
     permission_hint,
 )
@@ -165,6 +167,7 @@ class Api:
                 sentence(f"GitHub returned incomplete data for the query `{name}`: {message or 'no reason given'}"),
                 self.permission_hint(needs, message) if is_refused else RETRY_HINT,
                 source=recorded.source,
+                message=message if is_refused else "",
                 is_temporary=not is_refused,
                 permission=needs if is_refused else "",
                 too_large=limits.is_query_too_large(errors),
@@ -189,6 +192,18 @@ class Api:
         """Return how to get a missing permission, for the type of token in use. `message` is GitHub's error message."""
         return self.mark_access_hint(permission_hint(needs, message, self.credentials.token))
 
+    def require_role(self, role: str, needs: str, error: RequestError) -> RequestError:
+        """Return the error with the cause that the token's account lacks a role in `roles.ROLES`."""
+        return RequestError(
+            roles.ROLES[role].reason,
+            self.mark_access_hint(roles.ROLES[role].hint),
+            status=error.status,
+            message=error.message,
+            source=error.source,
+            permission=needs,
+            role=role,
+        )
+
     def mark_access_hint(self, hint: str) -> str:
         """Return the hint, and record that gaps with it are caused by the access of the credentials."""
         if hint:
@@ -207,15 +222,20 @@ class Api:
         if answer.status == 200:
             return recorded
         message = redact.remove_secrets(str(value.get("message", ""))[:200]) if isinstance(value, dict) else ""
-        reason = sentence(f"GitHub returned status {answer.status}" + (f": {message}" if message else ""))
-        raise RequestError(
-            reason,
+        error = RequestError(
+            describe_status(answer.status, message),
             self.permission_hint(needs, message),
             status=answer.status,
             message=message,
             source=recorded.source,
             permission=needs if answer.status == 403 else "",
         )
+        role = roles.find_in_organization(answer.request, needs) if roles.can_be_cause(error) else ""
+        if role and not is_fine_grained(message):
+            raise self.require_role(role, needs, error)
+        if role == "owner":  # the response does not show whether the role is missing as well
+            error.hint = self.mark_access_hint(f"{error.hint} Its account must be an owner of the organization.")
+        raise error
 
     def _delay(self, response: Response) -> float:
         seconds = limits.delay(response)

@@ -10,17 +10,15 @@ from urllib.parse import urlsplit
 
 from msgspec import UNSET
 
-from auditor.analysis.questions.identities import build_id, join_as_name
 from auditor.analysis.scope.declared import matches_any
 from auditor.analysis.scope.services import find_service
 from auditor.collectors.github.accounts import collaborators
 from auditor.collectors.github.accounts.collaborators import Collaborators
 from auditor.collectors.github.api import Api, encode_path
+from auditor.collectors.github.credentials import roles
 from auditor.model import Fact, Gap
 from auditor.model.configuration import ServiceEntry
 from auditor.model.place import At
-from auditor.model.question import Topic
-from auditor.model.record import ORGANIZATION
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text import redact
 from auditor.readers.text.json_locations import ResponseDocument
@@ -64,6 +62,25 @@ class GithubRepository:
     def is_personal(self) -> bool:
         """Return whether the repository belongs to a user instead of an organization."""
         return (self.settings.value.get("owner") or {}).get("type") == "User"
+
+    @property
+    def role(self) -> str:
+        """Return the role of the token's account, such as `write`, or "" if GitHub shows none."""
+        return roles.find_own(self.settings.value)
+
+    @property
+    def is_administrator(self) -> bool | None:
+        """Return whether the token's account administers the repository. None if it has no role, like an App."""
+        return self.role == "admin" if self.role else None
+
+    def explain_hidden(self, reason: str, needs: str, source: str = "") -> RequestError:
+        """Return the error for data that GitHub omits without the permission `needs`, or without the role for it."""
+        error = RequestError(reason, self.api.permission_hint(needs), source=source)
+        return self.api.require_role("administrator", needs, error) if roles.is_too_low(self.role, needs) else error
+
+    def _explain(self, error: RequestError, needs: str) -> RequestError:
+        is_role = roles.can_be_cause(error) and roles.is_too_low(self.role, error.permission or needs)
+        return self.api.require_role("administrator", needs, error) if is_role else error
 
     @functools.cached_property
     def service(self) -> ServiceEntry | None:
@@ -191,10 +208,10 @@ class GithubRepository:
         try:
             return collaborators.read(self.api, self.path, self.page("/settings/access"))
         except RequestError as error:
-            if "push access" not in error.message:
-                return error
-            hint = "Use a token of an account with write access, or a GitHub App with the permission Metadata: read."
-            return RequestError(error.reason, self.api.mark_access_hint(hint), status=error.status, source=error.source)
+            needs_role = self.role in ("read", "triage") and roles.can_be_cause(error)
+            if needs_role or "push access" in error.message:
+                return self.api.require_role("administrator", error.permission or "Metadata: read", error)
+            return error
 
     @functools.cached_property
     def teams(self) -> list[dict[str, Any]] | RequestError:
@@ -249,16 +266,22 @@ class GithubRepository:
     def get(self, path: str, *, needs: str, page: str = "", **parameters: str | int) -> ResponseDocument:
         """Return the response for `path` below this repository. `page` is the web page with the same data, also below
         the repository. Raises RequestError."""
-        return self.api.get(self.path + path, needs=needs, page=self.page(page) if page else "", **parameters)
+        try:
+            return self.api.get(self.path + path, needs=needs, page=self.page(page) if page else "", **parameters)
+        except RequestError as error:
+            raise self._explain(error, needs) from None
 
     def pages(
         self, path: str, *, needs: str, page: str = "", max_pages: int = 0, **parameters: str | int
     ) -> Iterator[ResponseDocument]:
         """Yield every page of a list, with the same arguments as `get`. `max_pages` replaces the default limit.
         Raises RequestError."""
-        return self.api.pages(
-            self.path + path, needs=needs, page=self.page(page) if page else "", max_pages=max_pages, **parameters
-        )
+        try:
+            yield from self.api.pages(
+                self.path + path, needs=needs, page=self.page(page) if page else "", max_pages=max_pages, **parameters
+            )
+        except RequestError as error:
+            raise self._explain(error, needs) from None
 
     @functools.cached_property
     def page_sizes(self) -> dict[str, int]:
@@ -303,7 +326,9 @@ class GithubRepository:
             except RequestError as error:
                 if not error.too_large:
                     raise (
-                        size_error if size_error is not None and self.api.context.answers.replay else error
+                        size_error
+                        if size_error is not None and self.api.context.answers.replay
+                        else self._explain(error, needs)
                     ) from None
                 if size < 2:
                     raise
@@ -345,11 +370,7 @@ _ACCESS = ("repository_access", "team", "environment_refs", "ref_rules", "deploy
 
 
 def build_gap(kind: str, path: str, error: RequestError) -> Gap:
-    """Build the gap for a failed request. All requests that lack the same permission are one question."""
-    identity = build_id(ORGANIZATION, f"permission/{join_as_name(error.permission.lower())}")
-    is_plain = "Resource not accessible" in error.reason  # other messages, such as those about SSO, name the cause
-    text = f"The token lacks `{error.permission}`, so some settings on GitHub were not read." * is_plain
-    topic = Topic(id=identity, known=path.partition("#")[0].partition("@")[0], is_hidden=True, text=text)
+    """Build the gap for a failed request. All requests that lack the same role or permission are one question."""
     return Gap(
         kind=kind,
         path=path,
@@ -358,7 +379,7 @@ def build_gap(kind: str, path: str, error: RequestError) -> Gap:
         source=error.source,
         origin="history" if kind.startswith(_HISTORY) else "live",
         unconfigured=kind.startswith(_ACCESS) and bool(error.unrecorded),
-        topic=topic if error.permission else UNSET,
+        topic=roles.build_topic(error, path.partition("#")[0].partition("@")[0]) if error.permission else UNSET,
     )
 
 

@@ -146,7 +146,8 @@ def find_repository(api: Api, configured: ConfiguredRepository, *, files: bool) 
             if not api.client.is_anonymous
             else f"If the repository is private, set {TOKENS[0]}."
         )
-        raise RequestError(error.reason, hint, status=404, source=error.source) from None
+        reason = "The repository does not exist on GitHub, or the token cannot read it."
+        raise RequestError(reason, hint, status=404, source=error.source) from None
     name = str(response.value.get("full_name") or configured.name)
     if find_error(name):
         raise ValueError("a repository's name that is none")

@@ -24,6 +24,7 @@ class RequestError(Exception):
     - `is_temporary`: the server reported an error that may not occur again.
     - `unrecorded`: the path of the request if a replay has no response for it, or "".
     - `permission`: the permission that the server may have missed, or "".
+    - `role`: the role that the account needs to use this permission, if it may lack the role, or "".
     """
 
     def __init__(
@@ -40,9 +41,11 @@ class RequestError(Exception):
         is_temporary: bool = False,
         unrecorded: str = "",
         permission: str = "",
+        role: str = "",
     ) -> None:
         super().__init__(reason)
         self.reason, self.hint = reason, hint
         self.status, self.message, self.source, self.too_large = status, message, source, too_large
         self.is_unreachable, self.is_stopped = is_unreachable, is_stopped
         self.is_temporary, self.unrecorded, self.permission = is_temporary, unrecorded, permission
+        self.role = role

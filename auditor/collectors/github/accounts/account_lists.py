@@ -9,7 +9,7 @@ from functools import partial
 from msgspec.structs import replace
 
 from auditor.collectors.github.accounts.members import Members
-from auditor.collectors.github.credentials.granting import MEMBERS
+from auditor.collectors.github.credentials.granting import MEMBERS, names_cause
 from auditor.collectors.github.repository import GithubRepository
 from auditor.model.facts import account_lists as facts
 from auditor.model.facts.settings import InstalledApps
@@ -19,7 +19,6 @@ from auditor.readers.text.json_locations import ResponseDocument
 
 _WRITES = frozenset({"contents", "administration", "organization_administration"})
 _MANAGED = "The identity provider of the enterprise decides whether managed users need a second factor."
-_REQUIRE = "Require two-factor authentication in the organization, or use the token of an owner or of a GitHub App."
 
 
 def select(
@@ -96,10 +95,10 @@ def _read_second_factors(members: Members) -> facts.SecondFactors:
     try:
         pages = _list_accounts(members, filter="2fa_disabled")
     except RequestError as error:
-        if error.status not in {403, 422} or error.is_stopped:
-            raise
-        reason = "GitHub does not show this token which accounts have no second factor."
-        raise RequestError(reason, api.mark_access_hint(_REQUIRE), source=error.source) from None
+        is_refused = error.status == 422 or (
+            error.status == 403 and not error.is_stopped and not names_cause(error.message)
+        )
+        raise (api.require_role("owner", MEMBERS, error) if is_refused else error) from None
     logins = sorted({str(user["login"]).lower() for page in pages for user in page.value})
     at = organization.at(key)
     return facts.SecondFactors(at=at, origin="live", required=False, disabled=len(logins), logins=logins)

@@ -68,7 +68,14 @@ class Members:
                 check()
             except RequestError as error:
                 if error.status in _REFUSALS:
-                    return RequestError(_HIDDEN, error.hint, source=error.source)
+                    return RequestError(
+                        _HIDDEN,
+                        error.hint,
+                        message=error.message,
+                        source=error.source,
+                        permission=error.permission,
+                        role=error.role,
+                    )
                 if not error.unrecorded:
                     return error
         return None

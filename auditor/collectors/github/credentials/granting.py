@@ -7,15 +7,17 @@ from typing import Any
 
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text.regex import compile_lazily
-from auditor.words import inflect
+from auditor.words import inflect, sentence
 
 APPS_ONLY = "Checks: read"
 """A permission that fine-grained tokens cannot have (GitHub Docs, "Permissions required for fine-grained personal
 access tokens")."""
 STATUSES = "Commit statuses: read"
+ADMINISTRATION = "Administration: read"
 MEMBERS = "Members: read (of the organization)"
 ENTERPRISE_OWNER = "an owner of the enterprise"
 """A role that a request needs if no permission is sufficient."""
+COMMAND = "`GITHUB_TOKEN=$(gh auth token) auditor audit`"
 HINT_GITHUB_APP = "Use a GitHub App, or a classic token with the scope `repo`."
 _WORKFLOW_PERMISSIONS = (
     "Actions",
@@ -65,11 +67,38 @@ def permission_hint(needs: str, message: str = "", token: str = "") -> str:
     if _CLASSIC.match(token):
         return f"Use a classic token with the scope {_classic_scope(needs)} ({needs})."
     permission = f"the {inflect(needs.count(' and ') + 1, 'permission')} {needs}"
-    if "integration" in message and not needs.startswith(_WORKFLOW_PERMISSIONS):
+    if needs_own_app(needs, message):
         return (
             f"Grant {permission} to a GitHub App and use its token. The built-in token of a workflow is not sufficient."
         )
     return f"Grant the token {permission}."
+
+
+def describe_status(status: int, message: str) -> str:
+    """Return the reason for a response with an error."""
+    if status == 404 and message in ("", "Not Found"):
+        return "The requested data does not exist on GitHub, or the token cannot read it (status 404)."
+    return sentence(f"GitHub returned status {status}" + (f": {message}" if message else ""))
+
+
+def names_cause(message: str) -> bool:
+    """Return whether GitHub's error message names a cause that is neither a permission nor a role."""
+    return any(text in message for text in _HINTS_BY_MESSAGE)
+
+
+def lacks_permission(message: str) -> bool:
+    """Return whether GitHub's error message is that for a missing permission."""
+    return "Resource not accessible" in message
+
+
+def is_app(message: str) -> bool:
+    """Return whether GitHub's error message is that for the token of an App or a workflow."""
+    return "integration" in message
+
+
+def needs_own_app(needs: str, message: str) -> bool:
+    """Return whether the token may be that of a workflow, which cannot have the permission."""
+    return is_app(message) and not needs.startswith(_WORKFLOW_PERMISSIONS)
 
 
 def is_permission_error(error: dict[str, Any]) -> bool:

@@ -48,7 +48,7 @@ def read_pages(repository: GithubRepository) -> list[ResponseDocument]:
             )
         )
     except RequestError as error:
-        if error.status != 403 or not is_fine_grained(error.message):
+        if error.role or error.status != 403 or not is_fine_grained(error.message):
             raise
         hint = repository.api.mark_access_hint(f"Fine-grained tokens cannot read this. {HINT_GITHUB_APP}")
         raise RequestError(error.reason, hint, status=403, source=error.source) from None

@@ -1,0 +1,98 @@
+"""Explain what GitHub hides because of the role of a token's account. No permission of the token changes this, so the
+answer is a command for a person who has the role."""
+
+from __future__ import annotations
+
+from typing import Any, NamedTuple
+
+from auditor.analysis.questions.identities import build_id, join_as_name
+from auditor.collectors.github.credentials import granting
+from auditor.collectors.github.credentials.granting import ADMINISTRATION, COMMAND, MEMBERS
+from auditor.model.question import Answer, Topic
+from auditor.model.record import ORGANIZATION
+from auditor.readers.http.errors import RequestError
+
+
+class Role(NamedTuple):
+    """A role that a request needs."""
+
+    question: str
+    """The last part of the ID of its question."""
+    reason: str
+    hint: str
+
+
+ROLES = {
+    "administrator": Role(
+        "administration-read",
+        "GitHub hides some settings, because the token's account is not an administrator of the repository.",
+        f"Ask an administrator of the repository to run {COMMAND}.",
+    ),
+    "owner": Role(
+        "owner",
+        "GitHub shows some settings only to an owner of the organization, with the scope `admin:org`.",
+        f"Ask an owner of the organization to run `gh auth refresh -s admin:org`, then {COMMAND}.",
+    ),
+    "member": Role(
+        join_as_name(MEMBERS.lower()),
+        "GitHub shows teams and members only to a member of the organization, with the scope `read:org`.",
+        f"Ask a member of the organization to run {COMMAND}.",
+    ),
+}
+_NAMES = {"admin": "admin", "maintain": "maintain", "push": "write", "triage": "triage", "pull": "read"}
+_FOR_WRITERS = ("Secrets", "Variables", "Environments")
+"""Permissions that also need "collaborator access" (GitHub Docs, REST, "Actions")."""
+_USE_APP = (
+    f"Use a GitHub App with the permissions that `auditor doctor` lists, or ask an administrator of the repository to "
+    f"run {COMMAND}. The built-in token of a workflow is not sufficient."
+)
+
+
+def find_own(settings: dict[str, Any]) -> str:
+    """Return the role of the token's account from the response about a repository. Apps have none."""
+    permissions = settings.get("permissions")
+    held = permissions if isinstance(permissions, dict) else {}
+    return next((name for key, name in _NAMES.items() if held.get(key) is True), "")
+
+
+def is_too_low(role: str, needs: str) -> bool:
+    """Return whether a role in a repository cannot use the permission `needs`."""
+    if needs in (ADMINISTRATION, "Administration: write"):
+        return role not in ("", "admin")
+    return role in ("read", "triage") and needs.startswith(_FOR_WRITERS)
+
+
+def find_in_organization(path: str, needs: str) -> str:
+    """Return the role in the organization that a request needs besides its permission, or ""."""
+    if needs != MEMBERS:
+        return "owner" if needs.endswith("(of the organization)") else ""
+    return {"outside_collaborators": "owner", "teams": "member"}.get(path.partition("?")[0].rpartition("/")[2], "")
+
+
+def can_be_cause(error: RequestError) -> bool:
+    """Return whether a missing role can explain an error."""
+    is_refused = bool(error.permission) or error.status == 404
+    return is_refused and not granting.names_cause(error.message) and not granting.is_app(error.message)
+
+
+def build_topic(error: RequestError, repository: str) -> Topic:
+    """Return the question of a refused request. There is one for each role, and otherwise one for each permission. The
+    permissions that a workflow's token cannot have are one question."""
+    needs = error.permission
+    if role := ROLES.get(error.role):
+        # A confirmation must not cover another type of setting that becomes relevant later.
+        known = repository if join_as_name(needs.lower()) == role.question else f"{repository} {needs}"
+        answers = (Answer(type="permission", text=role.hint),)
+        return Topic(id=_build_id(role.question), known=known, is_hidden=True, text=role.reason, answers=answers)
+    text = f"The token lacks `{needs}`, so some settings on GitHub were not read." * granting.lacks_permission(
+        error.message
+    )
+    fields: dict[str, Any] = {}
+    if granting.needs_own_app(needs, error.message):
+        answers = (Answer(type="permission", text=_USE_APP),)
+        fields = {"answers": answers} if needs == ADMINISTRATION else {"part_of": _build_id(ADMINISTRATION)}
+    return Topic(id=_build_id(needs), known=repository, is_hidden=True, text=text, **fields)
+
+
+def _build_id(name: str) -> str:
+    return build_id(ORGANIZATION, f"permission/{join_as_name(name.lower())}")
