@@ -21,7 +21,7 @@ from auditor.collect import runner
 from auditor.model import Report
 from auditor.policy import catalogue, evaluation
 from auditor.reports import text as terminal
-from tests import answering, auditing, command_table, fact_table, key_table, moved_pages, trap_table
+from tests import answering, auditing, command_table, fact_table, key_table, moved_pages, role_table, trap_table
 from tests.analysis.production import table as production_table
 from tests.cluster import demo as demo_cluster
 from tests.readers.oci import recipes
@@ -117,7 +117,7 @@ def picture() -> None:
 
 def readme() -> str:
     """Return README.md with the current number of controls, and the first screen of the demo as its first block."""
-    text = (ROOT / "README.md").read_text(encoding="utf-8")
+    text = role_table.page(ROOT / "README.md")
     text, count = re.subn(r"\[\d+ controls\]", f"[{len(auditing.library().controls)} controls]", text)
     assert count == 1
     out = io.StringIO()
@@ -140,6 +140,7 @@ def files(what: str) -> dict[Path, str]:
             **trap_table.files(),
             ROOT / "README.md": readme(),
             **moved_pages.files(),
+            role_table.PAGE: role_table.page(role_table.PAGE),
             production_table.PAGE: production_table.page(),
             ROOT / "docs/reference/commands.md": command_table.page(),
             ROOT / "docs/reference/configuration.md": key_table.page(),

@@ -8,14 +8,17 @@ repositories have only an owner and writers, so the administrator is the owner, 
 from __future__ import annotations
 
 import os
+from dataclasses import replace
 from pathlib import Path
 from unittest import mock
 
+from auditor.collectors.github.setup import PARAMETERS
 from auditor.model import Evidence
 from auditor.readers.http.response_store import ResponseStore
 from tests import auditing
 from tests.repositories import git
-from tests.servers.github import compliant, history
+from tests.servers.github import history
+from tests.servers.github.access import add_cli_token, add_workflow_token
 from tests.servers.github.environments import Environment
 from tests.servers.github.server import GitHub
 from tests.servers.github.world import App, Organization, Protection, Repository, Ruleset, Team, Token, World
@@ -26,8 +29,6 @@ ROLES = ("owner", "administrator", "writer", "reader", "app", "action")
 PLANS = ("free", "team", "enterprise", "personal")
 PROTECTIONS = ("none", "classic", "ruleset")
 TOKENS = {role: ("ghs_" if role in {"app", "action"} else "gho_") + role.ljust(36, "0") for role in ROLES}
-_APP_READS = (*compliant.READS, "secrets", "variables", "environments", "organization_self_hosted_runners")
-_ACTION_READS = ("metadata", "contents", "actions", "checks", "statuses", "deployments", "pull_requests")
 FILES = {
     "main.go": "package main\n",
     ".github/workflows/checks.yml": """\
@@ -97,14 +98,12 @@ def _add_accounts(world: World, pay: Repository, plan: str) -> None:
         pay.collaborators, pay.teams = {"bo": "admin"}, {"payments": "write"}
     world.organizations[OWNER] = account
     history.people(world, *logins, "eli")
-    world.tokens = {TOKENS[role]: Token(TOKENS[role], login) for role, login in zip(ROLES, logins, strict=False)}
-    for role, slug, number, reads in (
-        ("app", "auditor", 7003, _APP_READS),
-        ("action", "github-actions", compliant.ACTIONS, _ACTION_READS),
-    ):
-        permissions = dict.fromkeys(reads, "read")
-        world.apps[slug] = App(slug, number, OWNER, permissions)
-        world.tokens[TOKENS[role]] = Token(TOKENS[role], app=slug, permissions=permissions)
+    reads = dict.fromkeys(PARAMETERS.values(), "read") | {"variables": "read"}  # as in the link of `auditor doctor`
+    world.apps["auditor"] = App("auditor", 7003, OWNER, reads)
+    world.tokens[TOKENS["app"]] = Token(TOKENS["app"], app="auditor", permissions=reads)
+    values = [*(add_cli_token(world, login) for login in logins), TOKENS["app"], add_workflow_token(world, REPOSITORY)]
+    pairs = zip(TOKENS.values(), values, strict=True)
+    world.tokens = {name: replace(world.tokens[value], value=name) for name, value in pairs}
 
 
 def _protect(pay: Repository, protection: str) -> None:
