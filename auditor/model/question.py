@@ -5,6 +5,7 @@ from typing import Literal
 from msgspec import UNSET, UnsetType
 
 from auditor.model.place import At
+from auditor.model.plans import Feature, PlanLimit
 from auditor.model.record import Record
 
 QuestionState = Literal["open", "assumed", "confirmed"]
@@ -21,6 +22,10 @@ class Answer(Record, frozen=True, kw_only=True):
     """What to do, as an instruction."""
     example: str = ""
     """Text to paste. Empty if there is none."""
+    needs: Feature | UnsetType = UNSET
+    """Feature of GitHub's plan that the instruction uses. Missing if there is none."""
+    plan_limit: PlanLimit | UnsetType = UNSET
+    """Present in a report if the GitHub plan does not offer the instruction, or may not offer it."""
 
 
 class Topic(Record, frozen=True, kw_only=True):

@@ -30,6 +30,7 @@ from auditor.model.framework import Framework
 from auditor.model.gap import Gap
 from auditor.model.history import Past
 from auditor.model.place import At, SourceLine
+from auditor.model.plans import PlanLimit
 from auditor.model.question import Question
 from auditor.model.record import Record
 
@@ -77,6 +78,8 @@ class Finding(Record, frozen=True, kw_only=True):
     """Number of proven paths of such a finding that need no person with write access. Missing if there are none."""
     steps: list[FindingStep] | UnsetType = UNSET
     """Where the value of an outsider enters, and where it becomes code. Missing for other findings."""
+    plan_limit: PlanLimit | UnsetType = UNSET
+    """Present if the GitHub plan does not offer the fix, or may not offer it."""
 
     @property
     def whole_fix(self) -> str:

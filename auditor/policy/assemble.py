@@ -10,6 +10,7 @@ from typing import Any
 import msgspec
 
 from auditor import evidence as documents
+from auditor.analysis.plan_limits import find_limit
 from auditor.analysis.questions import build_questions
 from auditor.analysis.scope.services import describe_assumption
 from auditor.evidence.compressed import encode
@@ -39,7 +40,7 @@ from auditor.policy.overview import Overview, overview_of
 from auditor.policy.parameters import insert
 from auditor.policy.processes import describe_exclusion
 from auditor.policy.run_controls import ControlResults, Evaluation
-from auditor.policy.texts import change_text, ci_examples, deployment_text, generated_files, image_text
+from auditor.policy.texts import change_text, ci_examples, deployment_text, generated_files, image_text, plan_text
 from auditor.policy.texts.entry_steps import with_steps
 from auditor.readers.text.text_cache import cache_separately
 from auditor.version import full_version
@@ -90,6 +91,7 @@ def report(
     if evidence.observed:
         results = drift.with_drift(results, evidence, controls)
     services = _services(evidence, results)
+    results = [plan_text.limit_result(result, services, evidence) for result in results]
     results = with_assumed_jobs(results, evidence, reported_controls, services)
     results = [_with_reviewers(result, evidence) for result in results] if evidence.access_review else results
     if any(service.job_reviews for service in services.values()):
@@ -139,13 +141,15 @@ def report(
             summary=summary,
         )
     )
-    return msgspec.structs.replace(built, questions=build_questions(built))
+    return msgspec.structs.replace(
+        built, questions=[plan_text.limit_question(each, evidence) for each in build_questions(built)]
+    )
 
 
 def _services(evidence: Evidence, results: list[Result]) -> dict[str, Service]:
     """Return the services that were evaluated, sorted by ID."""
     names = sorted({result.subject for result in results if result.control == PEOPLE_CONTROL})
-    return {name: evidence.service[name] for name in names if name in evidence.service}
+    return {name: plan_text.limit_service(name, evidence) for name in names if name in evidence.service}
 
 
 def _access(evidence: Evidence) -> AccessRecord | None:
@@ -339,6 +343,7 @@ def _result(
         reasons.append(Reason(text=row.error))
     change = evidence.change.get(row.subject) if row.subject in evidence.change else None
     deployment = evidence.deployment.get(row.subject) if row.subject in evidence.deployment else None
+    hosted = evidence.hosted_repository.get(row.container) if any(each.needs for each in row.failures) else None
     event = change or deployment
     image = next((facts[row.subject] for facts in (evidence.live.image, evidence.image) if row.subject in facts), None)
     return Result(
@@ -349,7 +354,9 @@ def _result(
         status="waived" if waiver is not None else row.status,
         enforced=controls[entry.control.id].enforced,
         findings=[
-            _finding(failure, sources, object_ids, controls[entry.control.id])
+            plan_text.limit_finding(
+                _finding(failure, sources, object_ids, controls[entry.control.id]), find_limit(hosted, failure.needs)
+            )
             for failure in sorted(row.failures, key=lambda failure: _sort_key(failure, sources))
         ]
         or _NONE,

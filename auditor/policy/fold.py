@@ -19,19 +19,20 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from functools import cache, cached_property
 
-from msgspec import Struct
+from msgspec import UNSET, Struct, UnsetType
 
 from auditor.model.control import ABSENT, Control, Process, Status
 from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap, contains_kind
 from auditor.model.place import At
+from auditor.model.plans import Feature
 from auditor.model.record import ORGANIZATION, container_finder, prefixes
 from auditor.readers.text.regex import compile_lazily
 
 _LEG = compile_lazily(r" \([^()]*\)$")
 EVERYWHERE = "*"
 ALL_REPOSITORIES = "**"
-OPTIONAL_KEYS = frozenset({"absent", "risk", "fix", "example"})
+OPTIONAL_KEYS = frozenset({"absent", "risk", "fix", "example", "needs"})
 FAILURE_KEYS = frozenset({"subject", "message", "at"}) | OPTIONAL_KEYS
 """Keys of the failures that a policy returns."""
 
@@ -53,6 +54,8 @@ class Failure(Struct, frozen=True):
     """How to fix this failure. Empty for the remediation of the control."""
     example: str = ""
     """Text to paste for this fix."""
+    needs: Feature | UnsetType = UNSET
+    """Feature of GitHub's plan that the instruction uses. Missing if there is none."""
 
 
 class ControlOutput(Struct):

@@ -12,6 +12,7 @@ import msgspec
 
 from auditor.model.control import Control
 from auditor.model.place import At
+from auditor.model.plans import OFFERED_BY
 from auditor.policy.engine import Answers, Policies, QueryFailure, Value
 from auditor.policy.fold import FAILURE_KEYS, ControlOutput, EvidenceIndex, Failure
 from auditor.policy.shards import Shards
@@ -109,6 +110,8 @@ def _failure(item: Any) -> Failure:
     texts = [item["message"], *absent, *(item.get(name, "") for name in ("risk", "fix", "example"))]
     if not all(isinstance(text, str) for text in texts) or set(item) - FAILURE_KEYS:
         raise TypeError(f"allowed keys, all strings except at and absent: {', '.join(sorted(FAILURE_KEYS))}")
+    if item.get("needs", "") not in ("", *OFFERED_BY):
+        raise TypeError(f"allowed values of needs: {', '.join(OFFERED_BY)}")
     return Failure(
         subject=_subject_id(item["subject"]),
         message=item["message"],
@@ -117,4 +120,5 @@ def _failure(item: Any) -> Failure:
         risk=item.get("risk", ""),
         fix=item.get("fix", ""),
         example=item.get("example", ""),
+        needs=item.get("needs") or msgspec.UNSET,
     )

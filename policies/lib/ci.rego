@@ -18,6 +18,15 @@ system(fact) := object.get(fact, "product", "gocdnext")
 
 _no_advice := {"fix": "", "example": ""}
 
+# The feature of GitHub's plan that an advice needs, "" if there is none.
+needs(advice) := object.get(advice, "needs", "")
+
+# The same for a fix that adds an approval gate, unless the job only has to give up a credential.
+gate_needs(id, job) := "reviewers" if {
+	is_github(job)
+	data.lib.fixes.by_credential(id, job) == ""
+} else := ""
+
 # An approval gate before a job.
 approval_gate(id, job) := data.lib.github_actions.approval_gate(id, job) if {
 	is_github(job)

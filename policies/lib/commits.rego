@@ -10,7 +10,10 @@ unreviewed(id, job) := _problem(data.lib.fixes.name(id), commit, _repository(id,
 	commit := array.concat([entry | some entry in commits; entry.way == "push"], commits)[0]
 }
 
-_gate(job) := "Or add an environment with required reviewers to the job." if {
+_gate(job) := concat(" ", [
+	"Or add an environment with required reviewers to the job.",
+	data.lib.settings.reviewers_plan,
+]) if {
 	data.lib.ci.is_github(job)
 } else := "Or add an approval gate before the job."
 

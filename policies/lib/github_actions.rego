@@ -33,6 +33,7 @@ _approval_gate(id, job) := {
 		_protect(id, job, job.environment), _move_secrets(id, job), _restrict_runner(job),
 	]),
 	"example": "",
+	"needs": "reviewers",
 } if {
 	object.get(job, "environment", "") != ""
 	is_string(job.environment)
@@ -50,6 +51,7 @@ _approval_gate(id, job) := {
 	"example": sprintf("%vjobs:\n  %v:%v\n    environment: %v%v", [
 		_declare_input(job), key, split_job.comment, written_environment(job), skip.example,
 	]),
+	"needs": "reviewers",
 } if {
 	key := job_key(data.lib.fixes.name(id))
 	environment := _production_name(job)
@@ -439,6 +441,7 @@ more_approvals(id, job, minimum) := data.lib.commits.more_approvals(reviews[0], 
 		"GitHub requires only one approval for each environment.",
 	]),
 	"example": "",
+	"needs": "reviewers",
 }
 
 approver_groups(id, gate) := data.lib.commits.code_owners(gate) if {

@@ -8,8 +8,8 @@ rule(id, branch, setting, purpose, text) := _combined_ruleset(id, split(id, "@")
 	count(data.lib.hosting.rules(id)) == 0
 } else := {"fix": fix, "example": example} if {
 	repository := split(id, "@")[0]
-	fix := sprintf("%vTurn on %v for branch `%v` under Settings > Rules > Rulesets of %v. %v", [
-		plan(repository), setting, branch, repository,
+	fix := sprintf("Turn on %v for branch `%v` under Settings > Rules > Rulesets of %v. %v", [
+		setting, branch, repository,
 		"Or add this ruleset, which leaves existing rules unchanged.",
 	])
 	example := sprintf(
@@ -24,8 +24,8 @@ END`,
 
 # One ruleset for a branch without rules, in place of one ruleset for each control.
 _combined_ruleset(id, repository, branch) := {"fix": fix, "example": example} if {
-	fix := sprintf("%vAdd this ruleset to %v, because branch `%v` has no active rules.%v %v", [
-		plan(repository), repository, branch, _blocked(id, data.parameters["branches.approvals_required"].minimum),
+	fix := sprintf("Add this ruleset to %v, because branch `%v` has no active rules.%v %v", [
+		repository, branch, _blocked(id, data.parameters["branches.approvals_required"].minimum),
 		"It also fixes the other findings about missing rules, except `branches.required_checks`.",
 	])
 	example := sprintf(
@@ -84,9 +84,7 @@ _few_writers(id, approvals) := sprintf(" A merge then needs %v people with write
 	input.branch[id].writers <= approvals
 } else := ""
 
-# The first step, if GitHub's plan does not support rules for the repository.
-plan(repository) := "First, upgrade your GitHub plan: Free has no rules for private repositories. " if {
-	input.hosted_repository[repository].code_owners_enforced == false
-} else := ""
+# For a fix that mentions required reviewers only as a second choice.  Other fixes have `needs`.
+reviewers_plan := "In private repositories, required reviewers need GitHub Enterprise."
 
 _json(text) := replace(text, `"`, `\"`)

@@ -50,7 +50,9 @@ def count_people(permissions: Permissions) -> Count:
 
         for fix, fixed in find_fixes(permissions, most, counter):
             after = counter.interval(list_routes(fixed))
-            fixes.append(ProvenFix(control=fix.control, text=fix.text, least=after[0], most=after[1], at=fix.at))
+            fixes.append(
+                ProvenFix(control=fix.control, text=fix.text, least=after[0], most=after[1], at=fix.at, needs=fix.needs)
+            )
     return Count(
         least=least,
         most=most,

@@ -53,7 +53,7 @@ def is_same(first: Branch | Gate, second: Branch | Gate) -> bool:
 
 def set_rules(branch: Branch, control: str, text: str, **rules: Any) -> Edit:
     """Return an edit that sets fields of one branch."""
-    fix = Fix(control=control, text=text, at=branch.at)
+    fix = Fix(control=control, text=text, at=branch.at, needs="rules")
     return edit_branches(fix, lambda other: replace(other, **rules) if is_same(other, branch) else other)
 
 

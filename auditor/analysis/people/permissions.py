@@ -9,12 +9,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Literal
 
-from msgspec import Struct
+from msgspec import UNSET, Struct, UnsetType
 
 from auditor.model.control import Process
 from auditor.model.facts.services import PathActor
 from auditor.model.gap import Gap
 from auditor.model.place import At
+from auditor.model.plans import Feature
 
 Account = str
 """`SYSTEM:NAME` in lower case, such as `github:ana`, `key:my-org/pay/ci`, `gocdnext:ana@example.com` or `cluster:ana`. A
@@ -69,6 +70,8 @@ class Fix(Struct, frozen=True, kw_only=True):
     text: str
     """What to change, as an instruction."""
     at: At
+    needs: Feature | UnsetType = UNSET
+    """Feature of GitHub's plan that the instruction uses. Missing if there is none."""
 
 
 class Machine(Struct, frozen=True, kw_only=True, cache_hash=True):

@@ -8,6 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from msgspec import UNSET, UnsetType
+
 from auditor.analysis.people import controls
 from auditor.analysis.people.counter import Counter
 from auditor.analysis.people.paths import summarize_input
@@ -15,6 +17,7 @@ from auditor.analysis.people.permissions import Branch, Job, Unread
 from auditor.analysis.people.routes import paths_through
 from auditor.analysis.people.words import quote
 from auditor.model.place import At
+from auditor.model.plans import Feature
 
 
 class Unreviewed(NamedTuple):
@@ -28,6 +31,7 @@ class Unreviewed(NamedTuple):
     unread: Unread
     """Why the path is not proven."""
     at: At
+    needs: Feature | UnsetType
 
 
 def list_unreviewed(job: Job, counter: Counter) -> Iterator[Unreviewed]:
@@ -43,8 +47,8 @@ def list_unreviewed(job: Job, counter: Counter) -> Iterator[Unreviewed]:
         solution = counter.possible(route, 1)
         summary = summarize_input(path, solution.plan) if job.input and solution else _summarize(job, branch, proven)
         unread = () if proven else tuple(gap for part in counter.decisive_unread(route, 2) for gap in part)
-        fix, required_by, at = _find_fix(job, branch)
-        yield Unreviewed(proven, summary, fix, required_by, unread, at)
+        fix, required_by, at, needs = _find_fix(job, branch)
+        yield Unreviewed(proven, summary, fix, required_by, unread, at, needs)
 
 
 def _summarize(job: Job, branch: Branch, proven: bool) -> str:
@@ -59,13 +63,14 @@ def _summarize(job: Job, branch: Branch, proven: bool) -> str:
     return f"Unreviewed code from {branch.name} {can} run with the access of job {name}."
 
 
-def _find_fix(job: Job, branch: Branch) -> tuple[str, list[str], At]:
-    """Return the change that closes a path without an approval gate, the controls that require it, and its location."""
+def _find_fix(job: Job, branch: Branch) -> tuple[str, list[str], At, Feature | UnsetType]:
+    """Return the change that closes a path without an approval gate, the controls that require it, its location, and
+    the feature of the plan that it needs."""
     is_single = controls.is_single_branch(branch) and not branch.restriction
     of_input = job.input.fix if job.input and (job.input.action or not is_single) else None
     if fix := of_input or branch.fix or branch.restriction:
-        return fix.text, [fix.control] if fix.control else [], fix.at
+        return fix.text, [fix.control] if fix.control else [], fix.at, fix.needs
     if is_single:
         text = f"Require a pull request with 1 approval for {branch.name}, under Settings > Rules > Rulesets."
-        return text, [controls.PULL_REQUEST, controls.APPROVALS], branch.at
-    return f"Deploy only from a production branch that requires reviews, not from {branch.name}.", [], job.at
+        return text, [controls.PULL_REQUEST, controls.APPROVALS], branch.at, "rules"
+    return f"Deploy only from a production branch that requires reviews, not from {branch.name}.", [], job.at, "rules"

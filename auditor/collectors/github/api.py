@@ -132,11 +132,18 @@ class Api:
     def shared_pages(self, path: str, *, needs: str = "", **parameters: str) -> list[ResponseDocument]:
         """Return every page of a list that several repositories use. It is requested only once. Raises RequestError."""
         key = f"{path}?{urlencode(parameters)}"
+        return self._share(key, lambda: list(self.pages(path, needs=needs, max_pages=0, **parameters)))
+
+    def get_shared(self, path: str) -> ResponseDocument:
+        """Return a response that several repositories use. It is requested only once. Raises RequestError."""
+        return self._share(path, lambda: [self.get(path)])[0]
+
+    def _share(self, key: str, request: Callable[[], list[ResponseDocument]]) -> list[ResponseDocument]:
         lists = self._organization.lists
         with self._organization.lock:
             if key not in lists:
                 try:
-                    lists[key] = list(self.pages(path, needs=needs, max_pages=0, **parameters))
+                    lists[key] = request()
                 except RequestError as error:
                     if error.is_stopped:  # the list can be read after the rate limit has ended
                         raise

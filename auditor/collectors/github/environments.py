@@ -14,6 +14,7 @@ from typing import Any
 import msgspec
 
 from auditor.analysis.vocabulary.stages import resembles_production, undeclared_reason
+from auditor.collectors.github import plans
 from auditor.collectors.github.accounts.people import People, is_machine_account
 from auditor.collectors.github.api import encode_path
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap
@@ -46,7 +47,7 @@ def read(repository: GithubRepository) -> Iterator[Item]:
             continue
         unrestricted, refs = None, None
         try:
-            policy = page.value["environments"][number][_POLICY]
+            policy = _find_policy(repository, page, number)
             patterns = list(_read_patterns(repository, environment.name)) if _has_patterns(policy) else []
             refs = _list_refs(policy, patterns)
             repository.deploying_branches.update(_list_branches(refs))
@@ -66,7 +67,7 @@ def read_refs(repository: GithubRepository) -> Iterator[Item]:
     "Protected branches only". Raises RequestError."""
     for name, (page, number) in _list_entries(repository).items():
         entry, identity = page.value["environments"][number], f"{repository.name}#environments/{name}"
-        policy, can_bypass = entry[_POLICY], entry.get("can_admins_bypass")
+        policy, can_bypass = _find_policy(repository, page, number), entry.get("can_admins_bypass")
         is_protected = policy is not None and not _has_patterns(policy)
         is_production = _matches_any(repository.api.context.scope.production.environments, name)
         if not is_protected and (is_production or not (policy or entry["protection_rules"])):
@@ -143,7 +144,7 @@ def _matches_any(patterns: list[str], name: str) -> bool:
 
 def _read_reviews(repository: GithubRepository, page: ResponseDocument, number: int) -> Iterator[DeploymentReview]:
     for index, rule in enumerate(page.value["environments"][number]["protection_rules"]):
-        if rule["type"] == "required_reviewers" and rule["reviewers"]:
+        if rule["type"] == "required_reviewers" and rule["reviewers"] and not plans.lacks(repository, "reviewers"):
             prevented = rule.get("prevent_self_review", False)  # omitted by servers without this option
             if not isinstance(prevented, bool):
                 raise TypeError("a setting that is neither on nor off")
@@ -168,6 +169,12 @@ def _is_machine(repository: GithubRepository, reviewer: dict[str, Any]) -> bool:
     if "slug" in reviewer:
         return People(repository).are_machine_accounts(str(reviewer["slug"]))
     return is_machine_account(str(reviewer["login"]), repository.api.context.scope.machine_accounts)
+
+
+def _find_policy(repository: GithubRepository, page: ResponseDocument, number: int) -> dict[str, Any] | None:
+    """Return the setting for deployment branches, None if there is none or the plan ignores it."""
+    policy: dict[str, Any] | None = page.value["environments"][number][_POLICY]
+    return None if policy is None or plans.lacks(repository, "environments") else policy
 
 
 def _has_patterns(policy: dict[str, Any] | None) -> bool:
@@ -196,7 +203,7 @@ def _find_unrestricted(
     patterns: list[tuple[At, dict[str, Any]]],
 ) -> Iterator[Remark]:
     """Yield the settings that allow any branch or tag to deploy. Raises RequestError."""
-    policy = page.value["environments"][number][_POLICY]
+    policy = _find_policy(repository, page, number)
     if policy is None:
         yield Remark(
             message=f"Any branch or tag can deploy to {name}.",

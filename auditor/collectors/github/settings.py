@@ -7,7 +7,10 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
+from msgspec import UNSET
+
 from auditor.collectors import pipeline_folders
+from auditor.collectors.github import plans
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap, build_gaps
 from auditor.model.facts.hosting import HostedRepository, MergeMethod
 from auditor.readers.http.errors import RequestError
@@ -51,6 +54,7 @@ def read(repository: GithubRepository) -> Iterator[Item]:
             default_branch=repository.default_branch,
             named=repository.named,
             has_pipelines=has_pipelines,
+            plan=plans.find_plan(repository) or UNSET,
             **_read_access(repository.settings.value),
             **overview_fields,
         ),

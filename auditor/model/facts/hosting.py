@@ -6,6 +6,7 @@ from typing import Annotated, Literal
 from msgspec import UNSET, UnsetType
 
 from auditor.model.place import At
+from auditor.model.plans import GithubPlan
 from auditor.model.record import Fact, Record, Remark, deprecated
 
 Requirement = Literal[
@@ -52,6 +53,8 @@ class HostedRepository(Fact, frozen=True, kw_only=True):
     """Who can read the repository. Empty if it was not read."""
     closed_to: list[Literal["forks", "pull requests", "issues", "discussions"]] = []
     """What the settings deny to people without write access."""
+    plan: GithubPlan | UnsetType = UNSET
+    """Plan of the owner. Missing if no response shows it, and for public repositories, which have all features."""
 
 
 class DeployKey(Record, frozen=True, kw_only=True):

@@ -7,6 +7,7 @@ from msgspec import UNSET, UnsetType
 from auditor.model.control import Process
 from auditor.model.facts.pipelines import Basis
 from auditor.model.place import At
+from auditor.model.plans import Feature, PlanLimit
 from auditor.model.question import Assumption
 from auditor.model.record import Fact, Record
 
@@ -97,6 +98,10 @@ class ProvenFix(Record, frozen=True, kw_only=True):
     """`service.most` after the fix."""
     at: At
     """Location of the line or setting to change."""
+    needs: Feature | UnsetType = UNSET
+    """Feature of GitHub's plan that the instruction uses. Missing if there is none."""
+    plan_limit: PlanLimit | UnsetType = UNSET
+    """Present in a report if the GitHub plan does not offer the instruction, or may not offer it."""
 
 
 class Administrators(Record, frozen=True, kw_only=True):
@@ -141,6 +146,8 @@ class JobReview(Record, frozen=True, kw_only=True):
     """What to change, as an instruction. It needs no approval gate."""
     controls: list[str] = []
     """IDs of the other controls that require this fix."""
+    needs: Feature | UnsetType = UNSET
+    """Feature of GitHub's plan that the instruction uses. Missing if there is none."""
     at: At
     """Location of the line or setting to change, otherwise of the job."""
 

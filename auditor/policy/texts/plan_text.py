@@ -14,7 +14,9 @@ from auditor.model.question import Answer, Question
 from auditor.model.report import Finding, Result
 
 _Instruction = TypeVar("_Instruction", ProvenFix, Answer)
-_ASSUMED = "Assumed: the plan is GitHub Enterprise, because other plans ignore the reviewers. An owner's token shows it."
+_ASSUMED = (
+    "Assumed: the plan is GitHub Enterprise, because other plans ignore the reviewers. An owner's token shows it."
+)
 
 
 def limit_finding(finding: Finding, limit: Limit) -> Finding:

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Hashable, Iterable
+from collections.abc import Callable, Hashable, Iterable
 
-from msgspec import Struct
+from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
+from auditor.analysis.plan_limits import Limit, add_limit, is_missing, remove_limit, select_limit
 from auditor.model.control import SEVERITIES, Severity
 from auditor.model.facts.services import ProductionPath, ProvenFix, Service
 from auditor.model.place import At
@@ -59,10 +60,13 @@ class Priority(Struct):
     """What the fix means for the number of people, as a sentence. Empty if nothing is proven."""
     results: list[Result]
     """All findings that the fix resolves, including `result`."""
+    plan_limit: Limit = UNSET
+    """Set if the GitHub plan does not offer the first step of `fix`, or may not offer one of its steps."""
 
 
 def rank(report: Report, results: Iterable[Result] | None = None) -> list[Priority]:
-    """Return the enforced findings by cause, the most important first. `results` replaces those of the report."""
+    """Return the enforced findings by cause, the most important first. A fix that the GitHub plan does not offer is
+    first only if there is no other. `results` replaces those of the report."""
     tiers, names = Tiers(report), _Names(report)
     failed = [r for r in (report.results if results is None else results) if r.status == "fail" and r.enforced]
     failed.sort(key=lambda result: (tiers.weigh(result), bool(result.assumed_jobs), shared.rank_in_control(result)))
@@ -82,6 +86,8 @@ def rank(report: Report, results: Iterable[Result] | None = None) -> list[Priori
 
     entries = sorted((entry for entry in entries if entry.results), key=order)
     entries = _vary(report, entries, {id(plan.own): plan.control for plan in plans})
+    if offered := next((index for index, entry in enumerate(entries) if not is_missing(entry.plan_limit)), 0):
+        entries.insert(0, entries.pop(offered))
     for number, entry in enumerate(entries, 1):
         entry.number = number
     for plan in plans:
@@ -154,9 +160,11 @@ def _describe(report: Report, tiers: Tiers, names: _Names, group: same_fix.Group
     result = group.results[0]
     control = report.controls[result.control]
     # The title is the risk of the first message that has one, so the location and the first fix are of this message.
-    findings = sorted(result.findings, key=lambda each: not each.risk) or [Finding(message="", at=At(source=""))]
+    findings = sorted(result.findings, key=lambda each: (is_missing(each.plan_limit), not each.risk))
+    findings = findings or [Finding(message="", at=At(source=""))]
+    limited = dict.fromkeys((_plain_fix(each) or control.remediation, each.plan_limit) for each in findings)
     # In reports of older versions, the text to paste is a part of the fix.
-    fixes = [split_code(text) for text in dict.fromkeys(each.fix or control.remediation for each in findings)]
+    fixes = [split_code(text) for text, _ in limited]
     texts = [next((text.removesuffix(":") for kind, text in blocks if kind == "prose"), "") for blocks in fixes]
     example = findings[0].example or next((text for kind, text in fixes[0] if kind == "code"), "")
     if not findings[0].fix and len(control.remediation_examples) == 1:
@@ -164,6 +172,10 @@ def _describe(report: Report, tiers: Tiers, names: _Names, group: same_fix.Group
     name = names.within(result).partition("#")[0].partition("|")[0]
     risk = _THIRD_PARTY if tiers.admits_third_party(result) else shared.plain_headline(report, result)
     risk = add_condition(risk, result.assumed_jobs or ())
+    fix, limit = _join_fixes(
+        [(text, limit) for text, (_, limit) in zip(texts, limited, strict=True)],
+        lambda text: _with_repeats(text, result, group.repeats) + _other_steps(group),
+    )
     return Priority(
         number=0,
         tier=tiers.of(result),
@@ -172,11 +184,26 @@ def _describe(report: Report, tiers: Tiers, names: _Names, group: same_fix.Group
         risk=risk,
         result=result,
         finding=findings[0],
-        fix=_with_repeats(sentences(join_similar(texts)), result, group.repeats) + _other_steps(group),
+        fix=fix,
+        plan_limit=limit,
         example=_with_other_jobs(report, example, findings[0].at, group),
         effect="",
         results=group.results,
     )
+
+
+def _plain_fix(finding: Finding) -> str:
+    return remove_limit(finding.fix, finding.plan_limit)
+
+
+def _join_fixes(fixes: list[tuple[str, Limit]], extend: Callable[[str], str] = str) -> tuple[str, Limit]:
+    """Return the text and the limit of an entry. The steps that the plan does not offer are last, and state their limit
+    once. `extend` adds to the text of the first steps."""
+    parts: list[tuple[str, Limit]] = []
+    for _, steps in sorted(group_by(fixes, lambda fix: is_missing(fix[1])).items()):
+        text = sentences(join_similar([remove_limit(*step) for step in steps]))
+        parts.append((text if parts else extend(text), select_limit(limit for _, limit in steps)))
+    return " ".join(add_limit(*part) for part in parts), parts[0][1]
 
 
 def _with_other_jobs(report: Report, example: str, at: At, group: same_fix.Group) -> str:
@@ -199,10 +226,10 @@ def _other_steps(group: same_fix.Group) -> str:
     first, text = group.results[0], ""
     if first.control != same_fix.GATED:
         return ""
-    shown = {part for each in first.findings for part in _list_parts(one_line(each.fix))}
+    shown = {part for each in first.findings for part in _list_parts(one_line(_plain_fix(each)))}
     jobs = {_EVENTS.sub("", _Names.within(each)) for each in (first, *group.repeats)}
     for other in (other for other in group.repeats if other.container == first.container):
-        steps = (step for each in other.findings for step in _SENTENCE_END.split(one_line(each.fix))[1:])
+        steps = (step for each in other.findings for step in _SENTENCE_END.split(one_line(_plain_fix(each)))[1:])
         if new := [step for step in steps if any(part[1] not in jobs for part in _list_parts(step) - shown)]:
             text += f" For `{_Names.within(other)}`:{'.'.join(new)}."
             shown.update(*map(_list_parts, new))
@@ -283,16 +310,18 @@ class _Plan:
         own.title = self._title(names, path)
         own.finding = replace(own.finding, message=path.summary)
         if fixes:
-            own.fix = sentences(join_similar([one_line(fix.text) for fix in fixes]))
+            own.fix, own.plan_limit = _join_fixes([(one_line(fix.text), fix.plan_limit) for fix in fixes])
             own.finding = _move(own.finding, fixes[0].at)
 
     def _describe_outsiders(self, names: _Names, entry: Priority) -> None:
         """Show the path and the proven fixes, which name the input, instead of the messages on the same lines."""
         if fixes := self._fixes.get(id(entry)):
             others = [each for each in entry.result.findings if not any(each.at == fix.at for fix in fixes)]
-            texts = [*(fix.text for fix in fixes), *(each.fix for each in others if each.fix)]
+            texts = {fix.text: fix.plan_limit for fix in fixes} | {
+                each.fix: each.plan_limit for each in others if each.fix
+            }
             entry.title = self._title(names, self._path(entry))
-            entry.fix = sentences(join_similar([one_line(text) for text in dict.fromkeys(texts)]))
+            entry.fix, entry.plan_limit = _join_fixes([(one_line(text), limit) for text, limit in texts.items()])
 
     def _path(self, entry: Priority) -> ProductionPath:
         """Return the proven path that the first fix of an entry closes, or else the cheapest path."""
@@ -335,13 +364,17 @@ class _Plan:
                 names = plural(len(others), "other fix", "other fixes")
             else:
                 names = f"{'fix' if len(others) == 1 else 'fixes'} {join_words([str(number) for number in others])}"
+            if any(is_missing(fix.plan_limit) for fix in service.fixes):  # the alternatives are not proven
+                names = f"an upgrade and {names}" if others else "an upgrade"
+            elif not others:
+                names = ""
             if last.least > service.least:
                 effect = f"a change needs {services.describe_interval(last.least, last.most)}"
-                step.effect = f"With {names}, {effect}." if others else f"Then {effect}."
+                step.effect = f"With {names}, {effect}." if names else f"Then {effect}."
             else:
                 who = "one person" if service.most == 1 else services.describe_people(service.most)
                 step.effect = (
-                    f"{f'With {names}, this' if others else 'This'} closes every confirmed path that needs only {who}."
+                    f"{f'With {names}, this' if names else 'This'} closes every confirmed path that needs only {who}."
                 )
 
 

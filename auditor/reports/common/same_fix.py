@@ -7,6 +7,7 @@ from collections.abc import Hashable
 
 from msgspec import Struct
 
+from auditor.analysis.plan_limits import is_missing
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.services import ProvenFix
 from auditor.model.place import At
@@ -135,6 +136,8 @@ def _adds_environment(report: Report, result: Result) -> bool:
 
 def includes(report: Report, result: Result, fix: ProvenFix) -> bool:
     """Return whether the fix of a result includes a proven fix of its service."""
+    if not is_missing(fix.plan_limit) and all(is_missing(finding.plan_limit) for finding in result.findings):
+        return False
     if not fix.control and is_open_to_outsiders(result):
         return any(finding.risk and contains(finding.at, fix.at) for finding in result.findings)
     if result.control == GATED and any(finding.fix == fix.text for finding in result.findings):

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from rich.cells import cell_len
 from rich.text import Text
 
+from auditor.analysis.plan_limits import add_limit, is_missing, remove_limit
 from auditor.model.record import group_by
 from auditor.model.report import Report
 from auditor.readers.text.images import shorten_digests
@@ -116,6 +117,9 @@ def _entry_parts(report: Report, entry: Priority, width: int) -> Iterator[Part]:
 
     fix, example = one_line(entry.fix), _example(entry)
     instruction, count = _SENTENCE.split(fix)[0], len(entry.results)
+    last = _SENTENCE.split(remove_limit(fix, entry.plan_limit))[-1]
+    if not is_missing(entry.plan_limit):
+        instruction = add_limit(instruction, entry.plan_limit)
     resolves = f" Resolves {count:,} findings." if count > 1 else ""
     beginning, complete_fix = _fix(entry, instruction, width), _fix(entry, fix + resolves, width, entry.effect)
     is_short = height(beginning, width) <= 5
@@ -125,7 +129,7 @@ def _entry_parts(report: Report, entry: Priority, width: int) -> Iterator[Part]:
         (Need.EFFECT if is_short else Need.WHOLE_FIX, _fix(entry, instruction + resolves, width, entry.effect)),
         (Need.WHOLE_FIX, complete_fix),
     ]
-    if (last := _SENTENCE.split(fix)[-1]) != instruction and "`process: reviewed`" in last:
+    if "`process: reviewed`" in last and "`process: reviewed`" not in instruction:
         # The instruction may need GitHub Enterprise, so its alternative is shown with it.
         need = Need.EFFECT if is_short else Need.WHOLE_FIX
         versions.insert(3, (need, _fix(entry, f"{instruction} {last}{resolves}", width, entry.effect)))

@@ -60,7 +60,7 @@ subjects contains id if some id, _ in data.lib.hosting.branches
 
 failures contains {
 	"subject": id, "message": message, "at": at, "absent": ["branch_rule", "branch.team_approvals"],
-	"fix": setting.fix, "example": setting.example,
+	"fix": setting.fix, "example": setting.example, "needs": "rules",
 } if {
 	some id, branch in data.lib.hosting.branches
 	_most(id) < _minimum

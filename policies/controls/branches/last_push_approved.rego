@@ -57,7 +57,7 @@ subjects contains id if some id, _ in data.lib.hosting.branches
 
 failures contains {
 	"subject": id, "message": message, "at": at, "absent": ["branch_rule"],
-	"fix": setting.fix, "example": setting.example,
+	"fix": setting.fix, "example": setting.example, "needs": "rules",
 } if {
 	some id, branch in data.lib.hosting.branches
 	not _asked(id)

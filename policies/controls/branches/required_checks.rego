@@ -68,7 +68,10 @@ import future.keywords.not
 
 subjects contains id if some id, _ in data.lib.hosting.branches
 
-failures contains {"subject": id, "message": message, "at": branch.at, "absent": _absent, "fix": fix} if {
+failures contains {
+	"subject": id, "message": message, "at": branch.at, "absent": _absent, "fix": fix,
+	"needs": "rules",
+} if {
 	some id, branch in data.lib.hosting.branches
 	count(_required(id)) == 0
 	not _by_workflow(id)

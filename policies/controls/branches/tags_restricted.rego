@@ -53,7 +53,7 @@ subjects contains id if some id, _ in data.lib.hosting.repositories
 
 failures contains {
 	"subject": id, "message": message, "at": repository.at, "absent": _absent,
-	"fix": _fix(id, tag), "example": _example(id, tag),
+	"fix": _fix(id, tag), "example": _example(id, tag), "needs": "rules",
 } if {
 	some id, repository in data.lib.hosting.repositories
 	is_array(repository.release_tags)
@@ -68,7 +68,7 @@ failures contains {
 # Without a tag ruleset, the names of the release tags do not matter.
 failures contains {
 	"subject": id, "message": message, "at": repository.at, "absent": _absent,
-	"fix": _fix(id, "v1.0.0"), "example": _example(id, "v1.0.0"),
+	"fix": _fix(id, "v1.0.0"), "example": _example(id, "v1.0.0"), "needs": "rules",
 } if {
 	some id, repository in data.lib.hosting.repositories
 	not is_array(repository.release_tags)
@@ -102,8 +102,8 @@ _blocked(id, tag, blocks) if {
 
 _absent := ["tag_rule"]
 
-_fix(id, tag) := sprintf("%vAdd a ruleset for tags such as `%v` that only your release app can bypass. %v", [
-	data.lib.settings.plan(id), tag, concat("", [_release_app, _other_process(id)]),
+_fix(id, tag) := sprintf("Add a ruleset for tags such as `%v` that only your release app can bypass. %v", [
+	tag, concat("", [_release_app, _other_process(id)]),
 ])
 
 # A team whose other system deploys a branch may not have chosen its process yet.

@@ -175,7 +175,10 @@ failures contains {
 	])
 }
 
-failures contains {"subject": id, "message": message, "at": held.credential.at, "fix": fix} if {
+failures contains {
+	"subject": id, "message": message, "at": held.credential.at,
+	"fix": fix, "needs": "environments",
+} if {
 	some id, held in _shared
 	some branch in _side_branches(held.job_id, held.credential)
 	message := sprintf("Job `%v` also runs for pushes to `%v`, and uses %v as it does for production.", [

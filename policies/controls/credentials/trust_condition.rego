@@ -185,6 +185,7 @@ failures contains {
 failures contains {
 	"subject": id, "message": exposure.message, "at": exposure.at,
 	"risk": _risk(trust), "fix": advice[0], "example": advice[1],
+	"needs": object.get({"environment": "environments"}, exposure.through, ""),
 } if {
 	some id, trust in _trusts
 	some exposure in _exposures(trust)

@@ -54,7 +54,7 @@ subjects contains id if some id, _ in data.lib.hosting.branches
 
 failures contains {
 	"subject": id, "message": message, "at": at, "absent": ["branch_rule"],
-	"fix": setting.fix, "example": setting.example,
+	"fix": setting.fix, "example": setting.example, "needs": "rules",
 } if {
 	some id, branch in data.lib.hosting.branches
 	not _asked(id)
@@ -66,16 +66,17 @@ failures contains {
 	)
 }
 
-failures contains {"subject": id, "message": message, "at": repository.at, "fix": fix} if {
+failures contains {
+	"subject": id, "message": message, "at": repository.at, "fix": fix,
+	"needs": "rules",
+} if {
 	some id, _ in data.lib.hosting.branches
 	repository := data.lib.hosting.repositories[split(id, "@")[0]]
 	repository.code_owners_enforced == false
 	message := sprintf("GitHub does not enforce code owner reviews in %v, because of its plan.", [
 		split(id, "@")[0],
 	])
-	fix := sprintf("Upgrade the GitHub plan of %v. GitHub Free enforces reviews only in public repositories.", [
-		split(id, "/")[0],
-	])
+	fix := `Turn on "Require review from Code Owners".`
 }
 
 _asked(id) if {

@@ -62,7 +62,10 @@ import future.keywords.not
 
 subjects contains id if some id, _ in _environments
 
-failures contains {"subject": id, "message": message, "at": environment.at, "risk": risk, "fix": fix} if {
+failures contains {
+	"subject": id, "message": message, "at": environment.at, "risk": risk, "fix": fix,
+	"needs": "reviewers",
+} if {
 	some id, environment in _gates
 	is_array(environment.reviews)
 	count(environment.reviews) == 0
@@ -97,7 +100,10 @@ failures contains {"subject": id, "message": message, "at": review.at, "risk": r
 	fix := _fix(id, "remove the machine accounts from the required reviewers, and add people")
 }
 
-failures contains {"subject": id, "message": open.message, "at": open.at, "risk": risk, "fix": fix} if {
+failures contains {
+	"subject": id, "message": open.message, "at": open.at, "risk": risk, "fix": fix,
+	"needs": "environments",
+} if {
 	some id, environment in _used
 	is_array(environment.unrestricted)
 	some open in environment.unrestricted
@@ -105,7 +111,10 @@ failures contains {"subject": id, "message": open.message, "at": open.at, "risk"
 	fix := _fix(id, "select \"Selected branches and tags\", and add your production branches or release tags")
 }
 
-failures contains {"subject": id, "message": message, "at": environment.at, "risk": risk, "fix": fix} if {
+failures contains {
+	"subject": id, "message": message, "at": environment.at, "risk": risk, "fix": fix,
+	"needs": "reviewers",
+} if {
 	some id, environment in _gates
 	environment.administrators_bypass == true
 	message := sprintf("Administrators can bypass the rules of environment `%v`.", [environment.name])

@@ -85,6 +85,7 @@ subjects contains id if some id in data.lib.jobs.possibly_gated
 failures contains {
 	"subject": id, "message": message, "at": gate.at,
 	"fix": advice.fix, "example": advice.example,
+	"needs": data.lib.ci.needs(advice),
 } if {
 	some id, job in data.lib.jobs.production
 	not data.lib.ci.is_github(job)
@@ -98,6 +99,7 @@ failures contains {
 failures contains {
 	"subject": id, "message": message, "at": gate.at, "absent": _unread(job),
 	"fix": advice.fix, "example": advice.example,
+	"needs": data.lib.ci.needs(advice),
 } if {
 	some id, job in data.lib.jobs.production
 	data.lib.ci.is_github(job)

@@ -99,7 +99,10 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ab
 	fix := _apart(id, job)
 }
 
-failures contains {"subject": id, "message": message, "at": job.at, "absent": absent, "fix": fix} if {
+failures contains {
+	"subject": id, "message": message, "at": job.at, "absent": absent, "fix": fix,
+	"needs": data.lib.ci.gate_needs(id, job),
+} if {
 	some id, job in data.lib.jobs.production
 	data.lib.ci.is_github(job)
 	not data.lib.services.reviewed(id)

@@ -80,6 +80,7 @@ subjects contains id if some id, _ in data.lib.jobs.production
 failures contains {
 	"subject": id, "message": message, "at": job.at,
 	"fix": concat("", [advice.fix, _other_process(id, job)]), "example": advice.example,
+	"needs": data.lib.ci.needs(advice),
 } if {
 	some id, job in data.lib.jobs.production
 	not _reviewed[id]
@@ -89,12 +90,16 @@ failures contains {
 	advice := _advice(id, job)
 }
 
-failures contains {"subject": id, "message": review.summary, "at": review.at, "risk": risk, "fix": fix} if {
+failures contains {
+	"subject": id, "message": review.summary, "at": review.at, "risk": risk,
+	"fix": advice.fix, "needs": data.lib.ci.needs(advice),
+} if {
 	some id, reviews in _reviewed
 	some review in reviews
 	review.reviewed == false
 	risk := "Production can be changed without a review"
-	fix := [text | some text in [data.lib.fixes.by_credential(id, input.job[id]), review.fix]; text != ""][0]
+	withhold := {"fix": data.lib.fixes.by_credential(id, input.job[id])}
+	advice := [each | some each in [withhold, review]; each.fix != ""][0]
 }
 
 # No source reads a "proven path", so this failure always gives an unknown result.
@@ -148,7 +153,7 @@ _advice(id, job) := {"fix": _elsewhere(id, job), "example": ""} if {
 	"example": data.lib.ci.environment(job, _ineffective(job)[0].environment),
 } if {
 	count(_ineffective(job)) > 0
-} else := {"fix": concat(" ", [gate.fix, alternative]), "example": gate.example} if {
+} else := {"fix": concat(" ", [gate.fix, alternative]), "example": gate.example, "needs": gate.needs} if {
 	# The fix for the number of people moves the secret of such a job to an environment. Both must agree.
 	data.lib.ci.is_github(job)
 	alternative := data.lib.commits.unreviewed(id, job).alternative

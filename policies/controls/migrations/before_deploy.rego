@@ -89,7 +89,10 @@ failures contains doubt if some doubt in data.lib.migrations.hidden
 
 subjects contains id if some id in data.lib.migrations.inheriting
 
-failures contains {"subject": id, "message": message, "at": job.at, "fix": fix} if {
+failures contains {
+	"subject": id, "message": message, "at": job.at, "fix": fix,
+	"needs": {true: "reviewers", false: ""}[data.lib.ci.system(job) == "GitHub Actions"],
+} if {
 	some id, job in data.lib.migrations.production
 	not data.lib.services.reviewed(id)
 	is_array(job.gates)

@@ -103,7 +103,7 @@ failures contains {"subject": id, "message": message, "at": gate.at, "absent": [
 
 failures contains {
 	"subject": id, "message": message, "at": gate.at,
-	"absent": ["job.gates", "job.touches"], "fix": fix,
+	"absent": ["job.gates", "job.touches"], "fix": fix, "needs": "reviewers",
 } if {
 	some id, pipeline in _pipelines
 	data.lib.ci.is_github(pipeline)

@@ -149,6 +149,7 @@ failures contains {
 failures contains {
 	"subject": job.pipeline, "message": message, "at": touch.at,
 	"absent": absent, "fix": fix,
+	"needs": data.lib.ci.gate_needs(id, job),
 } if {
 	some id, job in data.lib.jobs.with_touches
 	job.pipeline in subjects
@@ -345,8 +346,8 @@ _move(id, job, role) := "Require the output `release_created` of release-please 
 	not data.lib.ci.is_github(job)
 } else := data.lib.github_actions.approval_gate(id, job).fix if {
 	role == "production"
-} else := sprintf("Run job `%v` only manually, or give it an environment with required reviewers.", [
-	data.lib.fixes.name(id),
+} else := sprintf("Run job `%v` only manually, or give it an environment with required reviewers. %v", [
+	data.lib.fixes.name(id), data.lib.settings.reviewers_plan,
 ])
 
 _tag(id, job, publish, example) := sprintf("Remove the tag `latest` from job `%v`. %v %v", [

@@ -377,6 +377,7 @@ _declared(job, name) if {
 # Secrets of an environment often have the same name in all environments.
 failures contains {
 	"subject": id, "message": message, "at": secrets[0].at, "absent": absent, "fix": fix,
+	"needs": {"gated": "reviewers", "reviewed": "environments"}[data.lib.services.process(id)],
 } if {
 	some id, job in data.lib.pipelines.unreviewed
 	job.secrets != []
@@ -443,6 +444,7 @@ _advice := {
 		"fix": concat(" ", [
 			"Run this code in a workflow that `pull_request` starts. If it needs secrets, require reviewers in",
 			"an environment, and check out `github.event.pull_request.head.sha`, which cannot move afterward.",
+			data.lib.settings.reviewers_plan,
 		]),
 		"example": "on: pull_request",
 	},
@@ -597,7 +599,9 @@ _stop_change(id, job, where) := concat(" ", [
 	data.lib.ci.is_github(job)
 } else := _move(id, _roles[where])
 
-_keep_staging(id, job) := sprintf(" To keep using staging, %v", [_review_staging(job)]) if {
+_keep_staging(id, job) := sprintf(" To keep using staging, %v %v", [
+	_review_staging(job), data.lib.settings.reviewers_plan,
+]) if {
 	not data.lib.services.reviewed(id)
 } else := ""
 

@@ -85,6 +85,7 @@ _pipelines[id] := pipeline if {
 failures contains {
 	"subject": id, "message": message, "at": start.at, "absent": absent,
 	"fix": how.fix, "example": how.example,
+	"needs": data.lib.ci.needs(how),
 } if {
 	some id, pipeline in _pipelines
 	is_array(pipeline.starts)

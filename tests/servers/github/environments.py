@@ -1,4 +1,5 @@
-"""REST endpoints for deployment environments."""
+"""REST endpoints for deployment environments. They also return the rules that the plan ignores after a downgrade, which
+is the worse of the two cases that GitHub's documentation allows."""
 
 from __future__ import annotations
 

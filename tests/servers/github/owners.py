@@ -51,6 +51,7 @@ def _organization(call: Call) -> Any:
     return {
         **(views.user(call.world, found.login) or {}),
         **({"two_factor_requirement_enabled": found.requires_two_factor} if is_shown else {}),
+        **(_plan(found) if _acts_as_owner(call, found) and grants(call.token, "organization_plan") else {}),
         "description": None,
         "has_organization_projects": True,
         "has_repository_projects": True,
@@ -58,6 +59,10 @@ def _organization(call: Call) -> Any:
         "created_at": "2026-01-05T09:00:00Z",
         "updated_at": "2026-01-05T09:00:00Z",
     }
+
+
+def _plan(found: Organization) -> dict[str, Any]:
+    return {"plan": {"name": found.plan, "space": 976562499, "private_repos": 999999}}
 
 
 def _acts_as_owner(call: Call, found: Organization) -> bool:

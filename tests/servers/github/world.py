@@ -315,7 +315,8 @@ class Organization:
     roles: dict[str, Role] = field(default_factory=dict)
     rulesets: list[Ruleset] = field(default_factory=list)
     base: str = "read"
-    plan: str = "team"
+    plan: str = "enterprise"
+    """`free`, `pro`, `team` or `enterprise`. A personal account has `pro` unless it has `free`."""
     requires_two_factor: bool = False
     personal: bool = False
     public: set[str] = field(default_factory=set)

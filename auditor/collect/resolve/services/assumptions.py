@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
 
 from auditor.collect.resolve.services import clusters, gitops, other_systems, packages, service_paths
@@ -15,16 +16,25 @@ from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import ServicePaths
 from auditor.collect.resolve.services.settings import UNREAD_LISTS
 from auditor.model.facts.kubernetes import DeployedBranch
+from auditor.model.plans import Feature
 from auditor.model.question import Answer, AnswerType, Assumption
 from auditor.model.record import ORGANIZATION
 from auditor.words import join_quoted
 
 
 def _assume(
-    name: str, text: str, by: AnswerType = "edit", answer: str = "", *, example: str = "", of: str = "", known: str = ""
+    name: str,
+    text: str,
+    by: AnswerType = "edit",
+    answer: str = "",
+    *,
+    example: str = "",
+    of: str = "",
+    known: str = "",
+    needs: Feature | UnsetType = UNSET,
 ) -> Assumption:
     """Return an assumption. Without `answer`, only a confirmation settles it."""
-    answers = (Answer(type=by, text=answer, example=example),) if answer else ()
+    answers = (Answer(type=by, text=answer, example=example, needs=needs),) if answer else ()
     return Assumption(topic=ask(name, of=of, known=known, hidden=True, answers=answers), text=text)
 
 
@@ -90,6 +100,7 @@ _BY_LIMIT = {
         "secret-values",
         "No writer replaces a secret that a production job deploys or inserts into a command.",
         answer="Store these secrets in the environment of the job.",
+        needs="environments",
     ),
     gitops.PUBLISHERS: _IMAGE_TAGS,
     registries.TAGS: _IMAGE_TAGS,

@@ -8,6 +8,7 @@ from fnmatch import fnmatchcase
 from functools import cached_property, partial
 from typing import Any
 
+from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Unread
@@ -17,6 +18,7 @@ from auditor.evidence.compressed import with_entries
 from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap
 from auditor.model.place import At
+from auditor.model.plans import Feature
 from auditor.model.question import Answer, AnswerType, Topic
 from auditor.model.record import ORGANIZATION, container_of, is_within, prefixes
 from auditor.readers.text.images import split
@@ -187,11 +189,12 @@ def doubt(
     unconfigured: bool = False,
     by: AnswerType = "edit",
     example: str = "",
+    needs: Feature | UnsetType = UNSET,
 ) -> Unread:
     """Return a reason why a permission is unknown. The service provides the kind and the path of the gap. If the topic
-    has no answers, the hint is its answer, with the type `by` and the text to paste `example`."""
+    has no answers, the hint is its answer, with the type `by` and the fields `example` and `needs`."""
     if hint and not topic.answers:
-        topic = replace(topic, answers=(Answer(type=by, text=hint, example=example),))
+        topic = replace(topic, answers=(Answer(type=by, text=hint, example=example, needs=needs),))
     source, line = (at.source, at.line) if at is not None else ("", 0)
     gap = Gap(kind="service", path="", reason=reason, hint=hint, source=source, line=line, topic=topic)
     return (replace(gap, unconfigured=unconfigured),)

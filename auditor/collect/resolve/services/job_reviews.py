@@ -58,5 +58,11 @@ def _select_causes(found: list[Unreviewed]) -> list[Unreviewed]:
 def _as_review(name: str, path: Unreviewed) -> JobReview:
     reviewed = False if path.proven else None
     return JobReview(
-        job=name, reviewed=reviewed, summary=path.summary, fix=path.fix, controls=path.controls, at=path.at
+        job=name,
+        reviewed=reviewed,
+        summary=path.summary,
+        fix=path.fix,
+        controls=path.controls,
+        at=path.at,
+        needs=path.needs,
     )

@@ -229,7 +229,7 @@ def _restrict_tags(pattern: str, system: OtherSystem) -> Fix:
         f'Turn on "Restrict creations", "Restrict updates" and "Restrict deletions" in a ruleset for the tags '
         f"`{pattern}` that only your release App can bypass. Let the App tag only reviewed commits."
     )
-    return Fix(control=controls.TAGS, text=text, at=system.at)
+    return Fix(control=controls.TAGS, text=text, at=system.at, needs="rules")
 
 
 def _build_unproven(name: str, unread: Unread, repository: Repository, at: At) -> Job:

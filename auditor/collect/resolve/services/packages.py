@@ -117,4 +117,8 @@ def list_entrances(item: SelectedJob, own_refs: list[str]) -> tuple[list[Entranc
         return [Entrance(ANY_REF, job.environment)], OTHER_CREDENTIALS
     step = f"store `{key.name}` only there" if key else "require it in the trusted publisher of the registry"
     text = f"Give job `{item.name}` an environment that only production branches or release tags can use, and {step}."
-    return [Entrance(ANY_REF, fix=Fix(control="duties.environments_guarded", text=text, at=(key or job).at))], ""
+    return [
+        Entrance(
+            ANY_REF, fix=Fix(control="duties.environments_guarded", text=text, at=(key or job).at, needs="environments")
+        )
+    ], ""

@@ -179,7 +179,7 @@ class Refs:
         branch = replace(branch, at=ref.rules[0].at) if ref.rules else branch
         if ref.type == "tag":
             text = f'Turn on "Restrict updates" and "Restrict deletions" in a ruleset for the tag {name}.'
-            fix = Fix(control=controls.TAGS, text=text, at=branch.at) if branch.pushers is None else None
+            fix = Fix(control=controls.TAGS, text=text, at=branch.at, needs="rules") if branch.pushers is None else None
             return replace(branch, name=f"the existing tag {name}", type="tags", restriction=fix)
         if not reviews:
             return branch
@@ -238,7 +238,7 @@ class Refs:
             type="tags" if ref.type == "tag" else "branches",
             pushers=actors,
             unread=ref.unread,
-            restriction=Fix(control=control, text=fix, at=fix_at or at) if fix else None,
+            restriction=Fix(control=control, text=fix, at=fix_at or at, needs="rules") if fix else None,
             at=at,
         )
 

@@ -8,6 +8,7 @@ from functools import cached_property
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Branch, Group, Job
+from auditor.analysis.plan_limits import find_limit
 from auditor.analysis.scope.services import get_process
 from auditor.collect.resolve.services import code_owners
 from auditor.collect.resolve.services import environments as hosted_environments
@@ -30,6 +31,12 @@ class Repository:
     def is_gated(self) -> bool:
         """Return whether the process of the repository requires approval gates, so that fixes can add them."""
         return get_process(self.audit.scope, self.name) == "gated"
+
+    @cached_property
+    def adds_reviewers(self) -> bool:
+        """Return whether fixes add required reviewers to an environment. No proof depends on them, so they
+        are left out if the plan may lack them."""
+        return self.is_gated and not find_limit(self.branches.hosted, "reviewers")
 
     @cached_property
     def owners(self) -> code_owners.RepositoryOwners:

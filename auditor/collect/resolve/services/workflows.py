@@ -160,12 +160,12 @@ def _restrict(
     text = f"Allow only the production branches to deploy to environment `{environment}`."
     if any(run.ref == ANY_TAG for run in runs):
         text = f"Deploy from a production branch instead of a tag, and allow only such branches in environment `{environment}`."
-        if repository.is_gated:
+        if repository.adds_reviewers:
             text += (
                 " If you keep the tags, the environment must allow only tags that a tag ruleset protects, "
                 'and require reviewers with "Prevent self-review".'
             )
-    return Fix(control="duties.environments_guarded", text=text, at=protection.at or item.job.at)
+    return Fix(control="duties.environments_guarded", text=text, at=protection.at or item.job.at, needs="environments")
 
 
 def _build_jobs(

@@ -83,7 +83,7 @@ def _read_second_factors(members: Members) -> facts.SecondFactors:
     if members.repository.is_personal:
         raise RequestError("GitHub shows second factors only for the accounts of an organization.")
     api, key = members.repository.api, "two_factor_requirement_enabled"
-    organization = api.get(f"/orgs/{members.owner}")
+    organization = api.get_shared(f"/orgs/{members.owner}")
     if api.host.endswith(".ghe.com"):
         raise RequestError(_MANAGED, source=organization.source)
     if organization.value.get(key) is True:

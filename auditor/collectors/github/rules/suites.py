@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from auditor.collectors.github import moment
+from auditor.collectors.github import moment, plans
 from auditor.collectors.github.credentials.granting import HINT_GITHUB_APP, is_fine_grained
 from auditor.collectors.github.repository import GithubRepository, Item
 from auditor.model.facts.hosting import BypassUse
@@ -48,6 +48,8 @@ def read_pages(repository: GithubRepository) -> list[ResponseDocument]:
             )
         )
     except RequestError as error:
+        if error.status in {403, 404} and not error.is_stopped and plans.lacks(repository, "rules"):
+            return []  # a rule that cannot exist cannot be bypassed
         if error.role or error.status != 403 or not is_fine_grained(error.message):
             raise
         hint = repository.api.mark_access_hint(f"Fine-grained tokens cannot read this. {HINT_GITHUB_APP}")

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from msgspec import UNSET, UnsetType
+
 from auditor.analysis.people.permissions import Branch, Group, Right, Unread
 from auditor.collect.resolve.services.audit import ask, doubt
 from auditor.collect.resolve.services.handovers import Handovers
@@ -15,6 +17,7 @@ from auditor.collect.resolve.services.repository import Repository
 from auditor.model.facts import pipelines
 from auditor.model.facts.machines import AccountUse
 from auditor.model.place import At
+from auditor.model.plans import Feature
 from auditor.words import capitalize
 
 NOT_RECORDED = "keys of machine accounts that are stored outside of the environment of their job"
@@ -33,6 +36,7 @@ class Holding(NamedTuple):
     unread: Unread = ()
     limit: frozenset[Right] | None = None
     """The rights that a workflow uses for them. None if they have the key."""
+    needs: Feature | UnsetType = UNSET
 
 
 def list_holdings(
@@ -54,7 +58,7 @@ def list_holdings(
     action = f"can read {secret} and act as {{}}"
     fix = f"Move {secret} to an environment that only production branches can use. Set `environment` in the jobs that need it."
     if stored.place in {"repository", "organization"} or (job and not environment and not job.unknown_environment):
-        yield Holding(writers, action, fix, use.at)
+        yield Holding(writers, action, fix, use.at, needs="environments")
     elif job is not None:
         limits.update([NOT_RECORDED] if stored.place == "not recorded" else [])
         unread = stored.unread or (
@@ -68,7 +72,7 @@ def list_holdings(
             )
         )
         if unread:
-            yield Holding(writers, action, fix, use.at, unread)
+            yield Holding(writers, action, fix, use.at, unread, needs="environments")
         if environment:
             fix = f"Allow only branches with required reviews to use environment `{environment}` of {repository.name}."
             for group, unread in list_environment_users(environment, repository):

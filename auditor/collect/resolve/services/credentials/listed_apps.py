@@ -65,7 +65,9 @@ def _by_catalog(app: App, rights: list[Right], branch: Branch, repository: Repos
     more = "two more approvals" if "approve" in rights else "one more approval"
     answers = (
         Answer(type="edit", text=f"Uninstall the App `{app.slug}` from {owner}."),
-        Answer(type="edit", text=f"Require {more} for the production branch, and dismiss stale approvals."),
+        Answer(
+            type="edit", text=f"Require {more} for the production branch, and dismiss stale approvals.", needs="rules"
+        ),
     )
     # GitHub shows neither the settings of an App nor the repositories that were selected for it.
     topic = ask("app", app.slug, of=owner, known=_describe(app), hidden=True, answers=answers)

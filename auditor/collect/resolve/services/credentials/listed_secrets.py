@@ -113,13 +113,13 @@ def _list_paths(secret: ListedSecret, why: str, own: Repository) -> Iterator[Job
     reason = f"Other branches can read {_describe(secret)}, which may change production: {why}."
     answers = [
         Answer(type="edit", text=f"If no job needs `{secret.name}`, revoke it and delete the secret."),
-        Answer(type="edit", text=f"Delete {_describe(secret)}, and {_MOVE}."),
+        Answer(type="edit", text=f"Delete {_describe(secret)}, and {_MOVE}.", needs="environments"),
     ]
     if secret.environment:
         text = f"Allow only the production branches to deploy to environment `{secret.environment}`."
-        answers.append(Answer(type="edit", text=text))
+        answers.append(Answer(type="edit", text=text, needs="environments"))
     unread = doubt(reason, answers[1].text, secret.at, topic=_build_topic(secret, answers, own))
-    fix = Fix(control="", text=answers[1].text, at=secret.at)
+    fix = Fix(control="", text=answers[1].text, at=secret.at, needs="environments")
     gates = own.environments.find(secret.environment).gates if secret.environment else ()
     for ref in _list_other_refs(secret.environment, own) if secret.environment else [ANY_REF]:
         action = f"read{{s}} {_describe(secret)} with a workflow on a new branch" if ref == ANY_REF else ""
@@ -146,7 +146,7 @@ def _list_approvers(secret: ListedSecret, jobs: Mapping[str, pipelines.Job], own
             text=f"Add the account that `{secret.name}` belongs to under `scope.credentials` in auditor.yaml.",
             example=f'scope:\n  credentials:\n    {secret.name}: "{logins[0] if len(logins) == 1 else "LOGIN"}"',
         ),
-        Answer(type="edit", text=f"Delete {_describe(secret)}, and {_MOVE}."),
+        Answer(type="edit", text=f"Delete {_describe(secret)}, and {_MOVE}.", needs="environments"),
     ]
     unread = doubt(reason, answers[0].text, secret.at, topic=_build_topic(secret, answers, own, *logins))
     holders = list_environment_users(secret.environment, own) if secret.environment else [(own.branches.writers, ())]
@@ -158,7 +158,7 @@ def _list_approvers(secret: ListedSecret, jobs: Mapping[str, pipelines.Job], own
                 rights=frozenset({"account"}),
                 action=f"can read {_describe(secret)} and act as the account `{login}`",
                 unread=(*unread, *why),
-                fix=Fix(control="", text=answers[1].text, at=secret.at),
+                fix=Fix(control="", text=answers[1].text, at=secret.at, needs="environments"),
                 at=secret.at,
             )
 

@@ -127,7 +127,13 @@ def _list_key_grants(identity: Identity, repository: Repository) -> Iterator[Gra
             account,
             "a deploy key",
             frozenset({"push"}),
-            unread or doubt(reason, _STORE_HINT, topic=ask("deploy-keys", "last-push", of=name, known=identity.secret)),
+            unread
+            or doubt(
+                reason,
+                _STORE_HINT,
+                topic=ask("deploy-keys", "last-push", of=name, known=identity.secret),
+                needs="environments",
+            ),
         )
 
 
@@ -178,6 +184,7 @@ def _grant_permissions(app: App, unread: Unread) -> Iterator[Grant]:
                     reason,
                     _STORE_HINT,
                     app.at,
+                    needs="environments",
                     topic=ask("app", app.slug, "approvals", known=" ".join(sorted(app.writes))),
                 ),
             ),

@@ -149,7 +149,7 @@ class Machines:
             rights=rights,
             action=holding.action.replace("{}", name),
             unread=(*unread, *holding.unread),
-            fix=Fix(control="", text=holding.fix, at=holding.at),
+            fix=Fix(control="", text=holding.fix, at=holding.at, needs=holding.needs),
             at=holding.at,
         )
 

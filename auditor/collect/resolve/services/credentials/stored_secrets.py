@@ -80,4 +80,4 @@ def _name_places(secrets: dict[str, Stored]) -> str:
 def _move(secrets: dict[str, Stored], item: SelectedJob) -> Fix:
     target = f"environment `{item.job.environment}`" if item.job.environment else "the production environment"
     text = f"Remove {_describe(secrets)} from the secrets of the {_name_places(secrets)}, and store a new value only in {target}."
-    return Fix(control="", text=text, at=next(iter(secrets.values())).at or item.job.at)
+    return Fix(control="", text=text, at=next(iter(secrets.values())).at or item.job.at, needs="environments")

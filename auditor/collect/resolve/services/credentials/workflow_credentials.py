@@ -55,7 +55,7 @@ class Credentials:
                 f"Move `{passed.name}` to {_describe_environment(repository)}. Use this environment "
                 "in the called workflow, and give the secret the name that this workflow reads."
             )
-            fix = Fix(control="credentials.scoped", text=text, at=passed.at)
+            fix = Fix(control="credentials.scoped", text=text, at=passed.at, needs="environments")
             return [Entrance(ANY_REF, fix=fix, secret=passed.name)], ""
         if job.unknown_environment:
             removal = self._withhold(item.secret, item) if item.secret else None
@@ -79,7 +79,12 @@ class Credentials:
         secret = item.secret or next((secret for secret in job.secrets if secret.name in keys), None)
         if secret is not None or job.authentication == "secret" or (job.dispatches and job.secrets):
             name = f"`{secret.name}`" if secret is not None else f"the secrets of `{item.name}`"
-            move = Fix(control="credentials.scoped", text=_describe_move(name, item, repository), at=(secret or job).at)
+            move = Fix(
+                control="credentials.scoped",
+                text=_describe_move(name, item, repository),
+                at=(secret or job).at,
+                needs="environments",
+            )
             fix = self._withhold(item.secret, item) if item.secret else move
             return [Entrance(ANY_REF, fix=fix, secret=secret.name if secret is not None else "")], ""
         if item.changes and all(touch.commits and not touch.commits[0].repository for touch in item.changes):
@@ -90,7 +95,7 @@ class Credentials:
             f"Run job `{item.name}` only for production branches, in {_describe_environment(repository)}. "
             "Give production access only to this environment, and remove any such access from the runner."
         )
-        fix = Fix(control="pipelines.pr_never_publishes", text=text, at=job.at)
+        fix = Fix(control="pipelines.pr_never_publishes", text=text, at=job.at, needs="environments")
         own = [Entrance(ref, fix=fix if ref == ANY_REF else None) for ref in own_refs]
         return [
             *own,
@@ -113,6 +118,7 @@ class Credentials:
                 f"Give `{item.name}` an environment for each target, each with a separate value of `{secret.name}`. "
                 "Then delete the secret of the repository."
             )
+            return Fix(control="credentials.scoped", text=text, at=secret.at, needs="environments")
         return Fix(control="credentials.scoped", text=text, at=secret.at)
 
     def _by_shared_role(
@@ -163,7 +169,7 @@ def _find_passed_key(item: SelectedJob, repository: Repository) -> Secret | None
 
 def _describe_environment(repository: Repository) -> str:
     """Return the environment that protects production credentials in the process of a repository."""
-    return f"an environment with {'required reviewers and ' if repository.is_gated else ''}a branch rule"
+    return f"an environment with {'required reviewers and ' if repository.adds_reviewers else ''}a branch rule"
 
 
 def _describe_move(secret: str, item: SelectedJob, repository: Repository) -> str:

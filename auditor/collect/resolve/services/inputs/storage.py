@@ -29,7 +29,7 @@ def list_cache_writers(use: Use) -> Iterator[Write]:
     answers = [Answer(type="edit", text=text)]
     if secret:
         separate = f"Use a separate cache for production, and store its `{secret}` only in the environment of this job."
-        answers.append(Answer(type="edit", text=separate))
+        answers.append(Answer(type="edit", text=separate, needs="environments"))
     topic = ask_about_input(use, "cache", hidden=True, answers=tuple(answers))
     action = f"store{{s}} a result in the remote cache of `{name}`"
     yield by_any_writer(use, use.repository, action, use.fix(text), doubt(reason, text, use.input.at, topic=topic))
