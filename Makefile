@@ -62,8 +62,8 @@ reports:   ## regenerate the sample reports
 	$(BIN)/python -m tests.regenerate reports
 	$(BIN)/python -m tests.regenerate picture || echo "no picture: .ci/tools chromium"
 
-bench:     ## write reports/bench.md; with SERVICES=10000, only print the figures for this many services
-	$(BIN)/python -m tests.bench $(if $(SERVICES),--services $(SERVICES))
+bench:     ## write reports/bench.md; with SERVICES=10000, only print the figures for this many services; QUOTA=1 only counts requests
+	$(BIN)/python -m tests.bench $(if $(SERVICES),--services $(SERVICES)) $(if $(QUOTA),--quota)
 
 dist:      ## build the wheel and the source archive
 	uv build --quiet --out-dir dist

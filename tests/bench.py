@@ -1,6 +1,7 @@
 """`make bench`: measure what audits cost, and write reports/bench.md.
 
-With `--services COUNT`, only an organization of this size is measured, and the figures are only printed.
+With `--services COUNT`, only an organization of this size is measured, and the figures are only printed. With
+`--quota`, only the section about GitHub's rate limit is measured and written.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ from pathlib import Path
 
 from auditor.version import full_version
 from auditor.workers.limits import usable_jobs
-from tests import auditing, bench_migrations, bench_organization, bench_platform
+from tests import auditing, bench_migrations, bench_organization, bench_platform, bench_quota
 
 PAGE = auditing.ROOT / "reports/bench.md"
 FEW_SERVICES, MANY_SERVICES, CHANGED_SERVICES = 100, 1_000, 10
@@ -117,14 +118,19 @@ Each service is a Git repository with four pipelines, and one cluster contains a
     yield from HEADER
     yield measure(f"{FEW_SERVICES} services, without a store", "audit --format json=../report.json", few)
     yield from measure_services(folder, MANY_SERVICES)
+    yield from bench_quota.build_section(folder)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--services", type=int, metavar="COUNT")
-    count = parser.parse_args().services
+    parser.add_argument("--quota", action="store_true")
+    options = parser.parse_args()
     with tempfile.TemporaryDirectory() as temporary:
-        if count:
+        if options.quota:
+            before = PAGE.read_text().partition(bench_quota.TITLE)[0]
+            PAGE.write_text(before + "\n".join(bench_quota.build_section(Path(temporary))) + "\n")
+        elif count := options.services:
             list(measure_services(Path(temporary), count))
         elif shutil.which("helm") is None:
             sys.exit("The benchmark renders charts. To install Helm, run `.ci/tools helm`.")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import re
 from collections import Counter
+from collections.abc import Iterator
 from pathlib import Path
 from unittest import mock
 
@@ -16,6 +17,7 @@ from tests.servers.github.server import GitHub
 from tests.servers.github.world import World
 
 REPOSITORIES, PULLS, DEPLOYMENTS, MAX_REQUESTS = 200, 20, 5, 4_000
+TITLE = "\n## GitHub's rate limit\n"
 _FILES = {
     ".github/CODEOWNERS": b"* @my-org/sre-team\n",
     ".github/workflows/deploy.yml": b"""\
@@ -80,3 +82,22 @@ def count_costs(github: GitHub) -> tuple[Counter[str], int]:
     """Return the REST requests that used the quota by their path without numbers, and the GraphQL points."""
     requests = Counter(re.sub(r"\d+", "N", one.path) for one in github.log if one.cost and one.method == "GET")
     return requests, github.spent() - requests.total()
+
+
+def build_section(folder: Path) -> Iterator[str]:
+    """Yield the lines for reports/bench.md."""
+    yield f"""{TITLE}
+`make bench QUOTA=1` counts the requests that the simulated GitHub server charges to an owner's token
+(`tests/bench_quota.py`). GitHub allows 5,000 requests and 5,000 points per hour. The count was not repeated on github.com.
+
+Each private repository has two workflows, CODEOWNERS, classic protection, two rulesets and an environment with
+reviewers. In the audit period, it has {PULLS} merged pull requests and {DEPLOYMENTS} approved deployments. Its files are read too.
+
+| case | REST requests | GraphQL points |
+|---|---|---|"""
+    with GitHub(create(REPOSITORIES, deployed=DEPLOYMENTS), checked=False) as github:
+        evidence = collect(github, folder / "quota")
+        requests, points = count_costs(github)
+    assert len(evidence.deployment) == REPOSITORIES * DEPLOYMENTS
+    assert requests.total() <= MAX_REQUESTS, requests
+    yield f"| {REPOSITORIES} repositories, first audit | {requests.total():,} | {points:,} |"

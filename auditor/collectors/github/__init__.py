@@ -243,7 +243,7 @@ def for_checkouts(remotes: Collection[str], answers: ResponseStore) -> Mapping[s
     parts = [remote.partition("/") for remote in remotes]
     names = [name for host, _, name in parts if host == "github.com" and not find_error(name)]
     if answers.replay:
-        names = [name for name in names if answers.find(f"GET /repos/{name}") is not None]
+        names = [name for name in names if any(answers.find(f"GET /repos/{name}{end}") for end in ("", "#listed"))]
     return {"repositories": names} if names else None
 
 

@@ -54,6 +54,7 @@ class Api:
 
     - `quota`: what GitHub still allows.
     - `can_read_members`: False if only other credentials can read the members of the organization.
+    - `listed`: the entries in the list of repositories by name. `takes_shortcuts`: see `shortcuts.py`.
     - `used_permissions`: the permissions that the requests so far required.
     - `key_prefix`: separates the stored responses from those that other credentials get for the same requests.
     """
@@ -72,6 +73,8 @@ class Api:
         self.credentials = credentials
         self.quota = Quota()
         self.can_read_members = True
+        self.listed: dict[str, dict[str, Any]] = {}
+        self.takes_shortcuts = False
         self._organization = organization or Organization()
         self.used_permissions = self._organization.used_permissions
         headers = {"Accept": "application/vnd.github+json"}

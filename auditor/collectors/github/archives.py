@@ -15,6 +15,7 @@ import os
 import tarfile
 import zlib
 from collections.abc import Callable
+from contextlib import suppress
 from functools import partial
 from pathlib import Path, PurePosixPath
 from urllib.parse import urlsplit
@@ -25,13 +26,17 @@ from auditor.collectors.github.repository import GithubRepository
 from auditor.evidence.collected import Archive
 from auditor.evidence.context import CollectContext
 from auditor.readers.http.client import Client
-from auditor.readers.http.errors import RequestError
+from auditor.readers.http.errors import RequestError, TransportError
 from auditor.readers.http.response_store import StoredResponse
 from auditor.readers.text.files import MAX_BYTES, MAX_ENTRIES, MAX_LEVELS, OMITTED_SIZE, Unreadable, create_sparse_file
 
 MAX_TOTAL = 2 * 1024**3
 """The maximum size of an unpacked archive in bytes."""
 _HINT_CLONE = "Audit a clone of the repository instead."
+_LINK = (
+    "query($owner: String!, $name: String!, $commit: GitObjectID!) { repository(owner: $owner, name: $name) { "
+    "object(oid: $commit) { ... on Commit { tarballUrl } } } }"
+)
 
 
 def repository_archive(repository: GithubRepository) -> Archive:
@@ -46,6 +51,8 @@ def repository_archive(repository: GithubRepository) -> Archive:
         place.remote.lower() == remote.lower() for place in api.context.places
     )
     if commit and not is_for_worker and f"{repository.name}@{commit}" not in api.context.reusable_commits:
+        if api.takes_shortcuts and not (api.context.answers.replay or api.context.answers.offline):
+            _store_from_link(api.client, repository.name, commit)
         api.archive(repository.name, commit)
     unpack = partial(_unpack_repository, repository, commit, file_hashes)
     download = partial(_download, api.url, repository.name, commit, file_hashes, anonymous=api.client.is_anonymous)
@@ -61,6 +68,22 @@ def repository_archive(repository: GithubRepository) -> Archive:
         download=download if commit else None,
         record=partial(_record, api.client),
     )
+
+
+def _store_from_link(client: Client, repository: str, commit: str) -> None:
+    """Try to download an archive without a REST request. Its link contains a token, so the query is not stored."""
+    from auditor.readers.http.transport import download
+
+    key, (owner, _, name) = f"GET /repos/{repository}/tarball", repository.partition("/")
+    if (stored := client.answers.find(key, client.audience)) and stored.follows == commit:
+        return
+    query = {"query": _LINK, "variables": {"owner": owner, "name": name, "commit": commit}}
+    with suppress(RequestError, TransportError, LookupError, TypeError, ValueError):
+        link = str(client.decode(client.send("POST", "/graphql", query))["data"]["repository"]["object"]["tarballUrl"])
+        if urlsplit(link).scheme in {"https", urlsplit(client.server.url).scheme}:
+            response = download(link, {})
+            if response.status == 200 and response.body.startswith(b"\x1f\x8b"):
+                _record(client, StoredResponse(key, 200, response.body, follows=commit))
 
 
 def _download(

@@ -53,7 +53,8 @@ def _read_recorded(pool: Pool) -> _Repositories:
             errors.append(error)
     if not lists:
         raise errors[0]
-    return combine_lists(lists)
+    pool.apis[0].listed = combine_lists(lists)
+    return pool.apis[0].listed
 
 
 def _read_live(pool: Pool, assumed: list[Assumed]) -> _Repositories:
@@ -65,7 +66,8 @@ def _read_live(pool: Pool, assumed: list[Assumed]) -> _Repositories:
             api, count = _open(pool, member.credentials, pool.context), len(lists)
             try:
                 with pool.tolerating_rejection(member):
-                    lists.append(read_available(api, pool.owner))
+                    member.listed = read_available(api, pool.owner)
+                    lists.append(member.listed)
             except RequestError as error:
                 errors.append(error)
                 resets += [api.client.limited_until] if api.client.limited_until else []

@@ -17,6 +17,13 @@ _MAX_ERRORS = 200
 
 def read(repository: GithubRepository) -> Iterator[Item]:
     """Yield CODEOWNERS with its errors, if the file exists. Raises RequestError."""
+    match repository.shortcuts:
+        case {"codeowners": None}:
+            return
+        case {"codeowners": {"errors": []}}:
+            at = repository.overview.at("data", "repository", "codeowners")
+            yield f"{repository.name}/CODEOWNERS", HostedCodeOwners(at=at, origin="live", errors=[])
+            return
     try:
         response = repository.get(
             "/codeowners/errors", needs="Contents: read", page=f"/blob/{repository.default_branch}/.github/CODEOWNERS"

@@ -3,29 +3,38 @@
 from __future__ import annotations
 
 import sys
+import time
 from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 
+from auditor.analysis.scope.services import find_service, is_glob
 from auditor.collectors.github import Config
+from auditor.collectors.github.attempts import Attempt
 from auditor.collectors.github.checkpoint import Checkpoint
 from auditor.collectors.github.credentials.handover import Result, previous_reader, read_part, read_with_any
 from auditor.collectors.github.credentials.pool import Pool, Run, notes
 from auditor.collectors.github.credentials.quota import GRAPHQL, REST, Cost
 from auditor.collectors.github.repositories import ConfiguredRepository, group_by_owner
 from auditor.collectors.github.repository import Item
-from auditor.collectors.github.steps import arrange
+from auditor.collectors.github.steps import arrange, unread_repository
 from auditor.evidence.collected import Output, WantedSettings
 from auditor.evidence.context import CollectContext
 from auditor.model.evidence import Assumed
 from auditor.model.gap import Gap
+from auditor.readers.http.errors import RequestError
 
 AT_ONCE = 2
 """Repositories that are read in parallel. GitHub recommends sequential requests, and more parallel ones would only
 reach its limits sooner."""
 MIN_MEASURED = 3
 """The number of repositories that are measured before a run announces that it exceeds the limit."""
+TYPICAL = Cost(requests=19, points=12)
+"""The first audit of an active repository, as `make bench` counts it."""
+_FOR_SETTINGS = 10
+"""The requests that are kept for the secrets and runners of a declared service, which are read after all files."""
+_UNDECLARED = 2
 
 
 def read_repositories(
@@ -33,17 +42,23 @@ def read_repositories(
 ) -> Iterator[Item | Output]:
     """Yield what GitHub returns about these repositories, in their order, except the repositories and teams in `seen`.
 
-    After a run that reached the limit, the repositories of the same day come first, because they cost almost nothing.
-    Those that were unread for the longest time follow.
+    Declared services are read first. After a run that reached the limit, the repositories of the same day come next,
+    because they cost almost nothing. Those that were unread for the longest time follow.
     """
+    pool.plan_for(len(repositories))
     checkpoint = Checkpoint(pool)
     pool.before_waiting = checkpoint.save
     since = {one: checkpoint.read_today(one.name) if config.resume else "" for one in repositories}
-    queue = sorted(repositories, key=lambda one: (not since[one], checkpoint.last_read(one.name)))
-    forecast = _Forecast(pool, since)
+    ranks = {one: _rank(pool.context, one.name) for one in repositories}
+    queue = sorted(repositories, key=lambda one: (ranks[one], not since[one], checkpoint.last_read(one.name)))
+    forecast = _Forecast(pool, since, {one for one in repositories if ranks[one] != _UNDECLARED})
+    forecast.announce()
     results: dict[ConfiguredRepository, Result] = {}
 
     def read(repository: ConfiguredRepository) -> Result:
+        if error := forecast.reserve(repository):
+            gaps = list(unread_repository(pool.apis[0], repository, error, files=config.files))
+            return Result((repository.name, gaps), Attempt(is_stopped=True), "")
         result = read_with_any(pool, repository, files=config.files, since=since[repository])
         if result.is_complete:
             checkpoint.record(repository.name, result.since)
@@ -83,6 +98,7 @@ def read_settings(
     unread = 0
     for owner, selected in group_by_owner(name for name in wanted if name in names):
         pool, queue = Pool(config.api_url, owner, context, run), [ConfiguredRepository(name) for name in selected]
+        queue.sort(key=lambda one: _rank(context, one.name))
         for number, (_, result) in enumerate(_read_in_parallel(run, partial(read, pool), queue), 1):
             context.progress(f"github: secrets and runners of {number} of {len(queue)} repositories")
             unread += not result.is_complete
@@ -92,6 +108,12 @@ def read_settings(
     if unread and not run.unread:
         run.unread = unread
         run.report()
+
+
+def _rank(context: CollectContext, name: str) -> int:
+    """Return 0 for a repository that `services` names, and 1 for one that matches a glob there."""
+    service = find_service(context.scope, name)
+    return _UNDECLARED if service is None else int(is_glob(service.name))
 
 
 def _read_in_parallel(
@@ -111,15 +133,55 @@ def _read_in_parallel(
 class _Forecast:
     """Estimates the cost of the remaining repositories from those that this run has read, and shows it."""
 
-    def __init__(self, pool: Pool, since: dict[ConfiguredRepository, str]) -> None:
-        self._pool = pool
+    def __init__(self, pool: Pool, since: dict[ConfiguredRepository, str], declared: set[ConfiguredRepository]) -> None:
+        self._pool, self._declared, self._started = pool, declared, set[ConfiguredRepository]()
         self._groups = {
-            one: "resumed" if time else "stored" if pool.uses_network and previous_reader(pool, one.name) else "new"
-            for one, time in since.items()
+            one: "resumed" if start else "stored" if self._has_free_checks(one) else "new"
+            for one, start in since.items()
         }
         self._remaining, self._measured = Counter(self._groups.values()), Counter[str]()
         self._costs: dict[str, Cost] = {}
         self._is_announced = False
+
+    def _has_free_checks(self, repository: ConfiguredRepository) -> bool:
+        api = previous_reader(self._pool, repository.name) if self._pool.uses_network else None
+        return api is not None and not api.credentials.app
+
+    def announce(self) -> None:
+        """Warn before the first repository if those without stored responses probably exceed the limit."""
+        pool, count = self._pool, self._remaining["new"]
+        if not pool.uses_network or count < MIN_MEASURED:
+            return
+        if len(pool.apis) == 1 and not pool.apis[0].client.is_anonymous:  # those of several credentials are known
+            pool.read_limits(pool.apis[0])
+        self._warn(count, TYPICAL * count)
+
+    def _warn(self, count: int, needed: Cost) -> None:
+        pool, left = self._pool, self._pool.left()
+        if left is not None and needed.exceeds(left) and not self._is_announced:
+            self._is_announced = True
+            reset = pool.reset(REST if needed.requests > left.requests else GRAPHQL)
+            advice = " Declared services are read first." if self._declared else ""
+            advice += "" if pool.run.patience else " To wait for the reset, set `sources.github.max_wait`."
+            notes.warning(
+                "GitHub: %s unread repositories of %s need about %s, but only %s are left until %s.%s",
+                *(f"{count:,}", pool.owner, needed, left, reset, advice),
+            )
+
+    def reserve(self, repository: ConfiguredRepository) -> RequestError | None:
+        """Return why a repository must stay unread: the declared services before it need the remaining requests."""
+        pool, left = self._pool, self._pool.left()
+        if self._is_announced and self._started and self._groups[repository] == "new" and left is not None:
+            quotas = pool.quotas()
+            most = sum(size.requests for quota in quotas if (size := quota.size)) / 2  # so that each run advances
+            reset = min((quota.reset(REST) for quota in quotas), default=0)
+            kept = min(most, _FOR_SETTINGS * len(self._started) + AT_ONCE * TYPICAL.requests)
+            if left.requests < kept and reset - time.time() > pool.run.patience:
+                pool.run.reset = reset
+                reason = f"Declared services need the rest of the rate limit of GitHub until {pool.reset(REST)}."
+                return RequestError(reason, "Run the command again after that time.", is_stopped=True)
+        self._started |= self._declared & {repository}
+        return None
 
     def record(self, repository: ConfiguredRepository, result: Result) -> None:
         """Record a repository that was read, and update the progress line."""
@@ -138,13 +200,8 @@ class _Forecast:
         else:
             amounts, reset = f"{needed.requests:,.0f} requests, {left.requests:,.0f}", pool.reset(REST)
         pool.context.progress(f"github {done}/{total}: needs {amounts} left, reset {reset}")
-        is_measured = self._measured.total() - self._measured["resumed"] >= MIN_MEASURED
-        if is_measured and needed.exceeds(left) and not self._is_announced:
-            self._is_announced = True
-            notes.warning(
-                "GitHub: the remaining %s repositories of %s need about %s, but only %s are left until %s.",
-                *(f"{total - done:,}", pool.owner, needed, left, reset),
-            )
+        if self._measured.total() - self._measured["resumed"] >= MIN_MEASURED:
+            self._warn(total - done, needed)
 
     def _estimate(self) -> Cost | None:
         """Return the cost of the remaining repositories. For a group without a measurement, it uses another group."""

@@ -6,7 +6,16 @@ import logging
 from collections.abc import Callable, Iterable, Iterator
 from typing import TypeVar
 
-from auditor.collectors.github import REPOSITORY_KINDS, archives, changes, deployments, environments, owners, settings
+from auditor.collectors.github import (
+    REPOSITORY_KINDS,
+    archives,
+    changes,
+    deployments,
+    environments,
+    owners,
+    settings,
+    shortcuts,
+)
 from auditor.collectors.github.accounts import permissions, teams
 from auditor.collectors.github.api import Api
 from auditor.collectors.github.credentials.auth import TOKENS
@@ -137,7 +146,7 @@ def _read_tags(repository: GithubRepository, items: list[Item]) -> dict[str, lis
 def find_repository(api: Api, configured: ConfiguredRepository, *, files: bool) -> GithubRepository:
     """Return the repository under its current name. Raises RequestError."""
     try:
-        response = api.get(f"/repos/{configured.name}")
+        response = shortcuts.read_settings(api, configured.name)
     except RequestError as error:
         if error.status != 404:
             raise

@@ -19,7 +19,7 @@ from tests.servers.github.access import (
     visible,
 )
 from tests.servers.github.history import digest
-from tests.servers.github.rest import REPO, route
+from tests.servers.github.rest import REPO, route, with_permissions
 from tests.servers.github.world import App, Organization, Token
 
 NOTHING = {
@@ -85,7 +85,10 @@ def _listed(call: Call, owner: str | None) -> list[Any]:
         for one in call.world.repositories.values()
         if owner in (None, one.owner) and visible(call.world, call.token, one)
     ]
-    return [views.repository(call.world, one, merging=False) for one in call.page(held)]
+    return [
+        {"allow_forking": one.settings.get("allow_forking", True)} | with_permissions(call, one, merging=False)
+        for one in call.page(held)
+    ]
 
 
 @route("GET /orgs/{org}/repos")

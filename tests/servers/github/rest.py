@@ -43,7 +43,12 @@ def find(method: str, path: str) -> tuple[str, Endpoint, dict[str, str]] | None:
 @route(f"GET {REPO}")
 def _repository(call: Call) -> Any:
     made = call.repository()
-    out = views.repository(call.world, made, merging=pushes(call.world, call.token, made))
+    return with_permissions(call, made, merging=pushes(call.world, call.token, made))
+
+
+def with_permissions(call: Call, made: Repository, *, merging: bool) -> dict[str, Any]:
+    """Return a repository with the permissions of the token's user."""
+    out = views.repository(call.world, made, merging=merging)
     if call.token and call.token.user:
         rank = call.world.rank(made, call.world.role(made, call.token.user))
         out["permissions"] = {name: rank > place for place, name in enumerate(views.PERMISSIONS)}

@@ -4,10 +4,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from contextlib import suppress
 from functools import partial
 
 from msgspec.structs import replace
 
+from auditor.collectors.github import shortcuts
 from auditor.collectors.github.accounts.members import Members
 from auditor.collectors.github.credentials.granting import MEMBERS, names_cause
 from auditor.collectors.github.repository import GithubRepository
@@ -36,6 +38,10 @@ def select(
 
 
 def _read_keys(repository: GithubRepository) -> facts.WritingKeys:
+    if overview := shortcuts.find_read_only_keys(repository.api, repository.name, repository.page("/settings")):
+        with suppress(RequestError):
+            _list_invitations(repository)  # proves the permission, without which GraphQL may omit keys
+            return facts.WritingKeys(at=overview.at("data", "repository", "deployKeys"), origin="live", keys=[])
     keys = [
         facts.WritingKey(
             title=str(key.get("title") or key["id"]),
@@ -48,8 +54,13 @@ def _read_keys(repository: GithubRepository) -> facts.WritingKeys:
     return facts.WritingKeys(at=repository.key_pages[0].at(), origin="live", keys=keys)
 
 
+def _list_invitations(repository: GithubRepository) -> list[ResponseDocument]:
+    pages = repository.pages("/invitations", needs="Administration: read", page="/settings/access")
+    return repository.once("invitations", lambda: list(pages))
+
+
 def _read_invitations(repository: GithubRepository) -> facts.Invitations:
-    pages = list(repository.pages("/invitations", needs="Administration: read", page="/settings/access"))
+    pages = _list_invitations(repository)
     entries = [entry for page in pages for entry in page.value if entry["invitee"] and not entry.get("expired")]
     roles = sorted((str(entry["invitee"]["login"]), entry["permissions"]) for entry in entries)
     return facts.Invitations(

@@ -86,6 +86,9 @@ def _measure(pool: Pool, repositories: list[ConfiguredRepository], *, files: boo
         context = msgspec.structs.replace(pool.context.separate(), answers=ResponseStore(Path(folder)))
         empty = Pool(pool.apis[0].url, pool.owner, context, pool.run)
         empty.organization.lists.update(pool.organization.lists)
+        empty.plan_for(len(repositories))
+        for api, original in zip(empty.apis, pool.apis, strict=True):
+            api.listed = original.listed
         for sample in samples:
             results = [read_with_any(empty, sample, files=files) for _ in range(2)]
             if all(result.is_complete and result.attempt.is_visible for result in results):

@@ -11,8 +11,8 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 
-from auditor.collectors.github import attempts
-from auditor.collectors.github.api import Api, query_key
+from auditor.collectors.github import attempts, shortcuts
+from auditor.collectors.github.api import Api
 from auditor.collectors.github.attempts import Attempt
 from auditor.collectors.github.credentials.pool import Pool
 from auditor.collectors.github.repositories import ConfiguredRepository
@@ -39,10 +39,7 @@ class Result:
 
 def previous_reader(pool: Pool, name: str) -> Api | None:
     """Return the API whose stored responses about a repository can be used for conditional requests."""
-    owner, _, repository = name.partition("/")
-    stored = pool.context.answers.find_with_audience(
-        f"POST {query_key('overview', owner=owner, repository=repository)}"
-    )
+    stored = pool.context.answers.find_with_audience(shortcuts.overview_key(name))
     return next((api for api in pool.apis if stored is not None and stored[1] == api.client.audience), None)
 
 

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from auditor.collectors.github import attempts
+from auditor.collectors.github import attempts, shortcuts
 from auditor.collectors.github.api import Api, Organization
 from auditor.collectors.github.credentials.auth import Credentials, read_all_credentials
 from auditor.collectors.github.credentials.quota import Cost, Quota
@@ -109,6 +109,11 @@ class Pool:
         api.quota = self.run.quotas.setdefault(api.client.audience, api.quota)
         api.client.stop_with(self.run.stopped)
         return api
+
+    def plan_for(self, count: int) -> None:
+        """Decide from the number of repositories whether to save requests."""
+        for api in self.apis:
+            api.takes_shortcuts = count >= shortcuts.MIN_REPOSITORIES
 
     @property
     def request_count(self) -> int:

@@ -1,6 +1,6 @@
 """Read the deployments to production environments in the audit period.
 
-Each workflow run takes one request for its approvals. Deployment records, runs and commits come from lists.
+Each workflow run takes up to one request for its approvals. Deployment records, runs and commits come from lists.
 """
 
 from __future__ import annotations
@@ -156,7 +156,7 @@ def add_run(draft: Draft, repository: GithubRepository, runs: Runs, gate: Gate) 
             draft.values["run"] = repository.page(f"/actions/runs/{first.run}")
             run = runs.run(first.run)
             draft.values["started_by"] = _starters(draft.group, run)
-            _add_reviews(draft, repository, run, runs.reviews(first.run), gate)
+            _add_reviews(draft, repository, run, runs.reviews(first.run, has_gate=bool(gate.environment.reviews)), gate)
         else:
             draft.values |= {"run": "", "started_by": [first.creator], "approvals": []}
             if gate.environment.reviews:

@@ -80,6 +80,8 @@ class Records:
 def has_records(repository: GithubRepository) -> bool:
     """Return whether the repository has any deployment record. Unlike a query, this request uses no quota while its
     response is unchanged. Raises RequestError."""
+    if (repository.shortcuts.get("deployments") or {}).get("totalCount"):
+        return True
     response = repository.once(PAGE, lambda: repository.get("/deployments", needs=NEEDS, page=PAGE, per_page=1))
     if not isinstance(response.value, list):
         raise TypeError("the deployments are not a list")

@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 from typing import Any, Literal
 
 from auditor.collectors.github import moment
+from auditor.collectors.github.deployments import summaries
 from auditor.collectors.github.deployments.records import DELETED_ACCOUNT, RETENTION_DAYS, DeploymentRecord, get_period
 from auditor.collectors.github.repository import GithubRepository
 from auditor.model.evidence import Period
@@ -61,13 +62,14 @@ class Runs:
         self._oldest_kept = moment(period.end, days_before=RETENTION_DAYS)
         self._runs: dict[int, WorkflowRun | RequestError] = {}
         self._reviews: dict[int, list[Review] | RequestError] = {}
+        self._summaries: dict[int, summaries.Summary] = {}
 
     def load(self, times: Mapping[int, str]) -> None:
         """Read the runs with these IDs. `times`: for each ID, the time of its deployment.
 
         One run reveals its workflow, and the list of this workflow contains 100 runs on each page.
         """
-        listed: set[int] = set()
+        listed = self._load_summaries({number: times[number] for number in times.keys() - self._runs.keys()})
         general_error: RequestError | None = None
         for number in sorted(times, reverse=True):
             if number in self._runs:
@@ -86,6 +88,15 @@ class Runs:
             if (workflow := int(value["workflow_id"])) not in listed:
                 listed.add(workflow)
                 self._load_workflow(workflow, times.keys() - self._runs.keys())
+
+    def _load_summaries(self, times: Mapping[int, str]) -> set[int]:
+        """Read the summaries of runs, and the lists of the workflows that they reveal. Return these workflows."""
+        found = dict(summaries.read(self._repository, times)) if self._repository.shortcuts else {}
+        self._summaries |= found
+        workflows = {summary.workflow for summary in found.values()}
+        for workflow in sorted(workflows):
+            self._load_workflow(workflow, {number for number in found if found[number].workflow == workflow})
+        return workflows
 
     def _load_workflow(self, workflow: int, missing: set[int]) -> None:
         """Read runs from the list of a workflow, as long as this takes fewer requests than reading each of them."""
@@ -132,8 +143,11 @@ class Runs:
             raise run
         return run
 
-    def reviews(self, number: int) -> list[Review]:
+    def reviews(self, number: int, *, has_gate: bool = True) -> list[Review]:
         """Return the reviews of a run. They have no time, attempt or job. Raises RequestError."""
+        approvals = self._find_approvals(number)
+        if approvals is not None and (approvals or not has_gate):  # only the REST API proves a bypass
+            return approvals
         if number not in self._reviews:
             try:
                 self._reviews[number] = list(self._read_reviews(number))
@@ -143,6 +157,21 @@ class Runs:
         if isinstance(reviews, RequestError):
             raise reviews
         return reviews
+
+    def _find_approvals(self, number: int) -> list[Review] | None:
+        """Return the reviews in the summary of a finished run with one attempt, if all are approvals of collaborators.
+        GraphQL does not tell Apps from people here."""
+        summary, run = self._summaries.get(number), self._runs.get(number)
+        if summary is None or summary.approvals is None or not isinstance(run, WorkflowRun):
+            return None
+        if run.is_rerun or run.finished != summary.updated:
+            return None
+        try:
+            people = {user["login"] for user in self._repository.collaborators.users if user.get("type") == "User"}
+        except RequestError:
+            people = set()
+        reviews = [Review(login, False, environment, "approved", at) for login, environment, at in summary.approvals]
+        return reviews if people.issuperset(review.by for review in reviews) else None
 
     def _read_reviews(self, number: int) -> Iterator[Review]:
         response = self._repository.get(f"/actions/runs/{number}/approvals", needs=NEEDS, page=_page(number))
