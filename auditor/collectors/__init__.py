@@ -193,7 +193,7 @@ class Collector(Struct, frozen=True):
     name."""
     source_lines: Callable[[Collection[str]], Iterable[str]] = _no_items
     """Returns the lines below `sources:` that read the settings of repositories, such as `github.com/my-org/pay`."""
-    credential_steps: Callable[[Any], Iterable[str]] = _no_items
+    credential_steps: Callable[[Any, ResponseStore], Iterable[str]] = _no_items
     """Returns how to create credentials for the server, for `auditor doctor`. It makes no request."""
     UNANSWERED: Mapping[str, str] = {}
     """Controls for which its files never contain enough data, with the reason. A new auditor.yaml allows `unknown` for

@@ -124,7 +124,7 @@ def test_token_without_permissions(collect, github):
     """Everything that it cannot read is a gap with a hint."""
     github.world.tokens[compliant.AUDITOR].repositories = {"my-org/shop"}
     got = collect("my-org/pay", "my-org/shop").evidence
-    assert reasons(got, "my-org/pay") == {"GitHub returned status 404: Not Found."}
+    assert reasons(got, "my-org/pay") == {"The repository does not exist on GitHub, or the token cannot read it."}
     assert "my-org/shop" in got["hosted_repository"]
     assert "my-org/pay" in got["containers"]
 
@@ -144,7 +144,7 @@ def test_renamed_repository(collect, github, old):
 def test_deleted_repository(collect):
     """It is a gap, and the other repositories are read."""
     got = collect("my-org/gone", "my-org/pay").evidence
-    assert reasons(got, "my-org/gone") == {"GitHub returned status 404: Not Found."}
+    assert reasons(got, "my-org/gone") == {"The repository does not exist on GitHub, or the token cannot read it."}
     assert "my-org/pay" in got["hosted_repository"]
 
 

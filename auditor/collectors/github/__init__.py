@@ -226,11 +226,11 @@ def source_lines(remotes: Collection[str]) -> Iterator[str]:
     return setup.format_sources(remotes)
 
 
-def credential_steps(config: Config) -> Iterator[str]:
+def credential_steps(config: Config, answers: ResponseStore) -> Iterator[str]:
     """Yield the links that create a token or an App for each owner."""
     from auditor.collectors.github import setup
 
-    return setup.describe_credentials(config)
+    return setup.describe_credentials(config, answers)
 
 
 def for_checkouts(remotes: Collection[str], answers: ResponseStore) -> Mapping[str, Any] | None:

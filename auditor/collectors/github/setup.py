@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Collection, Iterator
 from urllib.parse import urlencode
 
 from auditor.collectors.github import Config
 from auditor.collectors.github.credentials.auth import APP, KEY, TOKENS
-from auditor.collectors.github.credentials.granting import APPS_ONLY, MEMBERS, STATUSES
+from auditor.collectors.github.credentials.granting import APPS_ONLY, COMMAND, MEMBERS, OF_ORGANIZATION, STATUSES
 from auditor.collectors.github.repositories import find_error, group_by_owner
+from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.flow_style import flow_style
 
 PARAMETERS = {
@@ -32,6 +34,8 @@ PARAMETERS = {
 access tokens" and "Registering a GitHub App using URL parameters")."""
 _OTHER_SERVERS = ("gitlab", "bitbucket", "codeberg", "gitea", "azure")
 _MAX_APP_NAME = 34
+_DAYS = 360
+"""The lifetime of a token. GitHub's default is 30 days, and organizations allow a year by default."""
 
 
 def format_sources(remotes: Collection[str]) -> Iterator[str]:
@@ -50,21 +54,37 @@ def format_sources(remotes: Collection[str]) -> Iterator[str]:
         yield f"  # github: {flow_style({'repositories': names, 'api_url': url})}"
 
 
-def describe_credentials(config: Config) -> Iterator[str]:
+def describe_credentials(config: Config, responses: ResponseStore) -> Iterator[str]:
     """Yield the links for each owner. The forms of some servers ignore the parameters, so the permissions follow."""
     url = config.api_url.rstrip("/")
     site = url.removesuffix("/api/v3") if url.endswith("/api/v3") else url.replace("://api.", "://", 1)
-    for_app = dict.fromkeys(PARAMETERS.values(), "read")
-    for_token = {name: "read" for permission, name in PARAMETERS.items() if permission != APPS_ONLY}
+    listed: dict[str, str] = {}
     for owner, _ in group_by_owner(config.repositories):
-        token = {"name": "auditor", "target_name": owner, **for_token}
+        is_personal = _is_personal(owner, responses)
+        needed = {key: name for key, name in PARAMETERS.items() if not (is_personal and OF_ORGANIZATION in key)}
+        listed |= needed
+        for_app = dict.fromkeys(needed.values(), "read")
+        for_token = {name: "read" for permission, name in needed.items() if permission != APPS_ONLY}
+        token = {"name": "auditor", "target_name": owner, "expires_in": _DAYS, **for_token}
         app = {"name": f"auditor-{owner}"[:_MAX_APP_NAME], "url": f"{site}/{owner}", "public": "false", **for_app}
+        account = "" if is_personal else f"/organizations/{owner}"
+        advice = f"\n  For a personal account, remove `{account}`, and end both links before `&organization_`."
         yield (
-            f"GitHub: to create a read-only token for `{owner}`, open this link, choose the repositories, and set {TOKENS[0]}:\n"
+            f"GitHub: to create a read-only token for `{owner}`, open this link as its owner, choose the repositories, "
+            f"and set {TOKENS[0]}:\n"
             f"  {site}/settings/personal-access-tokens/new?{urlencode(token)}\n"
-            f"  A token cannot read checks and bypasses. For these, create and install a GitHub App, then set {APP} and {KEY}:\n"
-            f"  {site}/organizations/{owner}/settings/apps/new?{urlencode(app)}\n"
-            f"  For a personal account, remove `/organizations/{owner}` from this link."
+            f"  A token cannot read checks and past bypasses. For these, create and install a GitHub App, then set {APP} and {KEY}:\n"
+            f"  {site}{account}/settings/apps/new?{urlencode(app)}{advice if is_personal is None else ''}"
         )
-    names = ", ".join(permission.replace(": read", "") for permission in PARAMETERS)
+    names = ", ".join(permission.replace(": read", "") for permission in listed)
     yield f"GitHub: if a form shows no permissions, select read access to: {names}."
+    yield f"GitHub: read access does not show who can bypass a ruleset. To confirm this, an owner runs {COMMAND}."
+
+
+def _is_personal(owner: str, responses: ResponseStore) -> bool | None:
+    """Return whether an owner is a user, from the response that the access check has stored. None without it."""
+    stored = responses.find_with_audience(f"GET /users/{owner}")
+    try:
+        return bool(json.loads(stored[0].body)["type"] == "User") if stored else None
+    except (ValueError, LookupError, TypeError):
+        return None

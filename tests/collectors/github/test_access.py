@@ -205,7 +205,7 @@ def test_a_disabled_deploy_key_cannot_push(read, world):
 def test_a_reader_cannot_list_collaborators(read):
     evidence = read(compliant.READER)
     assert not evidence.repository_access
-    assert "write access" in gaps(evidence)["repository_access", PAY].hint
+    assert "an administrator of" in gaps(evidence)["repository_access", PAY].hint
     assert f"{TEAMS}/dba" in evidence.team  # from the teams of the organization
 
 

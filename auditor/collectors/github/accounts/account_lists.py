@@ -81,7 +81,8 @@ def _read_accounts(members: Members) -> facts.OrganizationAccounts:
 def _read_second_factors(members: Members) -> facts.SecondFactors:
     """Return the accounts without a second factor. The location is the setting, so that no excerpt shows a login."""
     if members.repository.is_personal:
-        raise RequestError("GitHub shows second factors only for the accounts of an organization.")
+        hint = "Transfer the repository to an organization, or check with each collaborator and add a confirmation."
+        raise RequestError("GitHub shows second factors only for the accounts of an organization.", hint)
     api, key = members.repository.api, "two_factor_requirement_enabled"
     organization = api.get(f"/orgs/{members.owner}")
     if api.host.endswith(".ghe.com"):

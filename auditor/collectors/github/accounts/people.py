@@ -131,6 +131,8 @@ class People(Members):
         )
 
     def _installations(self) -> list[dict[str, Any]]:
+        if self.repository.is_personal:
+            return []
         pages = self.repository.api.shared_pages(
             f"/orgs/{self.owner}/installations", needs="Administration: read (of the organization)"
         )

@@ -14,6 +14,7 @@ APPS_ONLY = "Checks: read"
 access tokens")."""
 STATUSES = "Commit statuses: read"
 ADMINISTRATION = "Administration: read"
+OF_ORGANIZATION = "(of the organization)"
 MEMBERS = "Members: read (of the organization)"
 ENTERPRISE_OWNER = "an owner of the enterprise"
 """A role that a request needs if no permission is sufficient."""
@@ -129,6 +130,6 @@ def is_fine_grained(message: str, token: str = "") -> bool:
 
 
 def _classic_scope(needs: str) -> str:
-    if "of the organization" in needs:
+    if OF_ORGANIZATION in needs:
         return "`read:org`" if needs.startswith("Members") else "`admin:org`, created by an owner of the organization"
     return "`repo`" + (", created by an administrator of the repository" if needs.startswith("Administration") else "")

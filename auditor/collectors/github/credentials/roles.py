@@ -42,7 +42,7 @@ ROLES = {
 _NAMES = {"admin": "admin", "maintain": "maintain", "push": "write", "triage": "triage", "pull": "read"}
 _FOR_WRITERS = ("Secrets", "Variables", "Environments")
 """Permissions that also need "collaborator access" (GitHub Docs, REST, "Actions")."""
-_USE_APP = (
+USE_APP = (
     f"Use a GitHub App with the permissions that `auditor doctor` lists, or ask an administrator of the repository to "
     f"run {COMMAND}. The built-in token of a workflow is not sufficient."
 )
@@ -65,7 +65,7 @@ def is_too_low(role: str, needs: str) -> bool:
 def find_in_organization(path: str, needs: str) -> str:
     """Return the role in the organization that a request needs besides its permission, or ""."""
     if needs != MEMBERS:
-        return "owner" if needs.endswith("(of the organization)") else ""
+        return "owner" if needs.endswith(granting.OF_ORGANIZATION) else ""
     return {"outside_collaborators": "owner", "teams": "member"}.get(path.partition("?")[0].rpartition("/")[2], "")
 
 
@@ -89,7 +89,7 @@ def build_topic(error: RequestError, repository: str) -> Topic:
     )
     fields: dict[str, Any] = {}
     if granting.needs_own_app(needs, error.message):
-        answers = (Answer(type="permission", text=_USE_APP),)
+        answers = (Answer(type="permission", text=USE_APP),)
         fields = {"answers": answers} if needs == ADMINISTRATION else {"part_of": _build_id(ADMINISTRATION)}
     return Topic(id=_build_id(needs), known=repository, is_hidden=True, text=text, **fields)
 

@@ -68,6 +68,9 @@ class InterruptingApi(Api):
                     raise Interrupted(error) from None
                 raise
 
+    def mark_access_hint(self, hint: str) -> str:
+        return super().mark_access_hint(hint.replace("auditor audit", "auditor changes"))
+
     def _delay(self, response: Response) -> float:
         seconds = super()._delay(response)
         end = datetime.fromtimestamp(server_time(response.headers) + seconds, UTC) if seconds else None

@@ -1,0 +1,98 @@
+"""If the role of a token hides settings, each command names who can read them."""
+
+import json
+import re
+from urllib.parse import parse_qsl
+
+import pytest
+
+from tests import auditing
+from tests.servers.github import first_run
+from tests.servers.github.access import add_cli_token
+from tests.servers.github.first_run import REPOSITORY, TOKENS
+from tests.servers.github.server import GitHub
+from tests.servers.github.world import Token
+
+ASK = "an administrator of the repository to run `GITHUB_TOKEN=$(gh auth token) auditor audit`"
+REFRESH = "`gh auth refresh -s admin:org`"
+
+
+@pytest.fixture
+def world(request):
+    return first_run.build_world(*getattr(request, "param", ("team", "classic")))
+
+
+@pytest.fixture
+def run(auditor, world, tmp_path, monkeypatch):
+    """`run(role, *arguments)` returns the output of a command in one line."""
+    with GitHub(world, checked=False) as github:
+        monkeypatch.chdir(first_run.write_checkout(tmp_path, github))
+        monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
+
+        def run_as(role, *arguments):
+            monkeypatch.setenv("GITHUB_TOKEN", TOKENS.get(role, role))
+            return " ".join(auditor(*arguments, "--as-of", auditing.AS_OF).out.split())
+
+        yield run_as
+
+
+def list_questions(run, role):
+    report = json.loads(run(role, "audit", "--format", "json"))
+    questions = (one for one in report["questions"] if one["state"] == "open")
+    return {one["id"].partition("#")[2]: one for one in questions if REPOSITORY in one.get("services", ())}
+
+
+@pytest.mark.parametrize("role", ["writer", "reader", "action"])
+def test_hidden_settings_are_one_question(run, role):
+    questions = list_questions(run, role)
+    [question] = [one for name, one in questions.items() if not name.startswith("branch/")]
+    assert ASK in question["answers"][0]["text"]
+    assert ASK in run(role, "audit")
+
+
+def test_an_app_is_told_its_only_missing_permission(run, world):
+    del world.tokens[TOKENS["app"]].permissions["secrets"]
+    assert list(list_questions(run, "app")) == ["permission/secrets-read"]
+
+
+def test_a_confirmation_covers_no_further_hidden_settings(run, world):
+    permissions, name = world.tokens[TOKENS["app"]].permissions, "permission/administration-read"
+    del permissions["administration"]
+    before = list_questions(run, "app")[name]["fingerprint"]
+    del permissions["secrets"]
+    assert list_questions(run, "app")[name]["fingerprint"] != before
+    assert list_questions(run, "writer")[name]["fingerprint"] != list_questions(run, "reader")[name]["fingerprint"]
+
+
+@pytest.mark.parametrize("command", ["audit -v", "doctor", "access", "changes"])
+@pytest.mark.parametrize("world", [("team", "ruleset")], indirect=True)
+def test_no_permission_is_requested_from_a_reader(run, command):
+    text = run("reader", *command.split())
+    assert "an administrator of" in text
+    assert not re.findall(r"Not Found|status 40\d|Missing permission|Missing:|Grant the", text)
+
+
+def test_an_owner_adds_a_scope_for_runner_groups(run, world):
+    assert REFRESH in run("owner", "doctor")
+    text = run(add_cli_token(world, "ada", "admin:org"), "doctor")
+    assert ("has the role admin" in text, REFRESH in text) == (True, False)
+
+
+def test_doctor_names_the_limits_of_a_workflow_token(run):
+    assert "the built-in token of a workflow cannot get" in run("action", "doctor")
+
+
+@pytest.mark.parametrize(
+    ("world", "expected"),
+    [(("team", "classic"), []), (("personal", "classic"), []), (("team", "ruleset"), ["ruleset/42/bypass"])],
+    indirect=["world"],
+)
+def test_recommended_credentials_give_a_number(run, world, expected):
+    text, account = run("writer", "doctor"), world.organizations["my-org"]
+    token, app = (dict(parse_qsl(query)) for query in re.findall(r"/new\?(\S+)", text))
+    assert int(token["expires_in"]) > 30
+    assert bool(re.search(r"organizations/|organization_|members=|of the organization", text)) != account.personal
+    for link, holder in ((token, {"user": min(account.owners)}), (app, {"app": "auditor"})):
+        permissions = {name.removeprefix("actions_"): level for name, level in link.items() if level == "read"}
+        world.tokens[link["name"] * 3] = Token(link["name"] * 3, permissions=permissions, **holder)
+        assert list(list_questions(run, link["name"] * 3)) == expected
