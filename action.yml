@@ -29,7 +29,7 @@ inputs:
 
 outputs:
   sarif:
-    description: SARIF file for github/codeql-action/upload-sarif. Empty if there is none.
+    description: SARIF file for github/codeql-action/upload-sarif. Empty if an upload could close alerts that are not fixed.
     value: ${{ steps.check.outputs.sarif }}
   report:
     description: Full report as an HTML file.

@@ -2,7 +2,7 @@
 most the 5,000 worst.
 
 An upload replaces the previous one of its category and closes the alerts that it does not contain.
-`sarif_model.gate` therefore defines the content, and when no file is written (NothingToUpload).
+`sarif_model.upload_check` therefore defines the content, and when no file is written (NothingToUpload).
 `sarif_model.preflight` checks each file.
 """
 

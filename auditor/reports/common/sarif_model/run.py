@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from importlib import metadata
 from typing import Any
 
@@ -14,7 +14,7 @@ from auditor.analysis.questions import list_questions
 from auditor.model.place import At
 from auditor.model.question import Question
 from auditor.model.report import Report, Result
-from auditor.reports.common.sarif_model import locations, taxonomies
+from auditor.reports.common.sarif_model import locations, taxonomies, upload_check
 from auditor.reports.common.sarif_model.messages import plain_text
 from auditor.reports.common.sarif_model.rules import rule_indices, rules
 from auditor.reports.common.shared import evidence_location, explain_gap, reasons, sentence, summary_line
@@ -49,10 +49,11 @@ def run(report: Report, results: list[sarif_om.Result], *, complete: bool, left_
     results that exceed the limit."""
     described = rules(report, unlimited=complete)
     driver = _driver(report, described)
+    refused = [] if complete else upload_check.refused_lists(report)
     sarif_run = sarif_om.Run(
         tool=sarif_om.Tool(driver=driver),
         results=results,
-        automation_details=sarif_om.RunAutomationDetails(id=category(report)),
+        automation_details=sarif_om.RunAutomationDetails(id=category(report, refused)),
         column_kind="unicodeCodePoints",
         original_uri_base_ids=locations.base_uris(),
         invocations=[_invocation(report, complete=complete, left_out=left_out)],
@@ -67,18 +68,24 @@ def run(report: Report, results: list[sarif_om.Result], *, complete: bool, left_
     return sarif_run
 
 
-def category(report: Report) -> str:
+def category(report: Report, refused: Sequence[str] = ()) -> str:
     """Return `auditor/ORGANIZATION/TIME`. Everything before the last slash is the category. Code scanning compares
     alerts within a category.
 
-    Each selection with `--control` has its own category. Otherwise, it would close all other alerts.
+    Each selection with `--control` has its own category, and so has each set of lists that were `refused` to the token.
+    Otherwise, the upload would close the alerts that this run cannot find.
     """
     name = _name(report.organization) or "organization"
     if report.only:
         chosen = sorted(set(report.only))
-        digest = hashlib.sha256("\n".join(chosen).encode("utf-8", "replace")).hexdigest()
-        name += f"/only-{_name('-'.join(chosen)).replace('/', '-')[:40].strip('.-')}-{digest[:8]}"
+        name += f"/only-{_name('-'.join(chosen)).replace('/', '-')[:40].strip('.-')}-{_digest(chosen)}"
+    if refused:
+        name += f"/limited-access-{_digest(refused)}"
     return f"{report.tool.get('name') or 'auditor'}/{name}/{one_line(report.as_of).replace('/', '-')}"
+
+
+def _digest(lines: Sequence[str]) -> str:
+    return hashlib.sha256("\n".join(lines).encode("utf-8", "replace")).hexdigest()[:8]
 
 
 def _name(text: str) -> str:

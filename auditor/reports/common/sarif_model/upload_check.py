@@ -10,6 +10,8 @@ therefore be in each upload until it is known to be fixed:
   A glob such as `*` only affects the exit code.
 - If the resources of a control could not be listed, its open alerts are unknown. No file is written until they can be
   listed or the control is accepted.
+- If GitHub refuses such a list to the token, it does so in every run. The file is then written with a category of its
+  own, so that it replaces only the uploads that lacked the same lists.
 """
 
 from __future__ import annotations
@@ -17,9 +19,12 @@ from __future__ import annotations
 import re
 from collections.abc import Collection
 
+from msgspec import UNSET
+
+from auditor.analysis.questions.identities import build_id
 from auditor.errors import NothingToUpload
 from auditor.model.gap import Gap, contains_kind
-from auditor.model.record import prefixes
+from auditor.model.record import ORGANIZATION, prefixes
 from auditor.model.report import Report, Result
 from auditor.reports.common.shared import NO_REASON, WHOLE_CONTROL, worst_first
 from auditor.reports.common.words import one_line, sentences
@@ -27,6 +32,8 @@ from auditor.words import plural
 
 MOST_NAMES = 20
 """Maximum number of controls that a hint lists."""
+_PERMISSIONS = build_id(ORGANIZATION, "permission/")
+"""Start of the IDs of questions about missing permissions."""
 
 
 def check(report: Report) -> None:
@@ -36,8 +43,33 @@ def check(report: Report) -> None:
             "No file was written: nothing was in scope, so an upload would close every alert.",
             "Check `scope` and `sources` in `auditor.yaml`.",
         )
-    if hidden := results_of_unlisted_resources(report):
+    if hidden := [result for result in results_of_unlisted_resources(report) if not _refusals(report, result)]:
         raise NothingToUpload(_explain(report, hidden), _next_step(hidden))
+
+
+def refused_lists(report: Report) -> list[str]:
+    """Return the kind and the path of each list of resources that GitHub refuses to the token."""
+    gaps = (gap for result in results_of_unlisted_resources(report) for gap in _refusals(report, result))
+    return sorted({f"{gap.kind} {gap.path}" for gap in gaps})
+
+
+def _refusals(report: Report, result: Result) -> list[Gap]:
+    """Return the gaps that hide the resources of a result, or none if there is another cause than missing access."""
+    if result.status == "error":
+        return []
+    gaps = _population_gaps(report, result)
+    if result.subject == WHOLE_CONTROL:
+        gaps = [report.gaps[reason.gap] for reason in result.reasons if reason.gap is not None]
+    gaps = [gap for gap in gaps if not gap.unsupported]
+    return gaps if all(_is_refused(report, gap) for gap in gaps) else []
+
+
+def _is_refused(report: Report, gap: Gap) -> bool:
+    """Return whether the token lacks access. A response that reports a rate limit is never the source of a gap."""
+    if gap.topic is not UNSET and gap.topic.id.startswith(_PERMISSIONS):  # GraphQL refuses with status 200
+        return True
+    source = report.sources.get(gap.source)
+    return source is not None and source.collector == "github" and source.status in {"403", "404"}
 
 
 def _explain(report: Report, hidden: list[Result]) -> str:
