@@ -84,6 +84,8 @@ def _setup(configuration: Configuration, top: Path, image: str) -> schedules.Set
             "Rename the folder of auditor.yaml.",
         )
     remote = git_info(top).remote if (top / ".git").exists() else ""
+    github = _github_options(configuration)
+    has_server = any(options.api_url.rstrip("/").endswith("/api/v3") for options in github)
     return schedules.Setup(
         organization=configuration.scope.organization,
         place=" ".join(store.place.split()),
@@ -93,7 +95,8 @@ def _setup(configuration: Configuration, top: Path, image: str) -> schedules.Set
         image=image,
         action=_find_action(),
         github=any(entry.collector == "github" for entry in configuration.sources),
-        wait=_max_wait(configuration),
+        enterprise_server=has_server and not remote.startswith("github.com/"),
+        wait=sum(options.max_wait_seconds for options in github),
         gocdnext_tokens=_gocdnext_tokens(configuration),
         in_cluster=any(cluster.get("in_cluster") for cluster in _clusters(configuration)),
     )
@@ -109,11 +112,11 @@ def _find_action() -> str:
     return f"{found[1]}@{found[2]}" if found and not origin.get("subdirectory") else ""
 
 
-def _max_wait(configuration: Configuration) -> int:
-    """Return the seconds that an audit may wait for GitHub's rate limit."""
+def _github_options(configuration: Configuration) -> list[Any]:
+    """Return the options of each source `github`."""
     if all(entry.collector != "github" for entry in configuration.sources):
-        return 0
-    return sum(task.options.max_wait_seconds for task in create_tasks(configuration) if task.name == "github")
+        return []
+    return [task.options for task in create_tasks(configuration) if task.name == "github"]
 
 
 def _gocdnext_tokens(configuration: Configuration) -> tuple[str, ...]:

@@ -48,6 +48,8 @@ class Setup(Struct, frozen=True, kw_only=True):
     """`OWNER/NAME@COMMIT` of the copy of `auditor` on GitHub. Empty if it is unknown."""
     github: bool = False
     """Whether GitHub is a source."""
+    enterprise_server: bool = False
+    """Whether the workflows run on GitHub Enterprise Server."""
     wait: int = 0
     """Seconds that the audit may wait for GitHub's rate limit. The time limit of the job is that much longer."""
     gocdnext_tokens: tuple[str, ...] = ()
@@ -65,6 +67,11 @@ class Setup(Struct, frozen=True, kw_only=True):
     def owner(self) -> str:
         """Return the organization as a valid name for registries and GitHub."""
         return re.sub("[^a-z0-9]+", "-", self.organization.partition("/")[0].lower()).strip("-") or "my-org"
+
+    @property
+    def runner(self) -> str:
+        """Return the value of `runs-on`. GitHub Enterprise Server has no hosted runners."""
+        return f"[self-hosted, linux]  {TODO} the labels of your runners" if self.enterprise_server else "ubuntu-latest"
 
     def action_step(self) -> str:
         """Return the beginning of the step that runs `auditor` in a workflow, up to its first input."""

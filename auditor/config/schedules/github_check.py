@@ -19,7 +19,7 @@ on:
 permissions: {{}}
 jobs:
   check:
-    runs-on: ubuntu-latest
+    runs-on: {setup.runner}
     timeout-minutes: {20 + setup.wait // 60}
     permissions:
       contents: read

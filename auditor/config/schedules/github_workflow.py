@@ -8,6 +8,15 @@ PATH = ".github/workflows/audit.yml"
 PLACES = ("s3", "folder")
 RETENTION_DAYS = 30
 _UPLOAD = "actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02  # v4.6.2"
+_UPLOAD_ON_SERVER = "actions/upload-artifact@c6a366c94c3e0affe28c06c8df20a878f24da3cf  # v3.2.2"
+"""GitHub Enterprise Server supports no later version. github.com rejects this one, even in a step that is skipped."""
+_ON_SERVER = {
+    _UPLOAD: _UPLOAD_ON_SERVER,
+    "          overwrite: true\n": "",
+    "GH_TOKEN:": "GH_ENTERPRISE_TOKEN:",
+    "          private=": '          export GH_HOST="${GITHUB_SERVER_URL#*://}"\n          private=',
+}
+"""Text of the workflow -> its replacement for GitHub Enterprise Server."""
 _ASSUME_ROLE = f"""\
       - uses: aws-actions/configure-aws-credentials@e6de054238d6b7531b4efff3b6587d9aade6a06c  # v6.2.3
         with:
@@ -65,7 +74,7 @@ def text(setup: Setup) -> str:
         place, permission = "the artifact `audit-runs`", "actions: read  # to download the earlier runs"
         before, after = _DOWNLOAD_RUNS, _UPLOAD_RUNS
         variables += "          AUDITOR_STORE: ${{ runner.temp }}/audit-runs\n"
-    return f"""\
+    workflow = f"""\
 # Audits this repository on a schedule, and saves each run in {place}.
 name: audit
 on:
@@ -76,7 +85,7 @@ permissions: {{}}
 concurrency: audit
 jobs:
   audit:
-    runs-on: ubuntu-latest
+    runs-on: {setup.runner}
     timeout-minutes: {60 + setup.wait // 60}
     permissions:
       contents: read
@@ -94,6 +103,12 @@ jobs:
           name: audit
           path: ${{{{ steps.auditor.outputs.report }}}}
 """
+    if setup.enterprise_server:
+        for original, replacement in _ON_SERVER.items():
+            workflow = workflow.replace(original, replacement)
+    elif setup.repository and not setup.repository.startswith("https://github.com/"):
+        workflow += f"# On GitHub Enterprise Server, use {_UPLOAD_ON_SERVER}\n"
+    return workflow
 
 
 def advice(setup: Setup) -> str:
