@@ -56,24 +56,47 @@ _EXAMPLES = {
 
 
 @click.command("doctor")
+@click.option(
+    "--report",
+    is_flag=True,
+    help="Summarize the requests to GitHub for a bug report, without names, content or tokens.",
+)
 @common.with_globals("config", "offline", "replay", "record")
-def command() -> int:
+def command(*, report: bool) -> int:
     """Check the installation and the access to sources.
 
     Lists missing programs, sources and permissions with the controls that need them.
 
     The exit code is 2 if an audit cannot run or cannot read a configured source.
     """
+    if report:
+        from auditor.cli.bug_report import print_report
+
+        return print_report(_describe_installation(), _send_github_requests)
     lines = sorted(_checks(common.open_runtime()), key=lambda line: line[0] != _URGENT)
     for mark, text in lines:
         click.echo(terminal.encode_for_stdout(f"{mark} {text}"))
     return 2 if any(mark == "✕" for mark, _ in lines) else 0
 
 
+def _describe_installation() -> str:
+    return f"auditor {full_version()}, Python {platform.python_version()}, {sys.platform}"
+
+
+def _send_github_requests(runtime: Runtime) -> bool:
+    """Send the requests that check the access to GitHub. Return whether it is a source. Raises AuditorError."""
+    configuration = load_configuration(runtime)
+    tasks = [task for task in runner.create_tasks(configuration) if task.name == "github"]
+    for task in tasks:
+        assert task.collector.access is not None
+        list(task.collector.access(task.options, _create_context(task, configuration, runtime)))
+    return bool(tasks)
+
+
 def _checks(runtime: Runtime) -> Iterator[tuple[str, str]]:
     """Yield a sign and a message for each check. `✕` means that an audit cannot run or cannot read a source, and
     `!` that evidence is being lost."""
-    yield "✓", f"auditor {full_version()}, Python {platform.python_version()}, {sys.platform}"
+    yield "✓", _describe_installation()
     yield from _engines()
     yield from (
         ("✓" if program.there else "·", program.text)
@@ -261,16 +284,8 @@ def _access(task: Task, configuration: Configuration, library: Library, runtime:
         return
     if note := task.collector.without_credentials():
         yield "·", note
-    as_of = runtime.time()
-    period = task.options.period(as_of) if "operation" in task.aspects else None
-    context = CollectContext(configuration.root, as_of, configuration.scope, answers=answers, period=period)
     try:
-        if task.compares_with_git:
-            root, organization = configuration.root.absolute(), configuration.scope.organization
-            places = find_repositories(root, organization, [(task.collector, task.options)])
-            own = repository_at(root, root, organization, named=False)
-            context = CollectContext(root, as_of, configuration.scope, places, own=own, answers=answers, period=period)
-        for access in task.collector.access(task.options, context):
+        for access in task.collector.access(task.options, _create_context(task, configuration, runtime)):
             if isinstance(access, Notice):
                 controls = f" {_list_controls(access.kinds, library)}" if access.kinds else ""
                 yield _URGENT if access.is_urgent else _SIGNS[access.state], escape_controls(access.text) + controls
@@ -278,6 +293,18 @@ def _access(task: Task, configuration: Configuration, library: Library, runtime:
                 yield from _describe_access(access, task.name, library)
     except AuditorError as error:
         yield "✕", _with_hint(error)
+
+
+def _create_context(task: Task, configuration: Configuration, runtime: Runtime) -> CollectContext:
+    """Return the context in which the access to a source is checked. Raises AuditorError."""
+    as_of, answers = runtime.time(), runtime.responses
+    period = task.options.period(as_of) if "operation" in task.aspects else None
+    if not task.compares_with_git:
+        return CollectContext(configuration.root, as_of, configuration.scope, answers=answers, period=period)
+    root, organization = configuration.root.absolute(), configuration.scope.organization
+    places = find_repositories(root, organization, [(task.collector, task.options)])
+    own = repository_at(root, root, organization, named=False)
+    return CollectContext(root, as_of, configuration.scope, places, own=own, answers=answers, period=period)
 
 
 def _list_controls(kinds: Iterable[str], library: Library, source: str = "") -> str:

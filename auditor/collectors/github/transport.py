@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any
 from urllib.parse import urljoin, urlsplit
 
 from auditor.collectors.github.credentials.auth import Credentials
+from auditor.collectors.github.diagnostics.summary import RequestSummary
 from auditor.collectors.github.variable_values import without_values
 from auditor.readers.http.address import path_on_server
 from auditor.readers.http.errors import TransportError
@@ -17,6 +19,18 @@ from auditor.readers.http.transport import HttpTransport
 
 API_VERSION = "2022-11-28"
 """Pinned, because version 2026-03-10 omits `merge_commit_sha`."""
+_summaries: list[RequestSummary] = []
+
+
+@contextmanager
+def summarize_requests() -> Iterator[RequestSummary]:
+    """Return a summary of the requests that all threads send while the context is open."""
+    summary = RequestSummary()
+    _summaries.append(summary)
+    try:
+        yield summary
+    finally:
+        _summaries.remove(summary)
 
 
 @dataclass(frozen=True)
@@ -50,6 +64,8 @@ class GithubTransport:
     """A persistent connection for one thread. Raises UsageError for invalid credentials, and TransportError."""
 
     def __init__(self, url: str, credentials: Credentials) -> None:
+        for summary in _summaries:
+            summary.add_connection(url, credentials)
         login, address = _Login(url, credentials), urlsplit(url)
         login.authorization("")  # an App without an installation fails before the first request
         self._url, self._root = url, address.path
@@ -59,9 +75,7 @@ class GithubTransport:
         """Send a request, and follow the redirects of a renamed repository. Raises TransportError."""
         headers = {**headers, "X-GitHub-Api-Version": API_VERSION}
         for _ in range(MAX_REDIRECTS):
-            # on Enterprise Server, GraphQL is not below the root of the REST API
-            root = self._root.removesuffix("/v3") if path == "/graphql" else self._root
-            response = self._http.send(method, root + path, headers, body)
+            response = self._send_once(method, path, headers, body)
             if response.status == 202 and method == "GET":
                 raise TransportError("the response is not ready yet")
             if response.status != 301 or "location" not in response.headers:
@@ -70,3 +84,14 @@ class GithubTransport:
             if not path:
                 raise TransportError("the request was redirected to another server")
         raise TransportError("it redirects too many times")
+
+    def _send_once(self, method: str, path: str, headers: Mapping[str, str], body: Any) -> Response:
+        # on Enterprise Server, GraphQL is not below the root of the REST API
+        root = self._root.removesuffix("/v3") if path == "/graphql" else self._root
+        response = None
+        try:
+            response = self._http.send(method, root + path, headers, body)
+        finally:
+            for summary in _summaries:
+                summary.add_request(path, body, response)
+        return response
