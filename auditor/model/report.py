@@ -453,6 +453,9 @@ class Report(Record, frozen=True, kw_only=True):
     """Waivers with their effect."""
     confirmations: list[ConfirmationLine] = []
     """Confirmations in `auditor.yaml` with their states, also invalid ones. Missing in the JSON if there are none."""
+    proposed_confirmations: list[ConfirmationSpec] = []
+    """Confirmations of the rules that this run has read as an administrator, for runs whose token cannot read them.
+    Missing in the JSON if there are none."""
     prerequisites: dict[str, Prerequisite]
     """Overall results of the prerequisites, by their numbers."""
     frameworks: dict[str, Framework] = {}

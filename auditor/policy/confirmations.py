@@ -15,10 +15,11 @@ from msgspec.structs import asdict, replace
 
 from auditor.analysis.questions import with_results
 from auditor.analysis.questions.doubts import MAX_DAYS
-from auditor.analysis.questions.safe_answers import describe_check
+from auditor.analysis.questions.safe_answers import describe_check, format_confirmation
 from auditor.analysis.questions.unknown_results import find_topics
 from auditor.model.configuration import ConfirmationSpec
 from auditor.model.control import PEOPLE_CONTROL
+from auditor.model.evidence import Evidence
 from auditor.model.facts.organization import CONFIRMATIONS, Confirmed, Waiver
 from auditor.model.gap import Gap
 from auditor.model.place import At
@@ -26,8 +27,8 @@ from auditor.model.question import Answer, Question
 from auditor.model.record import ORGANIZATION, container_of
 from auditor.model.report import ConfirmationLine, ConfirmationState, Reason, Report, Result
 from auditor.policy import assemble, verdict, waivers
+from auditor.policy.rule_questions import RuleQuestions
 from auditor.policy.run_controls import WAIVER_CONTROL
-from auditor.readers.text.flow_style import flow_style
 from auditor.words import plural, shorten_list
 
 _STATES = ("open", "confirmed", "assumed")
@@ -40,7 +41,10 @@ class Confirmations:
     """The confirmations of an audit, compared with the questions of its report. `rename` returns the current ID of a
     question."""
 
-    def __init__(self, declared: Sequence[ConfirmationSpec], report: Report, rename: Callable[[str], str]) -> None:
+    def __init__(
+        self, declared: Sequence[ConfirmationSpec], report: Report, rename: Callable[[str], str], evidence: Evidence
+    ) -> None:
+        self._of_rules = RuleQuestions(evidence, report)
         self._report, self._as_of = report, date.fromisoformat(report.as_of[:10])
         control = report.controls.get(WAIVER_CONTROL)
         self._max_days = min(MAX_DAYS, int(control.values.get("maximum_days", MAX_DAYS))) if control else MAX_DAYS
@@ -80,6 +84,8 @@ class Confirmations:
         """Return the state of a confirmation whose question is not in the report."""
         report = self._report
         container = container_of(identity, report.containers)
+        if identity in self._of_rules and identity not in self._unasked:  # it is meant for runs with another token
+            return "contradicted" if self._of_rules.is_contradicted(identity) else "not judged"
         if report.only or identity in self._unasked or (report.world is not None and report.world.unread):
             return "not judged"
         if self._find_similar(identity):
@@ -170,7 +176,9 @@ class Confirmations:
                 if original.state == "open" or (is_opened and report.results[index].control == PEOPLE_CONTROL):
                     causes.setdefault(index, []).append(question)
         questions.sort(key=lambda question: _STATES.index(question.state))
-        report = replace(report, questions=questions, confirmations=self.lines)
+        report = replace(
+            report, questions=questions, confirmations=self.lines, proposed_confirmations=[*self._propose(questions)]
+        )
         if not is_strict and not self.lines:
             return report
         results = [
@@ -184,6 +192,28 @@ class Confirmations:
         settings = (report.fail_on, report.allow_unknown, report.no_production, report.gaps)
         return replace(report, exit_code=verdict.exit_code(results, report.controls, *settings))
 
+    def _propose(self, questions: list[Question]) -> Iterator[ConfirmationSpec]:
+        """Yield the confirmations that runs with other tokens lack, or that expire soon."""
+        current = {
+            (identity, line.fingerprint)
+            for identity, line in zip(self._ids, self.lines, strict=True)
+            if line.state == "not judged" and waivers.describe_validity(line, self._as_of) == "in force"
+        }
+        for question in self._of_rules.list_safe(questions):
+            if (question.id, question.fingerprint) not in current:
+                yield self._draft(question, question.text)
+
+    def _draft(self, question: Question, reason: str) -> ConfirmationSpec:
+        """Return a confirmation with placeholders for the two people."""
+        return ConfirmationSpec(
+            question=question.id,
+            fingerprint=question.fingerprint,
+            reason=reason,
+            requested_by="TODO",
+            approved_by="TODO",
+            expires=str(_propose_expiry(self._as_of, min(question.max_days, self._max_days))),
+        )
+
     def _settle(self, question: Question, report: Report) -> Question:
         """Return a question that is confirmed, or that has an answer."""
         number = self._numbers.get(question.id)
@@ -191,12 +221,7 @@ class Confirmations:
             return replace(question, state="confirmed", confirmation=number)
         if not question.fingerprint:
             return question if question.answers else replace(question, answers=[_TRY_AGAIN])
-        entry = [
-            f"  - question: {flow_style(question.id)}",
-            f'    fingerprint: "{question.fingerprint}"',
-            *(f"    {key}: TODO" for key in ("reason", "requested_by", "approved_by")),
-            f"    expires: {_propose_expiry(self._as_of, question.max_days)}",
-        ]
+        entry = format_confirmation(self._draft(question, "TODO"))
         action = "add this entry to `confirmations`" if self.lines else "add this confirmation"
         check = describe_check(question.id) if question.state == "open" else ""
         text = (

@@ -1,11 +1,15 @@
-"""State what two people must check before they confirm an open question."""
+"""State what two people must check before they confirm an open question, and the entry that they paste."""
 
 from __future__ import annotations
 
 from fnmatch import fnmatchcase
 
+from auditor.model.configuration import ConfirmationSpec
+from auditor.readers.text.flow_style import flow_style
+
 _CHECKS = {
     ("ruleset/*/bypass", "branch/*/bypass"): "on GitHub that no person, team or App can bypass these rules",
+    ("branch/*/protection",): "on GitHub that this rule requires an approval of the last push, and that nobody can bypass it",
     ("permission/*",): "on GitHub, as an administrator, the settings that the token cannot read",
     ("teams/*", "collaborators"): "on GitHub who these accounts are, and that no person has two of them",
     ("secret/*/readers",): "that this secret is stored only in an environment that only production branches can use",
@@ -28,3 +32,13 @@ def describe_check(identity: str) -> str:
     """Return the words that follow "check" for the question with this ID, "" if its text must suffice."""
     name = identity.partition("#")[2]
     return next((text for globs, text in _CHECKS.items() if any(fnmatchcase(name, glob) for glob in globs)), "")
+
+
+def format_confirmation(entry: ConfirmationSpec) -> list[str]:
+    """Return the lines of an entry of `confirmations` in auditor.yaml."""
+    return [
+        f"  - question: {flow_style(entry.question)}",
+        f'    fingerprint: "{entry.fingerprint}"',
+        *(f"    {key}: {flow_style(getattr(entry, key))}" for key in ("reason", "requested_by", "approved_by")),
+        f"    expires: {entry.expires}",
+    ]

@@ -127,6 +127,11 @@ class GithubRepository:
         pages = self.pages("/branches", needs="Contents: read", page="", max_pages=0, **parameters)
         return self.once(f"branches {parameters}", lambda: [str(one["name"]) for page in pages for one in page.value])
 
+    def read_branch(self, name: str) -> ResponseDocument:
+        """Return a branch with its commit and the summary of its protection. Raises RequestError."""
+        path = f"/branches/{encode_path(name)}"
+        return self.once(path, lambda: self.get(path, needs="Contents: read"))
+
     def once(self, key: str, request: Callable[[], T]) -> T:
         """Return the result of a request that several steps need. Raises RequestError."""
         if key not in self._results:
@@ -240,7 +245,7 @@ class GithubRepository:
     def head(self) -> str:
         """Return the commit at the head of the default branch, or "" for an empty repository. Raises RequestError."""
         try:
-            branch = self.get(f"/branches/{encode_path(self.default_branch)}", needs="Contents: read")
+            branch = self.read_branch(self.default_branch)
         except RequestError as error:
             if error.status != 404:
                 raise

@@ -120,6 +120,19 @@ class PossibleBypass(Record, frozen=True, kw_only=True):
     at: At
 
 
+class RuleQuestion(Record, frozen=True, kw_only=True):
+    """The question about a bypass list or a classic rule, which only administrators can read."""
+
+    id: str
+    """ID of the question."""
+    known: str = ""
+    """What every reader can see of the rule. A confirmation lapses if it changes."""
+    answer: str = ""
+    """What an administrator's token has read. Empty for other tokens."""
+    is_safe: bool = False
+    """Whether the answer cannot cause a finding, such as an empty bypass list."""
+
+
 class Branch(Fact, frozen=True, kw_only=True):
     """A branch.
 
@@ -149,6 +162,8 @@ class Branch(Fact, frozen=True, kw_only=True):
     read_only_token: bool | UnsetType = UNSET
     """Whether workflows without `permissions` can only read. Missing if the branch requires no approval, or the setting
     was not read."""
+    questions: list[RuleQuestion] | UnsetType = UNSET
+    """Questions that the rules raise for tokens that cannot read them. Missing if there are none."""
     pushing_jobs: list[str] | UnsetType = UNSET
     """Up to three jobs that may push to this production branch. Missing if there are none."""
     writers: int | UnsetType = UNSET

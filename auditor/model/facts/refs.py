@@ -4,7 +4,7 @@ from typing import Literal
 
 from msgspec import UNSET, UnsetType
 
-from auditor.model.facts.hosting import Reviews
+from auditor.model.facts.hosting import Reviews, RuleQuestion
 from auditor.model.place import At
 from auditor.model.record import Fact, Record
 
@@ -55,6 +55,8 @@ class RefRules(Fact, frozen=True, kw_only=True):
     """Names of refs that exist."""
     all_existing: bool = True
     """Whether no other refs exist."""
+    questions: list[RuleQuestion] | UnsetType = UNSET
+    """Questions that the rules raise for tokens that cannot read them. Missing if there are none."""
 
 
 class EnvironmentRefs(Fact, frozen=True, kw_only=True):

@@ -33,6 +33,7 @@ OPTIONAL = frozenset(
         "imported",
         "known",
         "no_production",
+        "proposed_confirmations",
         "questions",
         "services",
         "shown_step",

@@ -7,15 +7,17 @@ from collections.abc import Iterator, Sequence
 from msgspec.structs import replace
 from rich.text import Text
 
+from auditor.analysis.questions.safe_answers import format_confirmation
 from auditor.model.record import group_by
 from auditor.model.report import Report
 from auditor.reports.common import question_list, services, unverified, view
 from auditor.reports.common.question_list import Entry
 from auditor.reports.common.questions import ALWAYS_ASSUMED
-from auditor.reports.common.words import one_line
+from auditor.reports.common.words import escape_controls, one_line
 from auditor.reports.text import job_question
 from auditor.reports.text.fitting import Need, Part, always, height
 from auditor.reports.text.lines import EMPTY, Line
+from auditor.words import plural
 
 _MOST_OPEN, _MOST_NAMED, _MOST_ROWS = 3, 5, 7
 """Maximum number of open questions and of other entries on the first screen, and of rows that one of them can claim."""
@@ -57,6 +59,19 @@ def parts(report: Report, width: int) -> Iterator[Part]:
             yield _versions(entry, width, need, need)[: 1 + has_answer]
     if any(row.is_met for row in rows):
         yield [(Need.EXTRA if is_failed else Need.LIMITS, [Line(Text(ALWAYS_ASSUMED, "dim"), 2, 2)])]
+    if count := len(report.proposed_confirmations):
+        text = f"For read-only tokens: {plural(count, 'confirmation')} to paste (print: -v)"
+        brief, whole = (Need.EXTRA, Need.EXTRA) if is_failed else (Need.ANSWER, Need.LIMITS)
+        yield [(brief, [Line(Text(text), 2, 2)]), (whole, list(_proposals(report)))][: 1 if is_failed else 2]
+
+
+def _proposals(report: Report) -> Iterator[Line]:
+    """Yield the confirmations that an administrator's run provides for other tokens."""
+    action = "add or replace these `confirmations` in" if report.confirmations else "add this to"
+    yield Line(Text(f"For read-only tokens, {action} auditor.yaml, and name two people:"), 2, 2)
+    entries = [line for entry in report.proposed_confirmations for line in format_confirmation(entry)]
+    for line in entries if report.confirmations else ["confirmations:", *entries]:
+        yield Line(Text(escape_controls(line), "bold"), 4, 2)
 
 
 def _versions(entry: Entry, width: int, for_text: Need, for_answer: Need) -> Part:
@@ -88,6 +103,7 @@ def complete(report: Report, service: str = "") -> Iterator[Line]:
             yield from [Line(Text(entry.instruction), 4, keeps_code=True)] if entry.instruction else []
             yield from _example(entry)
     yield from _merging_advice(report, entries)
+    yield from (EMPTY, *_proposals(report)) if report.proposed_confirmations and not service else ()
     for line in () if service else report.confirmations:
         if not line.is_valid:
             text = f"The confirmation of `{one_line(line.question)}` has no effect: {line.state}."

@@ -79,6 +79,8 @@ LATER_FIELDS = frozenset(
     {
         ("image_signature", "run"),
         ("image_attestation", "run"),
+        ("branch", "questions"),
+        ("ref_rules", "questions"),
         ("branch", "read_only_token"),
         ("hosted_repository", "visibility"),
         ("hosted_repository", "closed_to"),

@@ -6,6 +6,7 @@ import base64
 import functools
 import re
 from collections.abc import Callable
+from dataclasses import replace
 from typing import Any
 
 from tests.servers.github import checks, codeowners, releases, views
@@ -198,6 +199,10 @@ def repository(call: Call, made: Repository) -> Node:
             else None
         ),
         "branchProtectionRules": rules,
+        "rulesets": connection(
+            [one for _, one in world.rulesets(made)],
+            lambda one: {"databaseId": one.id, "bypassActors": connection(one.bypass_actors, lambda _: None)},
+        ),
         "planFeatures": {"codeowners": not made.private or world.organizations[made.owner].plan != "free"},
         "codeowners": errors,
         "deployments": deployments,
@@ -251,8 +256,19 @@ def ref(call: Call, made: Repository, name: str, sha: str = "", prefix: str = "r
         "name": name,
         "prefix": prefix,
         "branchProtectionRule": rule,
+        "refUpdateRule": lambda: _update_rule(call, made, name) if prefix.startswith("refs/heads") else None,
         "target": lambda: commit(call, made, made.commits[sha or made.branches[name]]),
     }
+
+
+def _update_rule(call: Call, made: Repository, branch: str) -> Node | None:
+    """Return the part of a classic rule that applies to the viewer."""
+    if (rule := made.protection(branch)) is None:
+        return None
+    is_exempt = not rule.enforce_admins and call.world.may(made, call.actor, ADMIN)
+    if is_exempt or call.actor in (rule.allowances or Actors()).users:
+        rule = replace(rule, approvals=0, code_owners=False)
+    return protection(call, made, rule)
 
 
 def protection(call: Call, made: Repository, rule: Protection) -> Node:

@@ -45,9 +45,9 @@ def bypass_facts(
                 kind=_FACT_TYPES[record],
                 path=target,
                 reason=item.reason,
-                hint=item.hint or repository.api.permission_hint(item.needs),
+                hint=item.hint,
                 origin="live",
-                topic=item.build_topic(repository.name),
+                topic=item.topic,
             )
 
 

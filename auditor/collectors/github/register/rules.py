@@ -13,7 +13,7 @@ from auditor.collectors.github.register.requests import Interrupted, explain
 from auditor.collectors.github.register.texts import clean_title
 from auditor.collectors.github.repository import GithubRepository
 from auditor.collectors.github.rules import classic, rulesets
-from auditor.collectors.github.rules.rule_types import AppliedRule
+from auditor.collectors.github.rules.rule_types import AppliedRule, BypassList
 from auditor.collectors.github.rules.tags import covers
 from auditor.model import Gap
 from auditor.model.facts.hosting import BranchRule
@@ -202,7 +202,7 @@ def _list_versions(repository: GithubRepository, ruleset: _Ruleset, branch: str)
         active = is_selected and state.get("enforcement") == "active" and _selects_branch(repository, state, branch)
         document = ResponseDocument("", state.get("rules") or [{}])
         locations = [(document, number) for number in range(len(document.value))]
-        required = rulesets.build_rule(branch, ruleset.today["id"], locations, RequestError("")).rule
+        required = rulesets.build_rule(branch, ruleset.today["id"], locations, BypassList("")).rule
         assert isinstance(required, BranchRule)
         rule = _build_rule(repository, ruleset.id, _name(state), required, active=active)
         versions.append(RuleVersion(rule=rule, since=time, by=author))

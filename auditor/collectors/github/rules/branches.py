@@ -60,7 +60,7 @@ def _branch_facts(repository: GithubRepository, name: str) -> Iterator[Item]:
     identity = f"{repository.name}@{name}"
     applied_rules: list[AppliedRule] = []
     is_complete = True
-    for source in (classic.read, rulesets.read):
+    for source in (classic.read_available, rulesets.read):
         try:
             for item in source(repository, name):
                 if isinstance(item, Gap):
@@ -81,8 +81,8 @@ def _branch_facts(repository: GithubRepository, name: str) -> Iterator[Item]:
             continue
         pushers = None
         if doubt := applied_rule.doubt:
-            unread = RequestError(doubt.reason, doubt.hint or repository.api.permission_hint(doubt.needs))
-            yield build_gap("branch_rule.pushers", applied_rule.identity, unread)
+            unread = RequestError(doubt.reason, doubt.hint)
+            yield replace(build_gap("branch_rule.pushers", applied_rule.identity, unread), topic=doubt.topic)
         else:
             names = {name_actor(repository, actor) for actor in actors}
             pushers = sorted(names.union(list_possible_pushers(repository, applied_rule)))
@@ -120,6 +120,7 @@ def _branch_facts(repository: GithubRepository, name: str) -> Iterator[Item]:
             team_approvals=None if by_teams else False,
             last_push_approvals=None if by_last_push else False,
             possible_bypasses=list_possible_bypasses(repository, applied_rules),
+            questions=list(dict.fromkeys(each.question for each in applied_rules if each.question)) or UNSET,
             read_only_token=settings.value.get("default_workflow_permissions") == "read" if settings else UNSET,
         ),
     )

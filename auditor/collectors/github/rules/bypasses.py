@@ -102,7 +102,7 @@ def _find_exemptions(
     applied_rules: Sequence[AppliedRule], actors: AbstractSet[str], *, unread_bind: bool = True
 ) -> _Exemptions:
     """Return the requirements that a person can bypass who is all of `actors`. `unread_bind`: whether rules with an
-    unreadable bypass list apply to them."""
+    unreadable bypass list apply to them, unless they are known to be on it."""
     everything = frozenset().union(*(applied_rule.requirements for applied_rule in applied_rules))
     pushing, merging = (
         everything - _remaining_requirements(applied_rules, actors, push, unread_bind) for push in (True, False)
@@ -126,8 +126,7 @@ def _remaining_requirements(
     """Return the requirements that still apply to the actors."""
     remaining: set[RequiredItem] = set()
     for applied_rule in applied_rules:
-        if applied_rule.doubt is not None:
-            remaining |= applied_rule.requirements if unread_bind else set()
+        if applied_rule.doubt is not None and not unread_bind:
             continue
         bypassed = [
             bypass.requirements

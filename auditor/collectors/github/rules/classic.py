@@ -5,10 +5,18 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from functools import reduce
+from operator import getitem
 from typing import Any
 
+from msgspec import structs
+
 from auditor.collectors.github.api import encode_path
-from auditor.collectors.github.repository import GithubRepository, build_gap
+from auditor.collectors.github.credentials.granting import is_missing_in_plan
+from auditor.collectors.github.repository import GithubRepository, build_gap, build_gaps
+from auditor.collectors.github.rules import rulesets
+from auditor.collectors.github.rules.bypass_lists import ask_for_confirmation
+from auditor.collectors.github.rules.classic_summary import Summary
 from auditor.collectors.github.rules.rule_types import (
     ALL_REQUIREMENTS,
     LOCK,
@@ -21,15 +29,19 @@ from auditor.collectors.github.rules.rule_types import (
     reporting_app,
 )
 from auditor.model import Gap
-from auditor.model.facts.hosting import BranchRule, RequiredCheck, Reviews
+from auditor.model.facts.hosting import BranchRule, RequiredCheck, Reviews, RuleQuestion
+from auditor.model.question import Topic
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text.json_locations import ResponseDocument
+from auditor.words import plural
 
 NEEDS = "Administration: read"
 NAME = "classic protection"
 _NO_RULE = ("Branch not protected", "Branch protection has been disabled")
 """Messages with status 404 that mean that no classic rule applies."""
 _REVIEWS = "required_pull_request_reviews"
+_OF_ADMINISTRATORS = ALL_REQUIREMENTS - {"no force push", "no deletion"}
+"""What administrators can bypass unless the rule applies to them."""
 UNKNOWN_ALLOWANCE = BypassDoubt(
     "GitHub does not document whether accounts that can bypass pull requests can still do so if the rule applies to administrators.",
     "Remove these accounts from the rule (Settings, Branches), or add them to `scope.bypass_actors`.",
@@ -45,22 +57,120 @@ _FORCE_PUSHERS = (
 """The accounts that can force-push although the rule forbids it. The REST API does not return them."""
 
 
+class HiddenRule(RequestError):
+    """A branch has a classic rule, of which the token can read only `summary`."""
+
+    def __init__(self, repository: GithubRepository, branch: str, summary: Summary) -> None:
+        super().__init__(
+            f"GitHub shows the complete classic protection of `{branch}` only to administrators.",
+            repository.api.mark_access_hint(ask_for_confirmation(f"an administrator of {repository.name}")),
+            status=404,
+            source=summary.branch.source,
+        )
+        self.summary, self.rule = summary, _build_visible_rule(summary, f"{repository.name}@{branch}")
+        self.question = _build_question(self.rule, summary.level)
+        self.topic = Topic(id=self.question.id, known=self.question.known, is_hidden=True)
+
+    def read_visible(self) -> Iterator[AppliedRule | Gap]:
+        """Yield the requirements that the summary proves, and gaps for the others."""
+        rule, identity = self.rule, f"{self.rule.branch}#{NAME}"
+        gaps = [*build_gaps(("branch_rule", "bypass"), rule.branch, self)]
+        gaps += [build_gap("branch_rule.force_pushers", identity, self)] if rule.force_pushers is None else []
+        yield from (structs.replace(gap, topic=self.topic) for gap in gaps)
+        actors: tuple[BypassActor, ...] = ()
+        if self.summary.level == "non_admins":
+            at = self.summary.branch.at("protection", "required_status_checks", "enforcement_level")
+            actors = (BypassActor("role admin", "always", _OF_ADMINISTRATORS, at),)
+        yield AppliedRule(identity, rule, frozenset(list_requirements(rule)), actors, question=self.question)
+
+
+def _build_visible_rule(summary: Summary, branch: str) -> BranchRule:
+    """Build a rule in which all hidden settings are off."""
+    own = summary.rule
+    approvals, code_owners = (
+        int(own.get("requiredApprovingReviewCount") or 0),
+        own.get("requiresCodeOwnerReviews") is True,
+    )
+    blocks_force_push = own.get("allowsForcePushes") is False
+    return BranchRule(
+        at=summary.branch.at("protected"),
+        origin="live",
+        branch=branch,
+        name=NAME,
+        reviews=[Reviews(approvals=approvals, code_owners=code_owners, at=summary.at)] if approvals else [],
+        checks=list(_read_checks(summary.branch, "protection")) if summary.level != "off" else [],
+        linear_history=own.get("requiresLinearHistory") is True,
+        blocks_force_push=blocks_force_push,
+        blocks_deletion=own.get("allowsDeletions") is False,
+        force_pushers=None if blocks_force_push else [],
+    )
+
+
+def _build_question(rule: BranchRule, level: str, answer: str = "") -> RuleQuestion:
+    """Return the question about a rule. It contains only the settings that every reader can see."""
+    repository, _, branch = rule.branch.partition("@")
+    reviews = [(each.approvals, each.code_owners) for each in rule.reviews if each.approvals]
+    checks = (len(rule.checks), level) if rule.checks else ()
+    known = repr([reviews, checks, rule.linear_history, rule.blocks_force_push, rule.blocks_deletion])
+    return RuleQuestion(id=f"{repository}#branch/{branch}/protection", known=known, answer=answer)
+
+
+def answer_question(repository: GithubRepository, branch: str, response: ResponseDocument) -> RuleQuestion:
+    """Return the question that a rule raises for accounts that cannot read it."""
+    rule = _build_rule(response, f"{repository.name}@{branch}", None)
+    applies_to_all = is_enabled(response.value, "enforce_admins")
+    approvals = plural(sum(each.approvals for each in rule.reviews), "approval")
+    answer = f"The rule requires {approvals}, {'also' if applies_to_all else 'but not'} of administrators."
+    return _build_question(
+        rule, "everyone" if applies_to_all else "non_admins", answer * bool(repository.is_administrator)
+    )
+
+
 def read_protection(repository: GithubRepository, branch: str) -> ResponseDocument | None:
-    """Return the classic protection rule of a branch, None if there is none. Raises RequestError."""
+    """Return the classic protection rule of a branch, None if there is none. Raises HiddenRule or RequestError."""
+    if repository.is_administrator is False and _has_no_rule(repository, branch):
+        return None
+    path = f"/branches/{encode_path(branch)}/protection"
     try:
-        return repository.get(f"/branches/{encode_path(branch)}/protection", needs=NEEDS, page="/settings/branches")
+        return repository.once(path, lambda: repository.get(path, needs=NEEDS, page="/settings/branches"))
     except RequestError as error:
         if error.status == 404 and error.message.startswith(_NO_RULE):
             return None
-        if error.status == 404:  # GitHub also returns 404 without the permission
-            raise RequestError(
-                error.reason,
-                repository.api.permission_hint(NEEDS),
-                status=404,
-                message=error.message,
-                source=error.source,
-            ) from None
+        is_refused = error.status in {401, 403, 404} and not is_missing_in_plan(error) and not is_missing_branch(error)
+        if is_refused and _has_no_rule(repository, branch):
+            return None
         raise
+
+
+def is_missing_branch(error: RequestError) -> bool:
+    """Return whether a request failed because the branch does not exist."""
+    return error.message.startswith("Branch not found")
+
+
+def _has_no_rule(repository: GithubRepository, branch: str) -> bool:
+    """Return whether every reader can see that a branch has no rule. Raises HiddenRule if it has one, and RequestError
+    if it does not exist."""
+    try:
+        summary = Summary(repository, branch)
+    except RequestError as error:
+        if is_missing_branch(error):
+            raise
+        return False
+    if summary.branch.value.get("name") != branch:  # GitHub redirects the former name of a branch
+        return False
+    if summary.proves_rule():
+        rulesets.require_plan(repository, branch)
+        raise HiddenRule(repository, branch, summary)
+    return summary.proves_no_rule()
+
+
+def read_available(repository: GithubRepository, branch: str) -> Iterator[AppliedRule | Gap]:
+    """Yield the classic protection rule of a branch, or the part that the token can read. Raises RequestError."""
+    try:
+        yield from read(repository, branch)
+    except HiddenRule as hidden:
+        repository.protected.add(branch)
+        yield from hidden.read_visible()
 
 
 def read(repository: GithubRepository, branch: str) -> Iterator[AppliedRule | Gap]:
@@ -76,7 +186,8 @@ def read(repository: GithubRepository, branch: str) -> Iterator[AppliedRule | Ga
         except RequestError as error:
             force_pushers = None
             yield build_gap("branch_rule.force_pushers", f"{repository.name}@{branch}#{NAME}", error)
-    yield from build_rules(response, f"{repository.name}@{branch}", force_pushers)
+    for applied_rule in build_rules(response, f"{repository.name}@{branch}", force_pushers):
+        yield replace(applied_rule, question=answer_question(repository, branch, response))
 
 
 def _force_pushers(repository: GithubRepository, branch: str) -> list[str]:
@@ -103,7 +214,20 @@ def build_rules(
     """
     value = response.value
     identity = f"{branch}#{NAME}"
-    rule = BranchRule(
+    rule = _build_rule(response, branch, force_pushers)
+    additional = {LOCK: is_enabled(value, "lock_branch"), PUSHERS: isinstance(value.get("restrictions"), dict)}
+    requirements = frozenset(list_requirements(rule)) | {(name, "") for name, is_on in additional.items() if is_on}
+    allowances = tuple(_list_actors(response, (_REVIEWS, "bypass_pull_request_allowances"), REVIEW_REQUIREMENTS))
+    if allowances and is_enabled(value, "enforce_admins"):
+        reviews = frozenset(item for item in requirements if item[0] in REVIEW_REQUIREMENTS)
+        yield AppliedRule(identity, rule, reviews, doubt=replace(UNKNOWN_ALLOWANCE, possible_actors=allowances))
+        requirements, allowances = requirements - reviews, ()
+    yield AppliedRule(identity, rule, requirements, (*_find_bypass_actors(response), *allowances))
+
+
+def _build_rule(response: ResponseDocument, branch: str, force_pushers: list[str] | None) -> BranchRule:
+    value = response.value
+    return BranchRule(
         at=response.at(),
         origin="live",
         branch=branch,
@@ -115,14 +239,6 @@ def build_rules(
         blocks_deletion=not is_enabled(value, "allow_deletions"),
         force_pushers=[] if is_enabled(value, "allow_force_pushes") else force_pushers,
     )
-    additional = {LOCK: is_enabled(value, "lock_branch"), PUSHERS: isinstance(value.get("restrictions"), dict)}
-    requirements = frozenset(list_requirements(rule)) | {(name, "") for name, is_on in additional.items() if is_on}
-    allowances = tuple(_list_actors(response, (_REVIEWS, "bypass_pull_request_allowances"), REVIEW_REQUIREMENTS))
-    if allowances and is_enabled(value, "enforce_admins"):
-        reviews = frozenset(item for item in requirements if item[0] in REVIEW_REQUIREMENTS)
-        yield AppliedRule(identity, rule, reviews, doubt=replace(UNKNOWN_ALLOWANCE, possible_actors=allowances))
-        requirements, allowances = requirements - reviews, ()
-    yield AppliedRule(identity, rule, requirements, (*_find_bypass_actors(response), *allowances))
 
 
 def is_enabled(value: dict[str, Any], name: str) -> bool:
@@ -149,8 +265,8 @@ def read_reviews(response: ResponseDocument) -> Iterator[Reviews]:
         )
 
 
-def _read_checks(response: ResponseDocument) -> Iterator[RequiredCheck]:
-    required_checks = response.value.get("required_status_checks")
+def _read_checks(response: ResponseDocument, *parents: str) -> Iterator[RequiredCheck]:
+    required_checks = reduce(getitem, parents, response.value).get("required_status_checks")
     if not isinstance(required_checks, dict):
         return
     checks = required_checks.get("checks")
@@ -159,11 +275,13 @@ def _read_checks(response: ResponseDocument) -> Iterator[RequiredCheck]:
             yield RequiredCheck(
                 name=str(check["context"]),
                 app=reporting_app(check.get("app_id")),
-                at=response.at("required_status_checks", "checks", number),
+                at=response.at(*parents, "required_status_checks", "checks", number),
             )
     else:  # format of servers that do not record the App
         for number, context in enumerate(required_checks.get("contexts") or []):
-            yield RequiredCheck(name=str(context), at=response.at("required_status_checks", "contexts", number))
+            yield RequiredCheck(
+                name=str(context), at=response.at(*parents, "required_status_checks", "contexts", number)
+            )
 
 
 def _find_bypass_actors(response: ResponseDocument) -> Iterator[BypassActor]:
@@ -177,7 +295,7 @@ def _find_bypass_actors(response: ResponseDocument) -> Iterator[BypassActor]:
         yield BypassActor(
             "role admin",
             "always",
-            ALL_REQUIREMENTS - {"no force push", "no deletion"},
+            _OF_ADMINISTRATORS,
             response.at("enforce_admins", "enabled"),
         )
 

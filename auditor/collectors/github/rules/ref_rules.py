@@ -12,15 +12,16 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from typing import Any
 
+from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.collectors.github.accounts.people import name_actor
 from auditor.collectors.github.credentials.granting import is_missing_in_plan
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap
-from auditor.collectors.github.rules import classic, rulesets
+from auditor.collectors.github.rules import bypass_lists, classic, classic_summary, rulesets
 from auditor.collectors.github.rules.bypasses import DEPLOY_KEYS
 from auditor.collectors.github.rules.rule_types import BypassActor, BypassDoubt
-from auditor.model.facts.hosting import Reviews
+from auditor.model.facts.hosting import Reviews, RuleQuestion
 from auditor.model.facts.refs import RefAction, RefRestriction, RefRule, RefRules
 from auditor.model.place import At
 from auditor.readers.http.errors import RequestError
@@ -70,6 +71,7 @@ class _Rules:
         self._repository, self._prefix, self._is_late = repository, prefix, is_late
         self._rules, self._errors, self._hidden = list[RefRule](), list[RequestError](), list[BypassDoubt]()
         self._existing, self._all_existing = list[str](), False
+        self._questions = list[RuleQuestion]()
         self.is_missing = False
 
     def read_tags(self) -> Iterator[Item]:
@@ -100,12 +102,14 @@ class _Rules:
     def _build(self) -> Iterator[Item]:
         identity = f"{self._repository.name}#{self._prefix}"
         if self._errors:
-            gap = build_gap("ref_rules.complete", identity, min(self._errors, key=lambda error: bool(error.unrecorded)))
+            error = min(self._errors, key=lambda error: bool(error.unrecorded))
+            gap = build_gap("ref_rules.complete", identity, error)
+            gap = replace(gap, topic=error.topic) if isinstance(error, classic.HiddenRule) else gap
             yield replace(gap, unconfigured=gap.unconfigured and not self._is_late)  # a fact keeps its gap
         for doubt in dict.fromkeys(self._hidden):
-            error = RequestError(doubt.reason, doubt.hint or self._repository.api.permission_hint(doubt.needs))
+            error = RequestError(doubt.reason, doubt.hint)
             gap = build_gap("ref_rules.rules.restrictions.exempt", identity, error)
-            yield replace(gap, topic=doubt.build_topic(self._repository.name))
+            yield replace(gap, topic=doubt.topic)
         fact = RefRules(
             at=self._repository.settings.at(),
             origin="live",
@@ -113,6 +117,7 @@ class _Rules:
             complete=None if self._errors else not self.is_missing,
             existing=self._existing,
             all_existing=self._all_existing,
+            questions=self._questions or UNSET,
         )
         yield identity, fact
 
@@ -141,7 +146,8 @@ class _Rules:
             detail: ResponseDocument | RequestError = rulesets.read_ruleset(self._repository, number)
         except RequestError as error:
             detail = error
-        name, actors, doubt = rulesets.read_bypass_list(detail, number)
+        name, actors, doubt, question = bypass_lists.read(self._repository, number, detail)
+        self._questions += [question] if question else []
         types = {rule.get("type") for rule, _ in entries}
         requests = [
             (rule.get("parameters") or {}, at)
@@ -171,22 +177,30 @@ class _Rules:
     def _add_classic_rule_of(self, branch: str) -> None:
         try:
             response = classic.read_protection(self._repository, branch)
+        except classic.HiddenRule:
+            self._existing, self._all_existing = [branch], True
+            raise
         except RequestError as error:
-            if not error.message.startswith("Branch not found"):
+            if not classic.is_missing_branch(error):
                 raise
             self.is_missing = self._all_existing = True
             return
         self._existing, self._all_existing = [branch], True
         if response is not None:
+            self._questions.append(classic.answer_question(self._repository, branch, response))
             self._add_classic(self._prefix, response.value, list(classic.read_reviews(response)), response.at())
 
     def _add_classic_rules(self) -> None:
         """Add the classic rules in the order of their priority: names, and then patterns by their age."""
+        rulesets.require_plan(self._repository, self._repository.default_branch)
         response = self._repository.query(
             "classic rules", _CLASSIC_RULES, needs=classic.NEEDS, page="/settings/branches"
         )
         path = ("data", "repository", "branchProtectionRules")
         rules = response.value["data"]["repository"]["branchProtectionRules"]
+        if not rules["nodes"] and self._hides_classic_rules():
+            reason = "GitHub lists the patterns of classic protection only for administrators."
+            raise self._repository.explain_hidden(reason, classic.NEEDS, response.source)
         for index, node in sorted(enumerate(rules["nodes"]), key=lambda entry: is_pattern(entry[1]["pattern"])):
             at = response.at(*path, "nodes", index, "pattern")
             reviews = Reviews(
@@ -200,6 +214,16 @@ class _Rules:
             self._add_classic(f"refs/heads/{node['pattern']}", _as_rest(node), required, at)
         if rules["pageInfo"]["hasNextPage"]:
             raise RequestError("The repository has more than 50 classic rules.", source=response.source)
+
+    def _hides_classic_rules(self) -> bool:
+        """Return whether an empty list of rules proves nothing. Recordings of earlier versions keep their results."""
+        if self._repository.is_administrator is not False:
+            return False
+        try:
+            classic_summary.read_own_rule(self._repository, self._repository.default_branch)
+        except RequestError as error:
+            return not error.unrecorded
+        return True
 
     def _add_classic(self, pattern: str, value: dict[str, Any], reviews: list[Reviews], at: At) -> None:
         """Add a classic rule in the format of the REST API."""

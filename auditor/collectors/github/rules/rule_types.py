@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import get_args
+from typing import NamedTuple, get_args
 
 from msgspec import UNSET, UnsetType
 
-from auditor.model.facts.hosting import BranchRule, Requirement, TagRule, Way
+from auditor.model.facts.hosting import BranchRule, Requirement, RuleQuestion, TagRule, Way
 from auditor.model.place import At
 from auditor.model.question import Topic
 
@@ -47,19 +47,19 @@ class BypassDoubt:
 
     reason: str
     hint: str = ""
-    needs: str = ""
-    """The permission that would resolve this."""
     possible_actors: tuple[BypassActor, ...] = ()
     """These actors, if they are known."""
-    ruleset: int = 0
-    """ID of the ruleset whose bypass list is unreadable. 0 for other doubts."""
-    known: str = ""
-    """Time of the last change of that ruleset."""
+    topic: Topic | UnsetType = UNSET
+    """The question, if the rule is hidden from the token."""
 
-    def build_topic(self, repository: str) -> Topic | UnsetType:
-        """Return the question about the bypass list of a ruleset."""
-        identity = f"{repository}#ruleset/{self.ruleset}/bypass"
-        return Topic(id=identity, known=self.known, is_hidden=True) if self.ruleset else UNSET
+
+class BypassList(NamedTuple):
+    """The name of a ruleset, the actors that are known to bypass it, and why there may be more."""
+
+    name: str
+    actors: tuple[BypassActor, ...] = ()
+    doubt: BypassDoubt | None = None
+    question: RuleQuestion | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,6 +74,7 @@ class AppliedRule:
     """Why the bypasses could not be read completely."""
     team_approvals: int = 0
     """How many approvals of a certain team may be required for every change."""
+    question: RuleQuestion | None = None
 
     @property
     def listed_actors(self) -> tuple[BypassActor, ...]:

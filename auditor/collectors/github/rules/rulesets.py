@@ -7,38 +7,26 @@ from collections.abc import Iterator
 from typing import Any
 
 from auditor.collectors.github.api import encode_path
-from auditor.collectors.github.credentials.granting import ENTERPRISE_OWNER, is_missing_in_plan
+from auditor.collectors.github.credentials.granting import is_missing_in_plan
 from auditor.collectors.github.repository import GithubRepository, build_gaps
+from auditor.collectors.github.rules import bypass_lists
 from auditor.collectors.github.rules.rule_types import (
-    ALL_REQUIREMENTS,
     PUSHERS,
     AppliedRule,
-    BypassActor,
-    BypassDoubt,
+    BypassList,
     list_requirements,
     reporting_app,
 )
 from auditor.model import Gap
-from auditor.model.facts.hosting import BranchRule, RequiredCheck, Reviews, Way
+from auditor.model.facts.hosting import BranchRule, RequiredCheck, Reviews
 from auditor.model.place import At
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text import redact
 from auditor.readers.text.json_locations import ResponseDocument
 from auditor.readers.text.regex import compile_lazily
 
-_NEEDS_BYPASS = {"Repository": "Administration: write", "Organization": "Administration: write (of the organization)"}
-"""GitHub omits `bypass_actors` if the account cannot change the ruleset, which differs from an empty list. No
-permission of a token shows those of an enterprise."""
-_ACTORS = {
-    "OrganizationAdmin": "organization owners",
-    "EnterpriseOwner": "enterprise owners",
-    "DeployKey": "deploy keys",
-}
-"""Actors that exist only once, independently of their ID."""
 _ALL_FILES = compile_lazily(r"/?(?:\*\*/)*\*\*?")
 """File patterns that match all files, or all whose names do not start with a dot. GitHub does not document which."""
-_WAYS: dict[str, Way] = {"always": "always", "pull_request": "pull requests", "exempt": "unseen"}
-_ROLES = {1: "read", 2: "maintain", 3: "triage", 4: "write", 5: "admin"}
 _WRITERS = {1, 3, 4}
 """Roles that include every account with write access."""
 
@@ -46,13 +34,22 @@ _WRITERS = {1, 3, 4}
 def group_rules(repository: GithubRepository, branch: str) -> dict[int, list[tuple[ResponseDocument, int]]]:
     """Return for each ruleset of a branch the response and index of its rules. Raises RequestError."""
     rules: dict[int, list[tuple[ResponseDocument, int]]] = {}
-    for page in repository.pages(
-        f"/rules/branches/{encode_path(branch)}", needs="Metadata: read", page=f"/rules?ref=refs/heads/{branch}"
-    ):
+    path = f"/rules/branches/{encode_path(branch)}"
+    pages = repository.pages(path, needs="Metadata: read", page=f"/rules?ref=refs/heads/{branch}")
+    for page in repository.once(path, lambda: list(pages)):
         repository.rule_locations.setdefault(branch, page.at())
         for number, rule in enumerate(page.value):
             rules.setdefault(int(rule["ruleset_id"]), []).append((page, number))
     return rules
+
+
+def require_plan(repository: GithubRepository, branch: str) -> None:
+    """Raise RequestError if the plan has no branch rules, so that GitHub ignores those from before a downgrade."""
+    try:
+        group_rules(repository, branch)
+    except RequestError as error:
+        if is_missing_in_plan(error):
+            raise
 
 
 def read(repository: GithubRepository, branch: str) -> Iterator[AppliedRule | Gap]:
@@ -70,53 +67,32 @@ def read(repository: GithubRepository, branch: str) -> Iterator[AppliedRule | Ga
                 RequestError(reason, "Run the command again.", source=detail.source),
             )
         else:
-            yield build_rule(f"{repository.name}@{branch}", identity, locations, detail)
+            yield build_rule(
+                f"{repository.name}@{branch}", identity, locations, bypass_lists.read(repository, identity, detail)
+            )
 
 
 def build_rule(
-    branch: str, identity: int, locations: list[tuple[ResponseDocument, int]], detail: ResponseDocument | RequestError
+    branch: str, identity: int, locations: list[tuple[ResponseDocument, int]], bypasses: BypassList
 ) -> AppliedRule:
     """Build the rule of one ruleset for a branch.
 
-    `locations`: the response and index of each of its entries. `detail`: the ruleset, which contains the bypass list.
+    `locations`: the response and index of each of its entries.
     """
-    name, let_off, doubt = read_bypass_list(detail, identity)
     page, first_index = locations[0]
-    rule = BranchRule(at=page.at(first_index), origin="live", branch=branch, name=name, **_build_rule_fields(locations))
+    rule = BranchRule(
+        at=page.at(first_index), origin="live", branch=branch, name=bypasses.name, **_build_rule_fields(locations)
+    )
     additional = {(PUSHERS, identity) for page, number in locations if page.value[number].get("type") == "update"}
     team_approvals = max(_team_approvals(locations), default=0)
     return AppliedRule(
         f"{branch}#ruleset {identity}",
         rule,
         frozenset(list_requirements(rule)) | additional,
-        let_off,
-        doubt,
+        bypasses.actors,
+        bypasses.doubt,
         team_approvals,
-    )
-
-
-def read_bypass_list(
-    detail: ResponseDocument | RequestError, identity: int
-) -> tuple[str, tuple[BypassActor, ...], BypassDoubt | None]:
-    """Return the name of a ruleset, and its bypass actors or why they are unknown."""
-    if isinstance(detail, RequestError):
-        return f"ruleset {identity}", (), BypassDoubt(detail.reason, detail.hint, ruleset=identity)
-    kind = detail.value.get("source_type", "Repository")
-    owner_suffix = f" of {detail.value.get('source')}" if kind != "Repository" else ""
-    name = redact.remove_secrets(f"ruleset {detail.value.get('name') or identity}{owner_suffix}")
-    actors = detail.value.get("bypass_actors")
-    # An empty list is incomplete if the account of the token itself can bypass the ruleset.
-    if isinstance(actors, list) and (actors or detail.value.get("current_user_can_bypass") in {None, "never"}):
-        return name, tuple(list_bypass_actors(detail)), None
-    return (
-        name,
-        (),
-        BypassDoubt(
-            f"GitHub shows the bypass list of {name} only to accounts that can change it.",
-            needs=_NEEDS_BYPASS.get(kind, ENTERPRISE_OWNER),
-            ruleset=identity,
-            known=str(detail.value.get("updated_at") or ""),
-        ),
+        bypasses.question,
     )
 
 
@@ -213,23 +189,6 @@ def build_reviews(parameters: dict[str, Any], at: At) -> Reviews:
         merge_methods=[str(method) for method in parameters.get("allowed_merge_methods") or []],
         at=at,
     )
-
-
-def list_bypass_actors(detail: ResponseDocument) -> Iterator[BypassActor]:
-    """Yield the actors that can bypass a ruleset. An unknown bypass mode counts as the most permissive one."""
-    for number, actor in enumerate(detail.value["bypass_actors"]):
-        way = _WAYS.get(actor.get("bypass_mode") or "always", "always")
-        yield BypassActor(_actor_name(actor), way, ALL_REQUIREMENTS, detail.at("bypass_actors", number))
-
-
-def _actor_name(actor: dict[str, Any]) -> str:
-    identity, actor_type = actor.get("actor_id"), str(actor.get("actor_type"))
-    match actor_type:
-        case "RepositoryRole":
-            return f"role {_ROLES.get(identity or 0, identity)}"
-        case "Team" | "User" | "Integration":
-            return f"{ {'Integration': 'app'}.get(actor_type, actor_type.lower()) } {identity}"
-    return _ACTORS.get(actor_type) or (f"{actor_type} {identity}" if identity else actor_type)
 
 
 def _team_approvals(locations: list[tuple[ResponseDocument, int]]) -> Iterator[int]:

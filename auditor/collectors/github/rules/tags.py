@@ -8,7 +8,7 @@ from typing import Any
 
 from auditor.collectors.github.accounts.people import bypass_facts
 from auditor.collectors.github.repository import GithubRepository, Item, build_gaps
-from auditor.collectors.github.rules import rulesets
+from auditor.collectors.github.rules import bypass_lists, rulesets
 from auditor.collectors.github.rules.rule_types import AppliedRule
 from auditor.collectors.github.settings import release_tags
 from auditor.model.facts.hosting import TagBypass, TagRule
@@ -40,7 +40,7 @@ def _build_rule(repository: GithubRepository, identity: int, tags: list[str]) ->
     covered = [tag for tag in tags if covers(conditions, f"refs/tags/{tag}")]
     if not covered:
         return
-    name, bypass_actors, doubt = rulesets.read_bypass_list(detail, identity)
+    name, bypass_actors, doubt, _ = bypass_lists.read(repository, identity, detail)
     kinds = {str(rule.get("type")) for rule in detail.value.get("rules") or []}
     blocks = {field: kind in kinds for kind, field in _BLOCKS.items()}
     rule = TagRule(at=detail.at("rules"), origin="live", repository=repository.name, name=name, tags=covered, **blocks)
