@@ -6,6 +6,7 @@ from typing import Annotated, Literal
 from msgspec import UNSET, UnsetType
 
 from auditor.model.place import At
+from auditor.model.plans import GithubPlan
 from auditor.model.record import Fact, Record, Remark, deprecated
 
 Requirement = Literal[
@@ -52,6 +53,8 @@ class HostedRepository(Fact, frozen=True, kw_only=True):
     """Who can read the repository. Empty if it was not read."""
     closed_to: list[Literal["forks", "pull requests", "issues", "discussions"]] = []
     """What the settings deny to people without write access."""
+    plan: GithubPlan | UnsetType = UNSET
+    """Plan of the owner. Missing if no response shows it, and for public repositories, which have all features."""
 
 
 class DeployKey(Record, frozen=True, kw_only=True):
@@ -120,6 +123,19 @@ class PossibleBypass(Record, frozen=True, kw_only=True):
     at: At
 
 
+class RuleQuestion(Record, frozen=True, kw_only=True):
+    """The question about a bypass list or a classic rule, which only administrators can read."""
+
+    id: str
+    """ID of the question."""
+    known: str = ""
+    """What every reader can see of the rule. A confirmation lapses if it changes."""
+    answer: str = ""
+    """What an administrator's token has read. Empty for other tokens."""
+    is_safe: bool = False
+    """Whether the answer cannot cause a finding, such as an empty bypass list."""
+
+
 class Branch(Fact, frozen=True, kw_only=True):
     """A branch.
 
@@ -149,6 +165,8 @@ class Branch(Fact, frozen=True, kw_only=True):
     read_only_token: bool | UnsetType = UNSET
     """Whether workflows without `permissions` can only read. Missing if the branch requires no approval, or the setting
     was not read."""
+    questions: list[RuleQuestion] | UnsetType = UNSET
+    """Questions that the rules raise for tokens that cannot read them. Missing if there are none."""
     pushing_jobs: list[str] | UnsetType = UNSET
     """Up to three jobs that may push to this production branch. Missing if there are none."""
     writers: int | UnsetType = UNSET
