@@ -144,7 +144,7 @@ def _sources(runtime: Runtime) -> Iterator[tuple[str, str]]:
             "·",
             "There is no auditor.yaml, so `auditor audit` evaluates what it finds. To create one, run `auditor init`.",
         )
-        yield from _credentials_without_configuration(current_folder())
+        yield from _credentials_without_configuration(current_folder(), runtime)
         yield from _retention_without_configuration(runtime)
         return
     try:
@@ -167,7 +167,7 @@ def _sources(runtime: Runtime) -> Iterator[tuple[str, str]]:
     for task in run:
         for sign, text in _access(task, configuration, library, runtime):
             yield "·" if sign == "✕" and configuration.detects_servers else sign, text  # an audit can run without it
-        yield from (("·", step) for step in task.collector.credential_steps(task.options))
+        yield from (("·", step) for step in task.collector.credential_steps(task.options, runtime.responses))
     yield from _unevaluated_controls(configuration, library, run)
 
 
@@ -229,11 +229,11 @@ def _lines_to_paste(missing: Sequence[str], detected: Mapping[str, list[str]], c
     return ""
 
 
-def _credentials_without_configuration(root: Path) -> Iterator[tuple[str, str]]:
+def _credentials_without_configuration(root: Path, runtime: Runtime) -> Iterator[tuple[str, str]]:
     """Yield how to create credentials for the server that `auditor init` would configure."""
     for sources in parse("\n".join(detect_source_lines(root).get("github", ()))):
         for task in runner.create_tasks(config.from_sources(root, sources.plain(), Scope())):
-            yield from (("·", step) for step in task.collector.credential_steps(task.options))
+            yield from (("·", step) for step in task.collector.credential_steps(task.options, runtime.responses))
 
 
 def _retention_without_configuration(runtime: Runtime) -> Iterator[tuple[str, str]]:
