@@ -45,9 +45,9 @@ def bypass_facts(
                 kind=_FACT_TYPES[record],
                 path=target,
                 reason=item.reason,
-                hint=item.hint or repository.api.permission_hint(item.needs),
+                hint=item.hint,
                 origin="live",
-                topic=item.build_topic(repository.name),
+                topic=item.topic,
             )
 
 
@@ -131,6 +131,8 @@ class People(Members):
         )
 
     def _installations(self) -> list[dict[str, Any]]:
+        if self.repository.is_personal:
+            return []
         pages = self.repository.api.shared_pages(
             f"/orgs/{self.owner}/installations", needs="Administration: read (of the organization)"
         )
