@@ -18,7 +18,7 @@ from typing import Any
 from graphql import parse, print_ast
 
 HERE = Path(__file__).parent / "schemas"
-OPENAPI = ("@octokit/openapi@23.0.2", "71a18407dd5e8464f4e0525daf03deabbe65abd9287d6adc7b5d98f516cd0d0c")
+OPENAPI = ("@octokit/openapi@24.0.0", "947ca03fcac48ad091aced18dae7a94ad1a75ebcdfa5d6f82dd80b3711e37c8a")
 GRAPHQL = ("@octokit/graphql-schema@15.26.1", "053e74249dafce2118fd9b7ae499b067d57c5f910c57745699ac45108bc68d1e")
 PATHS = """
 /app /app/installations /app/installations/{installation_id}/access_tokens /installation/repositories /rate_limit /user /user/{account_id} /apps/{app_slug}
@@ -34,6 +34,9 @@ PATHS = """
 /repos/{owner}/{repo}/actions/permissions /repos/{owner}/{repo}/actions/permissions/workflow
 /repos/{owner}/{repo}/actions/permissions/fork-pr-contributor-approval
 /repos/{owner}/{repo}/actions/permissions/fork-pr-workflows-private-repos
+/repos/{owner}/{repo}/actions/policies /repos/{owner}/{repo}/actions/policies/{policy_id}
+/repos/{owner}/{repo}/actions/oidc/customization/sub /orgs/{org}/actions/oidc/customization/sub
+/repos/{owner}/{repo}/environments/{environment_name}/deployment_protection_rules
 /repos/{owner}/{repo}/deployments /repos/{owner}/{repo}/actions/runs/{run_id} /repos/{owner}/{repo}/actions/runs/{run_id}/approvals
 /repos/{owner}/{repo}/actions/workflows/{workflow_id}/runs
 /repos/{owner}/{repo}/activity /repos/{owner}/{repo}/commits /repos/{owner}/{repo}/commits/{ref} /repos/{owner}/{repo}/commits/{commit_sha}/pulls
