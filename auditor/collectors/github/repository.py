@@ -16,6 +16,7 @@ from auditor.collectors.github.accounts import collaborators
 from auditor.collectors.github.accounts.collaborators import Collaborators
 from auditor.collectors.github.api import Api, encode_path
 from auditor.collectors.github.credentials import roles
+from auditor.collectors.github.shortcuts import FIELDS, KEYS, overview_key
 from auditor.model import Fact, Gap
 from auditor.model.configuration import ServiceEntry
 from auditor.model.place import At
@@ -244,6 +245,9 @@ class GithubRepository:
     @functools.cached_property
     def head(self) -> str:
         """Return the commit at the head of the default branch, or "" for an empty repository. Raises RequestError."""
+        match self.shortcuts.get("head"):
+            case {"name": self.default_branch, "target": {"oid": str(commit)}} if _COMMIT.fullmatch(commit):
+                return commit
         try:
             branch = self.read_branch(self.default_branch)
         except RequestError as error:
@@ -346,7 +350,20 @@ class GithubRepository:
     def overview(self) -> ResponseDocument:
         """Return data that only GraphQL returns: `planFeatures`, `codeowners` (null without the file), and `refs` with
         the newest tags. Raises RequestError."""
-        return self.query("overview", _OVERVIEW, needs="Contents: read", page="/settings")
+        read = functools.partial(self.query, "overview", needs="Contents: read", page="/settings")
+        if self.api.takes_shortcuts:
+            fields = FIELDS if self.is_administrator is False else f"{FIELDS} {KEYS}"
+            try:
+                return self.once("shortcuts", lambda: read(_OVERVIEW.replace("isEmpty", f"isEmpty {fields}")))
+            except RequestError:  # the next response replaces this one, which is no change on GitHub
+                (self.api.context.answers.used or {}).pop(overview_key(self.name), None)
+        return read(_OVERVIEW)
+
+    @property
+    def shortcuts(self) -> dict[str, Any]:
+        """Return the data of the overview, if it was read and has the fields that replace REST requests."""
+        data = self.overview.value["data"]["repository"] if "overview" in vars(self) else {}
+        return data if "allRulesets" in data else {}
 
     @property
     def is_empty(self) -> bool:

@@ -97,10 +97,34 @@ def query(call: Call, limits: dict[str, int]) -> Node:
 
     return {
         "repository": one,
+        "resource": lambda url: _workflow_run(call, url),
         "organization": owner,
         "repositoryOwner": owner,
         "viewer": actor(call.world, call.actor),
         "rateLimit": {**limits, "resetAt": call.world.now},
+    }
+
+
+def _workflow_run(call: Call, url: str) -> Node | None:
+    name, _, number = url.split("/", 3)[3].partition("/actions/runs/")
+    made = call.world.repositories[name]
+    _guarded(call, made, "actions")
+    run = made.runs.get(int(number))
+    if run is None or not made.keeps(run.created_at, call.world.now):
+        return None
+    reviews = [
+        {
+            "user": actor(call.world, login) or {"login": "ghost"},
+            "state": state.upper(),
+            "environments": connection([{"name": environment}], dict),
+        }
+        for login, state, environment in reversed(run.reviews)
+    ]
+    return {
+        "__typename": "WorkflowRun",
+        "updatedAt": run.updated_at,
+        "workflow": {"databaseId": run.workflow},
+        "deploymentReviews": connection(reviews, dict),
     }
 
 
@@ -155,10 +179,10 @@ def repository(call: Call, made: Repository) -> Node:
         held = made.tags if refPrefix.startswith("refs/tags") else made.branches
         return connection(sorted(held), lambda name: ref(call, made, name, held[name], refPrefix))(**page)
 
-    def deployments(orderBy: Node, environments: list[str] | None = None, **page: Any) -> Node:  # noqa: N803
+    def deployments(orderBy: Node | None = None, environments: list[str] | None = None, **page: Any) -> Node:  # noqa: N803
         _guarded(call, made, "deployments")
         held = [one for one in made.deployments if environments is None or one.environment in environments]
-        held.sort(key=lambda one: (one.created_at, one.id), reverse=orderBy["direction"] == "DESC")
+        held.sort(key=lambda one: (one.created_at, one.id), reverse=(orderBy or {}).get("direction") == "DESC")
         return connection(held, lambda one: deployment(world, one))(**page)
 
     def published(orderBy: Node | None = None, **page: Any) -> Node:  # noqa: N803
@@ -201,10 +225,18 @@ def repository(call: Call, made: Repository) -> Node:
         "branchProtectionRules": rules,
         "rulesets": connection(
             [one for _, one in world.rulesets(made)],
-            lambda one: {"databaseId": one.id, "bypassActors": connection(one.bypass_actors, lambda _: None)},
+            lambda one: {
+                "databaseId": one.id,
+                "target": one.target.upper(),
+                "enforcement": one.enforcement.upper(),
+                "bypassActors": connection(one.bypass_actors, lambda _: None),
+            },
         ),
         "planFeatures": {"codeowners": not made.private or world.organizations[made.owner].plan != "free"},
         "codeowners": errors,
+        "deployKeys": lambda **page: connection(
+            made.keys if _administers(call, made) else [], lambda key: {"readOnly": key.read_only}
+        )(**page),
         "deployments": deployments,
         "releases": published,
         "createdAt": made.created_at,
@@ -351,6 +383,7 @@ def commit(call: Call, made: Repository, one: Commit) -> Node:
         "__typename": "Commit",
         "id": f"C_{one.sha}",
         "oid": one.sha,
+        "tarballUrl": f"{call.archives}/{made.full_name}/legacy.tar.gz/{one.sha}?token=signed",
         "abbreviatedOid": one.sha[:7],
         "message": one.message,
         "messageHeadline": one.message.partition("\n")[0],

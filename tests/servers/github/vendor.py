@@ -62,7 +62,9 @@ PullRequestChangedFile PullRequestChangedFileConnection PullRequestTimelineItems
 LabeledEvent UnlabeledEvent
 HeadRefForcePushedEvent ReviewDismissedEvent BaseRefChangedEvent BaseRefForcePushedEvent MergedEvent AddedToMergeQueueEvent AutoMergeEnabledEvent
 StatusCheckRollup StatusCheckRollupContextConnection CheckRun CheckSuite StatusContext Status RequirableByPullRequest
-Deployment DeploymentConnection DeploymentStatus DeploymentStatusConnection
+Deployment DeploymentConnection DeploymentStatus DeploymentStatusConnection DeployKey DeployKeyConnection
+UniformResourceLocatable Workflow WorkflowRun DeploymentReview DeploymentReviewConnection Environment EnvironmentConnection
+RepositoryRuleset RepositoryRulesetConnection RepositoryRulesetBypassActorConnection
 CheckSuiteConnection CheckRunConnection RenamedTitleEvent Release ReleaseConnection ReleaseAsset ReleaseAssetConnection
 """
 PROSE = {"description", "example", "examples", "x-github", "externalDocs", "deprecated", "x-github-breaking-changes"}
@@ -143,7 +145,10 @@ def graphql(sdl: str) -> str:
 
 
 def _stub(node: Any, served: set[str]) -> Any:
-    fields = tuple(one for one in node.fields or () if one.name.value in {"id", "login"}) or (node.fields or ())[:1]
+    fields = (
+        tuple(one for one in node.fields or () if one.name.value in {"id", "login", "url", "resourcePath"})
+        or (node.fields or ())[:1]
+    )
     return replace(
         node, fields=fields, interfaces=tuple(one for one in node.interfaces or () if one.name.value in served)
     )

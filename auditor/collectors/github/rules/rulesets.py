@@ -17,6 +17,7 @@ from auditor.collectors.github.rules.rule_types import (
     list_requirements,
     reporting_app,
 )
+from auditor.collectors.github.shortcuts import list_nodes
 from auditor.model import Gap
 from auditor.model.facts.hosting import BranchRule, RequiredCheck, Reviews
 from auditor.model.place import At
@@ -111,6 +112,11 @@ def list_rulesets(repository: GithubRepository, target: str, page: str = "") -> 
 
 def list_active(repository: GithubRepository, target: str) -> list[int]:
     """Return the IDs of the active rulesets for branches or tags. Raises RequestError."""
+    nodes = list_nodes(repository.shortcuts.get("allRulesets"))
+    # GraphQL may list rulesets that the plan does not enforce
+    if nodes and (repository.shortcuts.get("planFeatures") or {}).get("codeowners") is True:
+        wanted = (target.upper(), "ACTIVE")
+        return [int(one["databaseId"]) for one in nodes if (one["target"], one["enforcement"]) == wanted]
     entries = repository.once(f"rulesets {target}", lambda: list_rulesets(repository, target, page="/settings/rules"))
     return [int(one["id"]) for one in entries if one.get("enforcement") == "active" and one.get("target") == target]
 
