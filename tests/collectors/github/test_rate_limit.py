@@ -16,7 +16,7 @@ from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import rsa
 
 from auditor.cli import common
-from auditor.collectors.github import api, scheduling
+from auditor.collectors.github import api, scheduling, shortcuts
 from auditor.collectors.github.credentials import installation
 from auditor.readers.http import rate_limits
 from auditor.readers.http.client import Client
@@ -184,7 +184,7 @@ def test_progress_and_one_line_without_a_terminal(run, github, monkeypatch):
     assert any(re.search(r"github 2/6: needs 60 requests, 4,9\d\d left, reset 04:00 UTC", step) for step in steps)
     github.refill()
     github.limit = 85
-    assert run(BO).err.count("the remaining 3 repositories of my-org need about 45 requests and 21 GraphQL") == 1
+    assert run(BO).err.count("unread repositories of my-org need about") == 1
     assert not run(BO, command=("collect", "-q")).err
 
 
@@ -226,6 +226,22 @@ def test_hourly_runs_finish(complete, run, github, clock):
     assert any(re.match("unchanged since .*T03:00:00Z", note["value"]) for note in evidence["assumed"])
     run(ADA)
     assert spent(github) == (0, 6 * 3)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("tokens", [(ADA,), (ADA, BO)], ids=["one", "two"])
+def test_hourly_runs_finish_with_shortcuts(run, github, clock, monkeypatch, tokens):
+    """The entry in the list of repositories replaces the first request of each attempt."""
+    monkeypatch.setattr(shortcuts, "MIN_REPOSITORIES", 1)
+    github.limit = 30
+    assert unread(run(*tokens).evidence)
+    for _ in range(4):
+        clock.now += HOUR + 2
+        if not unread(evidence := run(*tokens).evidence):
+            break
+    assert any("unchanged since" in note["value"] for note in evidence["assumed"])
+    assert facts(evidence) == facts(run(*tokens).evidence)
+    assert not unread(evidence)
 
 
 def exhaust_points(run, github, clock):

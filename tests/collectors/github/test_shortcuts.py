@@ -44,7 +44,7 @@ def test_an_organization_fits_in_the_limit(tmp_path):
         assert not any(b"token=signed" in path.read_bytes() for path in tmp_path.glob("responses/*/*"))
         github.log.clear()
         bench_quota.collect(github, tmp_path)
-        assert bench_quota.count_costs(github) == ({}, 2 * 3)
+        assert bench_quota.count_costs(github) == ({}, 2 * 4)
 
 
 def unusual_world():
@@ -103,7 +103,7 @@ def test_declared_services_come_first(tmp_path, monkeypatch):
             "warning",
             lambda text, *values: warnings.append((text % values, github.spent())),
         )
-        more = "services: {my-org/app-0006: {process: reviewed}}"
+        more = "services: {my-org/app-0006: {deploys: [deploy.yml]}}"
         evidence = bench_quota.collect(github, tmp_path, more=more)
     assert (warnings[0][1], len(warnings)) == (1, 2)
     assert "6 unread repositories of my-org need about" in warnings[0][0]

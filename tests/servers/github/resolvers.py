@@ -196,6 +196,9 @@ def repository(call: Call, made: Repository) -> Node:
             made.protections if _administers(call, made) else [], lambda rule: protection(call, made, rule)
         )(**page)
 
+    def keys(**page: Any) -> Node:
+        return connection(made.keys if _administers(call, made) else [], lambda key: {"readOnly": key.read_only})(**page)
+
     def errors(refName: str | None = None) -> Node | None:  # noqa: N803
         head = made.branches.get(refName or made.default_branch)
         found = codeowners.find(made.commits[head]) if head else None
@@ -234,9 +237,7 @@ def repository(call: Call, made: Repository) -> Node:
         ),
         "planFeatures": {"codeowners": not made.private or world.organizations[made.owner].plan != "free"},
         "codeowners": errors,
-        "deployKeys": lambda **page: connection(
-            made.keys if _administers(call, made) else [], lambda key: {"readOnly": key.read_only}
-        )(**page),
+        "deployKeys": keys,
         "deployments": deployments,
         "releases": published,
         "createdAt": made.created_at,
