@@ -14,6 +14,7 @@ from tests.servers.github.server import GitHub
 from tests.servers.github.world import Token
 
 ASK = "an administrator of the repository to run `GITHUB_TOKEN=$(gh auth token) auditor audit`"
+WITH_RULESET = pytest.mark.parametrize("world", [("team", "ruleset")], indirect=True)
 REFRESH = "`gh auth refresh -s admin:org`"
 
 
@@ -31,7 +32,8 @@ def run(auditor, world, tmp_path, monkeypatch):
 
         def run_as(role, *arguments):
             monkeypatch.setenv("GITHUB_TOKEN", TOKENS.get(role, role))
-            return " ".join(auditor(*arguments, "--as-of", auditing.AS_OF).out.split())
+            time = () if "doctor" in arguments else ("--as-of", auditing.AS_OF)
+            return " ".join(auditor(*arguments, *time).out.split())
 
         yield run_as
 
@@ -42,10 +44,11 @@ def list_questions(run, role):
     return {one["id"].partition("#")[2]: one for one in questions if REPOSITORY in one.get("services", ())}
 
 
+@WITH_RULESET
 @pytest.mark.parametrize("role", ["writer", "reader", "action"])
 def test_hidden_settings_are_one_question(run, role):
     questions = list_questions(run, role)
-    [question] = [one for name, one in questions.items() if not name.startswith("branch/")]
+    [question] = [one for name, one in questions.items() if not name.startswith("ruleset/")]
     assert ASK in question["answers"][0]["text"]
     assert ASK in run(role, "audit")
 
@@ -55,6 +58,7 @@ def test_an_app_is_told_its_only_missing_permission(run, world):
     assert list(list_questions(run, "app")) == ["permission/secrets-read"]
 
 
+@WITH_RULESET
 def test_a_confirmation_covers_no_further_hidden_settings(run, world):
     permissions, name = world.tokens[TOKENS["app"]].permissions, "permission/administration-read"
     del permissions["administration"]
@@ -65,7 +69,7 @@ def test_a_confirmation_covers_no_further_hidden_settings(run, world):
 
 
 @pytest.mark.parametrize("command", ["audit -v", "doctor", "access", "changes"])
-@pytest.mark.parametrize("world", [("team", "ruleset")], indirect=True)
+@WITH_RULESET
 def test_no_permission_is_requested_from_a_reader(run, command):
     text = run("reader", *command.split())
     assert "an administrator of" in text
