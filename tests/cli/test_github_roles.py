@@ -69,17 +69,23 @@ def test_a_confirmation_covers_no_further_hidden_settings(run, world):
 
 
 @pytest.mark.parametrize("command", ["audit -v", "doctor", "access", "changes"])
-@WITH_RULESET
 def test_no_permission_is_requested_from_a_reader(run, command):
     text = run("reader", *command.split())
-    assert "an administrator of" in text
-    assert not re.findall(r"Not Found|status 40\d|Missing permission|Missing:|Grant the", text)
+    assert "Ask an administrator of" in text
+    assert ("auditor changes`." if command == "changes" else ASK) in text
+    assert not re.findall(r"Not Found|status 40\d|Missing permission|Missing:|Grant the|token that has", text)
 
 
 def test_an_owner_adds_a_scope_for_runner_groups(run, world):
     assert REFRESH in run("owner", "doctor")
+    assert REFRESH in run("owner", "explain", "my-org#runners/unread")
     text = run(add_cli_token(world, "ada", "admin:org"), "doctor")
     assert ("has the role admin" in text, REFRESH in text) == (True, False)
+
+
+@pytest.mark.parametrize("world", [("personal", "classic")], indirect=True)
+def test_no_permission_lists_the_apps_of_a_personal_account(run):
+    assert "1. Let two people check" in run("owner", "explain", "my-org#apps/unread")
 
 
 def test_doctor_names_the_limits_of_a_workflow_token(run):
@@ -94,6 +100,7 @@ def test_doctor_names_the_limits_of_a_workflow_token(run):
 def test_recommended_credentials_give_a_number(run, world, expected):
     text, account = run("writer", "doctor"), world.organizations["my-org"]
     token, app = (dict(parse_qsl(query)) for query in re.findall(r"/new\?(\S+)", text))
+    assert re.search("Minimum permissions [^·]*Secrets: read", text)
     assert int(token["expires_in"]) > 30
     assert bool(re.search(r"organizations/|organization_|members=|of the organization", text)) != account.personal
     for link, holder in ((token, {"user": min(account.owners)}), (app, {"app": "auditor"})):

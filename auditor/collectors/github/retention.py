@@ -16,7 +16,7 @@ DEFAULT_DAYS = 90
 MAX_DAYS = 400
 _PERMISSIONS = (
     "To read earlier versions of rulesets, `auditor changes` needs the permission Administration: write. It is optional "
-    "and also allows changes."
+    "and also allows changes. Only administrators and Apps can use it."
 )
 
 

@@ -258,10 +258,11 @@ def _incomplete(report: Report, record: AccessRecord, names: Sequence[str], only
     """Yield each reason why the list can be incomplete, with its service if it has one."""
     if not record.services:
         yield NOT_RECORDED if report.services or PEOPLE_CONTROL not in report.controls else NO_SERVICES, ""
+    hints = {gap.reason: gap.hint for gap in report.gaps if gap.topic and gap.topic.text == gap.reason}
     for name in names:
         service = record.services[name]
         for text in service.unread:
-            yield text, name
+            yield f"{text} {hints.get(text.partition('. ')[2], '')}".rstrip(), name
         for system in _systems(report, name, "observed"):
             yield (
                 f"It is unknown who can deploy with `{system.name}`. Declare it under `services` in auditor.yaml.",

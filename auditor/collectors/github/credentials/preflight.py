@@ -7,13 +7,14 @@ Each request of the collector names the permission that it requires (`needs=`).
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from fnmatch import fnmatchcase
 from functools import partial
 
 from auditor.collectors import Access, Notice
 from auditor.collectors.github import Config, job_settings, retention
 from auditor.collectors.github.api import Api
 from auditor.collectors.github.credentials import estimating, roles
-from auditor.collectors.github.credentials.granting import APPS_ONLY, OF_ORGANIZATION
+from auditor.collectors.github.credentials.granting import ADMINISTRATION, APPS_ONLY, OF_ORGANIZATION
 from auditor.collectors.github.credentials.handover import read_part, read_with_any
 from auditor.collectors.github.credentials.pool import Pool, Run
 from auditor.collectors.github.listing import list_with_all
@@ -71,11 +72,13 @@ def check_access(config: Config, context: CollectContext) -> Iterator[Access | N
             kind = "service.exact" if gap.kind.startswith(counted) else gap.kind
             if role := _find_missing_role(gap, own_roles):
                 hidden.setdefault(role, set()).add(kind)
-            elif needed := _find_permissions([gap.hint]):
+            elif needed := _find_needed(gap):
                 for permission in needed:
                     missing.setdefault(permission, set()).add(kind)
             else:
                 troubles[f"{gap.path}: {gap.reason}"] = gap.hint
+        contents = [content for _, content in results if content[1]]
+        lists = list(_check_job_settings(pool, contents, hidden, is_personal=is_personal))
         permissions = [
             _format_permission(permission)
             for permission in _find_permissions([*api.used_permissions, *missing])
@@ -93,8 +96,6 @@ def check_access(config: Config, context: CollectContext) -> Iterator[Access | N
             grantees="to a GitHub App or a fine-grained token",
             troubles=[f"{reason} {hint}".rstrip() for reason, hint in troubles.items()],
         )
-        contents = [content for _, content in results if content[1]]
-        lists = list(_check_job_settings(pool, contents, hidden, is_personal=is_personal))
         yield from _describe_roles(own_roles if len(pool.apis) == 1 else {}, hidden)
         if not api.credentials.app and any(
             one.text == roles.USE_APP for gap in gaps if gap.topic for one in gap.topic.answers
@@ -114,13 +115,19 @@ def _is_personal(api: Api, owner: str) -> bool:
         return False
 
 
+def _find_needed(gap: Gap) -> list[str]:
+    """Return the permissions that would close a gap."""
+    is_classic = gap.topic and fnmatchcase(gap.topic.id, "*#branch/*/protection")
+    return [ADMINISTRATION] if is_classic else _find_permissions([gap.hint])
+
+
 def _find_missing_role(gap: Gap, own_roles: dict[str, str]) -> str:
     """Return the role that a gap needs, if no permission of the token can replace it. Otherwise, return ""."""
     own = own_roles.get(gap.path.partition("#")[0].partition("@")[0], "")
-    for permission in _find_permissions([gap.hint]):
+    for permission in _find_needed(gap):
         if roles.is_too_low(own, permission.removesuffix(f" {OF_ORGANIZATION}")):
             return "owner" if OF_ORGANIZATION in permission else "administrator"
-    return next((name for name, role in roles.ROLES.items() if gap.hint.startswith(role.hint.rstrip("."))), "")
+    return next((name for name, role in roles.ROLES.items() if gap.hint == role.hint), "")
 
 
 def _describe_roles(own_roles: dict[str, str], hidden: dict[str, set[str]]) -> Iterator[Notice]:

@@ -69,7 +69,9 @@ class InterruptingApi(Api):
                 raise
 
     def mark_access_hint(self, hint: str) -> str:
-        return super().mark_access_hint(hint.replace("auditor audit", "auditor changes"))
+        """Name this command instead of an audit, and omit what an audit would print."""
+        start, command, _ = hint.partition("auditor audit`")
+        return super().mark_access_hint(f"{start}auditor changes`." if command else hint)
 
     def _delay(self, response: Response) -> float:
         seconds = super()._delay(response)
