@@ -32,7 +32,7 @@ def find_limit(repository: HostedRepository | None, feature: Feature | UnsetType
 
 
 def _list_possible_plans(repository: HostedRepository) -> tuple[PlanName, ...]:
-    if repository.plan:
+    if repository.plan and repository.plan.name != "unknown":
         return (repository.plan.name,)
     if repository.code_owners_enforced is False:  # evidence of earlier versions has no plan
         return ("free",)

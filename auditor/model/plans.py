@@ -20,8 +20,8 @@ OFFERED_BY: dict[Feature, tuple[PlanName, ...]] = {
 class GithubPlan(Record, frozen=True, kw_only=True):
     """The plan of the owner of a repository."""
 
-    name: PlanName
-    """Name of the plan."""
+    name: PlanName | Literal["unknown"]
+    """Name of the plan. `unknown` if GitHub does not return it to the token."""
     at: At
     """Location of the response that states or proves it."""
 

@@ -91,7 +91,7 @@ def report(
     if evidence.observed:
         results = drift.with_drift(results, evidence, controls)
     services = _services(evidence, results)
-    results = [plan_text.limit_result(result, services, evidence) for result in results]
+    results = [plan_text.limit_result(result, services) for result in results]
     results = with_assumed_jobs(results, evidence, reported_controls, services)
     results = [_with_reviewers(result, evidence) for result in results] if evidence.access_review else results
     if any(service.job_reviews for service in services.values()):

@@ -13,11 +13,11 @@ _NAMES: dict[str, PlanName] = {"free": "free", "team": "team", "enterprise": "en
 def lacks(repository: GithubRepository, feature: Feature) -> bool:
     """Return whether the plan is known to lack a feature. GitHub then ignores the settings of an earlier plan."""
     plan = find_plan(repository)
-    return plan is not None and plan.name not in OFFERED_BY[feature]
+    return plan is not None and plan.name not in ("unknown", *OFFERED_BY[feature])
 
 
 def find_plan(repository: GithubRepository) -> GithubPlan | None:
-    """Return the plan, None if it is unknown or the repository is public. Raises RequestError if the quota is used up."""
+    """Return the plan, None if it is not recorded or the repository is public. Raises RequestError at the rate limit."""
     return repository.once("plan", lambda: _read(repository))
 
 
@@ -28,31 +28,31 @@ def _read(repository: GithubRepository) -> GithubPlan | None:
         return None
     if visibility == "internal" or api.url.endswith(("/api/v3", ".ghe.com")):
         return GithubPlan(name="enterprise", at=settings.at("visibility"))
-    for read in (_prove, _read_organization):
-        try:
-            if plan := read(repository, owner):
-                return plan
-        except RequestError as error:
-            if error.is_stopped:
-                raise
-    return None
+    if plan := _prove(repository, owner):
+        return plan
+    unknown = GithubPlan(name="unknown", at=settings.at("visibility"))
+    if repository.is_personal:
+        return unknown
+    try:
+        response = api.get_shared(f"/orgs/{owner}")
+    except RequestError as error:
+        if error.is_stopped:
+            raise
+        return None if error.unrecorded else unknown
+    match response.value:
+        case {"plan": {"name": str(name)}} if name.lower() in _NAMES:
+            return GithubPlan(name=_NAMES[name.lower()], at=response.at("plan", "name"))
+    return unknown
 
 
 def _prove(repository: GithubRepository, owner: str) -> GithubPlan | None:
     """Only Free lacks code owners. The only other plan for people is Pro, except for managed users (`ana_my-org`)."""
-    overview = repository.overview
+    try:
+        overview = repository.overview
+    except RequestError:  # the settings of the repository have this gap
+        return None
     is_paid = (overview.value["data"]["repository"].get("planFeatures") or {}).get("codeowners")
     if is_paid is False or (is_paid is True and repository.is_personal and "_" not in owner):
         at = overview.at("data", "repository", "planFeatures", "codeowners")
         return GithubPlan(name="pro" if is_paid else "free", at=at)
-    return None
-
-
-def _read_organization(repository: GithubRepository, owner: str) -> GithubPlan | None:
-    if repository.is_personal:
-        return None
-    response = repository.api.get_shared(f"/orgs/{owner}")
-    match response.value:
-        case {"plan": {"name": str(name)}} if name.lower() in _NAMES:
-            return GithubPlan(name=_NAMES[name.lower()], at=response.at("plan", "name"))
     return None

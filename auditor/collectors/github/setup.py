@@ -28,6 +28,7 @@ PARAMETERS = {
     "Variables: read": "actions_variables",
     "Administration: read (of the organization)": "organization_administration",
     MEMBERS: "members",
+    "Plan: read (of the organization)": "organization_plan",
     "Self-hosted runners: read (of the organization)": "organization_self_hosted_runners",
 }
 """Each read permission that a request needs -> its name in the URL of a form (GitHub Docs, "Managing your personal

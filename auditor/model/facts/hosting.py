@@ -54,7 +54,7 @@ class HostedRepository(Fact, frozen=True, kw_only=True):
     closed_to: list[Literal["forks", "pull requests", "issues", "discussions"]] = []
     """What the settings deny to people without write access."""
     plan: GithubPlan | UnsetType = UNSET
-    """Plan of the owner. Missing if no response shows it, and for public repositories, which have all features."""
+    """Plan of the owner. Missing if it was not recorded, and for public repositories, which have all features."""
 
 
 class DeployKey(Record, frozen=True, kw_only=True):

@@ -14,9 +14,6 @@ from auditor.model.question import Answer, Question
 from auditor.model.report import Finding, Result
 
 _Instruction = TypeVar("_Instruction", ProvenFix, Answer)
-_ASSUMED = (
-    "Assumed: the plan is GitHub Enterprise, because other plans ignore the reviewers. An owner's token shows it."
-)
 
 
 def limit_finding(finding: Finding, limit: Limit) -> Finding:
@@ -30,12 +27,8 @@ def limit_service(name: str, evidence: Evidence) -> Service:
     return replace(service, fixes=[_limit(fix, [name], evidence) for fix in service.fixes])
 
 
-def limit_result(result: Result, services: dict[str, Service], evidence: Evidence) -> Result:
-    """Return a result with the limit of its proven fixes, or with the plan that its pass assumes."""
-    if (result.control, result.status) == ("duties.environments_guarded", "pass"):
-        environment = evidence.environment.get(result.subject)
-        limit = find_limit(evidence.hosted_repository.get(result.container), "reviewers")
-        return replace(result, about=_ASSUMED) if limit and environment and environment.reviews else result
+def limit_result(result: Result, services: dict[str, Service]) -> Result:
+    """Return a result with the limit of its proven fixes."""
     if result.control != PEOPLE_CONTROL or result.subject not in services:
         return result
     fixes = services[result.subject].fixes

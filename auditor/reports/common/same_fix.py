@@ -22,6 +22,8 @@ _MIXED = "duties.only_production_pipeline_deploys"
 _OF_PIPELINES = ("pipelines.main_never_releases", "pipelines.production_manual_only")
 ABOUT_APPROVALS = frozenset({GATED, _MIXED, *_OF_PIPELINES})
 """Controls that fail if a production job starts without a decision by a person."""
+_OF_PROCESS = ABOUT_APPROVALS | {"duties.environments_guarded"}
+"""Controls that require no reviewers of environments with the process `reviewed`."""
 _SHARING_FIXES = ABOUT_APPROVALS | {UNREVIEWED_CODE, "credentials.scoped"}
 """Controls whose fixes name their job or secret, so that equal fixes in a file are one edit. Other controls can share a
 fix that is only the first of several steps."""
@@ -86,7 +88,10 @@ def _instructions(report: Report, result: Result) -> list[Hashable]:
     keys: list[Hashable] = []
     for finding in result.findings if result.control != PEOPLE_CONTROL else ():
         source = report.sources.get(finding.at.source)
-        if finding.fix and result.control in _SHARING_FIXES and not is_open_to_outsiders(result):
+        limit = finding.plan_limit
+        if limit and limit.is_missing and limit.feature == "reviewers" and result.control in _OF_PROCESS:
+            keys.append((result.container, limit))
+        elif finding.fix and result.control in _SHARING_FIXES and not is_open_to_outsiders(result):
             keys.append((finding.at.source, finding.whole_fix))
         elif (finding.example or "").startswith("gh api -X POST"):
             keys.append((result.subject, finding.whole_fix))  # one ruleset can add several rules to a branch

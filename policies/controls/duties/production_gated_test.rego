@@ -172,6 +172,7 @@ test_fail_push_to_a_deployment_repository if {
 	failure.fix == concat(" ", [
 		"Open a pull request instead (`gh pr create`), and require approvals for the default branch of o/gitops.",
 		"Or add an environment with required reviewers to the job.",
+		data.lib.settings.reviewers_plan,
 	])
 	failure.example == ""
 }

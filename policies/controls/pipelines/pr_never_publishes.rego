@@ -376,8 +376,7 @@ _declared(job, name) if {
 
 # Secrets of an environment often have the same name in all environments.
 failures contains {
-	"subject": id, "message": message, "at": secrets[0].at, "absent": absent, "fix": fix,
-	"needs": {"gated": "reviewers", "reviewed": "environments"}[data.lib.services.process(id)],
+	"subject": id, "message": message, "at": secrets[0].at, "absent": absent, "fix": fix, "needs": "environments",
 } if {
 	some id, job in data.lib.pipelines.unreviewed
 	job.secrets != []
@@ -400,7 +399,9 @@ _protect(id, environment) := sprintf("Allow only production branches in `%v`, an
 	environment,
 ]) if {
 	data.lib.services.reviewed(id)
-} else := sprintf("Add required reviewers to environment `%v`, or use", [environment])
+} else := sprintf("Add required reviewers to environment `%v` (%v), or use", [
+	environment, "in private repositories, only with GitHub Enterprise",
+])
 
 _reads_only(name) if {
 	regex.match(`(^|[^a-z])(plan|read|reader|readonly|ro|view|viewer|audit|drift)($|[^a-z])`, lower(name))

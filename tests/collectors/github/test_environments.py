@@ -3,7 +3,7 @@
 import pytest
 from msgspec.structs import replace
 
-from auditor.collectors.github import environments
+from auditor.collectors.github import environments, plans
 from auditor.collectors.github.repository import GithubRepository
 from auditor.model import Gap
 from auditor.readers.http.errors import RequestError
@@ -24,6 +24,7 @@ def read(github, api):
         asking.context = replace(asking.context, scope=scope)
         hosted = GithubRepository(asking, "my-org/pay", asking.get("/repos/my-org/pay"))
         hosted.protected.update(branches)
+        plans.find_plan(hosted)
         before = asking.request_count
         return list(environments.read(hosted)), asking.request_count - before
 

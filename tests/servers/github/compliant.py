@@ -50,6 +50,7 @@ READS = dict.fromkeys(
         "deployments",
         "members",
         "organization_administration",
+        "organization_plan",
     ),
     "read",
 )
