@@ -19,6 +19,7 @@ PROPERTY = "repo_property_"
 """The beginning of the claim for a custom property of the repository."""
 CONTEXT = "context"
 """The claim of the pair for `pull_request`, which has no name in a subject."""
+DEFAULT_CLAIMS = ("repo", CONTEXT)
 _ID = compile_lazily(r"@(?:\d+|\*|\$\{[^}]*\})(?=/|$)")
 _WORKFLOW = compile_lazily(r"(?P<repository>[^@]+?)/(?P<path>\.github/[^@]*)(?:@(?P<ref>.*))?")
 

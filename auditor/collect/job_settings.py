@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.scope.declared import find_job_declaration, on_production
 from auditor.analysis.scope.recorded_systems import has_production_records
-from auditor.analysis.scope.services import get_entry
+from auditor.analysis.scope.services import get_entry, get_process
 from auditor.analysis.vocabulary.secrets import is_harmless
 from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.collect.named_branches import add_branches, want_account_lists, want_remaining_lists
@@ -27,6 +27,8 @@ from auditor.model.gap import Gap
 from auditor.model.record import Fact, prefixes
 
 KINDS = ("stored_names", "installed_apps", "deploy_keys", "available_runners", "actions_setting")
+_OPTIONAL = ("policies", "subject", "gates/")
+"""Settings that need no gap, because the findings in the files remain without them."""
 _GITHUB = "GitHub Actions"
 
 
@@ -63,8 +65,11 @@ def read_wanted(wanted: Mapping[str, WantedSettings], context: CollectContext, g
     def collect(reader: SettingsReader, _: object, context: CollectContext) -> Iterator[tuple[str, Fact] | Gap]:
         yield from reader.read(wanted, context)
 
+    start = len(gathered.gaps)
     for task, reader in gathered.settings_readers if wanted else ():
         gathered.run(replace(task, collector=replace(task.collector, collect=partial(collect, reader))), context)
+    added = gathered.gaps[start:]
+    gathered.gaps[start:] = [gap for gap in added if not gap.path.partition("#actions/")[2].startswith(_OPTIONAL)]
 
 
 def list_wanted(jobs: Mapping[str, Job], scope: Scope, gathered: EvidenceBuilder) -> dict[str, WantedSettings]:
@@ -84,6 +89,10 @@ def list_wanted(jobs: Mapping[str, Job], scope: Scope, gathered: EvidenceBuilder
             settings = replace(settings, apps=True)  # an App can approve its updates
         if repository and (used := _list_declared_environments(identities, jobs, scope)):
             settings = replace(settings, records=used)
+        if own and get_process(scope, repository) == "gated":
+            used = _name_environments(repository, names, own)
+            found = (gathered.facts["environment"].get(f"{repository}{ENVIRONMENTS}{name}") for name in used)
+            settings = replace(settings, gates=tuple(each.name for each in found if each and not each.reviews))
         if settings != WantedSettings():
             wanted[repository] = settings
     return wanted
@@ -130,6 +139,7 @@ def _select(jobs: list[Job], scope: Scope, system: str, name_environments: parti
             each.origin == "runner" or (each.outsiders and (each.origin == "run" or each.source == "workflow_run"))
             for _, each in inputs
         ),
+        policies=any(each.outsiders for _, each in inputs),
         token=any(each.outsiders for _, each in inputs) and any("default" in job.token_writes for job in jobs),
     )
 

@@ -65,10 +65,10 @@ def want_account_lists(
 def want_remaining_lists(
     services: Mapping[str, WantedSettings], facts: Mapping[str, Mapping[str, Any]], gathered: EvidenceBuilder
 ) -> dict[str, WantedSettings]:
-    """Return the secrets, Apps and runners of services that were not requested yet. `services`: the result of
-    `want_account_lists`."""
+    """Return the secrets, Apps, runners and settings for forks of services that were not requested yet. `services`:
+    the result of `want_account_lists`."""
     names = {name.lower(): name for name in services}
-    kinds = ("stored_names", "installed_apps", "available_runners")
+    kinds = ("stored_names", "installed_apps", "available_runners", "actions_setting")
     requested = [*(each for kind in kinds for each in gathered.facts[kind])]
     requested += [gap.path for gap in gathered.gaps if gap.kind in kinds]
     skipped, environments = dict[str, list[str]](), dict[str, dict[str, None]]()
@@ -87,6 +87,7 @@ def want_remaining_lists(
             open_environments=True,
             apps=settings.organization and apps_id(name) not in skipped,
             runners=name in with_workflows,
+            private_forks=True,
             skipped=tuple(skipped.get(name, ())),
         )
         for name, settings in services.items()

@@ -152,6 +152,10 @@ def resolve_references(
     hosting = resolve.Hosting(
         gathered.hosted_repositories, {place.name: place.remote for place in context.places}, declared
     )
+    if has_trusts and gathered.hosted_repositories:
+        from auditor.collect.subject_templates import add_templates
+
+        add_templates(context, gathered)
     if has_trusts:
         gathered.replace_facts(resolve.resolve_role_exposures(facts, list(gathered.gaps), hosting, context.scope))
     has_workflows = _has_workflows(gathered)

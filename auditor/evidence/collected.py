@@ -74,6 +74,14 @@ class WantedSettings(Struct, frozen=True):
     """Whether the settings for the runs of forks are read."""
     token: bool = False
     """Whether the default permissions of `GITHUB_TOKEN` are read."""
+    private_forks: bool = False
+    """Whether the settings for forks are read if the repository is private and can be forked."""
+    policies: bool = False
+    """Whether the Actions policies are read."""
+    subject: bool = False
+    """Whether the template of OIDC subjects is read."""
+    gates: tuple[str, ...] = ()
+    """Environments whose custom deployment protection rules are read."""
     branches: tuple[str, ...] = ()
     """Names and patterns of the branches whose rules are read."""
     records: tuple[str, ...] = ()

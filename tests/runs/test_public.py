@@ -60,7 +60,10 @@ PUBLIC_FIELDS = {
     *("stored_names.environments", "stored_names.level", "stored_names.names.name", "stored_names.type"),
     *("installed_apps.apps.client_id", "installed_apps.apps.slug", "installed_apps.apps.writes"),
     *("available_runners.groups.name", "available_runners.groups.runners.labels", "available_runners.groups.workflows"),
-    *("available_runners.groups.public_repositories", "actions_setting.value"),
+    *("available_runners.groups.public_repositories", "actions_setting.value", "actions_setting.sends"),
+    *("actions_setting.policies.events", "actions_setting.policies.include", "actions_setting.policies.exclude"),
+    *("actions_setting.subject.claims", "actions_setting.subject.prefix", "actions_setting.subject.repository"),
+    "actions_setting.apps",
     *(
         "writing_apps.apps.client_id",
         "writing_apps.apps.slug",

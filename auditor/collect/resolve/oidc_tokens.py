@@ -37,6 +37,19 @@ _PARTS = compile_lazily(r"\$\{[^}]*\}|.", re.DOTALL)
 _MAX_WILDCARDS = 4
 
 
+class Template(Struct, frozen=True):
+    """A `SubjectTemplate` that can be hashed."""
+
+    repository: str
+    claims: tuple[str, ...]
+    prefix: str
+
+    def render(self, claims: dict[str, str]) -> str:
+        """Return the subject for these claims, with an arbitrary value for each other claim."""
+        parts = {"repo": self.prefix or f"repo:{self.repository}", CONTEXT: claims[CONTEXT]}
+        return ":".join(parts.get(key) or f"{key}:{claims.get(key, ANY).replace(':', '%3A')}" for key in self.claims)
+
+
 class Token(Struct, frozen=True, kw_only=True):
     """The properties of a job in a run that its token contains."""
 
@@ -48,9 +61,15 @@ class Token(Struct, frozen=True, kw_only=True):
     """Path of the workflow that the event starts."""
     job_workflow: str
     """Path of the workflow that contains the job. For a workflow that is called at a ref, `OWNER/NAME/PATH@REF`."""
+    template: Template | None = None
+    """Without it, each condition is assumed to be in the format of the subject."""
+
+    def find_template(self) -> Template | None:
+        """Return the template, unless this is a copy of the token for another repository."""
+        return self.template if self.template and self.template.repository.lower() == self.repository.lower() else None
 
     def claims(self) -> dict[str, str]:
-        """Return the claims in lower case, with the default subject. `environment` is "" if the job has none."""
+        """Return the claims in lower case. `environment` is "" if the job has none."""
         environment = f"environment:{self.environment.replace(':', '%3A')}" if self.environment else ""
         context = environment or ("pull_request" if self.ref == PULL_REQUEST else f"ref:{self.ref}")
         is_shared = "@" in self.job_workflow
@@ -65,6 +84,8 @@ class Token(Struct, frozen=True, kw_only=True):
             "workflow_ref": f"{self.repository}/{self.workflow}@{self.ref}",
             "job_workflow_ref": self.job_workflow if is_shared else f"{self.repository}/{self.job_workflow}@{self.ref}",
         }
+        if template := self.find_template():
+            claims["sub"] = template.render(claims)
         return {name: value.lower() for name, value in claims.items()}
 
 
@@ -183,8 +204,15 @@ class _Comparison:
         names = [name for name, _ in pairs]
         # in the default format, `ref` is the context, which a job with an environment does not have
         is_default = names[:2] == ["repository", "ref"] and "environment" not in names and CONTEXT not in names
-        if is_default and not self._claims[CONTEXT].startswith("ref:"):
+        template = self._token.find_template()
+        if template is None and is_default and not self._claims[CONTEXT].startswith("ref:"):
             return False
+        if template is not None and is_complete:
+            if not _has_format(pattern, self._claims["sub"]):
+                return False
+            written = dict(pairs).get("repository", "*")
+            if template.prefix and "repo" in template.claims and is_literal(written):
+                is_complete = template.prefix.lower() == f"repo:{written}"  # they can differ in the IDs
         results = (self._matches(*item) for pair in pairs for item in _separate_ids(*pair))
         return _all([*results, is_complete or None])
 
@@ -223,6 +251,18 @@ def is_literal(pattern: str) -> bool:
 def example(pattern: str) -> str:
     """Return an arbitrary text that a pattern matches."""
     return _with_wildcards(pattern).replace("*", ANY).replace("?", ANY[0])
+
+
+def _has_format(pattern: str, subject: str) -> bool:
+    """Return whether a pattern can match a subject that has the same claims with other values."""
+    pairs, is_complete = parse_subject(subject)
+    own, names = [name for name, _ in pairs], [name for name, _ in parse_subject(pattern).pairs]
+    if not is_complete:
+        return True
+    if is_literal(pattern):
+        return names == own
+    is_end_fixed = is_literal(pattern.rpartition(":")[2]) and not _UNKNOWN.search(pattern)
+    return set(names) <= set(own) and (names[-1:] == own[-1:] or not is_end_fixed)
 
 
 def _with_wildcards(pattern: str) -> str:

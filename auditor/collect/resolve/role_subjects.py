@@ -8,6 +8,7 @@ from typing import Any
 from msgspec import UNSET
 from msgspec.structs import replace
 
+from auditor.analysis.oidc_subjects import DEFAULT_CLAIMS
 from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.collect.resolve.oidc_tokens import is_literal
 from auditor.collect.resolve.role_users import (
@@ -79,10 +80,14 @@ def _list_needed(role: Role, users: list[RoleUser], facts: Mapping[str, Any]) ->
 
 
 def _list_subjects(identity: str, facts: Mapping[str, Any]) -> list[str]:
-    """Return the subjects of a job in the default format, with `*` for what is unknown."""
+    """Return the subjects of a job, with `*` for what is unknown. Return nothing for a template with other claims."""
     job, name = facts["job"][identity], repository_of(identity)
+    template = next((login.subject for login in job.cloud_logins if login.subject), None)
+    if template and tuple(template.claims) != DEFAULT_CLAIMS:
+        return []
+    prefix = (template and template.prefix) or f"repo:{name}"
     if job.environment or job.unknown_environment:
-        return [f"repo:{name}:environment:{job.environment.replace(':', '%3A') or '*'}"]
+        return [f"{prefix}:environment:{job.environment.replace(':', '%3A') or '*'}"]
     pipeline, repository = facts["pipeline"].get(job.pipeline), facts["repository"].get(name)
     default = (repository.default_branch if repository is not None else "") or "*"
     contexts = []
@@ -94,7 +99,7 @@ def _list_subjects(identity: str, facts: Mapping[str, Any]) -> list[str]:
             contexts += [f"ref:refs/heads/{branch}" for branch in branches if branch not in job.excluded_branches]
         else:
             contexts.append("*")
-    return [f"repo:{name}:{context}" for context in contexts]
+    return [f"{prefix}:{context}" for context in contexts]
 
 
 def _find_rejected(

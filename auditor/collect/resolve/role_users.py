@@ -17,7 +17,15 @@ from msgspec.structs import replace
 
 from auditor.analysis.scope.declared import matches_any, on_production
 from auditor.analysis.vocabulary.stages import names_other_environment
-from auditor.collect.resolve.oidc_tokens import ANY_BRANCH, PULL_REQUEST, AcceptedTokens, Token, example, is_literal
+from auditor.collect.resolve.oidc_tokens import (
+    ANY_BRANCH,
+    PULL_REQUEST,
+    AcceptedTokens,
+    Template,
+    Token,
+    example,
+    is_literal,
+)
 from auditor.model.configuration import Scope
 from auditor.model.facts.federation import CloudLogin, CloudRole, FederationTrust
 from auditor.model.facts.pipelines import Job, Pipeline
@@ -155,8 +163,17 @@ def list_tokens(
     elif starts and "pull_request" not in starts:
         refs.remove(PULL_REQUEST)
     workflow = ".github/workflows/" + job.pipeline.partition("#")[2].partition(" (")[0]
+    read = login.subject
+    template = Template(read.repository, tuple(read.claims), read.prefix) if read else None
     tokens = (
-        Token(repository=repository, ref=ref, environment=job.environment, workflow=workflow, job_workflow=called)
+        Token(
+            repository=repository,
+            ref=ref,
+            environment=job.environment,
+            workflow=workflow,
+            job_workflow=called,
+            template=template,
+        )
         for ref in refs
         for called in _list_job_workflows(job, login)
     )

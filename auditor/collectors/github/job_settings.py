@@ -9,6 +9,7 @@ from typing import Any
 
 import msgspec
 
+from auditor.collectors.github import actions_settings
 from auditor.collectors.github.accounts import account_lists
 from auditor.collectors.github.accounts.permissions import list_keys
 from auditor.collectors.github.api import Api, encode_path
@@ -69,7 +70,9 @@ def guess_wanted(content: Content) -> WantedSettings:
     found = (item[1] for item in content[1] or () if isinstance(item, tuple))
     secrets = tuple(fact.name for fact in found if isinstance(fact, Environment) and fact.production)
     is_service = bool(secrets)
-    return WantedSettings(secrets=secrets, open_environments=is_service, runners=is_service, accounts=is_service)
+    return WantedSettings(
+        secrets=secrets, open_environments=is_service, runners=is_service, accounts=is_service, private_forks=is_service
+    )
 
 
 class _Lists:
@@ -101,10 +104,8 @@ class _Lists:
         if wanted.runners:
             yield "available_runners", f"{name}#runners/repository", self._read_own_runners
             yield "available_runners", f"{name}#runners/organization", self._read_groups
-        if wanted.forks:
-            yield "actions_setting", f"{name}#actions/forks", self._read_forks
-        if wanted.token:
-            yield "actions_setting", f"{name}#actions/token", self._read_token
+        for setting, read_fact in actions_settings.select(self._repository, wanted):
+            yield "actions_setting", f"{name}#actions/{setting}", partial(read_fact, self._repository)
         if wanted.accounts:
             yield from account_lists.select(self._repository, self._read_apps, with_organization=wanted.organization)
 
@@ -120,31 +121,6 @@ class _Lists:
             for entry in (entries if isinstance(entries, list) else ())
             if isinstance(entry, dict) and not entry.get("deployment_branch_policy")
         ]
-
-    def _read_setting(self, name: str) -> ResponseDocument:
-        return self._repository.get(
-            f"/actions/permissions/{name}", needs="Administration: read", page="/settings/actions"
-        )
-
-    def _read_forks(self) -> facts.ActionsSetting:
-        if find_visibility(self._repository.settings.value) == "public":
-            response, key = self._read_setting("fork-pr-contributor-approval"), "approval_policy"
-            needs_approval = response.value[key] == "all_external_contributors"
-        else:
-            response, key = (
-                self._read_setting("fork-pr-workflows-private-repos"),
-                "run_workflows_from_fork_pull_requests",
-            )
-            needs_approval = response.value.get("require_approval_for_fork_pr_workflows") is True
-        at = response.at(key)
-        if response.value[key] is False:
-            return facts.ActionsSetting(at=at, origin="live", value="none")
-        return facts.ActionsSetting(at=at, origin="live", value="approval" if needs_approval else "run")
-
-    def _read_token(self) -> facts.ActionsSetting:
-        response, key = self._read_setting("workflow"), "default_workflow_permissions"
-        is_read_only = response.value[key] == "read"
-        return facts.ActionsSetting(at=response.at(key), origin="live", value="read" if is_read_only else "write")
 
     def _read_names(self, store: facts.StoreType, level: facts.StoreLevel, environment: str) -> facts.StoredNames:
         path, needs, page = f"/actions/{store}", f"{store.title()}: read", f"/settings/{store}/actions"

@@ -89,6 +89,17 @@ class RoleInstallation(Record, frozen=True, kw_only=True):
     """Its permissions to change workloads in clusters or on other platforms."""
 
 
+class SubjectTemplate(Record, frozen=True, kw_only=True):
+    """The format of the subject (`sub`) in the OIDC tokens of a repository."""
+
+    repository: str
+    """`OWNER/NAME`."""
+    claims: list[str]
+    """The parts of the subject. By default, `repo` and `context`."""
+    prefix: str = ""
+    """The part `repo`, such as `repo:my-org@1/pay@2`. Empty if GitHub does not return it."""
+
+
 class CloudLogin(Record, frozen=True, kw_only=True):
     """A step that exchanges the OIDC token of its job, or earlier credentials, for a cloud role."""
 
@@ -100,6 +111,8 @@ class CloudLogin(Record, frozen=True, kw_only=True):
     """Workload identity provider of Google Cloud, as written."""
     workflow: str = ""
     """Path of the workflow that contains the job."""
+    subject: SubjectTemplate | UnsetType = UNSET
+    """The format of the token's subject. Missing if it was not read."""
     trust_policy: str | UnsetType = UNSET
     """File and line of the trust policy of the role. Missing if it was not read."""
     side_branch: str | UnsetType = UNSET

@@ -4,10 +4,12 @@ from typing import Literal
 
 from msgspec import UNSET, UnsetType
 
+from auditor.model.facts.federation import SubjectTemplate
 from auditor.model.facts.hosting import DeployKey
 from auditor.model.place import At
 from auditor.model.record import Fact, Record
 
+ForkCredential = Literal["secrets", "write tokens"]
 StoreType = Literal["secrets", "variables"]
 StoreLevel = Literal["environment", "repository", "organization"]
 
@@ -113,16 +115,36 @@ class AvailableRunners(Fact, frozen=True, kw_only=True):
     """The runners by group."""
 
 
-class ActionsSetting(Fact, frozen=True, kw_only=True):
-    """A setting of GitHub Actions that limits people without write access.
+class EventPolicy(Record, frozen=True, kw_only=True):
+    """A rule of an active Actions policy that limits the events of workflows."""
 
-    ID: `REPOSITORY#actions/forks` for the runs of pull requests from forks, and `REPOSITORY#actions/token` for the
-    `GITHUB_TOKEN` of workflows without `permissions`.
+    events: list[str]
+    """Events that can start the workflows."""
+    include: list[str]
+    """Patterns for the paths of the workflows. Empty for all."""
+    exclude: list[str]
+    """Patterns for the workflows to which the rule does not apply."""
+    at: At
+
+
+class ActionsSetting(Fact, frozen=True, kw_only=True):
+    """A setting of GitHub Actions that decides which runs start, or what they receive.
+
+    ID: `REPOSITORY#actions/NAME`. `NAME` is `forks` (runs of their pull requests), `token` (`GITHUB_TOKEN` of workflows
+    without `permissions`), `policies`, `subject`, or `gates/ENVIRONMENT` in lower case.
     """
 
-    value: Literal["run", "approval", "none", "read", "write"]
+    value: Literal["run", "approval", "none", "read", "write", "listed"]
     """For forks: `run` (possibly after a first contribution), `approval` (of each run) or `none`. For the token: `read`
-    or `write`."""
+    or `write`. Otherwise `listed`."""
+    sends: list[ForkCredential] | UnsetType = UNSET
+    """For forks of a private repository: what their runs receive. Missing if this was not read."""
+    policies: list[EventPolicy] | UnsetType = UNSET
+    """For `policies`: the rules for events, except those with unknown conditions."""
+    subject: SubjectTemplate | UnsetType = UNSET
+    """For `subject`: the format of OIDC subjects."""
+    apps: list[str] | UnsetType = UNSET
+    """For `gates`: the Apps of the enabled custom deployment protection rules."""
 
 
 def names_id(repository: str, store: StoreType, level: StoreLevel, environment: str = "") -> str:

@@ -23,7 +23,7 @@ from msgspec.structs import replace
 
 from auditor import collectors, config
 from auditor import evidence as documents
-from auditor.collect import job_settings, named_branches, resolve, steps
+from auditor.collect import job_settings, named_branches, resolve, steps, subject_templates
 from auditor.collect.runner import EvidenceBuilder, create_tasks
 from auditor.compare.facts import Changes
 from auditor.errors import AuditorError
@@ -220,6 +220,7 @@ def _collect(
             builder.facts["deployment_record"].discard(identity)
     wanted = job_settings.list_wanted(evidence.job, evidence.scope, builder)
     facts = {kind: getattr(evidence, kind) for kind in named_branches.KINDS}
+    job_settings.read_wanted(subject_templates.want_templates(facts, builder), context, builder)
     job_settings.read_wanted(named_branches.add_branches(wanted, facts, builder), context, builder)
     if LIST_KINDS[0] in evidence.readable:
         needed = set(builder.facts["installed_apps"])
@@ -227,6 +228,9 @@ def _collect(
         for identity in set(builder.facts["installed_apps"]) - needed - set(evidence.installed_apps):
             builder.facts["installed_apps"].discard(identity)  # earlier versions kept only `writing_apps`
     _remove_later_times(builder, evidence)
+    for identity, stored in evidence.actions_setting.items():  # earlier versions stated an assumption instead
+        if stored.sends is UNSET and (fact := builder.facts["actions_setting"].get(identity)):
+            builder.replace_facts([(identity, replace(fact, sends=UNSET))])
     return builder
 
 

@@ -204,7 +204,12 @@ failures contains {
 }
 
 # To trust the branch instead would remove the approval gate of the environment.
-_admit(trust, id) := concat(" ", [
+_admit(trust, id) := sprintf("Write the subject in `%v` with the claims of the repository's template: %v.", [
+	trust.resource, concat(", ", claims),
+]) if {
+	claims := input.job[id].cloud_logins[0].subject.claims
+	claims != ["repo", "context"]
+} else := concat(" ", [
 	sprintf("Set `environment: %v` in job `%v`,", [name, data.lib.pipelines.name(id)]),
 	"because the role trusts this environment. Do not trust the branch instead: jobs could then use the role",
 	"without the approval of the environment.",

@@ -26,7 +26,7 @@
 #   subjects: [environment.name, environment.production, environment.other_system, hosted_repository.named]
 #   subjects_description: environments with a production name in the repositories in scope
 #   reads: [environment.reviews, environment.unrestricted, environment.administrators_bypass]
-#   looks_up: [absent job.environment]
+#   looks_up: [absent job.environment, absent actions_setting.apps]
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC6.3, CC8.1]
@@ -66,7 +66,7 @@ failures contains {"subject": id, "message": message, "at": environment.at, "ris
 	some id, environment in _gates
 	is_array(environment.reviews)
 	count(environment.reviews) == 0
-	message := sprintf("Workflows can deploy to environment `%v` without an approval.", [environment.name])
+	message := _unapproved(id, environment.name)
 	risk := "Workflows can deploy to production without an approval"
 	fix := _fix(id, "turn on \"Required reviewers\" and \"Prevent self-review\", and add a team")
 }
@@ -123,6 +123,12 @@ failures contains {"subject": id, "message": message, "at": environment.at, "fix
 		split(id, "#")[0],
 	])
 }
+
+_unapproved(id, name) := sprintf("Environment `%v` waits only for an App, which does not count as a person: %v.", [
+	name, concat(", ", apps),
+]) if {
+	apps := data.lib.hosting.approving_apps(id, name)
+} else := sprintf("Workflows can deploy to environment `%v` without an approval.", [name])
 
 _has_defect(_, environment) if {
 	is_array(environment.unrestricted)

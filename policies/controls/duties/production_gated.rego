@@ -13,6 +13,7 @@
 #   - Some jobs change production only by opening a pull request. For these jobs, the required approvals of
 #     the target branch count as the gate. These approvals do not count if the workflow approves the pull
 #     request, or merges it as an administrator.
+#   - A custom deployment protection rule does not count, because GitHub does not show what its App checks.
 #   - A gate in another pipeline does not count, even if that pipeline starts the production pipeline.
 #   - With `process: reviewed`, the review of the pull request is the approval. The job must run only content
 #     that needs a review, and no other branch or tag may get its credentials. The branch that the job commits
@@ -35,7 +36,7 @@
 #   subjects: [job.touches, job.touches.production]
 #   subjects_description: production jobs
 #   reads: [job.gates]
-#   looks_up: [absent pipeline.starts, absent service.job_reviews.reviewed]
+#   looks_up: [absent pipeline.starts, absent service.job_reviews.reviewed, absent actions_setting.apps]
 #   production_jobs: true
 #   per: repository
 #   frameworks:
@@ -129,6 +130,10 @@ _message(id, job) := sprintf("Job `%v` can start without job `%v`.", [
 	count(_ineffective(job)) > 0
 } else := data.lib.commits.unreviewed(id, job).message if {
 	data.lib.commits.unreviewed(id, job)
+} else := sprintf("Job `%v` waits only for an App, which does not count as a person: %v.", [
+	data.lib.fixes.name(id), concat(", ", apps),
+]) if {
+	apps := data.lib.hosting.approving_apps(id, job.environment)
 } else := sprintf("Job `%v` does not wait for an approval.", [data.lib.fixes.name(id)])
 
 # Gates of GitHub Actions before the job that do not stop it.

@@ -46,12 +46,14 @@ def read(github, tmp_path, monkeypatch):
         monkeypatch.setenv("GITHUB_TOKEN", token)
         for name, content in files.items():
             (path := tmp_path / "files/my-org" / name).parent.mkdir(parents=True, exist_ok=True)
-            path.write_bytes(msgspec.json.encode(content))
+            path.write_bytes(content.encode() if isinstance(content, str) else msgspec.json.encode(content))
         sources = {
             "repository": {"path": "my-org/*"},
             "github_actions": {"path": "my-org/*/.github/workflows"},
             "github": {"repositories": [PAY, second], "api_url": github.url, "since": "1d"},
         }
+        if any(name.endswith(".tf") for name in files):
+            sources["terraform"] = {"paths": ["my-org/pay/infra"]}
         scope = {"production": {"namespaces": ["prod"], "environments": ["production"]}}
         path = tmp_path / "files/auditor.yaml"
         path.write_bytes(msgspec.yaml.encode({"organization": "my-org", "scope": scope, "sources": sources}))

@@ -11,7 +11,7 @@ from auditor.model.configuration import Scope
 from auditor.readers.http.response_store import ResponseStore
 from auditor.runs.bundle import replay
 from tests import auditing
-from tests.collect.resolve.services.organization import PAY, WITH_ROLE, WITH_SECRET, workflow
+from tests.collect.resolve.services.organization import PAY, WITH_ROLE, WITH_SECRET, trust, workflow
 from tests.collectors.github.job_settings import PLAIN, VALUE, github, read  # noqa: F401 (fixtures)
 from tests.servers.github.wire import Fault
 
@@ -90,6 +90,36 @@ def test_the_replay_of_a_bundle_has_the_same_facts(read, tmp_path):
     result = replay.replay(tmp_path)
 
     assert (result.error, result.examples) == ("", [])
+
+
+def test_the_settings_that_decide_paths_are_read_and_replayed(read, github, tmp_path):
+    rule = {"type": "restrict_action_events", "parameters": {"allowed_events": ["push"]}}
+    github.world.repositories[PAY].actions_settings = {
+        "policies": [{"enforcement": state, "rules": [rule]} for state in ("active", "evaluate")],
+        "subject": {"use_default": False},
+        "gates": {"production": ["monitor"]},
+        "forks": {"run_workflows_from_fork_pull_requests": True, "send_secrets_and_variables": True},
+    }
+    unsafe = workflow([{"run": "echo ${{ github.event.issue.title }}"}, *WITH_SECRET], "issues", name="note.yml")
+
+    evidence = read(PLAIN | unsafe | trust("*"))
+
+    found = {name.removeprefix(f"{PAY}#actions/"): fact for name, fact in evidence.actions_setting.items()}
+    assert [policy.events for policy in found["policies"].policies] == [["push"]]
+    assert found["subject"].subject.claims == ["repo", "context"]
+    assert (found["gates/production"].apps, found["forks"].sends) == (["monitor"], ["secrets"])
+    (tmp_path / replay.EVIDENCE).write_bytes(documents.encode(evidence))
+    result = replay.replay(tmp_path)
+    assert (result.error, result.examples) == ("", [])
+
+
+def test_settings_that_cannot_change_a_result_are_not_requested(read, github):
+    github.world.repositories[PAY].environments[0].reviewers = ["ada"]
+
+    read(PLAIN | trust("environment:production"))
+
+    parts = ("/actions/policies", "/oidc/", "/deployment_protection_rules")
+    assert not [entry.path for entry in github.log if any(part in entry.path for part in parts)]
 
 
 def test_a_change_that_needs_a_list_that_the_earlier_evidence_lacks_has_a_gap(read):

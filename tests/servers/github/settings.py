@@ -1,4 +1,4 @@
-"""REST endpoints for the secrets, variables and runners of GitHub Actions."""
+"""REST endpoints for the secrets, variables, runners and other settings of GitHub Actions."""
 
 from __future__ import annotations
 
@@ -76,7 +76,48 @@ def _fork_approval(call: Call) -> Any:
 def _private_forks(call: Call) -> Any:
     need(call, call.repository(), "administration")
     names = ("run_workflows_from_fork_pull_requests", "send_write_tokens_to_workflows", "send_secrets_and_variables")
-    return dict.fromkeys((*names, "require_approval_for_fork_pr_workflows"), False)
+    return dict.fromkeys(
+        (*names, "require_approval_for_fork_pr_workflows"), False
+    ) | call.repository().actions_settings.get("forks", {})
+
+
+def _policies(call: Call) -> list[dict[str, Any]]:
+    made = call.repository()
+    need(call, made, "administration", "write")
+    common = {"name": "events", "target": "actions", "source_type": "Organization", "source": made.owner}
+    return [{"id": number, **common, **one} for number, one in enumerate(made.actions_settings.get("policies", ()), 1)]
+
+
+@route(f"GET {REPO}/actions/policies")
+def _list_policies(call: Call) -> Any:
+    entries = [{key: one[key] for key in one if key not in {"conditions", "rules"}} for one in _policies(call)]
+    return {"total_count": len(entries), "policies": call.page(entries)}
+
+
+@route(f"GET {REPO}/actions/policies/{{policy_id}}")
+def _policy(call: Call) -> Any:
+    return _policies(call)[int(call.names["policy_id"]) - 1]
+
+
+@route(f"GET {REPO}/actions/oidc/customization/sub")
+def _subject(call: Call) -> Any:
+    need(call, call.repository(), "actions")
+    return call.repository().actions_settings.get("subject", {"use_default": True})
+
+
+@route("GET /orgs/{org}/actions/oidc/customization/sub")
+def _organization_subject(call: Call) -> Any:
+    member(call, "organization_administration", owner=True)
+    return {"include_claim_keys": ["repo", "context"]}
+
+
+@route(f"GET {REPO}/environments/{{environment_name}}/deployment_protection_rules")
+def _custom_rules(call: Call) -> Any:
+    need(call, call.repository(), "actions")
+    slugs = call.repository().actions_settings.get("gates", {}).get(call.names["environment_name"].lower(), ())
+    apps = [{"id": number, "slug": slug, "integration_url": views.API} for number, slug in enumerate(slugs, 1)]
+    rules = [{"id": app["id"], "enabled": True, "app": app} for app in apps]
+    return {"total_count": len(rules), "custom_deployment_protection_rules": rules}
 
 
 def _groups(call: Call) -> list[RunnerGroup]:

@@ -104,4 +104,6 @@ def _resolved(schema: dict[str, Any]) -> dict[str, Any]:
 def _default(name: str) -> Any:
     if BOILERPLATE.fullmatch(name):
         return "https://api.github.com/"
+    if name in {"archived_at", "archived_by"}:
+        return None
     return 0 if COUNTS.fullmatch(name) else ...

@@ -102,6 +102,8 @@ def plain(node: Any, *, names: bool = False) -> Any:
 
 def openapi(whole: dict[str, Any]) -> dict[str, Any]:
     """Return the paths with the schemas of successful responses, and all schemas that they use."""
+    account = whole["components"]["schemas"]["installation"]["properties"]["account"]
+    account["anyOf"] = account.pop("allOf")  # an error in the description: no account is both a user and an enterprise
     paths = {}
     for path in PATHS.split():
         for method in ("get", "post"):

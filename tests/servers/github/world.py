@@ -243,6 +243,8 @@ class Repository:
     """(`secrets` or `variables`, `repository`, `organization` or an environment in lower case) -> name -> value."""
     runners: list[list[str]] = field(default_factory=list)
     """The labels of each self-hosted runner."""
+    actions_settings: dict[str, Any] = field(default_factory=dict)
+    """`forks`, `policies`, `subject` and `gates`. See settings.py."""
     runs: dict[int, Any] = field(default_factory=dict)
     deployments: list[Any] = field(default_factory=list)
     """Workflow runs by ID, and deployment records, oldest first (deployments.py)."""

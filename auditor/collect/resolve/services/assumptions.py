@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.collect.resolve.services import clusters, gitops, other_systems, packages, service_paths
@@ -106,8 +107,8 @@ _AROUND_GATES = _assume(
 _FORKS = _assume(
     "forks",
     "The runs of forks receive no secrets and no token with write access.",
-    answer='Turn off "Run workflows from fork pull requests" under Settings > Actions > General, and use a token that '
-    "can read this setting (`Administration: read`).",
+    "permission",
+    "Run the audit as an administrator of the repository, or with an App that has `Administration: read`.",
 )
 
 
@@ -154,12 +155,12 @@ def list_unmodeled(
 
 
 def _may_run_private_forks(repository: Repository) -> bool:
-    """Return whether the settings that send secrets to forks can apply. They exist only for private repositories."""
+    """Return whether unread settings can send secrets to forks. They exist only for private repositories."""
     hosted = repository.branches.hosted
     if hosted is None or hosted.visibility == "public" or not outsiders.accepts_forks(repository):
         return False
     setting = repository.settings.find_setting("forks")[0]
-    return setting is None or setting.value != "none"
+    return setting is None or (setting.value != "none" and setting.sends is UNSET)
 
 
 def _assign(assumption: Assumption, paths: ServicePaths) -> Assumption:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from fnmatch import fnmatchcase
 from typing import Any, Literal, NamedTuple, get_args
 
 from msgspec import Struct
@@ -13,6 +14,7 @@ from auditor.collect.resolve.services.branches import Branches
 from auditor.model.facts.hosting import DeployKey
 from auditor.model.facts.settings import (
     ActionsSetting,
+    EventPolicy,
     Installation,
     RunnerGroup,
     StoreLevel,
@@ -22,6 +24,7 @@ from auditor.model.facts.settings import (
 )
 from auditor.model.place import At
 from auditor.model.question import Answer, Assumption, Topic
+from auditor.readers.text.ref_patterns import matches
 
 Place = Literal["environment", "repository", "organization", "unknown", "not recorded", "nowhere"]
 ANY_NAME = "*"
@@ -153,8 +156,16 @@ class Settings:
         return [assume_unread(f"{owner}#runners", text, permissions)] if unread or not is_recorded else []
 
     def find_setting(self, name: str) -> tuple[ActionsSetting | None, Unread]:
-        """Return the setting `forks` or `token`, or None and the reason. There is none if it is not recorded."""
+        """Return an `actions_setting`, or None and the reason. There is none if it is not recorded."""
         return self._look_up("actions_setting", f"{self._branches.repository}#actions/{name}")
+
+    def blocks(self, pipeline: str, event: str) -> bool:
+        """Return whether an Actions policy is known to keep an event from starting a workflow."""
+        setting = self._audit.facts["actions_setting"].get(f"{self._branches.repository}#actions/policies")
+        if setting is None or event in {"", "workflow_call"}:  # the policies of the caller apply
+            return False
+        path = ".github/workflows/" + self._audit.facts["pipeline"][pipeline].file.rpartition("/")[2]
+        return any(event not in policy.events and _covers(policy, path) for policy in setting.policies or ())
 
     def _doubt_selection(self, app: Installation) -> Unread:
         reason = f"GitHub does not show whether the App `{app.slug}` is installed for {self._branches.repository}."
@@ -193,6 +204,16 @@ def is_shared_secret(audit: Audit, repository: str, name: str) -> bool | None:
     if any(_matches(name, entry.name) for fact in lists if fact is not None for entry in fact.names):
         return True
     return None if None in lists or not name.isidentifier() else False
+
+
+def _covers(policy: EventPolicy, path: str) -> bool:
+    """Return whether a policy certainly applies to a workflow. GitHub does not document the syntax of the patterns, so
+    an exclusion counts in its widest meaning."""
+    if any(set(pattern) & set("!~{[(+?\\") for pattern in (*policy.include, *policy.exclude)):
+        return False
+    excluded = (pattern.lower().replace("**/", "*").lstrip("./") for pattern in policy.exclude)
+    is_included = not policy.include or any(matches(pattern, path) for pattern in policy.include)
+    return is_included and not any(fnmatchcase(path.lower(), f"*{pattern}*") for pattern in excluded)
 
 
 def _matches(wanted: str, name: str) -> bool:

@@ -11,6 +11,7 @@ from auditor.analysis.people.permissions import UNNAMED_GATE, Branch, Fix, Gate,
 from auditor.collect.resolve.hosting import ENVIRONMENTS
 from auditor.collect.resolve.services.audit import Audit
 from auditor.collect.resolve.services.credentials.entrances import Entrance
+from auditor.collect.resolve.services.credentials.private_forks import add_fork_path
 from auditor.collect.resolve.services.credentials.stored_secrets import add_shared_secrets
 from auditor.collect.resolve.services.credentials.workflow_credentials import Credentials
 from auditor.collect.resolve.services.environments import Protection
@@ -91,6 +92,11 @@ def add_workflow_job(
                 for owned in repository.with_owners(job, WORKFLOWS):
                     paths.add(owned, item.job.pipeline, entrance.secret if owned.protected else "")
                     added.append(owned)
+            if ref == ANY_REF:
+                fork = replace(template, gates=(*(gate for gate in gates if gate.kept_by_server), *later))
+                is_token = not entrance.secret and item.job.authentication in {"identity", "token"}
+                is_proven = bool(entrance.secret) and protection is None
+                add_fork_path(paths, fork, repository, "write tokens" if is_token else "secrets", is_proven=is_proven)
     return added
 
 

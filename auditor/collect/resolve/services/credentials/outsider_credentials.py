@@ -16,6 +16,7 @@ from auditor.analysis.people.permissions import Branch, Fix, Group, Job, JobInpu
 from auditor.analysis.vocabulary.secrets import is_for_git_host
 from auditor.collect.resolve.services import packages
 from auditor.collect.resolve.services.audit import Audit, ask, doubt
+from auditor.collect.resolve.services.credentials import private_forks
 from auditor.collect.resolve.services.credentials.key_holders import name_job
 from auditor.collect.resolve.services.credentials.machine_accounts import (
     Grant,
@@ -56,6 +57,20 @@ class _Entry(Struct, frozen=True):
     input: JobInput
     unread: Unread
 
+    @property
+    def holder(self) -> _Holder:
+        return _Holder(self.job, self.repository, self.write.branch.writers, self.input, self.unread)
+
+
+class _Holder(Struct, frozen=True):
+    """Outsiders who have the credentials of a job."""
+
+    job: pipelines.Job
+    repository: Repository
+    group: Group
+    input: JobInput
+    unread: Unread = ()
+
 
 class _Account(Struct, frozen=True):
     """A machine account that acts for outsiders."""
@@ -83,7 +98,8 @@ class OutsiderCredentials:
         for name in dict.fromkeys(job.source.writers.repository for job in existing):
             is_own = name == own.branches.repository
             target = own if is_own else self._others.other(name, own.at)
-            groups = [list(_list_accounts(entry, target)) for entry in holders]
+            groups = [list(_list_accounts(each.holder, target)) for each in holders]
+            groups += [list(_list_accounts(each, target)) for each in _list_forks(jobs, own)]
             groups += [list(_list_approvers(job, own)) for job in jobs.values() if is_own and job.accounts]
             reached = [job for job in existing if job.source.writers.repository == name]
             paths.jobs += _copy_jobs(reached, jobs, list(filter(None, groups)), own)
@@ -129,9 +145,22 @@ class OutsiderCredentials:
                     yield _Entry(job, own, write, named, (*write.unread, *(gap for g in gates for gap in g.unread)))
 
 
-def _list_accounts(entry: _Entry, target: Repository) -> Iterator[_Account]:
+def _list_forks(jobs: Mapping[str, pipelines.Job], own: Repository) -> Iterator[_Holder]:
+    """Yield the jobs that a fork of a private repository can add: copies of existing jobs with what forks receive."""
+    existing = [job for job in jobs.values() if job.product == "GitHub Actions"]
+    if jobs and (entry := private_forks.find_entry(own, "write tokens")):
+        job = replace(next(iter(jobs.values())), token_writes=["*"], secrets=[], accounts=[], at=entry.at)
+        named = replace(entry, name="`pull_request` starts it with write access")
+        yield _Holder(job, own, outsiders.find_group(own), named)
+    if entry := private_forks.find_entry(own, "secrets"):
+        named = replace(entry, name="`pull_request` starts it with the secrets of the repository")
+        for job in (job for job in existing if job.secrets and not job.environment):
+            yield _Holder(replace(job, token_writes=[]), own, outsiders.find_group(own), named)
+
+
+def _list_accounts(entry: _Holder, target: Repository) -> Iterator[_Account]:
     """Yield the accounts that the job of an entry has credentials for, with their rights in a repository."""
-    job, own, holders = entry.job, entry.repository, entry.write.branch.writers
+    job, own, holders = entry.job, entry.repository, entry.group
     is_own = own.branches.repository == target.branches.repository
     if is_own and (grant := _grant_token(job, own)).rights:
         yield _Account(
@@ -206,6 +235,7 @@ def _list_approvers(job: pipelines.Job, own: Repository) -> Iterator[_Account]:
         use for use in job.accounts or () if use.action in {"approve", "merge", "auto-merge"} and not use.repository
     ]
     events = {start.event for start in own.list_starts(job)}.intersection(_FOR_REQUESTS) - {*(job.closed_events or ())}
+    events = {event for event in events if not own.settings.blocks(job.pipeline, event)}
     gates = outsiders.list_gates(job, own) if uses and events else None
     if (
         job.excludes_forks

@@ -8,6 +8,7 @@ from auditor.analysis.people.permissions import Fix, Gate, Job, JobInput, Unread
 from auditor.analysis.scope.declared import matches_any
 from auditor.analysis.vocabulary.secrets import gives_no_access, names_key
 from auditor.collect.resolve.services.audit import ask, doubt
+from auditor.collect.resolve.services.credentials.private_forks import add_fork_path
 from auditor.collect.resolve.services.production_jobs import SelectedJob
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
@@ -47,7 +48,9 @@ def add_shared_secrets(paths: ServicePaths, item: SelectedJob, repository: Repos
         at = next((secret.at for secret in job.secrets if secret.name in secrets), job.at)
         named = JobInput(name=name, action=action, fix=fix, entered=fix.at, at=at)
         source, unread = repository.branches.resolve(ANY_REF)[0], (*item.unread, *unread)
-        paths.add(Job(name=item.name, source=source, trigger=ON_PUSH, gates=later, input=named, unread=unread, at=at))
+        path = Job(name=item.name, source=source, trigger=ON_PUSH, gates=later, input=named, unread=unread, at=at)
+        paths.add(path)
+        add_fork_path(paths, path, repository, "secrets", is_proven=True)
 
 
 def _list_secrets(item: SelectedJob, repository: Repository) -> tuple[list[str], list[str]]:

@@ -134,6 +134,8 @@ def list_writes(uses: Iterable[Use]) -> Iterator[Write]:
     for use in uses:
         if use.input.outsiders and use.input.origin == "run" and use.input.fixed:
             continue  # an artifact of this run: the job that uploads it is another input
+        if outsiders.is_blocked(use):
+            continue
         effort = use.effort
         effort.inputs += 1
         is_over = effort.inputs > MAX_INPUTS or effort.paths > MAX_PATHS or effort.indirect_paths > MAX_INDIRECT_PATHS

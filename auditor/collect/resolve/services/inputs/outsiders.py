@@ -41,6 +41,18 @@ def is_closed(repository: Repository, event: str) -> bool:
     return hosted is not None and _FEATURES.get(event) in hosted.closed_to
 
 
+def is_blocked(use: Use) -> bool:
+    """Return whether Actions policies prevent all runs in which an event provides an input. An input names only one of
+    its events, so the other events with foreign texts must be blocked too."""
+    each, job, settings = use.input, use.job, use.repository.settings
+    if job is None or not (each.origin == "event" or each.outsiders):
+        return False
+    events = {start.event for start in use.repository.list_starts(job)}
+    if each.origin == "event" and each.source in events:
+        events = (events - {"schedule", "workflow_dispatch"}) | {each.source}
+    return bool(events) and all(settings.blocks(job.pipeline, event) for event in events)
+
+
 def list_writers(use: Use, by_members: list[Write]) -> Iterator[Write]:
     """Yield the outsiders who can choose an input. The fix for its other writers also stops them."""
     each, job, repository = use.input, use.job, use.repository
