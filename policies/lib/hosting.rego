@@ -105,7 +105,8 @@ called(change) := sprintf("pull request %v", [change.number]) if change.number >
 
 called(change) := sprintf("commit %v", [substring(change.commit, 0, 7)]) if change.number == 0
 
-# The Apps of the custom deployment protection rules of an environment in the repository of `id`. Undefined without any.
+# The Apps of the custom deployment protection rules of an environment in the repository of `id`.
+# Undefined without any.
 approving_apps(id, environment) := apps if {
 	is_string(environment)
 	apps := input.actions_setting[sprintf("%v#actions/gates/%v", [split(id, "#")[0], lower(environment)])].apps

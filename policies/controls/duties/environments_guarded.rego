@@ -124,7 +124,7 @@ failures contains {"subject": id, "message": message, "at": environment.at, "fix
 	])
 }
 
-_unapproved(id, name) := sprintf("Environment `%v` waits only for an App, which does not count as a person: %v.", [
+_unapproved(id, name) := sprintf("Environment `%v` waits only for an App, which is not a person: %v.", [
 	name, concat(", ", apps),
 ]) if {
 	apps := data.lib.hosting.approving_apps(id, name)

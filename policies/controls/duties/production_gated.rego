@@ -130,7 +130,7 @@ _message(id, job) := sprintf("Job `%v` can start without job `%v`.", [
 	count(_ineffective(job)) > 0
 } else := data.lib.commits.unreviewed(id, job).message if {
 	data.lib.commits.unreviewed(id, job)
-} else := sprintf("Job `%v` waits only for an App, which does not count as a person: %v.", [
+} else := sprintf("Job `%v` waits only for an App, which is not a person: %v.", [
 	data.lib.fixes.name(id), concat(", ", apps),
 ]) if {
 	apps := data.lib.hosting.approving_apps(id, job.environment)
