@@ -2,7 +2,6 @@
 
 import pytest
 from msgspec import UNSET
-from msgspec.structs import replace
 
 from auditor.model.question import Answer, Question
 from auditor.policy.texts.plan_text import limit_question
