@@ -148,7 +148,7 @@ def test_missing_permissions_affect_only_controls_that_name_the_facts(read, worl
     evidence = read(compliant.AUDITOR)
     assert [(name, team.complete) for name, team in evidence.team.items()] == [("organization/owners/my-org", None)]
     assert evidence.branch_rule[UPDATE].pushers is None
-    assert "Administration: write" in gaps(evidence)["branch_rule.pushers", UPDATE].hint
+    assert "Ask an administrator" in gaps(evidence)["branch_rule.pushers", UPDATE].hint
     assert "Members: read" in gaps(evidence)["team", TEAMS].hint
     assert f"/repos/{PAY}/teams" not in read.paths
     controls = auditing.library().controls

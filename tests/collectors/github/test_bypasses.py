@@ -10,9 +10,9 @@ from dataclasses import replace
 
 import pytest
 
-from auditor.collectors.github.rules import classic, rulesets
+from auditor.collectors.github.rules import bypass_lists, classic, rulesets
 from auditor.collectors.github.rules.bypasses import DEPLOY_KEYS, ROLES, BypassDoubt, Users, find_bypasses
-from auditor.collectors.github.rules.rule_types import LOCK, PUSHERS, AppliedRule, BypassActor
+from auditor.collectors.github.rules.rule_types import LOCK, PUSHERS, AppliedRule, BypassActor, BypassList
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text.json_locations import ResponseDocument
 from tests.collectors.github.attacks import STRANGER, actors, ways_in
@@ -67,9 +67,10 @@ def read(world: World, made: Repository) -> list[AppliedRule]:
         ):
             page = ResponseDocument("s", [{**given, "ruleset_id": ruleset.id} for given in ruleset.rules])
             detail = ResponseDocument("s", views.ruleset(source, made.full_name, ruleset, bypasses=True))
+            bypasses = BypassList(ruleset.name, tuple(bypass_lists.list_bypass_actors(detail)))
             found.append(
                 rulesets.build_rule(
-                    branch, ruleset.id, [(page, number) for number in range(len(ruleset.rules))], detail
+                    branch, ruleset.id, [(page, number) for number in range(len(ruleset.rules))], bypasses
                 )
             )
     return found

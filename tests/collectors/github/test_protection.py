@@ -92,8 +92,8 @@ def test_actors_without_a_number(collected, actor, called):
 @pytest.mark.parametrize(
     ("above", "step"),
     [
-        ("Organization", "Administration: write (of the organization)"),
-        ("Enterprise", "Use a token of an owner of the enterprise."),
+        ("Organization", "Ask an owner of my-org"),
+        ("Enterprise", "Ask an owner of the enterprise"),
     ],
 )
 def test_a_list_above_the_repository_is_shown_by_those_above(collected, above, step):

@@ -106,17 +106,18 @@ class Branches:
         if not reviews:
             return branch
         branch = self._with_bypasses(_with_required_teams(branch, rules), identity, reviews)
-        branch = self._with_exempt_administrators(branch, identity, rules)
+        branch = self._with_hidden_rule(branch, identity, rules)
         return replace(branch, bypasses=(*branch.bypasses, *self._list_possible_bypasses(branch, fact)))
 
-    def _with_exempt_administrators(self, branch: Branch, identity: str, rules: list[hosting.BranchRule]) -> Branch:
-        """Return a branch whose hidden classic rule does not stop administrators, if its summary exempts them."""
+    def _with_hidden_rule(self, branch: Branch, identity: str, rules: list[hosting.BranchRule]) -> Branch:
+        """Return a branch whose hidden classic rule does not stop administrators, if its summary exempts them.
+        Otherwise, the rule's question does not replace the one about workflows, which matters after a confirmation."""
         hidden = tuple(gap for gap in branch.unread if gap.topic and gap.topic.id.endswith("/protection"))
         sources = {gap.source for gap in hidden}
         bypass = self._audit.facts["bypass"].get(f"{identity}#role admin")
         has_approvals = any(rule.reviews for rule in rules if rule.at.source in sources)
         if bypass is None or bypass.at.source not in sources or not has_approvals:
-            return branch
+            return replace(branch, unread=(*branch.unread, *branch.workflows_unread)) if hidden else branch
         unread = tuple(gap for gap in branch.unread if gap not in hidden)
         return replace(branch, unread=unread, reviews_unread=(*branch.reviews_unread, *hidden))
 

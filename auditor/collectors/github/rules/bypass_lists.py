@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import suppress
+from datetime import UTC, datetime
 from typing import Any
 
-from auditor.collectors.github import moment
 from auditor.collectors.github.credentials.granting import COMMAND, ENTERPRISE_OWNER
 from auditor.collectors.github.repository import GithubRepository
 from auditor.collectors.github.rules.rule_types import ALL_REQUIREMENTS, BypassActor, BypassDoubt, BypassList
 from auditor.model.facts.hosting import RuleQuestion, Way
-from auditor.model.question import Topic
+from auditor.model.question import Answer, Topic
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text import redact
 from auditor.readers.text.json_locations import ResponseDocument
@@ -62,25 +62,35 @@ def read(repository: GithubRepository, number: int, detail: ResponseDocument | R
         )
         return BypassList(name, tuple(list_bypass_actors(detail)), question=question)
     count = _count_actors(repository, number) or int(can_bypass)
-    who = {"Repository": f"an administrator of {repository.name}", "Organization": f"an owner of {source}"}
+    answers = list_answers(repository, kind, "Administration: write")
     doubt = BypassDoubt(
         f"GitHub shows the bypass list of {name} only to accounts that can change it."
         + " The list is not empty." * bool(count),
-        repository.api.mark_access_hint(ask_for_confirmation(who.get(kind, ENTERPRISE_OWNER))),
-        topic=Topic(id=identity, known=_describe_version(detail, count), is_hidden=True),
+        answers[0].text,
+        topic=Topic(id=identity, known=_describe_version(detail, count), is_hidden=True, answers=answers),
     )
     return BypassList(name, _find_own_bypass(repository, detail), doubt, RuleQuestion(id=identity))
 
 
-def ask_for_confirmation(who: str) -> str:
-    """Return the answer to a question about a rule that only `who` can read."""
-    return f"Ask {who} to run {COMMAND}, which prints the confirmation to paste."
+def list_answers(repository: GithubRepository, level: str, needs: str) -> tuple[Answer, ...]:
+    """Return the answers to the question about a hidden rule. `level`: its `source_type`; `needs`: the permission that
+    shows it. No permission shows the lists of an enterprise."""
+    who, command = f"an administrator of {repository.name}" if level == "Repository" else ENTERPRISE_OWNER, COMMAND
+    if level == "Organization":
+        who, needs = f"an owner of {repository.name.partition('/')[0]}", f"{needs} (of the organization)"
+        command = f"`gh auth refresh -s admin:org`, then {COMMAND}"
+    texts = [f"Ask {who} to run {command}, which prints the confirmation to paste."]
+    texts += [f"Use a GitHub App with the permission {needs}."] * (who != ENTERPRISE_OWNER)
+    return tuple(Answer(type="permission", text=repository.api.mark_access_hint(text)) for text in texts)
 
 
 def _describe_version(detail: ResponseDocument, count: int) -> str:
     """Return what ends a confirmation if it changes. GitHub can write the time in the time zone of the account."""
-    time = detail.value.get("updated_at")
-    return (moment(time) if time else "") + f" {count}" * bool(count)
+    time = str(detail.value.get("updated_at") or "")
+    if time and not time.endswith("Z"):
+        in_utc = datetime.fromisoformat(time).astimezone(UTC).replace(tzinfo=None)
+        time = in_utc.isoformat(timespec="milliseconds" if "." in time else "seconds") + "Z"
+    return f"{time} {count}" if count else time
 
 
 def _count_actors(repository: GithubRepository, number: int) -> int:

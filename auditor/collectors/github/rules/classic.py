@@ -15,7 +15,7 @@ from auditor.collectors.github.api import encode_path
 from auditor.collectors.github.credentials.granting import is_missing_in_plan
 from auditor.collectors.github.repository import GithubRepository, build_gap, build_gaps
 from auditor.collectors.github.rules import rulesets
-from auditor.collectors.github.rules.bypass_lists import ask_for_confirmation
+from auditor.collectors.github.rules.bypass_lists import list_answers
 from auditor.collectors.github.rules.classic_summary import Summary
 from auditor.collectors.github.rules.rule_types import (
     ALL_REQUIREMENTS,
@@ -61,15 +61,16 @@ class HiddenRule(RequestError):
     """A branch has a classic rule, of which the token can read only `summary`."""
 
     def __init__(self, repository: GithubRepository, branch: str, summary: Summary) -> None:
+        answers = list_answers(repository, "Repository", NEEDS)
         super().__init__(
             f"GitHub shows the complete classic protection of `{branch}` only to administrators.",
-            repository.api.mark_access_hint(ask_for_confirmation(f"an administrator of {repository.name}")),
+            answers[0].text,
             status=404,
             source=summary.branch.source,
         )
         self.summary, self.rule = summary, _build_visible_rule(summary, f"{repository.name}@{branch}")
         self.question = _build_question(self.rule, summary.level)
-        self.topic = Topic(id=self.question.id, known=self.question.known, is_hidden=True)
+        self.topic = Topic(id=self.question.id, known=self.question.known, is_hidden=True, answers=answers)
 
     def read_visible(self) -> Iterator[AppliedRule | Gap]:
         """Yield the requirements that the summary proves, and gaps for the others."""

@@ -97,7 +97,7 @@ def test_the_permission_closes_the_question_of_a_bypass_list(tmp_path):
     after = collect(tmp_path / "b", PRODUCTION, guarded())
 
     assert list(ask(before)) == [BYPASS]
-    assert "Administration: write" in next(gap.hint for gap in before.gaps if gap.kind == "service.exact")
+    assert "Ask an administrator" in next(gap.hint for gap in before.gaps if gap.kind == "service.exact")
     assert (ask(after), interval(after)) == ({}, (2, 2))
 
 

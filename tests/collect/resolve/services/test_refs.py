@@ -137,7 +137,7 @@ CASES = {
     "one tag can be recreated": case(ONE, "recreated `stable`", "tag stable", tags("stable", "update")),
     "administrators create tags": case(ONE, "an administrator", "tag v*", tags("v*", bypass=[ADMIN])),
     "a second ruleset stops them": case(TWO, "", "tag v*", tags("v*", bypass=[ADMIN]), tags("~ALL")),
-    "hidden bypass list": case(OPEN, "Administration: write", "tag v*", tags("v*", bypass=None)),
+    "hidden bypass list": case(OPEN, "Ask an administrator", "tag v*", tags("v*", bypass=None)),
     "a role accepts slashes": case((1, 1), "`v9/9`", "", tags("v*"), **ROLE),
     "the rules cover slashes": case(TWO, "", "", tags("v* v*/**/*"), **ROLE),
     "a branch without rules": case(ONE, "`live`", "branch live", **LIVE),

@@ -1,0 +1,102 @@
+"""An owner's run prints the confirmations with which read-only tokens reach ✓."""
+
+import re
+from textwrap import dedent
+
+import pytest
+
+from auditor.cli import run
+from tests.compare.check.clones import commit, edit
+from tests.policy.confirming import fill_in
+from tests.servers.github import first_run, rulesets
+from tests.servers.github.server import GitHub
+
+CONTROLS = "duties.two_people_at_least, audit.waivers_sound, branches.no_bypass, branches.last_push_approved"
+ADMINISTRATORS = {"actor_id": 5, "actor_type": "RepositoryRole", "bypass_mode": "always"}
+
+
+class Team:
+    """A checkout of `my-org/pay` with its GitHub."""
+
+    def __init__(self, root, world, monkeypatch, capfd):
+        self.root, self._monkeypatch, self._capfd = root, monkeypatch, capfd
+        self.pay = world.repositories[first_run.REPOSITORY]
+        self.configure(f"controls: {{select: [{CONTROLS}]}}")
+
+    def run(self, role, *arguments):
+        self._monkeypatch.setenv("GITHUB_TOKEN", first_run.TOKENS[role])
+        self._capfd.readouterr()
+        code = run([*(arguments or ["audit"]), "--as-of", "2026-11-24T14:30:00Z"])
+        return code, "".join(self._capfd.readouterr())
+
+    def configure(self, text):
+        with (self.root / "auditor.yaml").open("a") as file:
+            file.write(f"{text}\n")
+        commit(self.root, "Configure the audit")
+
+    def paste_from_owner(self):
+        code, output = self.run("owner")
+        printed = re.search(r"(?ms)^ *confirmations:$.*expires: \S+$", output)
+        assert (code, bool(printed)) == (0, True), output
+        self.configure(dedent(printed[0]).replace("TODO", "ada", 1).replace("TODO", "bo"))
+
+    def assert_passes(self, role):
+        code, output = self.run(role)
+        assert (code, "✓ A change to production needs 2 people" in output) == (0, True), output
+        assert "For read-only tokens" not in output
+
+
+@pytest.fixture
+def team(request, tmp_path, monkeypatch, capfd):
+    world = first_run.build_world("team", getattr(request, "param", "ruleset"))
+    with GitHub(world) as github:
+        root = first_run.write_checkout(tmp_path, github)
+        monkeypatch.chdir(root)
+        monkeypatch.delenv("GITHUB_BASE_REF", raising=False)
+        monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
+        yield Team(root, world, monkeypatch, capfd)
+
+
+def test_the_confirmation_of_a_bypass_list_lasts_until_the_ruleset_changes(team):
+    code, output = team.run("app")
+    assert (code, "Ask an administrator of my-org/pay to run" in " ".join(output.split())) == (3, True), output
+
+    team.paste_from_owner()
+
+    team.assert_passes("app")
+    team.assert_passes("owner")
+    edit(team.root / "main.go", "main", "pay")
+    assert team.run("app", "check", "--base", "HEAD")[0] == 0
+
+    rulesets.edit(team.pay.rulesets[0], "ada", "2026-11-24T09:00:00Z", name="renamed")
+    code, output = team.run("app")
+    assert (code != 0, "lapsed" in output) == (True, True), output
+    assert "replace these `confirmations`" in team.run("owner")[1]
+
+
+def test_a_new_actor_ends_the_confirmation_although_the_time_is_the_same(team):
+    team.paste_from_owner()
+    team.pay.rulesets[0].bypass_actors = [ADMINISTRATORS]
+
+    assert "lapsed" in team.run("app")[1]
+    code, output = team.run("owner", "audit", "-v")
+    assert (code, "contradicted" in output, "For read-only tokens" in output) == (1, True, False), output
+
+
+@pytest.mark.parametrize("role", ["writer", "action"])
+@pytest.mark.parametrize("team", ["classic", "ruleset"], indirect=True)
+def test_other_hidden_settings_need_their_own_confirmation(team, role):
+    team.paste_from_owner()
+    code, output = team.run(role)
+    assert (code, "✓ A change" in output) == (3, False), output
+
+    printed = re.search(r"(?ms)^ *- question: .*?expires: \S+$", team.run(role, "explain", "Q1")[1])[0]
+    assert "#permission/" in printed
+    team.configure(re.sub(r"(?m)^", "  ", fill_in(dedent(printed))))
+
+    team.assert_passes(role)
+    assert team.run(role, "check", "--base", "HEAD")[0] == 0
+    team.assert_passes("owner")
+    for rule in team.pay.protections:
+        rule.approvals = 0
+        assert "lapsed" in team.run(role)[1]
