@@ -68,6 +68,11 @@ class InterruptingApi(Api):
                     raise Interrupted(error) from None
                 raise
 
+    def mark_access_hint(self, hint: str) -> str:
+        """Name this command instead of an audit, and omit what an audit would print."""
+        start, command, _ = hint.partition("auditor audit`")
+        return super().mark_access_hint(f"{start}auditor changes`." if command else hint)
+
     def _delay(self, response: Response) -> float:
         seconds = super()._delay(response)
         end = datetime.fromtimestamp(server_time(response.headers) + seconds, UTC) if seconds else None
