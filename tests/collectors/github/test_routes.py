@@ -8,7 +8,7 @@ from auditor.collectors.github.diagnostics import routes
 from tests.servers.github import server
 
 NOT_COLLECTED = re.compile(
-    r"/installation\b|/pulls\b|/issues/|/code-scanning/|/(check-runs|status|commits)$|^/users/\{}$|^/orgs/\{}/rulesets(/\{})?$"
+    r"/installation\b|/pulls\b|/issues/|/code-scanning/|/(check-runs|status|commits)$|^/orgs/\{}/rulesets(/\{})?$"
 )
 """Routes of the tests' GitHub that are used to sign in or to publish, or only by tests."""
 

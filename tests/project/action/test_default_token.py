@@ -106,7 +106,10 @@ def test_a_rate_limit_gives_no_file(act, github):
     assert "No file was written" in ended.log
 
 
-def test_an_unreadable_workflow_gives_no_file(act):
-    ended = act(GENERATED, workflow=WORKFLOW + "#" * 20_000_000)
+def test_a_workflow_beyond_the_limits_gives_no_file(act):
+    ended = act(
+        GENERATED,
+        workflow=WORKFLOW + "".join(f"  job{number}: {{runs-on: a, steps: [run: b]}}\n" for number in range(1200)),
+    )
     assert not ended.outputs.get("sarif")
     assert "No file was written" in ended.log

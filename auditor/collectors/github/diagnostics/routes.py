@@ -78,6 +78,7 @@ ROUTES = {
     "/user": "login",
     "/user/repos": "*.full_name *.archived",
     "/user/{id}": "login",
+    "/users/{user}": "type",
     "/users/{user}/attestations/{digest}": "attestations",
     "/users/{user}/repos": "*.full_name *.archived",
 }
@@ -88,6 +89,7 @@ _QUERY_FIELDS = (
     "branchProtectionRules",
     "refUpdateRule",
     "bypassActors",
+    "deployKeys",
     "pullRequests",
     "reviews",
     "timelineItems",

@@ -23,6 +23,7 @@ from msgspec import UNSET
 
 from auditor.analysis.questions.identities import build_id
 from auditor.errors import NothingToUpload
+from auditor.model.facts.account_lists import accounts_id
 from auditor.model.gap import Gap, contains_kind
 from auditor.model.record import ORGANIZATION, prefixes
 from auditor.model.report import Report, Result
@@ -165,6 +166,8 @@ def _hides_resources(report: Report, result: Result, subjects: Collection[str], 
         gap for gap in _population_gaps(report, result) if not gap.unsupported
     ]  # unsupported formats never had alerts
     if not gaps:
+        return False
+    if result.subject == accounts_id(result.subject.rpartition("/")[2]):  # one resource, whose name is known
         return False
     if any("." not in gap.kind for gap in gaps):  # the names of resources are missing
         return True
