@@ -240,6 +240,7 @@ def test_hourly_runs_finish_with_shortcuts(run, github, clock, monkeypatch, toke
         if not unread(evidence := run(*tokens).evidence):
             break
     assert any("unchanged since" in note["value"] for note in evidence["assumed"])
+    github.refill()
     assert facts(evidence) == facts(run(*tokens).evidence)
     assert not unread(evidence)
 

@@ -103,7 +103,7 @@ def test_declared_services_come_first(tmp_path, monkeypatch):
             "warning",
             lambda text, *values: warnings.append((text % values, github.spent())),
         )
-        more = "services: {my-org/app-0006: {deploys: [deploy.yml]}}"
+        more = "services: {my-org/app-0006: {jobs: [deploy.yml/deploy]}}"
         evidence = bench_quota.collect(github, tmp_path, more=more)
     assert (warnings[0][1], len(warnings)) == (1, 2)
     assert "6 unread repositories of my-org need about" in warnings[0][0]
