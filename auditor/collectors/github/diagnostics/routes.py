@@ -7,6 +7,7 @@ from typing import Any
 
 _OF_REPOSITORY = {
     "": "full_name default_branch private owner.type",
+    "/actions/oidc/customization/sub": "use_default",
     "/actions/organization-secrets": "total_count secrets.*.name",
     "/actions/organization-variables": "total_count variables.*.name",
     "/actions/permissions": "enabled",
@@ -15,6 +16,8 @@ _OF_REPOSITORY = {
     "/actions/permissions/fork-pr-workflows-private-repos": "run_workflows_from_fork_pull_requests "
     "send_secrets_and_variables send_write_tokens_to_workflows",
     "/actions/permissions/workflow": "default_workflow_permissions can_approve_pull_request_reviews",
+    "/actions/policies": "total_count policies.*.id policies.*.enforcement",
+    "/actions/policies/{id}": "enforcement rules",
     "/actions/runners": "total_count runners.*.labels",
     "/actions/runs/{id}": "id event head_sha path",
     "/actions/runs/{id}/approvals": "*.state *.user *.environments",
@@ -36,6 +39,8 @@ _OF_REPOSITORY = {
     "/environments": "total_count environments.*.name environments.*.protection_rules "
     "environments.*.deployment_branch_policy environments.*.can_admins_bypass",
     "/environments/{name}/deployment-branch-policies": "total_count branch_policies.*.name branch_policies.*.type",
+    "/environments/{name}/deployment_protection_rules": "custom_deployment_protection_rules.*.enabled "
+    "custom_deployment_protection_rules.*.app.slug",
     "/environments/{name}/secrets": "total_count secrets.*.name",
     "/environments/{name}/variables": "total_count variables.*.name",
     "/git/trees/{ref}": "truncated tree.*.path",
@@ -54,7 +59,8 @@ _OF_REPOSITORY = {
     "/teams": "*.slug *.permission",
 }
 _OF_ORGANIZATION = {
-    "": "login two_factor_requirement_enabled",
+    "": "login plan.name two_factor_requirement_enabled",
+    "/actions/oidc/customization/sub": "include_claim_keys",
     "/actions/runner-groups": "total_count runner_groups.*.visibility",
     "/actions/runner-groups/{id}/hosted-runners": "total_count runners",
     "/actions/runner-groups/{id}/repositories": "total_count repositories",
