@@ -72,7 +72,7 @@ def test_a_confirmation_covers_no_further_hidden_settings(run, world):
 def test_no_permission_is_requested_from_a_reader(run, command):
     text = run("reader", *command.split())
     assert "Ask an administrator of" in text
-    assert ("auditor changes`." if command == "changes" else ASK) in text
+    assert f"auth token) auditor {command if command in ('access', 'changes') else 'audit'}`." in text
     assert not re.findall(r"Not Found|status 40\d|Missing permission|Missing:|Grant the|token that has", text)
 
 

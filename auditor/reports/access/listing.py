@@ -258,7 +258,11 @@ def _incomplete(report: Report, record: AccessRecord, names: Sequence[str], only
     """Yield each reason why the list can be incomplete, with its service if it has one."""
     if not record.services:
         yield NOT_RECORDED if report.services or PEOPLE_CONTROL not in report.controls else NO_SERVICES, ""
-    hints = {gap.reason: gap.hint for gap in report.gaps if gap.topic and gap.topic.text == gap.reason}
+    hints = {
+        gap.reason: gap.hint.replace("auditor audit", "auditor access")
+        for gap in report.gaps
+        if gap.topic and gap.topic.text == gap.reason
+    }
     for name in names:
         service = record.services[name]
         for text in service.unread:

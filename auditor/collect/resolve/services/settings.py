@@ -150,10 +150,18 @@ class Settings:
     def assume_runners(self) -> list[Assumption]:
         """Return what is assumed about the runners of production jobs if their lists were not read."""
         _, unread, is_recorded = self.list_runner_groups()
-        owner = self._branches.repository.partition("/")[0]
         text = "Production jobs share no self-hosted runner with other jobs. The lists of runners were not read."
         permissions = "`Administration: read`, and `Self-hosted runners: read` for the organization"
-        return [assume_unread(f"{owner}#runners", text, permissions)] if unread or not is_recorded else []
+        return [self.assume_unread("runners", text, permissions, unread)] if unread or not is_recorded else []
+
+    def assume_unread(self, name: str, text: str, permission: str, unread: Unread) -> Assumption:
+        """Return the assumption for a list that the token cannot read, or that the recorded responses lack. If it was
+        requested, its gaps state what helps. That of the organization comes first, because an owner can read all."""
+        gaps = [gap for gap in reversed(unread) if not (gap.unconfigured or self._branches.unhosted)]
+        hints = dict.fromkeys([gap.hint for gap in gaps] or [f"Run the audit with a token that has {permission}."])
+        answers = tuple(Answer(type="permission", text=hint) for hint in hints if hint)
+        owner = self._branches.repository.partition("/")[0]
+        return Assumption(topic=Topic(id=f"{owner}#{name}/unread", is_hidden=True, answers=answers), text=text)
 
     def find_setting(self, name: str) -> tuple[ActionsSetting | None, Unread]:
         """Return an `actions_setting`, or None and the reason. There is none if it is not recorded."""
@@ -189,12 +197,6 @@ class Settings:
         """Return a fact, or None and why it is missing."""
         fact = self._audit.facts[kind].get(identity)
         return fact, () if fact is not None else self._branches.unhosted or self._audit.gaps_around(identity, kind)
-
-
-def assume_unread(name: str, text: str, permission: str) -> Assumption:
-    """Return the assumption for a list that the token cannot read, or that the recorded responses lack."""
-    answer = Answer(type="permission", text=f"Run the audit with a token that has {permission}.")
-    return Assumption(topic=Topic(id=f"{name}/unread", is_hidden=True, answers=(answer,)), text=text)
 
 
 def is_shared_secret(audit: Audit, repository: str, name: str) -> bool | None:

@@ -9,7 +9,7 @@ from auditor.collect.resolve.services.accounts import GITHUB
 from auditor.collect.resolve.services.audit import ask, doubt
 from auditor.collect.resolve.services.credentials.machine_accounts import Identity, is_public_app, list_app_actions
 from auditor.collect.resolve.services.repository import Repository
-from auditor.collect.resolve.services.settings import App, assume_unread
+from auditor.collect.resolve.services.settings import App
 from auditor.model.place import At
 from auditor.model.question import Answer, Assumption, Topic
 from auditor.words import join_words, shorten_list
@@ -49,7 +49,9 @@ def assume_apps(repository: Repository) -> Iterator[Assumption]:
     apps, owner = repository.settings.list_apps(), repository.branches.repository.partition("/")[0]
     if apps.unread or not apps.is_recorded:
         text = f"No App of {owner} approves, merges or pushes for a person. The list of its Apps was not read."
-        yield assume_unread(f"{owner}#apps", text, "`Administration: read` for the organization")
+        yield repository.settings.assume_unread(
+            "apps", text, "`Administration: read` for the organization", apps.unread
+        )
     elif writing := [app for app in apps.installed if app.writes & _WRITES and not list_app_actions(app.slug)]:
         names = shorten_list(sorted(f"`{app.slug}`" for app in writing))
         text = f"The Apps with write access ({names}) act for a person only in the audited workflows."
