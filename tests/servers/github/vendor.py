@@ -59,10 +59,12 @@ BypassForcePushAllowance BypassForcePushAllowanceConnection BypassPullRequestAll
 ReviewDismissalAllowance ReviewDismissalAllowanceConnection PushAllowance PushAllowanceConnection
 PullRequest PullRequestConnection PullRequestCommit PullRequestCommitConnection PullRequestReview PullRequestReviewConnection
 PullRequestChangedFile PullRequestChangedFileConnection PullRequestTimelineItemsConnection Label LabelConnection
-LabeledEvent UnlabeledEvent
+LabeledEvent UnlabeledEvent RepositoryRuleset RepositoryRulesetConnection RepositoryRulesetBypassActorConnection
 HeadRefForcePushedEvent ReviewDismissedEvent BaseRefChangedEvent BaseRefForcePushedEvent MergedEvent AddedToMergeQueueEvent AutoMergeEnabledEvent
 StatusCheckRollup StatusCheckRollupContextConnection CheckRun CheckSuite StatusContext Status RequirableByPullRequest
-Deployment DeploymentConnection DeploymentStatus DeploymentStatusConnection
+Deployment DeploymentConnection DeploymentStatus DeploymentStatusConnection DeployKey DeployKeyConnection
+UniformResourceLocatable Workflow WorkflowRun DeploymentReview DeploymentReviewConnection Environment EnvironmentConnection
+RepositoryRuleset RepositoryRulesetConnection RepositoryRulesetBypassActorConnection
 CheckSuiteConnection CheckRunConnection RenamedTitleEvent Release ReleaseConnection ReleaseAsset ReleaseAssetConnection
 """
 PROSE = {"description", "example", "examples", "x-github", "externalDocs", "deprecated", "x-github-breaking-changes"}
@@ -145,7 +147,10 @@ def graphql(sdl: str) -> str:
 
 
 def _stub(node: Any, served: set[str]) -> Any:
-    fields = tuple(one for one in node.fields or () if one.name.value in {"id", "login"}) or (node.fields or ())[:1]
+    fields = (
+        tuple(one for one in node.fields or () if one.name.value in {"id", "login", "url", "resourcePath"})
+        or (node.fields or ())[:1]
+    )
     return replace(
         node, fields=fields, interfaces=tuple(one for one in node.interfaces or () if one.name.value in served)
     )
