@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from rich.text import Text
 
 from auditor.analysis.questions import list_questions
+from auditor.analysis.questions.parts import find_wholes
 from auditor.cli import terminal
 from auditor.errors import UsageError
 from auditor.model.question import Question
@@ -35,8 +36,9 @@ def find_question(report: Report, name: str) -> int:
     label = _LABEL.fullmatch(name)
     if label and 1 <= int(label[1]) <= len(identities):
         return int(label[1])
-    if name in identities:
-        return identities.index(name) + 1
+    for identity in (name, find_wholes(report.gaps).get(name)):
+        if identity in identities:
+            return identities.index(identity) + 1
     listing = "To list the questions, run the audit with -v."
     if not identities:
         hint = "The audit has no questions. Use the folder and the options of your audit."

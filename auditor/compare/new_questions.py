@@ -10,6 +10,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.questions import list_doubts, list_questions
 from auditor.analysis.questions.identities import is_about_source, remove_variants
+from auditor.analysis.questions.parts import find_wholes
 from auditor.model.comparison import REGRESSIONS, Difference
 from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, Key
 from auditor.model.question import Question
@@ -41,15 +42,26 @@ def find_new_questions(old: Report, new: Report) -> list[NewQuestion]:
     earlier = {each.id: (each.fingerprint, each.services) for each in list_questions(old) if each.state == "open"}
     if old.tool != new.tool:  # another version can describe the same subject differently
         opened = [each for each in opened if each.id not in earlier]
+    joined = _find_joined(new)
+    wholes = set(joined.values())  # their fingerprints do not cover their parts
     opened = [
-        each for each in opened if not each.fingerprint or earlier.get(each.id) != (each.fingerprint, each.services)
+        each
+        for each in opened
+        if not each.fingerprint or each.id in wholes or earlier.get(each.id) != (each.fingerprint, each.services)
     ]
     if not opened:
         return []
-    changed = _find_changed(old, new)
+    changed = {joined.get(identity, identity) for identity in _find_changed(old, new)}
     counts = {result.subject: result for result in new.results if result.control == PEOPLE_CONTROL}
     found = (NewQuestion(each, _list_results(each, new, counts)) for each in opened if each.id in changed)
     return [each for each in found if each.results]
+
+
+def _find_joined(report: Report) -> dict[str, str]:
+    """Return the ID of each part that a report does not list -> the ID of its open question."""
+    states = {question.id: question.state for question in list_questions(report)}
+    wholes = find_wholes(report.gaps).items()
+    return {part: whole for part, whole in wholes if part not in states and states.get(whole) == "open"}
 
 
 def _find_changed(old: Report, new: Report) -> set[str]:
@@ -73,6 +85,7 @@ def _mask(subject: _Subject, names: set[str]) -> str:
 
 def _list_subjects(report: Report) -> set[_Subject]:
     opened = {question.id for question in list_questions(report) if question.state == "open"}
+    opened.update(_find_joined(report))
     every = list_doubts(report)
     opened -= {doubt.topic.id for doubt in every if doubt.is_unsupported}
     doubts = (doubt for doubt in every if doubt.topic.id in opened)

@@ -49,7 +49,7 @@ class Topic(Record, frozen=True, kw_only=True):
     text: str = ""
     """What is unknown. Empty if the reason of the first gap states it."""
     part_of: str | UnsetType = UNSET
-    """ID of a question whose answers also settle this one. If a gap has that question, both are one question."""
+    """ID of a question whose answers also settle this one. While both are open, the report lists only that one."""
 
 
 class Assumption(Record, frozen=True, kw_only=True):

@@ -15,6 +15,7 @@ from msgspec.structs import asdict, replace
 
 from auditor.analysis.questions import with_results
 from auditor.analysis.questions.doubts import MAX_DAYS
+from auditor.analysis.questions.parts import find_wholes, group_parts, join_parts
 from auditor.analysis.questions.safe_answers import describe_check, format_confirmation
 from auditor.analysis.questions.unknown_results import find_topics
 from auditor.model.configuration import ConfirmationSpec
@@ -170,11 +171,12 @@ class Confirmations:
             compared = self._questions.get(original.id, original)
             question = replace(original, fingerprint=compared.fingerprint, max_days=compared.max_days)
             is_opened = is_strict and question.state == "assumed" and bool(question.services)
-            question = self._settle(replace(question, state="open") if is_opened else question, report)
+            question = self._settle(replace(question, state="open") if is_opened else question)
             questions.append(question)
             for index in question.results:
                 if original.state == "open" or (is_opened and report.results[index].control == PEOPLE_CONTROL):
                     causes.setdefault(index, []).append(question)
+        questions = [self._answer(group, report) for group in group_parts(questions, find_wholes(report.gaps))]
         questions.sort(key=lambda question: _STATES.index(question.state))
         report = replace(
             report, questions=questions, confirmations=self.lines, proposed_confirmations=[*self._propose(questions)]
@@ -214,19 +216,29 @@ class Confirmations:
             expires=str(_propose_expiry(self._as_of, min(question.max_days, self._max_days))),
         )
 
-    def _settle(self, question: Question, report: Report) -> Question:
-        """Return a question that is confirmed, or that has an answer."""
+    def _settle(self, question: Question) -> Question:
+        """Return a question that is confirmed if it has a valid confirmation."""
         number = self._numbers.get(question.id)
         if number is not None and self.lines[number].is_valid:
             return replace(question, state="confirmed", confirmation=number)
+        return question
+
+    def _answer(self, group: Sequence[Question], report: Report) -> Question:
+        """Return one question for a question and its parts. It is confirmed, or has an answer."""
+        question = join_parts(group)
+        if question.state == "confirmed":
+            return question
         if not question.fingerprint:
             return question if question.answers else replace(question, answers=[_TRY_AGAIN])
-        entry = format_confirmation(self._draft(question, "TODO"))
+        entry = [line for each in group for line in format_confirmation(self._draft(each, "TODO"))]
         action = "add this entry to `confirmations`" if self.lines else "add this confirmation"
-        check = describe_check(question.id) if question.state == "open" else ""
+        if any(each.id in self._numbers for each in group):
+            action = "add or replace these entries" if group[1:] else "replace the existing confirmation with this one"
+        checks = dict.fromkeys(describe_check(each.id) for each in group if each.state == "open")
+        check = ". They also check ".join(filter(None, checks))
         text = (
             f"Let two people check {f'{check}. They confirm ' * bool(check)}{_describe_safe_answer(question, report)}. "
-            f"Then {action if number is None else 'replace the existing confirmation with this one'} in auditor.yaml, "
+            f"Then {action} in auditor.yaml, "
             f"and fill in each `TODO`. It is valid for at most {plural(question.max_days, 'day')}."
         )
         example = "\n".join(entry if self.lines else ["confirmations:", *entry])

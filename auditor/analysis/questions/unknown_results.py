@@ -64,10 +64,6 @@ def find_topics(report: Report) -> list[Topic]:
         _complete_topic(gap.topic, gap, find_container(gap.path)) if gap.topic and gap.topic.id else None
         for gap in report.gaps
     ]
-    by_id = {topic.id: topic for topic in own if topic}
-    for number, part in enumerate(own):
-        if part and part.part_of and (whole := by_id.get(part.part_of)):
-            own[number] = replace(whole, known=f"{part.known} {part.id}")
     shared: dict[_Cause, Topic] = {}
     for cause, topic in zip(causes, own, strict=True):
         if topic is not None:

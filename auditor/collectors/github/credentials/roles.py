@@ -22,6 +22,8 @@ class Role(NamedTuple):
     hint: str
 
 
+FOR_ADMINISTRATOR = build_id(ORGANIZATION, "permission/administration-read")
+"""ID of the question that an audit by an administrator of the repository answers."""
 ROLES = {
     "administrator": Role(
         "administration-read",
@@ -90,7 +92,7 @@ def build_topic(error: RequestError, repository: str) -> Topic:
     fields: dict[str, Any] = {}
     if granting.needs_own_app(needs, error.message):
         answers = (Answer(type="permission", text=USE_APP),)
-        fields = {"answers": answers} if needs == ADMINISTRATION else {"part_of": _build_id(ADMINISTRATION)}
+        fields = {"answers": answers} if needs == ADMINISTRATION else {"part_of": FOR_ADMINISTRATOR}
     return Topic(id=_build_id(needs), known=repository, is_hidden=True, text=text, **fields)
 
 

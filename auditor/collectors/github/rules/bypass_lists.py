@@ -7,7 +7,10 @@ from contextlib import suppress
 from datetime import UTC, datetime
 from typing import Any
 
+from msgspec import UNSET
+
 from auditor.collectors.github.credentials.granting import COMMAND, ENTERPRISE_OWNER
+from auditor.collectors.github.credentials.roles import FOR_ADMINISTRATOR
 from auditor.collectors.github.repository import GithubRepository
 from auditor.collectors.github.rules.rule_types import ALL_REQUIREMENTS, BypassActor, BypassDoubt, BypassList
 from auditor.model.facts.hosting import RuleQuestion, Way
@@ -63,11 +66,14 @@ def read(repository: GithubRepository, number: int, detail: ResponseDocument | R
         return BypassList(name, tuple(list_bypass_actors(detail)), question=question)
     count = _count_actors(repository, number) or int(can_bypass)
     answers = list_answers(repository, kind, "Administration: write")
+    whole = FOR_ADMINISTRATOR if kind == "Repository" else UNSET
     doubt = BypassDoubt(
         f"GitHub shows the bypass list of {name} only to accounts that can change it."
         + " The list is not empty." * bool(count),
         answers[0].text,
-        topic=Topic(id=identity, known=_describe_version(detail, count), is_hidden=True, answers=answers),
+        topic=Topic(
+            id=identity, known=_describe_version(detail, count), is_hidden=True, answers=answers, part_of=whole
+        ),
     )
     return BypassList(name, _find_own_bypass(repository, detail), doubt, RuleQuestion(id=identity))
 

@@ -13,6 +13,7 @@ from msgspec import structs
 
 from auditor.collectors.github.api import encode_path
 from auditor.collectors.github.credentials.granting import is_missing_in_plan
+from auditor.collectors.github.credentials.roles import FOR_ADMINISTRATOR
 from auditor.collectors.github.repository import GithubRepository, build_gap, build_gaps
 from auditor.collectors.github.rules import rulesets
 from auditor.collectors.github.rules.bypass_lists import list_answers
@@ -70,7 +71,9 @@ class HiddenRule(RequestError):
         )
         self.summary, self.rule = summary, _build_visible_rule(summary, f"{repository.name}@{branch}")
         self.question = _build_question(self.rule, summary.level)
-        self.topic = Topic(id=self.question.id, known=self.question.known, is_hidden=True, answers=answers)
+        self.topic = Topic(
+            id=self.question.id, known=self.question.known, is_hidden=True, answers=answers, part_of=FOR_ADMINISTRATOR
+        )
 
     def read_visible(self) -> Iterator[AppliedRule | Gap]:
         """Yield the requirements that the summary proves, and gaps for the others."""
