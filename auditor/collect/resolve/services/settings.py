@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from fnmatch import fnmatchcase
 from typing import Any, Literal, NamedTuple, get_args
 
 from msgspec import Struct
@@ -13,6 +14,7 @@ from auditor.collect.resolve.services.branches import Branches
 from auditor.model.facts.hosting import DeployKey
 from auditor.model.facts.settings import (
     ActionsSetting,
+    EventPolicy,
     Installation,
     RunnerGroup,
     StoreLevel,
@@ -22,6 +24,7 @@ from auditor.model.facts.settings import (
 )
 from auditor.model.place import At
 from auditor.model.question import Answer, Assumption, Topic
+from auditor.readers.text.ref_patterns import matches
 
 Place = Literal["environment", "repository", "organization", "unknown", "not recorded", "nowhere"]
 ANY_NAME = "*"
@@ -147,14 +150,30 @@ class Settings:
     def assume_runners(self) -> list[Assumption]:
         """Return what is assumed about the runners of production jobs if their lists were not read."""
         _, unread, is_recorded = self.list_runner_groups()
-        owner = self._branches.repository.partition("/")[0]
         text = "Production jobs share no self-hosted runner with other jobs. The lists of runners were not read."
         permissions = "`Administration: read`, and `Self-hosted runners: read` for the organization"
-        return [assume_unread(f"{owner}#runners", text, permissions)] if unread or not is_recorded else []
+        return [self.assume_unread("runners", text, permissions, unread)] if unread or not is_recorded else []
+
+    def assume_unread(self, name: str, text: str, permission: str, unread: Unread) -> Assumption:
+        """Return the assumption for a list that the token cannot read, or that the recorded responses lack. If it was
+        requested, its gaps state what helps. That of the organization comes first, because an owner can read all."""
+        gaps = [gap for gap in reversed(unread) if not (gap.unconfigured or self._branches.unhosted)]
+        hints = dict.fromkeys([gap.hint for gap in gaps] or [f"Run the audit with a token that has {permission}."])
+        answers = tuple(Answer(type="permission", text=hint) for hint in hints if hint)
+        owner = self._branches.repository.partition("/")[0]
+        return Assumption(topic=Topic(id=f"{owner}#{name}/unread", is_hidden=True, answers=answers), text=text)
 
     def find_setting(self, name: str) -> tuple[ActionsSetting | None, Unread]:
-        """Return the setting `forks` or `token`, or None and the reason. There is none if it is not recorded."""
+        """Return an `actions_setting`, or None and the reason. There is none if it is not recorded."""
         return self._look_up("actions_setting", f"{self._branches.repository}#actions/{name}")
+
+    def blocks(self, pipeline: str, event: str) -> bool:
+        """Return whether an Actions policy is known to keep an event from starting a workflow."""
+        setting = self._audit.facts["actions_setting"].get(f"{self._branches.repository}#actions/policies")
+        if setting is None or event in {"", "workflow_call"}:  # the policies of the caller apply
+            return False
+        path = ".github/workflows/" + self._audit.facts["pipeline"][pipeline].file.rpartition("/")[2]
+        return any(event not in policy.events and _covers(policy, path) for policy in setting.policies or ())
 
     def _doubt_selection(self, app: Installation) -> Unread:
         reason = f"GitHub does not show whether the App `{app.slug}` is installed for {self._branches.repository}."
@@ -180,12 +199,6 @@ class Settings:
         return fact, () if fact is not None else self._branches.unhosted or self._audit.gaps_around(identity, kind)
 
 
-def assume_unread(name: str, text: str, permission: str) -> Assumption:
-    """Return the assumption for a list that the token cannot read, or that the recorded responses lack."""
-    answer = Answer(type="permission", text=f"Run the audit with a token that has {permission}.")
-    return Assumption(topic=Topic(id=f"{name}/unread", is_hidden=True, answers=(answer,)), text=text)
-
-
 def is_shared_secret(audit: Audit, repository: str, name: str) -> bool | None:
     """Return whether the repository or organization stores a secret, None if this is unknown."""
     hosted = audit.hosted_name(repository)
@@ -193,6 +206,16 @@ def is_shared_secret(audit: Audit, repository: str, name: str) -> bool | None:
     if any(_matches(name, entry.name) for fact in lists if fact is not None for entry in fact.names):
         return True
     return None if None in lists or not name.isidentifier() else False
+
+
+def _covers(policy: EventPolicy, path: str) -> bool:
+    """Return whether a policy certainly applies to a workflow. GitHub does not document the syntax of the patterns, so
+    an exclusion counts in its widest meaning."""
+    if any(set(pattern) & set("!~{[(+?\\") for pattern in (*policy.include, *policy.exclude)):
+        return False
+    excluded = (pattern.lower().replace("**/", "*").lstrip("./") for pattern in policy.exclude)
+    is_included = not policy.include or any(matches(pattern, path) for pattern in policy.include)
+    return is_included and not any(fnmatchcase(path.lower(), f"*{pattern}*") for pattern in excluded)
 
 
 def _matches(wanted: str, name: str) -> bool:
