@@ -9,7 +9,7 @@ from typing import Any
 
 import msgspec
 
-from auditor.collectors.github import actions_settings
+from auditor.collectors.github import actions_settings, shortcuts
 from auditor.collectors.github.accounts import account_lists
 from auditor.collectors.github.accounts.permissions import list_keys
 from auditor.collectors.github.api import Api, encode_path
@@ -79,8 +79,7 @@ class _Lists:
     """The lists of one repository. Each function that reads one raises RequestError."""
 
     def __init__(self, api: Api, name: str) -> None:
-        stored = api.context.answers.find_with_audience(f"GET /repos/{name}")  # this run has requested it
-        value = api.client.decode(stored[0]) if stored is not None and stored[0].status == 200 else {}
+        value = shortcuts.find_stored_settings(api, name)
         self._repository = GithubRepository(api, name, ResponseDocument("", value))
         self._api, self._organization = api, f"/orgs/{name.partition('/')[0]}"
         self._readable: set[str] = set()

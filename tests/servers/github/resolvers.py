@@ -197,7 +197,9 @@ def repository(call: Call, made: Repository) -> Node:
         )(**page)
 
     def keys(**page: Any) -> Node:
-        return connection(made.keys if _administers(call, made) else [], lambda key: {"readOnly": key.read_only})(**page)
+        return connection(made.keys if _administers(call, made) else [], lambda key: {"readOnly": key.read_only})(
+            **page
+        )
 
     def errors(refName: str | None = None) -> Node | None:  # noqa: N803
         head = made.branches.get(refName or made.default_branch)
