@@ -32,8 +32,8 @@ MIN_MEASURED = 3
 """The number of repositories that are measured before a run announces that it exceeds the limit."""
 TYPICAL = Cost(requests=19, points=12)
 """The first audit of an active repository, as `make bench` counts it."""
-_FOR_SETTINGS = 10
-"""The requests that are kept for the secrets and runners of a declared service, which are read after all files."""
+_FOR_SETTINGS = 7
+"""The requests that are kept for the secrets and runners of each repository, which are read after all files."""
 _UNDECLARED = 2
 
 
@@ -169,9 +169,11 @@ class _Forecast:
             )
 
     def reserve(self, repository: ConfiguredRepository) -> RequestError | None:
-        """Return why a repository must stay unread: the declared services before it need the remaining requests."""
+        """Return why a repository must stay unread: otherwise, no requests remain for the secrets of services."""
         pool, left = self._pool, self._pool.left()
-        if self._is_announced and self._started and self._groups[repository] == "new" and left is not None:
+        if self._groups[repository] != "new" or not self._declared or left is None:
+            return None
+        if self._is_announced and self._started:
             quotas = pool.quotas()
             most = sum(size.requests for quota in quotas if (size := quota.size)) / 2  # so that each run advances
             reset = min((quota.reset(REST) for quota in quotas), default=0)
@@ -180,7 +182,7 @@ class _Forecast:
                 pool.run.reset = reset
                 reason = f"Declared services need the rest of the rate limit of GitHub until {pool.reset(REST)}."
                 return RequestError(reason, "Run the command again after that time.", is_stopped=True)
-        self._started |= self._declared & {repository}
+        self._started.add(repository)
         return None
 
     def record(self, repository: ConfiguredRepository, result: Result) -> None:

@@ -107,7 +107,7 @@ def test_declared_services_come_first(tmp_path, monkeypatch):
         evidence = bench_quota.collect(github, tmp_path, more=more)
     assert (warnings[0][1], len(warnings)) == (1, 2)
     assert "6 unread repositories of my-org need about" in warnings[0][0]
-    unread = " ".join(gap.path for gap in evidence.gaps if "rate limit" in gap.reason)
+    unread = " ".join(gap.path for gap in evidence.gaps if "rate limit" in gap.reason and gap.kind.startswith(KINDS))
     assert "app-0005" in unread
     assert "app-0006" not in unread
     assert any("app-0006" in identity for identity in evidence.stored_names)
