@@ -95,7 +95,7 @@ def _setup(configuration: Configuration, top: Path, image: str) -> schedules.Set
         image=image,
         action=_find_action(),
         github=any(entry.collector == "github" for entry in configuration.sources),
-        enterprise_server=has_server and not remote.startswith("github.com/"),
+        enterprise_server=has_server and not (remote or "").startswith("github.com/"),
         wait=sum(options.max_wait_seconds for options in github),
         gocdnext_tokens=_gocdnext_tokens(configuration),
         in_cluster=any(cluster.get("in_cluster") for cluster in _clusters(configuration)),

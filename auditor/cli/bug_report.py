@@ -14,7 +14,7 @@ import click
 
 from auditor.api.runtime import Runtime
 from auditor.cli import common
-from auditor.collectors.github.transport import summarize_requests
+from auditor.collectors.github import summarize_requests
 from auditor.errors import UsageError
 
 _PACKAGE = Path(__file__).parents[1]

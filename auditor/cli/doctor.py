@@ -174,7 +174,7 @@ def _sources(runtime: Runtime) -> Iterator[tuple[str, str]]:
 def _unevaluated_controls(configuration: Configuration, library: Library, run: list[Task]) -> Iterator[tuple[str, str]]:
     """Yield the controls that cannot be evaluated, by the source or token that they require."""
     needs_token = configuration.detects_servers and all(task.name != "github" for task in run)
-    token_steps = list(_credentials_without_configuration(configuration.root)) if needs_token else []
+    token_steps = list(_credentials_without_configuration(configuration.root, runtime)) if needs_token else []
     yield from token_steps
     assessable, readable = runner.group_collectors_by_aspect(run), runner.readable_kinds(run)
     if any(task.collector.has_files(task.options) for task in run):

@@ -53,6 +53,7 @@ def test_each_request_is_listed_with_the_expected_fields(report, github):
     assert "Server: GitHub Enterprise Server\n" in got.out
     assert "Server version: 3.19\n" in got.out
     assert f"{REPOSITORY}/rulesets/{{id}}: expected fields" in got.out
+    assert f"{REPOSITORY}/actions/policies: empty" in got.out
     assert not re.search("missing|other request", got.out), got.out
     assert sum(map(int, re.findall(r"(?m)^\d{3} +(\d+)", got.out))) == sum(one.status != 304 for one in github.log)
     assert report().out == got.out, "cached responses must not replace requests"

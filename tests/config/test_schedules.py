@@ -357,13 +357,15 @@ def test_init_in_a_subfolder(tmp_path, monkeypatch):
     ("host", "url", "is_server"),
     [
         ("git.example.com", "https://git.example.com/api/v3/", True),
+        ("", "https://git.example.com/api/v3", True),
         ("github.com", "https://git.example.com/api/v3", False),
         ("my.ghe.com", "https://api.my.ghe.com", False),
     ],
 )
 def test_workflow_fits_the_server_that_runs_it(host, url, is_server, tmp_path, monkeypatch):
     git(tmp_path, "init", "-q")
-    git(tmp_path, "remote", "add", "origin", f"https://{host}/my-org/pay.git")
+    if host:
+        git(tmp_path, "remote", "add", "origin", f"https://{host}/my-org/pay.git")
     (tmp_path / "auditor.yaml").write_text(f"sources:\n  github: {{repositories: [my-org/pay], api_url: '{url}'}}\n")
     text = generate(tmp_path, monkeypatch, "--offline", "--github-workflow")["github-workflow"]
     assert re.findall(r"uses: actions/upload-artifact@\w+  # (v\d)", text) == ["v3" if is_server else "v4"] * 2

@@ -6,7 +6,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Collection, Iterator, Mapping
-from contextlib import suppress
+from contextlib import AbstractContextManager, suppress
 from datetime import UTC, datetime, timedelta
 from functools import partial
 from typing import TYPE_CHECKING, Any, Literal
@@ -27,6 +27,7 @@ from auditor.readers.text.times import format_time
 from auditor.readers.text.yaml import Node
 
 if TYPE_CHECKING:
+    from auditor.collectors.github.diagnostics.summary import RequestSummary
     from auditor.collectors.github.writing import GithubWriter
     from auditor.model.readings import Interruption, Reading, Wanted
 
@@ -303,6 +304,13 @@ def sender(api_url: str, owner: str) -> GithubWriter:
     if not (credentials.token or credentials.app):
         raise UsageError("GitHub requires credentials to publish results.", f"Set {TOKENS[0]}, or {APP} and {KEY}.")
     return GithubWriter(api_url.rstrip("/"), credentials)
+
+
+def summarize_requests() -> AbstractContextManager[RequestSummary]:
+    """Return a context that summarizes the requests for a bug report."""
+    from auditor.collectors.github import transport
+
+    return transport.summarize_requests()
 
 
 def access(config: Config, context: CollectContext) -> Iterator[Access | Notice]:

@@ -155,6 +155,8 @@ def _check_job_settings(
         result = read_part(pool, ConfiguredRepository(content[0]), partial(job_settings.read, content[0], wanted))
         return [item for item in result.content[1] or () if isinstance(item, Gap) and not item.unconfigured]
 
+    # These settings give no gaps, but `auditor doctor --report` describes their responses.
+    list_gaps(WantedSettings(private_forks=True, policies=True, subject=True, gates=tuple(filter(None, environments))))
     gaps = list_gaps(WantedSettings(secrets=environments, variables=environments, apps=True, runners=True))
     needed_roles = {_find_missing_role(gap, {}) for gap in gaps} - {""}
     for role in needed_roles:
