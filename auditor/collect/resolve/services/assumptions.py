@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
 
+from auditor.collect.resolve.hosting import ENVIRONMENTS
 from auditor.collect.resolve.services import clusters, gitops, other_systems, packages, service_paths
 from auditor.collect.resolve.services.audit import ask
 from auditor.collect.resolve.services.credentials import key_holders, machines
@@ -156,6 +157,12 @@ def list_unmodeled(
         yield _assume("not-modeled", f"No person alone uses a path that is not modeled: {ways}.", known=ways)
     if _may_run_private_forks(repository):
         yield _FORKS
+    plan = repository.branches.hosted.plan if repository.branches.hosted else UNSET
+    gates = (gate for job in jobs if job.gates for gate in job.gates)
+    if plan and plan.name == "unknown" and any(ENVIRONMENTS in gate for gate in gates):
+        text = "The plan is GitHub Enterprise. Other plans ignore the required reviewers of private repositories."
+        answer = "Run the audit as an owner with the scope `admin:org`, or with Plan: read (of the organization)."
+        yield replace(_assume("plan", text, "permission", answer), at=plan.at)
     inputs += [each for fact in deployed for each in fact.inputs or ()]
     remote = [each for each in inputs if each.type == "manifests" and each.origin == "pinned" and each.repository]
     if names := sorted({each.name for each in remote}):
