@@ -84,6 +84,7 @@ LATER_FIELDS = frozenset(
         ("branch", "read_only_token"),
         ("hosted_repository", "visibility"),
         ("hosted_repository", "closed_to"),
+        ("hosted_repository", "plan"),
         ("stored_names", "environments"),
     }
 )
@@ -230,6 +231,10 @@ def _collect(
         for identity in set(builder.facts["installed_apps"]) - needed - set(evidence.installed_apps):
             builder.facts["installed_apps"].discard(identity)  # earlier versions kept only `writing_apps`
     _remove_later_times(builder, evidence)
+    for identity, hosted in evidence.hosted_repository.items():  # a failed request for the plan is not recorded
+        again = builder.facts["hosted_repository"].get(identity)
+        if again and not again.plan and hosted.plan and hosted.plan.name == "unknown":
+            builder.replace_facts([(identity, replace(again, plan=hosted.plan))])
     for identity, stored in evidence.actions_setting.items():  # earlier versions stated an assumption instead
         if stored.sends is UNSET and (fact := builder.facts["actions_setting"].get(identity)):
             builder.replace_facts([(identity, replace(fact, sends=UNSET))])
@@ -293,6 +298,11 @@ class _Comparison:
         unrecorded = {(gap.kind, gap.path) for gap in replayed.gaps if gap.reason.startswith(unrecorded_reasons)}
         # the collector yields no gap for deployment records without a recorded response
         unrecorded |= {key for key in recorded_gaps if key[0] == "deployment_record" and unrecorded_reasons}
+        # earlier versions had a gap for the bypasses that GitHub Free cannot have
+        hosted = evidence.hosted_repository.items()
+        unrecorded |= {
+            ("bypass_use", name) for name, each in hosted if each.code_owners_enforced is False and not each.plan
+        }
         self._resolved_gaps = [
             gap for key, gap in recorded_gaps.items() if key not in new_gaps and key not in unrecorded
         ]
