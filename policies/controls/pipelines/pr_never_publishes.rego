@@ -376,7 +376,8 @@ _declared(job, name) if {
 
 # Secrets of an environment often have the same name in all environments.
 failures contains {
-	"subject": id, "message": message, "at": secrets[0].at, "absent": absent, "fix": fix, "needs": "environments",
+	"subject": id, "message": message, "at": secrets[0].at, "absent": absent, "fix": fix,
+	"needs": "environments",
 } if {
 	some id, job in data.lib.pipelines.unreviewed
 	job.secrets != []
