@@ -89,6 +89,8 @@ class Confirmations:
             return "contradicted" if self._of_rules.is_contradicted(identity) else "not judged"
         if report.only or identity in self._unasked or (report.world is not None and report.world.unread):
             return "not judged"
+        if identity.startswith(f"{ORGANIZATION}#permission/") and not (self._failing or self._find_similar(identity)):
+            return "not judged"  # a token with fewer permissions needs it
         if self._find_similar(identity):
             return "matches nothing"
         if any(self._may_hide(each, identity, container) for each in self._unread):

@@ -6,6 +6,8 @@ import msgspec
 import pytest
 from msgspec.structs import replace
 
+from auditor.cli.explain_question import find_question
+from auditor.compare.new_questions import find_new_questions
 from auditor.model.configuration import ConfirmationSpec
 from auditor.reports import text
 from tests import auditing, role_table
@@ -71,6 +73,32 @@ def test_no_token_passes_with_a_weakness_that_it_cannot_read(tmp_path, weakness,
     if people_result(report).status != "fail":
         assert role_table.find_answer(role, "ruleset" if pay.rulesets else "classic") == "question"
         assert (people_result(report).status, len(list_questions_about_number(report))) == ("unknown", 1)
+
+
+@pytest.mark.parametrize("protection", ["classic", "ruleset"])
+def test_the_confirmation_for_one_token_is_no_finding_for_another(tmp_path, protection):
+    world = first_run.build_world("team", protection)
+    evidence = {role: first_run.collect(tmp_path / role, world, role) for role in ROLES}
+    [question] = list_questions_about_number(auditing.judge(evidence["writer"]))
+
+    reports = {role: confirm(evidence[role], question) for role in ROLES}
+
+    assert [role for role in ROLES if list_faults(reports[role])] == []
+    # The writer has read the list of secrets, so the confirmation does not cover it.
+    assert [role for role in ROLES if list_questions_about_number(reports[role])] == ["reader", "action"]
+    world.repositories[REPOSITORY].workflow["can_approve_pull_request_reviews"] = True
+    assert list_faults(confirm(first_run.collect(tmp_path / "later", world, "owner"), question))
+
+
+def test_a_ruleset_within_the_one_question_can_be_explained_and_compared(tmp_path):
+    world = first_run.build_world("team", "ruleset")
+    before = auditing.judge(first_run.collect(tmp_path / "before", world, "writer"))
+    world.repositories[REPOSITORY].rulesets[0].created_at = world.now
+    after = auditing.judge(first_run.collect(tmp_path / "after", world, "writer"))
+
+    assert find_question(before, f"{REPOSITORY}#ruleset/42/bypass") == 1
+    assert find_new_questions(before, before) == []
+    assert [each.question for each in find_new_questions(before, after)] == after.questions[:1]
 
 
 def list_questions_about_number(report):

@@ -233,7 +233,7 @@ class Api:
             return recorded
         message = redact.remove_secrets(str(value.get("message", ""))[:200]) if isinstance(value, dict) else ""
         error = RequestError(
-            describe_status(answer.status, message),
+            describe_status(answer.status, message, needs),
             self.permission_hint(needs, message),
             status=answer.status,
             message=message,

@@ -75,8 +75,10 @@ def permission_hint(needs: str, message: str = "", token: str = "") -> str:
     return f"Grant the token {permission}."
 
 
-def describe_status(status: int, message: str) -> str:
-    """Return the reason for a response with an error."""
+def describe_status(status: int, message: str, needs: str) -> str:
+    """Return the reason for a response with an error. `needs`: the permission of the request."""
+    if status == 403 and needs and lacks_permission(message):
+        return f"The token lacks `{needs}`."
     if status == 404 and message in ("", "Not Found"):
         return "The requested data does not exist on GitHub, or the token cannot read it (status 404)."
     return sentence(f"GitHub returned status {status}" + (f": {message}" if message else ""))

@@ -5,6 +5,8 @@ from __future__ import annotations
 
 from typing import Any, NamedTuple
 
+from msgspec.structs import replace
+
 from auditor.analysis.questions.identities import build_id, join_as_name
 from auditor.collectors.github.credentials import granting
 from auditor.collectors.github.credentials.granting import ADMINISTRATION, COMMAND, MEMBERS
@@ -85,7 +87,10 @@ def build_topic(error: RequestError, repository: str) -> Topic:
         # A confirmation must not cover another type of setting that becomes relevant later.
         known = repository if join_as_name(needs.lower()) == role.question else f"{repository} {needs}"
         answers = (Answer(type="permission", text=role.hint),)
-        return Topic(id=_build_id(role.question), known=known, is_hidden=True, text=role.reason, answers=answers)
+        topic = Topic(id=_build_id(role.question), known=known, is_hidden=True, text=role.reason, answers=answers)
+        if topic.id == FOR_ADMINISTRATOR and needs != ADMINISTRATION:  # readers share the confirmations of other tokens
+            return replace(topic, id=_build_id(needs), known=repository, part_of=topic.id)
+        return topic
     text = f"The token lacks `{needs}`, so some settings on GitHub were not read." * granting.lacks_permission(
         error.message
     )
