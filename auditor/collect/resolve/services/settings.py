@@ -9,6 +9,7 @@ from msgspec import Struct
 
 from auditor.analysis.people.permissions import Unread
 from auditor.analysis.vocabulary.secrets import gives_no_access
+from auditor.collect.resolve.hosting import COMMAND
 from auditor.collect.resolve.services.audit import Audit, ask, doubt
 from auditor.collect.resolve.services.branches import Branches
 from auditor.model.facts.hosting import DeployKey
@@ -152,16 +153,23 @@ class Settings:
         _, unread, is_recorded = self.list_runner_groups()
         text = "Production jobs share no self-hosted runner with other jobs. The lists of runners were not read."
         permissions = "`Administration: read`, and `Self-hosted runners: read` for the organization"
-        return [self.assume_unread("runners", text, permissions, unread)] if unread or not is_recorded else []
+        return [self.assume_unread("runners", text, permissions)] if unread or not is_recorded else []
 
-    def assume_unread(self, name: str, text: str, permission: str, unread: Unread) -> Assumption:
-        """Return the assumption for a list that the token cannot read, or that the recorded responses lack. If it was
-        requested, its gaps state what helps. That of the organization comes first, because an owner can read all."""
-        gaps = [gap for gap in reversed(unread) if not (gap.unconfigured or self._branches.unhosted)]
-        hints = dict.fromkeys([gap.hint for gap in gaps] or [f"Run the audit with a token that has {permission}."])
-        answers = tuple(Answer(type="permission", text=hint) for hint in hints if hint)
-        owner = self._branches.repository.partition("/")[0]
-        return Assumption(topic=Topic(id=f"{owner}#{name}/unread", is_hidden=True, answers=answers), text=text)
+    def assume_unread(self, name: Literal["secrets", "apps", "runners"], text: str, permission: str) -> Assumption:
+        """Return the assumption for a list that the token cannot read, or that the recorded responses lack."""
+        repository = self._branches.repository
+        owner = repository.partition("/")[0]
+        is_personal = getattr(self._audit.facts["hosted_repository"].get(repository), "personal", False)
+        answers = [
+            f"Ask an administrator of the repository to run `{COMMAND}`.",
+            f"Use a GitHub App that has {permission}.",
+        ]
+        if is_personal and name != "secrets":
+            answers = answers[:1] if name == "runners" else []  # GitHub does not list the Apps of a personal account
+        elif name != "secrets":
+            answers[0] = f"Ask an owner of {owner} to run `gh auth refresh -s admin:org`, then `{COMMAND}`."
+        ways = tuple(Answer(type="permission", text=answer) for answer in answers)
+        return Assumption(topic=Topic(id=f"{owner}#{name}/unread", is_hidden=True, answers=ways), text=text)
 
     def find_setting(self, name: str) -> tuple[ActionsSetting | None, Unread]:
         """Return an `actions_setting`, or None and the reason. There is none if it is not recorded."""

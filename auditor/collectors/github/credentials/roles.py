@@ -87,7 +87,7 @@ def build_topic(error: RequestError, repository: str) -> Topic:
         answers = (Answer(type="permission", text=role.hint),)
         return Topic(id=_build_id(role.question), known=known, is_hidden=True, text=role.reason, answers=answers)
     text = f"The token lacks `{needs}`, so some settings on GitHub were not read." * granting.lacks_permission(
-        error.message
+        error.message or error.reason
     )
     fields: dict[str, Any] = {}
     if granting.needs_own_app(needs, error.message):

@@ -49,9 +49,7 @@ def assume_apps(repository: Repository) -> Iterator[Assumption]:
     apps, owner = repository.settings.list_apps(), repository.branches.repository.partition("/")[0]
     if apps.unread or not apps.is_recorded:
         text = f"No App of {owner} approves, merges or pushes for a person. The list of its Apps was not read."
-        yield repository.settings.assume_unread(
-            "apps", text, "`Administration: read` for the organization", apps.unread
-        )
+        yield repository.settings.assume_unread("apps", text, "`Administration: read` for the organization")
     elif writing := [app for app in apps.installed if app.writes & _WRITES and not list_app_actions(app.slug)]:
         names = shorten_list(sorted(f"`{app.slug}`" for app in writing))
         text = f"The Apps with write access ({names}) act for a person only in the audited workflows."

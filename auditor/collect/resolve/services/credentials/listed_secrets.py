@@ -17,7 +17,7 @@ from auditor.collect.resolve.services.production_jobs import SIGNING_PREFIX, Sel
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import ServicePaths
-from auditor.collect.resolve.services.settings import ANY_NAME, ListedSecret
+from auditor.collect.resolve.services.settings import ListedSecret
 from auditor.collect.resolve.services.triggers import ON_PUSH
 from auditor.model.facts import pipelines
 from auditor.model.question import Answer, Assumption, Topic
@@ -52,8 +52,8 @@ def add_listed_secrets(
         paths.assumptions.append(_assume(others, own))
     if not is_complete:
         text = "No secret that other branches can read gives access to production. The names of secrets were not read."
-        permissions, unread = "`Secrets: read` and `Environments: read`", own.settings.find_secret(ANY_NAME, "").unread
-        paths.assumptions.append(own.settings.assume_unread("secrets", text, permissions, unread))
+        permissions = "`Secrets: read` and `Environments: read`"
+        paths.assumptions.append(own.settings.assume_unread("secrets", text, permissions))
 
 
 def _is_exposed(secret: ListedSecret, own: Repository) -> bool:
