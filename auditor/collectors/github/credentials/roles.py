@@ -92,7 +92,7 @@ def build_topic(error: RequestError, repository: str) -> Topic:
             return replace(topic, id=_build_id(needs), known=repository, part_of=topic.id)
         return topic
     text = f"The token lacks `{needs}`, so some settings on GitHub were not read." * granting.lacks_permission(
-        error.message
+        error.message or error.reason
     )
     fields: dict[str, Any] = {}
     if granting.needs_own_app(needs, error.message):
