@@ -90,7 +90,7 @@ def test_other_hidden_settings_need_their_own_confirmation(team, role):
     code, output = team.run(role)
     assert (code, "✓ A change" in output) == (3, False), output
 
-    printed = re.search(r"(?ms)^ *- question: .*?expires: \S+$", team.run(role, "explain", "Q1")[1])[0]
+    printed = re.search(r"(?ms)^ *- question: .*expires: \S+$", team.run(role, "explain", "Q1")[1])[0]
     assert "#permission/" in printed
     team.configure(re.sub(r"(?m)^", "  ", fill_in(dedent(printed))))
 

@@ -85,7 +85,7 @@ def list_answers(repository: GithubRepository, level: str, needs: str) -> tuple[
     if level == "Organization":
         who, needs = f"an owner of {repository.name.partition('/')[0]}", f"{needs} (of the organization)"
         command = f"`gh auth refresh -s admin:org`, then {COMMAND}"
-    texts = [f"Ask {who} to run {command}, which prints the confirmation to paste."]
+    texts = [f"Ask {who} to run {command}. It prints findings, or a confirmation to paste."]
     texts += [f"Use a GitHub App with the permission {needs}."] * (who != ENTERPRISE_OWNER)
     return tuple(Answer(type="permission", text=repository.api.mark_access_hint(text)) for text in texts)
 
