@@ -168,10 +168,12 @@ def _sources(runtime: Runtime) -> Iterator[tuple[str, str]]:
         for sign, text in _access(task, configuration, library, runtime):
             yield "·" if sign == "✕" and configuration.detects_servers else sign, text  # an audit can run without it
         yield from (("·", step) for step in task.collector.credential_steps(task.options, runtime.responses))
-    yield from _unevaluated_controls(configuration, library, run)
+    yield from _unevaluated_controls(configuration, library, run, runtime)
 
 
-def _unevaluated_controls(configuration: Configuration, library: Library, run: list[Task]) -> Iterator[tuple[str, str]]:
+def _unevaluated_controls(
+    configuration: Configuration, library: Library, run: list[Task], runtime: Runtime
+) -> Iterator[tuple[str, str]]:
     """Yield the controls that cannot be evaluated, by the source or token that they require."""
     needs_token = configuration.detects_servers and all(task.name != "github" for task in run)
     token_steps = list(_credentials_without_configuration(configuration.root, runtime)) if needs_token else []
