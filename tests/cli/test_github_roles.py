@@ -60,12 +60,14 @@ def test_an_app_is_told_its_only_missing_permission(run, world):
 
 @WITH_RULESET
 def test_a_confirmation_covers_no_further_hidden_settings(run, world):
-    permissions, name = world.tokens[TOKENS["app"]].permissions, "permission/administration-read"
+    def propose(role):
+        return list_questions(run, role)["permission/administration-read"]["answers"][-1]["example"]
+
+    permissions = world.tokens[TOKENS["app"]].permissions
     del permissions["administration"]
-    before = list_questions(run, "app")[name]["fingerprint"]
+    assert "secrets-read" not in propose("app") + propose("writer")
     del permissions["secrets"]
-    assert list_questions(run, "app")[name]["fingerprint"] != before
-    assert list_questions(run, "writer")[name]["fingerprint"] != list_questions(run, "reader")[name]["fingerprint"]
+    assert all("#permission/secrets-read" in propose(role) for role in ("app", "reader"))
 
 
 @pytest.mark.parametrize("command", ["audit -v", "doctor", "access", "changes"])

@@ -145,7 +145,8 @@ def test_questions_follow_their_results(step):
 
 def test_a_missing_permission_is_named_unless_the_server_states_another_cause():
     def text(reason):
-        return ask(build_gap("team", "my-org/pay", RequestError(reason, permission="Members: read")))[0].text
+        error = RequestError(reason, message=reason, permission="Members: read")
+        return ask(build_gap("team", "my-org/pay", error))[0].text
 
     assert "lacks `Members: read`" in text("Resource not accessible by integration.")
     assert text("SAML is enforced.") == "SAML is enforced."
