@@ -137,9 +137,26 @@ class Api:
         key = f"{path}?{urlencode(parameters)}"
         return self._share(key, lambda: list(self.pages(path, needs=needs, max_pages=0, **parameters)))
 
-    def get_shared(self, path: str) -> ResponseDocument:
-        """Return a response that several repositories use. It is requested only once. Raises RequestError."""
-        return self._share(path, lambda: [self.get(path)])[0]
+    def get_organization(self, owner: str) -> ResponseDocument:
+        """Return an organization, which is requested only once. GitHub omits its plan for most credentials, so the
+        others are tried as after a refusal. Raises RequestError."""
+        path, responses = f"/orgs/{owner}", list[ResponseDocument]()
+        hidden = RequestError("GitHub did not return the plan.", status=403)
+
+        def request(api: Api) -> None:
+            responses[:] = [api._record_response(api.client.get(path), "", "")]
+            if "plan" not in responses[0].value:
+                raise hidden
+
+        def read() -> list[ResponseDocument]:
+            try:
+                self._send(path, request)
+            except RequestError as error:
+                if error is not hidden:
+                    raise
+            return responses
+
+        return self._share(path, read)[0]
 
     def _share(self, key: str, request: Callable[[], list[ResponseDocument]]) -> list[ResponseDocument]:
         lists = self._organization.lists

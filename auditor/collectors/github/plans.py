@@ -34,7 +34,7 @@ def _read(repository: GithubRepository) -> GithubPlan | None:
     if repository.is_personal:
         return unknown
     try:
-        response = api.get_shared(f"/orgs/{owner}")
+        response = api.get_organization(owner)
     except RequestError as error:
         if error.is_stopped:
             raise

@@ -95,7 +95,7 @@ def _read_second_factors(members: Members) -> facts.SecondFactors:
         hint = "Transfer the repository to an organization, or check with each collaborator and add a confirmation."
         raise RequestError("GitHub shows second factors only for the accounts of an organization.", hint)
     api, key = members.repository.api, "two_factor_requirement_enabled"
-    organization = api.get_shared(f"/orgs/{members.owner}")
+    organization = api.get_organization(members.owner)
     if api.host.endswith(".ghe.com"):
         raise RequestError(_MANAGED, source=organization.source)
     if organization.value.get(key) is True:
