@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from auditor.analysis.people.controls import NO_BYPASS, TAGS
 from auditor.analysis.questions.doubts import Doubt, combine
 from auditor.model.control import PEOPLE_CONTROL, SEVERITIES
 from auditor.model.evidence import Evidence
@@ -12,6 +11,8 @@ from auditor.model.facts.hosting import Branch
 from auditor.model.facts.refs import RefRules
 from auditor.model.question import Question, Topic
 from auditor.model.report import Report
+
+_BYPASS_CONTROLS = ("branches.no_bypass", "branches.tags_restricted")
 
 
 class RuleQuestions:
@@ -24,7 +25,7 @@ class RuleQuestions:
         self._services = report.services.keys()
         failed = [each for each in report.results if each.status == "fail"] if self._questions else []
         self._with_path = {each.subject for each in failed if each.control == PEOPLE_CONTROL}
-        self._with_bypass = {each.container for each in failed if each.control in {NO_BYPASS, TAGS}}
+        self._with_bypass = {each.container for each in failed if each.control in _BYPASS_CONTROLS}
         serious = SEVERITIES[SEVERITIES.index("high") :]
         self._failing = {each.subject for each in failed if report.controls[each.control].severity in serious}
 
