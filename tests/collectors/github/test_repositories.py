@@ -125,7 +125,7 @@ def test_the_commits_of_tags_are_kept_for_other_sources(github, api):
     assert tags[f"{asking.host}/my-org/pay"] == {
         name: [commit, *made.commits[commit].parents[:1]] for name, commit in made.tags.items()
     }
-    assert "404" in tags[f"{asking.host}/my-org/gone"].reason
+    assert "does not exist" in tags[f"{asking.host}/my-org/gone"].reason
 
 
 def test_an_annotated_tag_names_a_commit():
