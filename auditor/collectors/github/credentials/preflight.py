@@ -110,7 +110,7 @@ def check_access(config: Config, context: CollectContext) -> Iterator[Access | N
 def _is_personal(api: Api, owner: str) -> bool:
     """Return whether an owner is known to be a user. The links to GitHub's forms use the stored response."""
     try:
-        return check_format(lambda: api.get(f"/users/{owner}").value["type"] == "User")
+        return bool(check_format(lambda: api.get(f"/users/{owner}").value["type"] == "User"))
     except RequestError:
         return False
 
