@@ -209,7 +209,8 @@ class Pool:
         readers = list(self._readers)
         with attempts.observing(None):
             for _ in range(self.max_attempts):
-                available = self.wait_for(readers)
+                # a stopped attempt is repeated after the wait
+                available = self.available(readers) if attempt and attempt.is_stopped else self.wait_for(readers)
                 api = (available or [one for one in readers if self.is_accepted(one)] or readers)[0]
                 try:
                     with self.tolerating_rejection(api):
