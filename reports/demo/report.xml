@@ -1185,9 +1185,9 @@ my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlie
     <testcase classname="duties.no_gate_bypass" name="my-org/mail#deployments/803 (operation)"/>
     <testcase classname="duties.no_gate_bypass" name="my-org/orders#deployments/803 (operation)"/>
     <testcase classname="duties.no_gate_bypass" name="my-org/orders#deployments/804 (operation)"/>
-    <testcase classname="duties.two_people_at_least" name="my-org/orders (design)"><system-out>Questions: my-org#apps, my-org/orders#forks, my-org/orders#not-modeled, my-org/orders#secrets, my-org/orders#trust-policy/changes.</system-out></testcase>
-    <testcase classname="duties.two_people_at_least" name="my-org/pay (design)"><system-out>Questions: my-org#apps, organization#gocdnext/server, my-org/pay#forks, my-org/pay#not-modeled.</system-out></testcase>
-    <testcase classname="duties.two_people_at_least" name="my-org/site (design)"><system-out>Assumed: Vercel deploys only `main`, no other branch gets its credentials, and no one deploys there directly. Questions: my-org#apps, my-org/site#forks, my-org/site#not-modeled, my-org/site#other-system.</system-out></testcase>
+    <testcase classname="duties.two_people_at_least" name="my-org/orders (design)"><system-out>Questions: my-org#apps, my-org/orders#not-modeled, my-org/orders#secrets, my-org/orders#trust-policy/changes.</system-out></testcase>
+    <testcase classname="duties.two_people_at_least" name="my-org/pay (design)"><system-out>Questions: my-org#apps, organization#gocdnext/server, my-org/pay#not-modeled.</system-out></testcase>
+    <testcase classname="duties.two_people_at_least" name="my-org/site (design)"><system-out>Assumed: Vercel deploys only `main`, no other branch gets its credentials, and no one deploys there directly. Questions: my-org#apps, my-org/site#not-modeled, my-org/site#other-system.</system-out></testcase>
     <testcase classname="duties.dismissal_restricted" name="my-org/mail@main (implementation)"/>
     <testcase classname="duties.dismissal_restricted" name="my-org/orders@main (implementation)"/>
     <testcase classname="duties.dismissal_restricted" name="my-org/pay@main (implementation)"/>
