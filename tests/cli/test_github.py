@@ -68,7 +68,7 @@ def test_second_run_uses_cached_responses(collect, github, tmp_path):
     assert {(request.status, request.cost) for request in github.log[requests:] if request.method == "GET"} == {
         (304, 0)
     }
-    assert sum(request.cost for request in github.log[requests:]) == 2 * 3 + 1  # the rules of protected branches
+    assert sum(request.cost for request in github.log[requests:]) == 2 * 4 + 1  # classic rules and bypass counts
     requests = len(github.log)
     replayed = collect("my-org/*", token="", options=("--replay", tmp_path / "answers"))
     assert first.out == second.out == replayed.out
