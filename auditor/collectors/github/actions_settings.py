@@ -96,9 +96,11 @@ def _read_subject(repository: GithubRepository) -> ActionsSetting:
     if not claims:
         owner, needs = repository.name.partition("/")[0], "Administration: read (of the organization)"
         claims = repository.api.get(f"/orgs/{owner}{path}", needs=needs).value["include_claim_keys"]
+    if not claims:
+        raise TypeError("a template without claims")  # GitHub does not document its subjects
     template = SubjectTemplate(
         repository=repository.name,
-        claims=_check_texts(claims) or list(DEFAULT_CLAIMS),
+        claims=_check_texts(claims),
         prefix=str(response.value.get("sub_claim_prefix") or ""),
     )
     return ActionsSetting(at=response.at("use_default"), origin="live", value="listed", subject=template)

@@ -111,3 +111,17 @@ def test_declared_services_come_first(tmp_path, monkeypatch):
     assert "app-0005" in unread
     assert "app-0006" not in unread
     assert any("app-0006" in identity for identity in evidence.stored_names)
+
+
+@pytest.mark.parametrize(
+    ("login", "environment", "is_requested"),
+    [("cleo", "production", False), ("ada", "production", True), ("cleo", "staging", True)],
+)
+def test_a_summary_neither_proves_nor_excludes_a_bypass(tmp_path, login, environment, is_requested):
+    """`ada` is an administrator, whose bypass GraphQL may list as an approval."""
+    world = bench_quota.create(1, 1, 1)
+    (made,) = world.repositories.values()
+    made.runs[5001].reviews[:] = [(login, "approved", environment)]
+    with GitHub(world, checked=False) as github:
+        bench_quota.collect(github, tmp_path)
+        assert any(request.path.endswith("/approvals") for request in github.log) == is_requested

@@ -156,7 +156,7 @@ def add_run(draft: Draft, repository: GithubRepository, runs: Runs, gate: Gate) 
             draft.values["run"] = repository.page(f"/actions/runs/{first.run}")
             run = runs.run(first.run)
             draft.values["started_by"] = _starters(draft.group, run)
-            _add_reviews(draft, repository, run, runs.reviews(first.run, has_gate=bool(gate.environment.reviews)), gate)
+            _add_reviews(draft, repository, run, runs.reviews(first.run, gate.environment), gate)
         else:
             draft.values |= {"run": "", "started_by": [first.creator], "approvals": []}
             if gate.environment.reviews:

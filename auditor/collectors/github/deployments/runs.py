@@ -7,10 +7,12 @@ from dataclasses import dataclass, replace
 from typing import Any, Literal
 
 from auditor.collectors.github import moment
+from auditor.collectors.github.accounts.collaborators import ADMIN
 from auditor.collectors.github.deployments import summaries
 from auditor.collectors.github.deployments.records import DELETED_ACCOUNT, RETENTION_DAYS, DeploymentRecord, get_period
 from auditor.collectors.github.repository import GithubRepository
 from auditor.model.evidence import Period
+from auditor.model.facts.hosting import Environment
 from auditor.model.place import At
 from auditor.readers.http.errors import RequestError
 
@@ -143,10 +145,11 @@ class Runs:
             raise run
         return run
 
-    def reviews(self, number: int, *, has_gate: bool = True) -> list[Review]:
-        """Return the reviews of a run. They have no time, attempt or job. Raises RequestError."""
+    def reviews(self, number: int, gate: Environment) -> list[Review]:
+        """Return the reviews of a run that deployed to `gate`. They have no time, attempt or job. Raises RequestError."""
         approvals = self._find_approvals(number)
-        if approvals is not None and (approvals or not has_gate):  # only the REST API proves a bypass
+        is_approved = any(review.environment.lower() == gate.name.lower() for review in approvals or ())
+        if approvals is not None and (is_approved or not gate.reviews):  # only the REST API proves a bypass
             return approvals
         if number not in self._reviews:
             try:
@@ -159,16 +162,18 @@ class Runs:
         return reviews
 
     def _find_approvals(self, number: int) -> list[Review] | None:
-        """Return the reviews in the summary of a finished run with one attempt, if all are approvals of collaborators.
-        GraphQL does not tell Apps from people here."""
+        """Return the reviews in the summary of a finished run with one attempt, if all are approvals of collaborators
+        who are not administrators. GraphQL does not tell Apps from people here, and has no state for a bypass."""
         summary, run = self._summaries.get(number), self._runs.get(number)
         if summary is None or summary.approvals is None or not isinstance(run, WorkflowRun):
             return None
         if run.is_rerun or run.finished != summary.updated:
             return None
         try:
-            people = {user["login"] for user in self._repository.collaborators.users if user.get("type") == "User"}
-        except RequestError:
+            collaborators = self._repository.collaborators
+            people = {user["login"] for user in collaborators.users if user.get("type") == "User"}
+            people -= set(collaborators.with_permission(ADMIN).values())
+        except (RequestError, ValueError):
             people = set()
         reviews = [Review(login, False, environment, "approved", at) for login, environment, at in summary.approvals]
         return reviews if people.issuperset(review.by for review in reviews) else None

@@ -137,7 +137,7 @@ class _Reader:
 
     def _remember(self, gate: Gate, group: Group) -> None:
         try:
-            reviews = self._runs.reviews(group.first.run)
+            reviews = self._runs.reviews(group.first.run, gate.environment)
         except RequestError:
             return
         name = gate.environment.name.lower()

@@ -169,3 +169,14 @@ def test_only_an_unread_setting_for_forks_is_assumed(tmp_path, setting):
 
     assert interval(evidence) == (2, 2)
     assert any(each.topic.id == f"{PAY}#forks" for each in evidence.service[PAY].assumptions) == (not setting)
+
+
+def test_a_template_without_claims_is_not_the_default(tmp_path):
+    path = "actions/oidc/customization/sub"
+    template = {f"{GET}/{path}": {"use_default": False}, f"GET /orgs/my-org/{path}": {"include_claim_keys": []}}
+    files = workflow(WITH_ROLE, environment="production") | trust("ref:refs/heads/*")
+
+    evidence = collect(tmp_path, files, protected() | template)
+
+    assert f"{PAY}#actions/subject" not in evidence.actions_setting
+    assert interval(evidence) == (1, 2)
