@@ -15,6 +15,7 @@ from msgspec.structs import asdict, replace
 
 from auditor.analysis.questions import with_results
 from auditor.analysis.questions.doubts import MAX_DAYS
+from auditor.analysis.questions.identities import MISSING_PERMISSION
 from auditor.analysis.questions.parts import find_wholes, group_parts, join_parts
 from auditor.analysis.questions.safe_answers import describe_check, format_confirmation
 from auditor.analysis.questions.unknown_results import find_topics
@@ -89,7 +90,7 @@ class Confirmations:
             return "contradicted" if self._of_rules.is_contradicted(identity) else "not judged"
         if report.only or identity in self._unasked or (report.world is not None and report.world.unread):
             return "not judged"
-        if identity.startswith(f"{ORGANIZATION}#permission/") and not (self._failing or self._find_similar(identity)):
+        if identity.startswith(MISSING_PERMISSION) and not (self._failing or self._find_similar(identity)):
             return "not judged"  # a token with fewer permissions needs it
         if self._find_similar(identity):
             return "matches nothing"

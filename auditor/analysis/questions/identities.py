@@ -13,6 +13,8 @@ NO_DEPLOYMENT = f"{ORGANIZATION}#coverage/deployments"
 """ID of the assumption that no job deploys to production."""
 SHORTER_PERIOD = f"{ORGANIZATION}#coverage/period/"
 """Beginning of the ID of the assumption about a control that covers only a part of the audit period."""
+MISSING_PERMISSION = f"{ORGANIZATION}#permission/"
+"""Beginning of the ID of a question about a permission or role that the token lacks."""
 _VARIANT = compile_lazily(r" \([^()]*\)(?=$|[/#@|])")
 _LINE = compile_lazily(
     r"(?<=\bline )\d+|(?<=\bcolumn )\d+|(?<=\bstep )\d+|(?<=[a-z]):\d+(?::\d+)?(?=$|[ ,;)]|\.(?!\w))"

@@ -6,6 +6,7 @@ from collections.abc import Collection, Mapping
 
 from msgspec import Struct
 
+from auditor.analysis.questions.commands import AUDIT
 from auditor.analysis.questions.identities import build_source_id
 from auditor.model.gap import Gap
 from auditor.model.question import Answer, Topic
@@ -15,8 +16,6 @@ ENVIRONMENTS = "#environments/"
 """Part of the ID of an environment between its repository and its name."""
 PULL_REQUEST = "#pull-request"
 """End of the ID of the gate that is the review of a pull request, after the ID of its job."""
-COMMAND = "GITHUB_TOKEN=$(gh auth token) auditor audit"
-"""Reads the settings of the current repository as well, if there is no `auditor.yaml`."""
 
 
 class Hosting(Struct, frozen=True):
@@ -59,14 +58,14 @@ class Hosting(Struct, frozen=True):
         """Return the command or setting that reads the settings of a repository."""
         host, _, path = self.remotes.get(repository, f"github.com/{repository}").partition("/")
         if not path:
-            return f"Run `{COMMAND}` in a clone of the repository from GitHub."
+            return f"Run `{AUDIT}` in a clone of the repository from GitHub."
         if self.hosted and repository not in self.remotes:  # GitHub is a source, but only for other repositories
             step = "Add" if self.declared else "Run `auditor init`, and add"
             return f"{step} `{path}` to `sources.github.repositories` in auditor.yaml."
         if host == "github.com" and not self.declared:
             current = next((name for name in self.hosted if name.lower() != path.lower()), "")
             renamed = f"git remote set-url origin https://github.com/{current} && " if current else ""
-            return f"Run `{renamed}{COMMAND}`."
+            return f"Run `{renamed}{AUDIT}`."
         server = "" if host == "github.com" else f", api_url: https://{host}/api/v3"
         file = "auditor.yaml" if self.declared else "a new auditor.yaml (`auditor init`)"
         return f"Add `github: {{repositories: [{path}]{server}}}` to `sources` in {file}, and set GITHUB_TOKEN."

@@ -12,12 +12,13 @@ from typing import Any
 from msgspec import Struct
 from msgspec.structs import replace
 
+from auditor.analysis.questions.commands import AUDIT
 from auditor.analysis.scope.declared import on_production
 from auditor.analysis.scope.services import get_process
 from auditor.analysis.steps.effects.unknown_effects import may_deploy
 from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.collect.resolve.gaps import GapIndex, build_gap
-from auditor.collect.resolve.hosting import COMMAND, PULL_REQUEST
+from auditor.collect.resolve.hosting import PULL_REQUEST
 from auditor.evidence.compressed import with_entries
 from auditor.model.facts.actions import Commit, Merge, Touch
 from auditor.model.facts.hosting import Reviews
@@ -180,7 +181,7 @@ def _find_unread(
     hint = (
         f"Add `github: {{repositories: [{name}]}}` to `sources` in {file}, and set GITHUB_TOKEN."
         if declared or touch.commits[0].repository
-        else f"Run `{COMMAND}`."
+        else f"Run `{AUDIT}`."
     )
     return build_gap("", job, touch.at, reason, hint, unconfigured=True)
 

@@ -6,9 +6,10 @@ import json
 from collections.abc import Collection, Iterator
 from urllib.parse import urlencode
 
+from auditor.analysis.questions.commands import AUDIT
 from auditor.collectors.github import Config
 from auditor.collectors.github.credentials.auth import APP, KEY, TOKENS
-from auditor.collectors.github.credentials.granting import APPS_ONLY, COMMAND, MEMBERS, OF_ORGANIZATION, STATUSES
+from auditor.collectors.github.credentials.granting import APPS_ONLY, MEMBERS, OF_ORGANIZATION, STATUSES
 from auditor.collectors.github.repositories import find_error, group_by_owner
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.flow_style import flow_style
@@ -79,7 +80,7 @@ def describe_credentials(config: Config, responses: ResponseStore) -> Iterator[s
         )
     names = ", ".join(permission.replace(": read", "") for permission in listed)
     yield f"GitHub: if a form shows no permissions, select read access to: {names}."
-    yield f"GitHub: read access does not show who can bypass a ruleset. To confirm this, an owner runs {COMMAND}."
+    yield f"GitHub: read access does not show who can bypass a ruleset. To confirm this, an owner runs `{AUDIT}`."
 
 
 def _is_personal(owner: str, responses: ResponseStore) -> bool | None:

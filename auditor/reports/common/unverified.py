@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from auditor.analysis.questions.commands import AUDIT
 from auditor.analysis.scope.services import get_process
 from auditor.model.comparison import Comparison
 from auditor.model.report import Report, Result, lacks_gate_settings
@@ -70,7 +71,7 @@ def next_step(report: Report) -> str:
         return next(filter(None, hints), "Set GITHUB_TOKEN. If auditor.yaml has `sources`, add `github` there.")
     if view.configuration_path(report):
         return next(filter(None, hints), "Add `github` to `sources` in auditor.yaml.")
-    return next(filter(None, hints), "Run `GITHUB_TOKEN=$(gh auth token) auditor audit`.")
+    return next(filter(None, hints), f"Run `{AUDIT}`.")
 
 
 def describe_findings(report: Report, comparison: Comparison) -> str:

@@ -1,7 +1,11 @@
 """What tokens without the role admin prove about branch rules."""
 
+import re
+
+import msgspec
 import pytest
 
+from auditor.runs.anonymize import anonymize
 from tests import auditing
 from tests.policy.confirming import list_open, people_result
 from tests.servers.github import compliant, first_run, resolvers, views
@@ -58,6 +62,15 @@ def test_the_own_bypass_proves_a_path(audit):
     world, pay = build("ruleset")
     pay.rulesets[0].bypass_actors = [{"actor_id": 300, "actor_type": "Team", "bypass_mode": "pull_request"}]
     assert [people_result(audit(world, role)).status for role in ("writer", "reader")] == ["fail", "unknown"]
+
+
+def test_the_own_bypass_is_anonymized(tmp_path):
+    world, pay = build("ruleset")
+    pay.rulesets[0].bypass_actors = [{"actor_id": 300, "actor_type": "Team", "bypass_mode": "always"}]
+    evidence = first_run.collect(tmp_path, world, "writer")
+    [bypass] = evidence.bypass.values()
+    public = msgspec.json.encode(anonymize(evidence), enc_hook=lambda x: str(x) if isinstance(x, str) else dict(x))
+    assert not re.findall(rf"\b(?:{bypass.name}|{bypass.actor})\b.{{0,80}}", public.decode())
 
 
 def test_a_protected_branch_without_visible_rules_is_not_open(audit, monkeypatch):

@@ -18,7 +18,6 @@ OF_ORGANIZATION = "(of the organization)"
 MEMBERS = "Members: read (of the organization)"
 ENTERPRISE_OWNER = "an owner of the enterprise"
 """A role that a request needs if no permission is sufficient."""
-COMMAND = "`GITHUB_TOKEN=$(gh auth token) auditor audit`"
 HINT_GITHUB_APP = "Use a GitHub App, or a classic token with the scope `repo`."
 _WORKFLOW_PERMISSIONS = (
     "Actions",

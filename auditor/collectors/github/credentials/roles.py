@@ -7,11 +7,11 @@ from typing import Any, NamedTuple
 
 from msgspec.structs import replace
 
-from auditor.analysis.questions.identities import build_id, join_as_name
+from auditor.analysis.questions.commands import AS_OWNER, ASK_ADMINISTRATOR, AUDIT
+from auditor.analysis.questions.identities import MISSING_PERMISSION, join_as_name
 from auditor.collectors.github.credentials import granting
-from auditor.collectors.github.credentials.granting import ADMINISTRATION, COMMAND, MEMBERS
+from auditor.collectors.github.credentials.granting import ADMINISTRATION, MEMBERS
 from auditor.model.question import Answer, Topic
-from auditor.model.record import ORGANIZATION
 from auditor.readers.http.errors import RequestError
 
 
@@ -24,23 +24,23 @@ class Role(NamedTuple):
     hint: str
 
 
-FOR_ADMINISTRATOR = build_id(ORGANIZATION, "permission/administration-read")
+FOR_ADMINISTRATOR = f"{MISSING_PERMISSION}administration-read"
 """ID of the question that an audit by an administrator of the repository answers."""
 ROLES = {
     "administrator": Role(
         "administration-read",
         "GitHub hides some settings, because the token's account is not an administrator of the repository.",
-        f"Ask an administrator of the repository to run {COMMAND}.",
+        ASK_ADMINISTRATOR,
     ),
     "owner": Role(
         "owner",
         "GitHub shows some settings only to an owner of the organization, with the scope `admin:org`.",
-        f"Ask an owner of the organization to run `gh auth refresh -s admin:org`, then {COMMAND}.",
+        f"Ask an owner of the organization to run {AS_OWNER}.",
     ),
     "member": Role(
         join_as_name(MEMBERS.lower()),
         "GitHub shows teams and members only to a member of the organization, with the scope `read:org`.",
-        f"Ask a member of the organization to run {COMMAND}.",
+        f"Ask a member of the organization to run `{AUDIT}`.",
     ),
 }
 _NAMES = {"admin": "admin", "maintain": "maintain", "push": "write", "triage": "triage", "pull": "read"}
@@ -48,7 +48,7 @@ _FOR_WRITERS = ("Secrets", "Variables", "Environments")
 """Permissions that also need "collaborator access" (GitHub Docs, REST, "Actions")."""
 USE_APP = (
     f"Use a GitHub App with the permissions that `auditor doctor` lists, or ask an administrator of the repository to "
-    f"run {COMMAND}. The built-in token of a workflow is not sufficient."
+    f"run `{AUDIT}`. The built-in token of a workflow is not sufficient."
 )
 
 
@@ -102,4 +102,4 @@ def build_topic(error: RequestError, repository: str) -> Topic:
 
 
 def _build_id(name: str) -> str:
-    return build_id(ORGANIZATION, f"permission/{join_as_name(name.lower())}")
+    return MISSING_PERMISSION + join_as_name(name.lower())

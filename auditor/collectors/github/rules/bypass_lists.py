@@ -9,7 +9,8 @@ from typing import Any
 
 from msgspec import UNSET
 
-from auditor.collectors.github.credentials.granting import COMMAND, ENTERPRISE_OWNER
+from auditor.analysis.questions.commands import AS_OWNER, AUDIT
+from auditor.collectors.github.credentials.granting import ENTERPRISE_OWNER
 from auditor.collectors.github.credentials.roles import FOR_ADMINISTRATOR
 from auditor.collectors.github.repository import GithubRepository
 from auditor.collectors.github.rules.rule_types import ALL_REQUIREMENTS, BypassActor, BypassDoubt, BypassList
@@ -81,17 +82,19 @@ def read(repository: GithubRepository, number: int, detail: ResponseDocument | R
 def list_answers(repository: GithubRepository, level: str, needs: str) -> tuple[Answer, ...]:
     """Return the answers to the question about a hidden rule. `level`: its `source_type`; `needs`: the permission that
     shows it. No permission shows the lists of an enterprise."""
-    who, command = f"an administrator of {repository.name}" if level == "Repository" else ENTERPRISE_OWNER, COMMAND
+    who = f"an administrator of {repository.name}" if level == "Repository" else ENTERPRISE_OWNER
+    command = f"`{AUDIT}`"
     if level == "Organization":
         who, needs = f"an owner of {repository.name.partition('/')[0]}", f"{needs} (of the organization)"
-        command = f"`gh auth refresh -s admin:org`, then {COMMAND}"
+        command = AS_OWNER
     texts = [f"Ask {who} to run {command}. It prints findings, or a confirmation to paste."]
     texts += [f"Use a GitHub App with the permission {needs}."] * (who != ENTERPRISE_OWNER)
     return tuple(Answer(type="permission", text=repository.api.mark_access_hint(text)) for text in texts)
 
 
 def _describe_version(detail: ResponseDocument, count: int) -> str:
-    """Return what ends a confirmation if it changes. GitHub can write the time in the time zone of the account."""
+    """Return what ends a confirmation if it changes. GitHub can write the time in the time zone of the account, and
+    does not document that each change of the list updates it."""
     time = str(detail.value.get("updated_at") or "")
     if time and not time.endswith("Z"):
         in_utc = datetime.fromisoformat(time).astimezone(UTC).replace(tzinfo=None)

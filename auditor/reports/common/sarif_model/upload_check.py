@@ -21,11 +21,11 @@ from collections.abc import Collection
 
 from msgspec import UNSET
 
-from auditor.analysis.questions.identities import build_id
+from auditor.analysis.questions.identities import MISSING_PERMISSION
 from auditor.errors import NothingToUpload
 from auditor.model.facts.account_lists import accounts_id
 from auditor.model.gap import Gap, contains_kind
-from auditor.model.record import ORGANIZATION, prefixes
+from auditor.model.record import prefixes
 from auditor.model.report import Report, Result
 from auditor.reports.common.shared import NO_REASON, WHOLE_CONTROL, worst_first
 from auditor.reports.common.words import one_line, sentences
@@ -33,8 +33,6 @@ from auditor.words import plural
 
 MOST_NAMES = 20
 """Maximum number of controls that a hint lists."""
-_PERMISSIONS = build_id(ORGANIZATION, "permission/")
-"""Start of the IDs of questions about missing permissions."""
 
 
 def check(report: Report) -> None:
@@ -67,7 +65,7 @@ def _refusals(report: Report, result: Result) -> list[Gap]:
 
 def _is_refused(report: Report, gap: Gap) -> bool:
     """Return whether the token lacks access. A response that reports a rate limit is never the source of a gap."""
-    if gap.topic is not UNSET and gap.topic.id.startswith(_PERMISSIONS):  # GraphQL refuses with status 200
+    if gap.topic is not UNSET and gap.topic.id.startswith(MISSING_PERMISSION):  # GraphQL refuses with status 200
         return True
     source = report.sources.get(gap.source)
     return source is not None and source.collector == "github" and source.status in {"403", "404"}
