@@ -21,7 +21,14 @@ class RuleQuestions:
     def __init__(self, evidence: Evidence, report: Report) -> None:
         facts: list[Branch | RefRules] = [*evidence.branch.values(), *evidence.ref_rules.values()]
         self._questions = {each.id: each for fact in facts for each in fact.questions or ()}
-        self._is_complete = not report.only and PEOPLE_CONTROL in report.controls
+        # a classic rule can prevent a bypass of a ruleset, but its changes do not end that confirmation
+        self._beside_classic = {
+            each.id
+            for fact in facts
+            for each in fact.questions or ()
+            if any("#branch/" in other.id for other in fact.questions or ()) and "#ruleset/" in each.id
+        }
+        self._is_complete = not report.only and report.controls.keys() >= {PEOPLE_CONTROL, _BYPASS_CONTROLS[0]}
         self._services = report.services.keys()
         failed = [each for each in report.results if each.status == "fail"] if self._questions else []
         self._with_path = {each.subject for each in failed if each.control == PEOPLE_CONTROL}
@@ -46,6 +53,8 @@ class RuleQuestions:
                 yield combine([Doubt(Topic(id=identity, known=question.known, is_hidden=True), question.answer)])
 
     def _has_no_findings(self, identity: str, unsettled: set[str]) -> bool:
+        if identity in self._beside_classic:
+            return False
         repository, _, name = identity.partition("#")
         branch = f"{repository}@{name.removeprefix('branch/').removesuffix('/protection')}"
         # a repository that is no service can be the input of any service

@@ -1,6 +1,7 @@
 """An owner's run prints the confirmations with which read-only tokens reach ✓."""
 
 import re
+from dataclasses import replace
 from textwrap import dedent
 
 import pytest
@@ -10,6 +11,7 @@ from tests.compare.check.clones import commit, edit
 from tests.policy.confirming import fill_in
 from tests.servers.github import first_run, rulesets
 from tests.servers.github.server import GitHub
+from tests.servers.github.world import Protection
 
 CONTROLS = "duties.two_people_at_least, audit.waivers_sound, branches.no_bypass, branches.last_push_approved"
 ADMINISTRATORS = {"actor_id": 5, "actor_type": "RepositoryRole", "bypass_mode": "always"}
@@ -38,7 +40,12 @@ class Team:
         code, output = self.run("owner")
         printed = re.search(r"(?ms)^ *confirmations:$.*expires: \S+$", output)
         assert (code, bool(printed)) == (0, True), output
-        self.configure(dedent(printed[0]).replace("TODO", "ada", 1).replace("TODO", "bo"))
+        self.configure(dedent(printed[0]).replace("requested_by: TODO", "requested_by: ada").replace("TODO", "bo"))
+
+    def confirm_other_settings(self, role):
+        printed = re.search(r"(?ms)^ *- question: .*expires: \S+$", self.run(role, "explain", "Q1")[1])[0]
+        assert "#permission/" in printed
+        self.configure(re.sub(r"(?m)^", "  ", fill_in(dedent(printed))))
 
     def assert_passes(self, role):
         code, output = self.run(role)
@@ -90,9 +97,7 @@ def test_other_hidden_settings_need_their_own_confirmation(team, role):
     code, output = team.run(role)
     assert (code, "✓ A change" in output) == (3, False), output
 
-    printed = re.search(r"(?ms)^ *- question: .*expires: \S+$", team.run(role, "explain", "Q1")[1])[0]
-    assert "#permission/" in printed
-    team.configure(re.sub(r"(?m)^", "  ", fill_in(dedent(printed))))
+    team.confirm_other_settings(role)
 
     team.assert_passes(role)
     assert team.run(role, "check", "--base", "HEAD")[0] == 0
@@ -100,3 +105,30 @@ def test_other_hidden_settings_need_their_own_confirmation(team, role):
     for rule in team.pay.protections:
         rule.approvals = 0
         assert "lapsed" in team.run(role)[1]
+
+
+@pytest.mark.parametrize("weak", ["ruleset", "classic"])
+def test_the_confirmation_of_a_weak_rule_lapses_with_the_ruleset_that_made_it_safe(team, weak):
+    (strict,) = team.pay.rulesets
+    if weak == "classic":
+        team.pay.protections = [Protection("main", approvals=1)]
+    else:
+        team.pay.rulesets.append(replace(strict, id=43, name="weak", bypass_actors=[ADMINISTRATORS]))
+    team.paste_from_owner()
+    team.confirm_other_settings("writer")
+    team.assert_passes("writer")
+
+    team.pay.rulesets.remove(strict)
+
+    output = team.run("writer")[1]
+    assert ("✓ A change" in output, "lapsed" in output) == (False, True), output
+
+
+def test_a_bypass_that_only_a_classic_rule_prevents_gets_no_confirmation(team):
+    team.pay.rulesets[0].bypass_actors = [ADMINISTRATORS]
+    team.pay.protections = [Protection("main", approvals=1, dismiss_stale=True, last_push=True, enforce_admins=True)]
+    team.paste_from_owner()
+
+    team.pay.protections[0].enforce_admins = False
+
+    assert "✓ A change" not in team.run("app")[1]

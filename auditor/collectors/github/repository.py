@@ -133,6 +133,12 @@ class GithubRepository:
         path = f"/branches/{encode_path(name)}"
         return self.once(path, lambda: self.get(path, needs="Contents: read"))
 
+    def read_rules(self, branch: str) -> list[ResponseDocument]:
+        """Return the pages with the rules that rulesets set for a branch. Raises RequestError."""
+        path = f"/rules/branches/{encode_path(branch)}"
+        pages = self.pages(path, needs="Metadata: read", page=f"/rules?ref=refs/heads/{branch}")
+        return self.once(path, lambda: list(pages))
+
     def once(self, key: str, request: Callable[[], T]) -> T:
         """Return the result of a request that several steps need. Raises RequestError."""
         if key not in self._results:

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import json
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from datetime import UTC, datetime
+from hashlib import sha256
 from typing import Any
 
 from msgspec import UNSET
@@ -59,7 +61,7 @@ def read(repository: GithubRepository, number: int, detail: ResponseDocument | R
         state = f"has {plural(len(actors), 'actor')}" if actors else "is empty"
         question = RuleQuestion(
             id=identity,
-            known=_describe_version(detail, len(actors)),
+            known=_describe_version(repository, detail, len(actors)),
             answer=f"The bypass list {state}." if repository.is_administrator else "",
             is_safe=not actors,
         )
@@ -72,7 +74,11 @@ def read(repository: GithubRepository, number: int, detail: ResponseDocument | R
         + " The list is not empty." * bool(count),
         answers[0].text,
         topic=Topic(
-            id=identity, known=_describe_version(detail, count), is_hidden=True, answers=answers, part_of=whole
+            id=identity,
+            known=_describe_version(repository, detail, count),
+            is_hidden=True,
+            answers=answers,
+            part_of=whole,
         ),
     )
     return BypassList(name, _find_own_bypass(repository, detail), doubt, RuleQuestion(id=identity))
@@ -90,13 +96,31 @@ def list_answers(repository: GithubRepository, level: str, needs: str) -> tuple[
     return tuple(Answer(type="permission", text=repository.api.mark_access_hint(text)) for text in texts)
 
 
-def _describe_version(detail: ResponseDocument, count: int) -> str:
+def describe_other_rules(repository: GithubRepository, branches: Iterable[str], own: int | None = None) -> str:
+    """Return a digest of what the rulesets other than `own` require for these branches, "" if there are none. A weak
+    rule can be safe only because of them, so its confirmation must end if they change."""
+    rules: list[str] = []
+    for branch in branches:
+        with suppress(RequestError):  # the branch has this gap, and the digest differs without its rules
+            rules += [
+                json.dumps([branch, rule["ruleset_id"], rule.get("type"), rule.get("parameters")], sort_keys=True)
+                for page in repository.read_rules(branch)
+                for rule in page.value
+                if rule["ruleset_id"] != own
+            ]
+    return f" {sha256(''.join(sorted(rules)).encode()).hexdigest()[:16]}" if rules else ""
+
+
+def _describe_version(repository: GithubRepository, detail: ResponseDocument, count: int) -> str:
     """Return what ends a confirmation if it changes. GitHub can write the time in the time zone of the account."""
     time = str(detail.value.get("updated_at") or "")
     if time and not time.endswith("Z"):
         in_utc = datetime.fromisoformat(time).astimezone(UTC).replace(tzinfo=None)
         time = in_utc.isoformat(timespec="milliseconds" if "." in time else "seconds") + "Z"
-    return f"{time} {count}" if count else time
+    if not count:
+        return time
+    branches = () if detail.value.get("target") == "tag" else repository.production_branches
+    return f"{time} {count}{describe_other_rules(repository, branches, detail.value.get('id'))}"
 
 
 def _count_actors(repository: GithubRepository, number: int) -> int:

@@ -16,7 +16,7 @@ from auditor.collectors.github.credentials.granting import is_missing_in_plan
 from auditor.collectors.github.credentials.roles import FOR_ADMINISTRATOR
 from auditor.collectors.github.repository import GithubRepository, build_gap, build_gaps
 from auditor.collectors.github.rules import rulesets
-from auditor.collectors.github.rules.bypass_lists import list_answers
+from auditor.collectors.github.rules.bypass_lists import describe_other_rules, list_answers
 from auditor.collectors.github.rules.classic_summary import Summary
 from auditor.collectors.github.rules.rule_types import (
     ALL_REQUIREMENTS,
@@ -70,7 +70,7 @@ class HiddenRule(RequestError):
             source=summary.branch.source,
         )
         self.summary, self.rule = summary, _build_visible_rule(summary, f"{repository.name}@{branch}")
-        self.question = _build_question(self.rule, summary.level)
+        self.question = _build_question(repository, self.rule, summary.level)
         self.topic = Topic(
             id=self.question.id, known=self.question.known, is_hidden=True, answers=answers, part_of=FOR_ADMINISTRATOR
         )
@@ -110,13 +110,14 @@ def _build_visible_rule(summary: Summary, branch: str) -> BranchRule:
     )
 
 
-def _build_question(rule: BranchRule, level: str, answer: str = "") -> RuleQuestion:
+def _build_question(repository: GithubRepository, rule: BranchRule, level: str, answer: str = "") -> RuleQuestion:
     """Return the question about a rule. It contains only the settings that every reader can see."""
-    repository, _, branch = rule.branch.partition("@")
+    branch = rule.branch.partition("@")[2]
     reviews = [(each.approvals, each.code_owners) for each in rule.reviews if each.approvals]
     checks = (len(rule.checks), level) if rule.checks else ()
     known = repr([reviews, checks, rule.linear_history, rule.blocks_force_push, rule.blocks_deletion])
-    return RuleQuestion(id=f"{repository}#branch/{branch}/protection", known=known, answer=answer)
+    known += describe_other_rules(repository, [branch])
+    return RuleQuestion(id=f"{repository.name}#branch/{branch}/protection", known=known, answer=answer)
 
 
 def answer_question(repository: GithubRepository, branch: str, response: ResponseDocument) -> RuleQuestion:
@@ -125,8 +126,9 @@ def answer_question(repository: GithubRepository, branch: str, response: Respons
     applies_to_all = is_enabled(response.value, "enforce_admins")
     approvals = plural(sum(each.approvals for each in rule.reviews), "approval")
     answer = f"The rule requires {approvals}, {'also' if applies_to_all else 'but not'} of administrators."
+    answer += " Runs that cannot read it can miss changes."
     return _build_question(
-        rule, "everyone" if applies_to_all else "non_admins", answer * bool(repository.is_administrator)
+        repository, rule, "everyone" if applies_to_all else "non_admins", answer * bool(repository.is_administrator)
     )
 
 

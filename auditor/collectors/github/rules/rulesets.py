@@ -6,7 +6,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from auditor.collectors.github.api import encode_path
 from auditor.collectors.github.credentials.granting import is_missing_in_plan
 from auditor.collectors.github.repository import GithubRepository, build_gaps
 from auditor.collectors.github.rules import bypass_lists
@@ -35,9 +34,7 @@ _WRITERS = {1, 3, 4}
 def group_rules(repository: GithubRepository, branch: str) -> dict[int, list[tuple[ResponseDocument, int]]]:
     """Return for each ruleset of a branch the response and index of its rules. Raises RequestError."""
     rules: dict[int, list[tuple[ResponseDocument, int]]] = {}
-    path = f"/rules/branches/{encode_path(branch)}"
-    pages = repository.pages(path, needs="Metadata: read", page=f"/rules?ref=refs/heads/{branch}")
-    for page in repository.once(path, lambda: list(pages)):
+    for page in repository.read_rules(branch):
         repository.rule_locations.setdefault(branch, page.at())
         for number, rule in enumerate(page.value):
             rules.setdefault(int(rule["ruleset_id"]), []).append((page, number))
