@@ -28,9 +28,10 @@ class RuleQuestions:
             for each in fact.questions or ()
             if any("#branch/" in other.id for other in fact.questions or ()) and "#ruleset/" in each.id
         }
-        self._is_complete = not report.only and report.controls.keys() >= {PEOPLE_CONTROL, _BYPASS_CONTROLS[0]}
+        evaluated = {each.control for each in report.results} if self._questions else set()
+        self._is_complete = not report.only and evaluated >= {PEOPLE_CONTROL, _BYPASS_CONTROLS[0]}
         self._services = report.services.keys()
-        failed = [each for each in report.results if each.status == "fail"] if self._questions else []
+        failed = [each for each in report.results if each.status in {"fail", "waived"}] if self._questions else []
         self._with_path = {each.subject for each in failed if each.control == PEOPLE_CONTROL}
         self._with_bypass = {each.container for each in failed if each.control in _BYPASS_CONTROLS}
         serious = SEVERITIES[SEVERITIES.index("high") :]

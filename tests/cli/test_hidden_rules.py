@@ -23,6 +23,8 @@ class Team:
     def __init__(self, root, world, monkeypatch, capfd):
         self.root, self._monkeypatch, self._capfd = root, monkeypatch, capfd
         self.pay = world.repositories[first_run.REPOSITORY]
+        self.organization = world.organizations[first_run.OWNER]
+        self.owner_token = world.tokens[first_run.TOKENS["owner"]]
         self.configure(f"controls: {{select: [{CONTROLS}]}}")
 
     def run(self, role, *arguments):
@@ -132,3 +134,38 @@ def test_a_bypass_that_only_a_classic_rule_prevents_gets_no_confirmation(team):
     team.pay.protections[0].enforce_admins = False
 
     assert "✓ A change" not in team.run("app")[1]
+
+
+def test_a_waived_bypass_is_not_confirmed_as_safe(team):
+    team.pay.rulesets[0].bypass_actors = [ADMINISTRATORS]
+    terms = "reason: Needed during the migration., requested_by: ada, approved_by: bo, expires: 2026-12-01"
+    subjects = {"duties.two_people_at_least": "my-org/pay", "branches.no_bypass": "my-org/pay@main"}
+    entries = (f"{{control: {control}, subject: {subject}, {terms}}}" for control, subject in subjects.items())
+    team.configure(f"waivers: [{', '.join(entries)}]")
+
+    output = team.run("owner")[1]
+
+    assert ("2 waived" in output, "For read-only tokens" in output) == (True, False), output
+
+
+def test_a_bypass_is_not_confirmed_without_its_control(team):
+    team.pay.rulesets.append(replace(team.pay.rulesets[0], id=43, name="weak", bypass_actors=[ADMINISTRATORS]))
+    edit(team.root / "auditor.yaml", "branches.no_bypass, ", "")
+
+    assert re.findall(r"#ruleset/(\d+)/", team.run("owner")[1]) == ["42"]
+
+
+def test_the_confirmation_for_a_ruleset_of_the_organization_gives_no_pass_after_a_change(team, monkeypatch):
+    team.organization.rulesets, team.pay.rulesets = team.pay.rulesets, []
+    assert "Ask an owner of my-org" in " ".join(team.run("app")[1].split())
+    team.owner_token.scopes += ("admin:org",)
+    team.paste_from_owner()
+    team.assert_passes("app")
+
+    for change in (
+        (team.organization.rulesets[0], "bypass_actors", [ADMINISTRATORS]),
+        (team.organization, "plan", "free"),
+    ):
+        with monkeypatch.context() as patch:
+            patch.setattr(*change)
+            assert "✓ A change" not in team.run("app")[1]
