@@ -66,7 +66,8 @@ def test_the_confirmation_of_a_bypass_list_lasts_until_the_ruleset_changes(team)
     team.assert_passes("app")
     team.assert_passes("owner")
     edit(team.root / "main.go", "main", "pay")
-    assert team.run("app", "check", "--base", "HEAD")[0] == 0
+    code, output = team.run("app", "check", "--base", "HEAD")
+    assert (code, "still 2 people (confirmed)" in output) == (0, True), output
 
     rulesets.edit(team.pay.rulesets[0], "ada", "2026-11-24T09:00:00Z", name="renamed")
     code, output = team.run("app")

@@ -121,6 +121,14 @@ def _describe_number(service: Service) -> str:
     return services.describe_interval(service.least, service.most) if service.most or service.least > 1 else "unknown"
 
 
+def _describe_current(report: Report, name: str) -> str:
+    """Return the number of a service. With confirmations, it is the number that they give, as in an audit."""
+    service = report.services[name]
+    if any(one.confirmed_by for one in report.results if one.control == PEOPLE_CONTROL and one.subject == name):
+        return f"{services.describe_people(max(service.most, services.minimum(report)))} (confirmed)"
+    return _describe_number(service)
+
+
 def _describe_guess(report: Report, name: str) -> str:
     """Return ", if `deploy.yml/ship` deploys production" for a number that depends on assumed jobs."""
     results = (one for one in report.results if one.control == PEOPLE_CONTROL and one.subject == name)
@@ -155,9 +163,7 @@ def numbers(report: Report, comparison: Comparison) -> str:
         parts.append(f"`{one_line(change.service)}`: {text}{_describe_guess(report, change.service)}")
     parts += [f"{plural(len(changed) - len(parts), 'other service')} changed too"] * (len(changed) > len(parts))
     if not parts and len(report.services) == 1:
-        parts = [
-            f"still {_describe_number(one)}{_describe_guess(report, name)}" for name, one in report.services.items()
-        ]
+        parts = [f"still {_describe_current(report, name)}{_describe_guess(report, name)}" for name in report.services]
     parts = parts or [f"unchanged in all {len(report.services):,} services"] * bool(report.services)
     if not parts:
         return ""
