@@ -87,7 +87,7 @@ def check_access(config: Config, context: CollectContext) -> Iterator[Access | N
         yield Access(
             server="GitHub",
             owner=owner,
-            tried=", ".join(entry.name for entry in samples),
+            tried=", ".join(entry.name for entry in samples) if own_roles else "",  # empty if no repository responded
             count=len(repositories),
             spent=pool.request_count - previous_requests,
             left=None if (left := pool.left()) is None else int(left.requests),
@@ -162,7 +162,7 @@ def _check_job_settings(
     for role in needed_roles:
         hidden.setdefault(role, set()).add("service.exact")
     missing = _find_permissions(gap.hint for gap in gaps)
-    if missing or not needed_roles:
+    if missing or not gaps:
         state = f"Missing: {', '.join(missing)}." if missing else f"None is missing for {content[0]}."
         yield Notice("note", f"{_FOR_WORKFLOWS.format('' if is_personal else _FOR_ORGANIZATIONS)} {state}")
     if gaps := list_gaps(WantedSettings(accounts=True, organization=True)):
