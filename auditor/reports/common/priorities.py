@@ -62,13 +62,39 @@ class Priority(Struct):
     """All findings that the fix resolves, including `result`."""
     plan_limit: Limit = UNSET
     """Set if the GitHub plan does not offer the first step of `fix`, or may not offer one of its steps."""
+    id: str = ""
+    """Identifier that does not depend on wording, line numbers or ranking, such as `P-3fa91c07`."""
+    service: str = ""
+    """Repository, cluster or `organization` of `result`."""
+    steps: list[int] = []
+    """Numbers, from 1, of the proven fixes of the service that belong to the problem."""
+    prerequisite: int | None = None
+    """Number of the prerequisite, if the problem is all that the service lacks of it."""
+    parts: list[Priority] = []
+    """The separate edits, if there are several. The first one provides `result`, `finding` and `example`."""
+
+    @property
+    def enforced(self) -> bool:
+        """Return whether the findings can affect the exit code. They are all enforced, or all advised."""
+        return self.result.enforced
+
+    @property
+    def controls(self) -> list[str]:
+        """Return the IDs of the controls, that of `result` first."""
+        return list(dict.fromkeys(result.control for result in (self.result, *self.results)))
+
+    @property
+    def places(self) -> list[At]:
+        """Return the locations, that of `finding` first."""
+        findings = (finding for result in self.results for finding in result.findings)
+        return list(dict.fromkeys(each.at for each in (self.finding, *findings) if each.at.source))
 
 
-def rank(report: Report, results: Iterable[Result] | None = None) -> list[Priority]:
+def rank(report: Report, results: Iterable[Result] | None = None, enforced: bool = True) -> list[Priority]:
     """Return the enforced findings by cause, the most important first. A fix that the GitHub plan does not offer is
     first only if there is no other. `results` replaces those of the report."""
     tiers, names = Tiers(report), _Names(report)
-    failed = [r for r in (report.results if results is None else results) if r.status == "fail" and r.enforced]
+    failed = [r for r in (report.results if results is None else results) if r.status == "fail" and r.enforced == enforced]
     failed.sort(key=lambda result: (tiers.weigh(result), bool(result.assumed_jobs), shared.rank_in_control(result)))
     entries = [_describe(report, tiers, names, group) for group in same_fix.group(report, failed)]
     plans = [
