@@ -1,9 +1,9 @@
 """Workflow commands for GitHub Actions. They create annotations in the run and, if the line is part of the change, in
 the pull request.
 
-There is one annotation for each finding, error and open question, at its first location in a file of the repository
-(see `fallback_locations`). GitHub keeps 10 annotations of each type for a step and 50 for a job. The results are
-therefore in the order of `rank`, and the last notice counts the others. Advice, findings of low severity and the totals are
+There is one annotation for each problem, error and open question, at its first location in a file of the repository
+(see `fallback_locations`). GitHub keeps 10 annotations of each type for a step and 50 for a job. The problems are
+therefore in the order of their numbers, and the last notice counts the others. Advice, findings of low severity and the totals are
 notices. Open questions are warnings. Passed, waived and not applicable results are only counted.
 
 For a comparison, only regressions are shown, at the line that the change edits. The tenth annotation of a type lists
@@ -15,18 +15,32 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterator
 from functools import partial
-from itertools import groupby
+
+from msgspec.structs import replace
 
 from auditor.analysis.questions import with_results
 from auditor.model.comparison import REGRESSIONS, Comparison
 from auditor.model.question import Question
 from auditor.model.report import Report, Result
-from auditor.reports.common import assumptions, no_production, questions, view
+from auditor.reports.common import assumptions, no_production, questions
 from auditor.reports.common.annotations import ORDER, Annotation, annotate
 from auditor.reports.common.fallback_locations import FileLocation, FileLocator
-from auditor.reports.common.priorities import rank
-from auditor.reports.common.shared import LEVELS, headline, severity, short_reasons, summary_line, worst_first
-from auditor.reports.common.words import STATUS_NAMES, escape_line, format_time, one_line, sentences
+from auditor.reports.common.problems import Problem, list_problems
+from auditor.reports.common.shared import (
+    LEVELS,
+    evidence_location,
+    headline,
+    short_reasons,
+    summary_line,
+    worst_first,
+)
+from auditor.reports.common.words import (
+    escape_line,
+    escape_workflow_commands,
+    format_time,
+    one_line,
+    sentences,
+)
 from auditor.words import plural, shorten, shorten_list
 
 suffix = ".txt"
@@ -36,7 +50,8 @@ MOST_OF_TYPE = 10
 MOST = 50
 """Maximum number of annotations that GitHub keeps for a job."""
 LONGEST = 1_000
-"""Maximum number of characters of a message."""
+"""Maximum number of characters of a line of a message."""
+_MOST_PLACES = 5
 
 _COMMANDS = {"error": "error", "warning": "warning", "note": "notice"}
 
@@ -49,9 +64,7 @@ def render(report: Report) -> str:
     regressions = "".join(
         f"{command}\n" for command in _regression_commands(annotate(report, report.comparison), counts)
     )
-    return regressions + (
-        _audit_commands(_without_regressions(report, report.comparison), counts) if report.comparison.whole else ""
-    )
+    return regressions + (_audit_commands(report, counts) if report.comparison.whole else "")
 
 
 def _regression_commands(annotations: list[Annotation], counts: Counter[str]) -> Iterator[str]:
@@ -84,28 +97,39 @@ def _without_regressions(report: Report, comparison: Comparison) -> Report:
 def _audit_commands(report: Report, shown: Counter[str]) -> str:
     """Return the commands for findings and open questions. `shown` is the number of annotations of each type that
     exist already."""
-    commands, left_out = [], 0
+    commands, left_out, problems = [], 0, list_problems(report)
+    if report.comparison is not None:
+        report = _without_regressions(report, report.comparison)
+        remaining = {result.key for result in report.results}
+        problems = [problem for problem in problems if any(result.key in remaining for result in problem.results)]
     shown["warning"] += report.no_production is not None
-    for kind, command in _list_commands(report):
+    for kind, command in _list_commands(report, problems):
         room = MOST_OF_TYPE - (kind == "notice")  # the last line is a notice, too
         if shown[kind] >= room or shown.total() >= MOST - 1:
             left_out += 1
             continue
         shown[kind] += 1
         commands.append(command())
-    hint = f" {plural(left_out, 'more result')} not shown here: see the job summary or the report." if left_out else ""
+    hint = (
+        f" {plural(left_out, 'more annotation')} not shown here: see the job summary or the report." if left_out else ""
+    )
     text = f"{summary_line(report)} Evaluated as of {format_time(report.as_of)}.{hint}"
     text = sentences([text, assumptions.describe_systems(report.services.values())])
     commands.append(_command("notice", "auditor", text, None))
     return "\n".join([*_no_production(report), *commands, ""])
 
 
-def _list_commands(report: Report) -> Iterator[tuple[str, Callable[[], str]]]:
+def _list_commands(report: Report, problems: list[Problem]) -> Iterator[tuple[str, Callable[[], str]]]:
     """Yield the type of each annotation, and a function that returns its command. Only a few of them are called."""
     locator = FileLocator(report)
-    for result in _by_danger(report, list(_drop_duplicates(worst_first(report, {"fail", "error"})))):
-        kind = _kind(report, result)
-        yield kind, partial(_result_command, report, locator, kind, result)
+    for problem in problems:
+        kind = _COMMANDS[LEVELS[problem.severity]] if problem.enforced else "notice"
+        yield kind, partial(_problem_command, report, locator, kind, problem)
+    for result in {
+        (each.control, each.subject, *each.reasons): each for each in worst_first(report, {"error"})
+    }.values():
+        kind = "error" if result.enforced else "notice"
+        yield kind, partial(_error_command, report, locator, kind, result)
     for label, question in questions.number(report):
         if question.state == "open" and (question.results or question.services):
             is_advice = question.results and not any(report.results[index].enforced for index in question.results)
@@ -113,9 +137,30 @@ def _list_commands(report: Report) -> Iterator[tuple[str, Callable[[], str]]]:
             yield kind, partial(_question_command, report, locator, kind, label, question)
 
 
-def _result_command(report: Report, locator: FileLocator, kind: str, result: Result) -> str:
-    location = locator.locate(result)
-    return _command(kind, result.control, _describe(report, result, location), location)
+def _problem_command(report: Report, locator: FileLocator, kind: str, problem: Problem) -> str:
+    """Return the command with a problem, its first finding, its fix, and its other controls and locations."""
+    result, finding = problem.result, problem.finding
+    location = locator.locate(replace(result, findings=[finding, *result.findings]))
+    places = dict.fromkeys(
+        evidence_location(report, at)
+        for at in (location.at if location and not location.real_location else finding.at, *problem.places)
+    )
+    lines = [
+        sentences([f"{'' if problem.enforced else 'Advice: '}Problem {problem.number}: {problem.title}"]),
+        f"{result.subject}: {finding.message}",
+        f"How to fix it: {problem.fix}",
+        f"Controls: {', '.join(problem.controls)}" * (len(problem.controls) > 1),
+        f"Location: {location.real_location}" if location and location.real_location else "",
+        f"Also at: {shorten_list(list(places)[1:], _MOST_PLACES)}" if len(places) > 1 else "",
+        assumptions.describe_result(report, result),
+    ]
+    return _command(kind, result.control, lines, location)
+
+
+def _error_command(report: Report, locator: FileLocator, kind: str, result: Result) -> str:
+    title = f"{'' if result.enforced else 'Advice: '}Error: {headline(report, result)}"
+    text = sentences([title, f"{result.subject}: {' '.join(short_reasons(report, result))}"])
+    return _command(kind, result.control, text, locator.locate(result))
 
 
 def _question_command(report: Report, locator: FileLocator, kind: str, label: str, question: Question) -> str:
@@ -140,44 +185,7 @@ def _no_production(report: Report) -> list[str]:
     return [_command("warning", "auditor", no_production.sentence(report) + existing, None)]
 
 
-def _by_danger(report: Report, results: list[Result]) -> list[Result]:
-    """Return the results in the order of `rank`: the first finding of each cause, their other findings, and the rest."""
-    places = {one.key: (one is not entry.result, entry.number) for entry in rank(report) for one in entry.results}
-    return sorted(results, key=lambda result: (result.key not in places, places.get(result.key, (False, 0))))
-
-
-def _drop_duplicates(results: list[Result]) -> Iterator[Result]:
-    """Yield the results, but only one of two equal ones for manifests and cluster, because GitHub shows few
-    annotations."""
-    for _, of_control in groupby(results, key=lambda result: (result.control, result.status)):
-        duplicates = list(of_control)
-        identities = {result.identity for result in view.merge_duplicates(duplicates)}
-        yield from (result for result in duplicates if result.identity in identities)
-
-
-def _kind(report: Report, result: Result) -> str:
-    """Return the command for a finding or an error."""
-    if not result.enforced:
-        return "notice"
-    return _COMMANDS[LEVELS[severity(report, result)]] if result.status == "fail" else "error"
-
-
-def _describe(report: Report, result: Result, location: FileLocation | None) -> str:
-    """Return the risk, the resource and its first finding. For an error, return the reason instead of the
-    finding."""
-    risk, finding = headline(report, result), result.findings[0].message if result.findings else ""
-    if result.status != "fail":
-        risk, finding = f"{STATUS_NAMES[result.status].capitalize()}: {risk}", " ".join(short_reasons(report, result))
-    advice = "" if result.enforced else "Advice: "
-    message = sentences([f"{advice}{risk}", f"{result.subject}: {finding}" if finding else result.subject])
-    other_findings = len(result.findings) - 1
-    ends = f" And {plural(other_findings, 'more finding')}." if other_findings > 0 else ""
-    ends += f" Location: {one_line(location.real_location)}" if location and location.real_location else ""
-    ends += f" {assumed}" if (assumed := assumptions.describe_result(report, result)) else ""
-    return shorten(one_line(message), LONGEST - len(ends)) + ends
-
-
-def _command(kind: str, title: str, text: str, location: FileLocation | None) -> str:
+def _command(kind: str, title: str, text: str | list[str], location: FileLocation | None) -> str:
     """Return `::error file=F,line=N,col=C,title=T::message`. GitHub shows annotations in changed files only if they
     have a line."""
     properties = []
@@ -185,7 +193,9 @@ def _command(kind: str, title: str, text: str, location: FileLocation | None) ->
         properties += [f"file={escape_property(location.path)}", f"line={max(location.at.line, 1)}"]
         properties += [f"col={location.at.column}"] if location.at.line > 0 and location.at.column > 0 else []
     properties.append(f"title={escape_property(title)}")
-    return f"::{kind} {','.join(properties)}::{escape_data(shorten(one_line(text), LONGEST))}"
+    lines = [text] if isinstance(text, str) else filter(None, text)
+    message = "\n".join(shorten(one_line(line), LONGEST) for line in lines)
+    return f"::{kind} {','.join(properties)}::{escape_data(escape_workflow_commands(message))}"
 
 
 def escape_data(text: str) -> str:

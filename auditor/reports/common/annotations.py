@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import Literal
 
 from msgspec.structs import replace
 
 from auditor.model.comparison import FAILING, Comparison, Difference, Edit, FewerPeople, SettingChange
-from auditor.model.control import PEOPLE_CONTROL
+from auditor.model.control import PEOPLE_CONTROL, Key
 from auditor.model.facts.services import ProductionPath
 from auditor.model.place import At
 from auditor.model.record import Record
@@ -53,9 +53,7 @@ def annotate(report: Report, comparison: Comparison) -> list[Annotation]:
     urgent: set[tuple[str, int]] = set()
     for entry in change_entries.find(report, comparison):
         found = [(_annotate_setting(setting), False) for setting in entry.settings]
-        found += _annotate_differences(
-            report, locator, changes.group_alike(report, entry.differences, results, by_severity=False), fewer
-        )
+        found += _annotate_differences(report, locator, entry, results, fewer)
         annotated = {(annotation.path, annotation.line) for annotation, _ in found}
         for service, opened in entry.paths:
             annotation = _annotate_path(locator, service.paths[opened.path], opened.at)
@@ -73,14 +71,24 @@ def annotate(report: Report, comparison: Comparison) -> list[Annotation]:
 
 
 def _annotate_differences(
-    report: Report, locator: FileLocator, groups: list[changes.Group], fewer: dict[str, FewerPeople]
+    report: Report,
+    locator: FileLocator,
+    cause: change_entries.Entry,
+    results: Mapping[Key, Result],
+    fewer: dict[str, FewerPeople],
 ) -> Iterator[tuple[Annotation, bool]]:
     """Yield the annotation of each group, and whether it is critical. Lower numbers that they state are removed from
-    `fewer`."""
-    for group in groups:
+    `fewer`. A finding that the fix of another one resolves is on the line of that finding, without a second fix."""
+    for group in changes.group_alike(report, cause.differences, results, by_severity=False):
         difference, result = group[0]
         entry = fewer.pop(difference.subject, None) if difference.control == PEOPLE_CONTROL else None
         location = _locate(locator, difference, result)
+        elsewhere = location.real_location if location else ""
+        is_resolved = all(member.key in cause.resolved_by for member, _ in group)
+        if is_resolved:
+            own, first = location, cause.resolved_by[difference.key]
+            location = _locate(locator, first, results.get(first.key))
+            elsewhere = elsewhere or (f"{own.path}:{own.at.line}" if own and own != location else "")
         path, at = (location.path, location.at) if location else ("", At(source=""))
         annotation = Annotation(
             level=_level(report, difference),
@@ -93,8 +101,9 @@ def _annotate_differences(
                 difference,
                 result,
                 [member.subject for member, _ in group],
-                location.real_location if location else "",
+                elsewhere,
                 _describe_fewer(report, entry) if entry is not None else "",
+                has_fix=not is_resolved,
             ),
         )
         control = report.controls.get(difference.control)
@@ -159,6 +168,8 @@ def _describe(
     subjects: list[str],
     real_location: str,
     own_message: str,
+    *,
+    has_fix: bool,
 ) -> str:
     """Return one line each for the risk, the first finding, its resources, its location and the changed fact, followed
     by the fix. `real_location` is the location of the evidence if the annotation is at another one.
@@ -178,7 +189,7 @@ def _describe(
     facts = [] if isinstance(difference.edit, Edit) else difference.facts[:1]  # the edited line is the cause
     lines += [f"Cause: {fact.describe(one_line)}" for fact in facts]
     lines = [shorten(one_line(line), LONGEST) for line in lines]
-    if result is not None and result.status == "fail":
+    if has_fix and result is not None and result.status == "fail":
         lines += _fix_lines(fixes(report, result)[0])
     return escape_workflow_commands("\n".join(lines))
 

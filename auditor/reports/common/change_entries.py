@@ -15,7 +15,8 @@ from auditor.model.facts.services import ProductionPath, Service
 from auditor.model.place import At
 from auditor.model.report import Report, Result
 from auditor.reports.common import causes, change_answer, changes, services, shared
-from auditor.reports.common.priorities import Priority, rank
+from auditor.reports.common.priorities import rank
+from auditor.reports.common.problems import Problem
 from auditor.reports.common.words import one_line, sentences, split_code
 from auditor.words import capitalize, plural, shorten_list
 
@@ -35,6 +36,8 @@ class Entry(Struct):
     """Regressions, the most dangerous first."""
     paths: list[tuple[Service, OpenedPath]] = []
     settings: list[SettingChange] = []
+    resolved_by: dict[Key, Difference] = {}
+    """Finding -> the finding of another control in this entry whose fix resolves it."""
 
 
 class Summary(Struct, frozen=True, kw_only=True):
@@ -92,7 +95,14 @@ def find(report: Report, comparison: Comparison) -> list[Entry]:
         groups += [2] if entry.cause is not None and entry.cause.cause.weakens else []
         return min(groups), *(first[1:] if first[0] < 4 else (len(ranked) + len(SEVERITIES) + first[1], False))
 
-    return sorted(_group(report, comparison, sorted(regressions.values(), key=weigh), results), key=position)
+    problems = {result.key: one.number for one in ranked for result in one.results}
+    entries = _group(report, comparison, sorted(regressions.values(), key=weigh), results, problems)
+    leading = {result.key: edit.result.key for one in ranked for edit in one.parts or [one] for result in edit.results}
+    for entry in entries:
+        own = {difference.key: difference for difference in entry.differences}
+        pairs = ((one, own.get(leading.get(key, key), one)) for key, one in own.items())
+        entry.resolved_by = {one.key: first for one, first in pairs if first.control != one.control}
+    return sorted(entries, key=position)
 
 
 def _weigh_path(path: ProductionPath) -> int:
@@ -112,8 +122,13 @@ def _findings(
 
 
 def _group(
-    report: Report, comparison: Comparison, regressions: list[Difference], results: Mapping[Key, Result]
+    report: Report,
+    comparison: Comparison,
+    regressions: list[Difference],
+    results: Mapping[Key, Result],
+    problems: Mapping[Key, int],
 ) -> list[Entry]:
+    """Group by the known cause or edit, or else by the number in `problems`."""
     explained, _ = causes.split(comparison)
     entries: dict[Hashable, Entry] = {
         number: Entry(one) for number, one in enumerate(explained) if one.cause.weakens or one.cause.fix
@@ -131,7 +146,7 @@ def _group(
         elif difference.change != "newly unknown" and (in_file := in_files.get(difference.key)):
             key, cause = in_file.file, causes.Explained(in_file, [])
         elif difference.change in FAILING:
-            key = difference.control
+            key = "problem", problems.get(difference.key, difference.control)
         else:
             result = results.get(difference.key)
             key = difference.why or (result and tuple(shared.short_reasons(report, result)))
@@ -211,7 +226,7 @@ def _edit(located: Difference | OpenedPath) -> Edit | None:
     return located.edit if isinstance(located.edit, Edit) else None
 
 
-def _summarize_findings(report: Report, ranked: list[Priority], difference: Difference) -> Summary:
+def _summarize_findings(report: Report, ranked: list[Problem], difference: Difference) -> Summary:
     first = ranked[0]
     is_advice = not any(report.controls[one.result.control].enforced for one in ranked)
     return Summary(

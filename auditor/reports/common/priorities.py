@@ -94,7 +94,9 @@ def rank(report: Report, results: Iterable[Result] | None = None, enforced: bool
     """Return the enforced findings by cause, the most important first. A fix that the GitHub plan does not offer is
     first only if there is no other. `results` replaces those of the report."""
     tiers, names = Tiers(report), _Names(report)
-    failed = [r for r in (report.results if results is None else results) if r.status == "fail" and r.enforced == enforced]
+    failed = [
+        r for r in (report.results if results is None else results) if r.status == "fail" and r.enforced == enforced
+    ]
     failed.sort(key=lambda result: (tiers.weigh(result), bool(result.assumed_jobs), shared.rank_in_control(result)))
     entries = [_describe(report, tiers, names, group) for group in same_fix.group(report, failed)]
     plans = [

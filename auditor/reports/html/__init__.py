@@ -28,6 +28,7 @@ from auditor.reports.common import (
     view,
 )
 from auditor.reports.common.answer import answer, totals
+from auditor.reports.common.marks import list_marks
 from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.question_list import Entry
 from auditor.reports.common.questions import ALWAYS_ASSUMED
@@ -115,7 +116,8 @@ def pieces(report: Report) -> Iterator[str]:
         labels=_list_labels(entries),
         linked_controls={page.control.id for page in controls},
         groups=pages.chapters(report, controls),
-        fixes=fixes.first_fixes(report),
+        problems=fixes.arrange(report),
+        prerequisites=list_marks(report),
         matrix=matrix.by_control(report, {page.control.id: page.title for page in controls})
         if len(report.containers) <= matrix.COLUMNS
         else None,
@@ -157,6 +159,7 @@ def _environment(report: Report) -> jinja2.Environment:
         address=lambda at: shared.page_url(report, at),
         subject_of=pages.subject,
         short_place=lambda at: diagram.short_location(report, at),
+        describe_fix=lambda edit: fixes.describe(report, edit),
         diagram=diagram,
         OPEN_FIXES=priorities.FIRST,
         hold=LazyLists(),
@@ -191,6 +194,7 @@ def _environment(report: Report) -> jinja2.Environment:
     )
     environment.filters.update(
         moment=format_time,
+        first_sentence=fixes.first_sentence,
         plural=plural,
         one_line=one_line,
         blocks=split_code,

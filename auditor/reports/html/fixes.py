@@ -1,4 +1,4 @@
-"""The fixes at the top of the HTML report, each with its source lines and the findings that it resolves."""
+"""The problems of the HTML report, each with its fixes, source lines, controls and locations."""
 
 from __future__ import annotations
 
@@ -6,54 +6,89 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
+from auditor.model.control import Key
 from auditor.model.record import group_by
-from auditor.model.report import Report
+from auditor.model.report import Report, Result
 from auditor.readers.text.regex import compile_lazily
-from auditor.reports.common import priorities
+from auditor.reports.common import outline, priorities, shared
+from auditor.reports.common.problems import Problem, list_problems
 from auditor.reports.html import pages
 
 MOST_FIXES = 8
-"""Number of fixes that the page lists. All but the first three are folded."""
+"""Number of problems that the page lists at first. All but the first three are folded."""
+MOST_PLACES = 5
+"""Number of results of a control that a fix links to."""
 MOST_LINES = 8
 """Number of lines of a text to paste above which it is folded."""
 _SENTENCE_START = compile_lazily(r"(?<=\.) (?=[A-Z])")
 
 
 class Fix(NamedTuple):
-    """A cause with what the page shows of it."""
+    """An edit with what the page shows of it."""
 
-    priority: priorities.Priority
-    instruction: str
-    """The first sentence of the fix."""
+    edit: Problem
     source: pages.FindingGroup
     example: str
     is_long: bool
-    controls: list[tuple[str, int, str]]
-    """Each control whose findings are resolved: ID, number of findings, and anchor of the first one."""
+    controls: list[tuple[str, list[tuple[Result, str, str]], int]]
+    """Each control: its ID, its first results with their anchors and locations, and the number of the others."""
 
 
-def first_fixes(report: Report) -> tuple[list[Fix], int]:
-    """Return the most important fixes, and the number of the others. Critical ones take precedence over the rest.
-    The fixes that complete the effect of the first three are always listed."""
-    entries = priorities.rank(report)
+class Problems(NamedTuple):
+    """The problems of a page."""
+
+    shown: list[Problem]
+    more: list[Problem]
+    """Problems that are loaded on demand."""
+    total: int
+    omitted: str
+    """Sentence about the problems that only repeat others."""
+    numbers: dict[Key, int]
+    """Result -> number of its problem, if the page lists it."""
+
+
+def arrange(report: Report) -> Problems:
+    """Return the problems. Critical ones are shown before the rest, and so are those that complete the effect of the
+    first three. Advice is loaded on demand."""
+    problems = list_problems(report)
+    listed = [each.problem for each in outline.outline(report, problems)]
+    entries = [problem for problem in listed if problem.enforced]
     candidates = [*entries[: priorities.FIRST], *priorities.also_critical(entries), *entries]
     numbers = set(list(dict.fromkeys(entry.number for entry in candidates))[:MOST_FIXES])
-    planned = {entry.result.container for entry in entries[: priorities.FIRST] if entry.effect}
-    numbers.update(entry.number for entry in entries if entry.effect and entry.result.container in planned)
-    return [_describe(report, entries[number - 1]) for number in sorted(numbers)], len(entries) - len(numbers)
+    planned = {entry.service for entry in entries[: priorities.FIRST] if entry.effect}
+    numbers.update(entry.number for entry in entries if entry.effect and entry.service in planned)
+    return Problems(
+        shown=[problem for problem in listed if problem.number in numbers],
+        more=[problem for problem in listed if problem.number not in numbers],
+        total=len(problems),
+        omitted=outline.describe_omitted(count) if (count := len(problems) - len(listed)) else "",
+        numbers={result.key: problem.number for problem in listed for result in problem.results},
+    )
 
 
-def _describe(report: Report, priority: priorities.Priority) -> Fix:
-    example = priority.example.strip("\n")
-    by_control = group_by(priority.results, lambda result: result.control)
-    source, line = pages.quote(report, priority.finding), priority.finding.at.line
+def first_sentence(fix: str) -> str:
+    """Return the first instruction of a fix."""
+    return str(_SENTENCE_START.split(fix)[0])
+
+
+def describe(report: Report, edit: Problem) -> Fix:
+    """Return what the page shows of an edit."""
+    example = edit.example.strip("\n")
+    source, line = pages.quote(report, edit.finding), edit.finding.at.line
     # The lines of a recorded response are not what the reader edits.
     lines = [entry for entry in source.lines if abs(entry[0] - line) <= 1 and entry[1].strip() and not source.live]
+
+    def locate(result: Result) -> tuple[Result, str, str]:
+        place = shared.location(report, result.findings[0]) if result.findings else ""
+        return result, pages.anchor(result), "" if place == source.place else place
+
     return Fix(
-        priority=priority,
-        instruction=_SENTENCE_START.split(priority.fix)[0],
+        edit=edit,
         source=replace(source, lines=lines),
         example=example,
         is_long=example.count("\n") >= MOST_LINES,
-        controls=[(name, len(results), pages.anchor(results[0])) for name, results in by_control.items()],
+        controls=[
+            (name, list(map(locate, results[:MOST_PLACES])), len(results[MOST_PLACES:]))
+            for name, results in group_by(edit.results, lambda result: result.control).items()
+        ],
     )

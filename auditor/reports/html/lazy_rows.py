@@ -17,7 +17,13 @@ from auditor.reports.common.services import Row
 from auditor.reports.common.words import one_line
 from auditor.reports.html.pages import ResultRow, subject
 
-MOST_CHARACTERS = {"results": 2_300_000, "names": 1_000_000, "sources": 400_000, "services": 200_000}
+MOST_CHARACTERS = {
+    "results": 2_300_000,
+    "names": 1_000_000,
+    "sources": 400_000,
+    "services": 200_000,
+    "problems": 300_000,
+}
 """Type of list -> maximum number of characters on the page that are not compressed."""
 
 
@@ -45,10 +51,12 @@ class LazyLists:
         )
         return Markup().join(groups), self.compress(text)
 
-    def sources(self, entries: Iterable[Any], row: Callable[[Any], Markup]) -> tuple[Markup, Markup]:
-        """Return the same for sources. Compressed sources are not shown without JavaScript."""
+    def sources(
+        self, entries: Iterable[Any], row: Callable[[Any], Markup], list_type: str = "sources"
+    ) -> tuple[Markup, Markup]:
+        """Return the same for sources or problems. Compressed ones are not shown without JavaScript."""
         text = Markup().join(map(row, entries))
-        return (text, Markup()) if self.fits("sources", text) else (Markup(), self.compress(text))
+        return (text, Markup()) if self.fits(list_type, text) else (Markup(), self.compress(text))
 
     def services(self, rows: Sequence[tuple[Row, str]], entry: Callable[[Row, str], Markup]) -> tuple[Markup, Markup]:
         """Return the same for services. Without JavaScript, compressed services have only their number."""

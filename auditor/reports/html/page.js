@@ -40,9 +40,10 @@
     const holder = document.createElement("template");
     holder.innerHTML = held;
     list.rest = "";
-    const found = all("tbody > tr, ul.items > li", holder.content);
+    const found = all("tbody > tr, ul.items > li, ol.causes > li", holder.content);
     list.items.push(...(found.length ? found : [...holder.content.children]).map((item) => document.importNode(item, true)));
     for (const item of list.items) if (item.matches("tr[data-in]")) narrowing(item);
+    if (list.root.closest("#fixes")) for (const item of list.items) all("pre.paste", item).forEach(addCopyButton);
   }
   function draw(list) {
     if (list.limit > list.start || list.shown) unfold(list);
@@ -285,7 +286,9 @@
       form.elements.section.focus({ preventScroll: true });
     });
   }
-  for (const pre of navigator.clipboard ? all("pre.paste") : []) {
+  all("pre.paste").forEach(addCopyButton);
+  function addCopyButton(pre) {
+    if (!navigator.clipboard || pre.closest(".copier")) return;
     const holder = Object.assign(document.createElement("div"), { className: "copier" });
     const button = Object.assign(document.createElement("button"), { type: "button", textContent: "Copy" });
     button.addEventListener("click", () => navigator.clipboard.writeText(`${pre.textContent}\n`).then(
@@ -298,7 +301,7 @@
     const link = event.target.closest('a[href^="#"]');
     if (link && !event.defaultPrevented && link.hash === location.hash) follow(); // the browser sends no event if the address does not change
   });
-  const printed = lists.filter((list) => list.root.closest(".sheet, #services"));
+  const printed = lists.filter((list) => list.root.closest(".sheet, #services, #fixes"));
   addEventListener("beforeprint", () => { for (const list of printed) { list.limit = Infinity; draw(list); } });
   addEventListener("afterprint", () => { for (const list of printed) { list.limit = list.start; draw(list); } });
   if (location.hash.length > 1) follow();

@@ -12,8 +12,9 @@ from textwrap import indent
 
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
-from auditor.reports.common import changes, repeated, view
+from auditor.reports.common import changes, marks, outline, repeated, view
 from auditor.reports.common.presentations import Presentation
+from auditor.reports.common.problems import Problem, list_problems
 from auditor.reports.common.question_list import TITLES
 from auditor.reports.common.shared import (
     describe_waiver,
@@ -26,15 +27,18 @@ from auditor.reports.common.shared import (
 )
 from auditor.reports.common.words import ASPECT_NAMES, CONFIRMED, KNOWN, STATUS_NAMES, format_count, sentences
 from auditor.reports.markdown import audit_summary, differences, questions, services
-from auditor.reports.markdown.escaping import code, link, table, text
+from auditor.reports.markdown.escaping import code, code_block, link, table, text
 from auditor.reports.markdown.page import (
     LONGEST,
+    MINOR,
     MOST_NAMES,
     SIGNS,
     Section,
+    Shown,
     fit_sections,
     how_to_fix,
     linked_location,
+    prose,
 )
 from auditor.words import more_lines, shorten, shorten_list
 
@@ -49,28 +53,27 @@ def render(report: Report) -> str:
     """Return the page, with at most 65,000 bytes."""
     new = changes.since_previous_run(report)
     if report.comparison is not None and new is None:
-        return differences.page(report, report.comparison, _sections(report) if report.comparison.whole else [])
+        sections = _sections(report, list_problems(report), set()) if report.comparison.whole else []
+        return differences.page(report, report.comparison, sections)
     news = differences.since_previous_run(report, new) if new is not None else []
-    return fit_sections(audit_summary.head(report), [*news, *_sections(report)])
+    problems = list_problems(report)
+    head, shown = audit_summary.head(report, [problem for problem in problems if problem.enforced])
+    return fit_sections(head, [*news, *_sections(report, problems, shown)])
 
 
-def _sections(report: Report) -> list[Section]:
-    """Return the sections that have entries."""
-    asked = questions.sections(report)
+def _sections(report: Report, problems: list[Problem], shown: Shown) -> list[Section]:
+    """Return the sections that have entries, without what the visible part shows."""
+    asked = questions.sections(report, shown)
     sections = [
-        Section(
-            "Failed",
-            _failures(report, enforced=True),
-            count=sum(result.status == "fail" and result.enforced for result in report.results),
-        ),
+        _problem_section(report, "Problems", [problem for problem in problems if problem.enforced], shown),
         Section("Errors", _error_entries(report), count=report.summary.get("error", 0)),
         *(section for section in asked if section.title == TITLES["open"]),
         Section(services.TITLE, services.overview(report), count=len(report.services)),
         Section("Control families", _family_table(report).split("\n"), count=len(view.sections(report))),
         Section("Existing findings", _existing_entries(report), count=report.summary.get(KNOWN, 0)),
         Section("Waived", _waived_entries(report), count=report.summary.get("waived", 0)),
-        Section(
-            "Advice: does not affect the exit code", _failures(report, enforced=False), count=_count_advice(report)
+        _problem_section(
+            report, "Advice: does not affect the exit code", [p for p in problems if not p.enforced], shown
         ),
         Section("Imported findings: do not affect the exit code", _imported_entries(report)),
         Section("Not evaluated", _not_evaluated_entries(report)),
@@ -78,12 +81,6 @@ def _sections(report: Report) -> list[Section]:
         Section("Scope and evidence", [*_scope(report), *_evidence(report)]),
     ]
     return [section for section in sections if section.entries]
-
-
-def _count_advice(report: Report) -> int:
-    """Return the number of failed results that do not affect the exit code. Duplicates count once."""
-    results = sorted((r for r in report.results if r.status == "fail" and not r.enforced), key=lambda r: r.control)
-    return sum(len(view.merge_duplicates(list(same))) for _, same in groupby(results, lambda r: r.control))
 
 
 def _scope(report: Report) -> list[str]:
@@ -98,13 +95,14 @@ def _scope(report: Report) -> list[str]:
 
 def _family_table(report: Report) -> str:
     """Return a table with a row for each control family."""
+    found = marks.list_marks(report)
     return table(
         ["", "Control family", "Status", "Failed", "Unknown", "Waived", "Passed", "Evaluated"],
-        [_family_row(section) for section in view.sections(report)],
+        [_family_row(section, found.get(section.key)) for section in view.sections(report)],
     )
 
 
-def _family_row(section: view.Section) -> list[str]:
+def _family_row(section: view.Section, mark: marks.Mark | None) -> list[str]:
     """Return the row of a control family."""
     status = (
         f"{SIGNS[section.status]} {STATUS_NAMES[section.status]}"
@@ -113,6 +111,8 @@ def _family_row(section: view.Section) -> list[str]:
         if any(section.counts.values()) and not section.without_production
         else "not evaluated"
     )
+    if mark and (mark.is_postponed or mark.state == "minor"):
+        status = "postponed" if mark.is_postponed else f"{MINOR} minor findings"
     share = f"{section.assessed} of {section.controls}" if section.controls else ""
     counts = section.counts
     unknown = counts.get("unknown", 0) + counts.get("error", 0)
@@ -127,29 +127,36 @@ def _family_row(section: view.Section) -> list[str]:
     return [str(section.number or ""), text(section.title), status, *(str(count or "") for count in numbers), share]
 
 
-def _failures(report: Report, *, enforced: bool) -> list[str]:
-    """Return the failed results, grouped by control. The first entry of each control also contains the risk and the
-    general fix."""
-    failed = [result for result in worst_first(report, {"fail"}) if result.enforced == enforced]
-    entries: list[str] = []
-    for name, of_control in group_by(failed, lambda result: result.control).items():
-        merged = view.merge_duplicates(of_control)
-        repeats = repeated.group(report, merged)
-        results = [same[0] for same in repeats]
-        general = report.controls[name].fix
-        own_fixes = {result.identity: [fix for fix in fixes(report, result) if fix != general] for result in results}
-        risk = view.headline(report, merged)
-        head = f"**{severity(report, results[0]).capitalize()}: {text(risk)}** {code(name)}"
-        if any(general in fixes(report, result) for result in results):
-            head += f"  \n{how_to_fix(general)}"
-        shown: set[str] = set()
-        for number, result in enumerate(results):
-            new_fixes = [fix for fix in own_fixes[result.identity] if fix not in shown]
-            shown.update(new_fixes)
-            failure = _failure(report, result, risk) + _others(report, repeats[number])
-            entry = "\n\n".join([failure, *(indent(how_to_fix(fix), "  ") for fix in new_fixes)])
-            entries.append(entry if number else f"{chr(10) if entries else ''}{head}\n\n{entry}")
-    return entries
+def _problem_section(report: Report, title: str, problems: list[Problem], shown: Shown) -> Section:
+    """Return problems with their fixes, controls and findings. Each finding is an entry, which starts with the headings
+    above it."""
+    listed, entries = outline.outline(report, problems), []
+    for problem, edits in listed:
+        above = [
+            f"#### {problem.number}. {prose(problem.title)}",
+            f"{outline.describe_size(problem)} · {code(problem.id)}",
+        ]
+        for edit, controls in edits:
+            if (problem.number, edit.fix) not in shown:
+                above.append(f"**Fix:** {text(shorten(f'{edit.fix} {edit.effect}'.strip(), 2 * LONGEST))}")
+            if edit.example and (problem.number, edit.example) not in shown:
+                above.append(code_block(shorten(edit.example.strip("\n"), 2 * LONGEST)))
+            seen: set[str] = set()
+            for name, groups in controls.items():
+                risk = view.headline(report, [same[0] for same in groups])
+                above.append(
+                    f"{code(name)} ({report.controls[name].severity})" + f": {text(risk)}" * (risk not in problem.title)
+                )
+                for same in groups:
+                    further = [fix for fix in outline.list_further_fixes(report, edit, same[0]) if fix not in seen]
+                    seen.update(further)
+                    blocks = [*above, _failure(report, same[0], risk) + _others(report, same)]
+                    blocks += [indent(how_to_fix(fix), "  ") for fix in further]
+                    entries.append("\n" * bool(above) + "\n\n".join(blocks))
+                    above = []
+    if omitted := len(problems) - len(listed):
+        entries.append(f"\n{outline.describe_omitted(omitted)}")
+    return Section(title, entries, count=len(problems))
 
 
 def _others(report: Report, same: list[Result]) -> str:

@@ -5,18 +5,22 @@ from __future__ import annotations
 from itertools import product
 
 from auditor.model.report import Report
-from auditor.reports.common import assumptions, change_answer, changes, no_production, services, view
+from auditor.reports.common import assumptions, change_answer, changes, marks, no_production, services, view
 from auditor.reports.common.answer import answer, totals
-from auditor.reports.common.priorities import FIRST, Priority, also_critical, rank
+from auditor.reports.common.priorities import FIRST, also_critical
+from auditor.reports.common.problems import Problem
 from auditor.reports.common.stages import stages
 from auditor.reports.common.words import format_time
 from auditor.reports.markdown import questions
 from auditor.reports.markdown.diagram import diagram
 from auditor.reports.markdown.escaping import code_block
 from auditor.reports.markdown.page import (
+    MINOR,
     MOST_LINES,
     SIGNS,
+    Shown,
     fix_lines,
+    is_whole,
     linked_location,
     list_item,
     paragraphs,
@@ -28,12 +32,11 @@ from auditor.words import plural, shorten_list
 
 _MOST_SERVICES = 5
 _MOST_CRITICAL = 3
-_PREREQUISITES = {"1": "signatures", "2": "digests", "3": "migrations", "4": "rollouts", "5": "SBOM"}
 
 
-def head(report: Report) -> str:
-    """Return at most `MOST_LINES` lines."""
-    found, rows, entries = answer(report), services.rows(report), rank(report)
+def head(report: Report, entries: list[Problem]) -> tuple[str, Shown]:
+    """Return at most `MOST_LINES` lines, and the texts that the details need not repeat."""
+    found, rows = answer(report), services.rows(report)
     numbers = " · ".join([*totals(report).parts, f"exit code {report.exit_code}"])
     scope = f"{prose(view.audited_name(report))}, {prose(format_time(report.as_of))}"
     opening = [
@@ -44,16 +47,20 @@ def head(report: Report) -> str:
     worst = rows[0] if rows and rows[0].service.paths else None
     path = worst.service.paths[0] if worst is not None else None
     picture = diagram([(worst.name, change_answer.describe_people(path), worst.service, path)]) if worst else []
-    whole, short = questions.summary(report, rows)
+    (whole, in_whole), (short, in_short) = questions.summary(report, rows)
     limits = _limits(report)
     versions = [with_breaks([*whole, *limits]), with_breaks([" ".join([*short, *limits]).strip()])]
-    for detailed, asked in product(range(FIRST, -1, -1), versions):
+    first: Shown = {(each.number, each.fix) for each in entries[:FIRST] if is_whole(f"{each.fix} {each.effect}")}
+    for detailed, (asked, shown) in product(range(FIRST, -1, -1), zip(versions, (in_whole, in_short), strict=True)):
         middle = [picture, _others(rows), asked, [_prerequisites(report)]]
         items = [line for entry in entries[:FIRST] for line in _item(report, entry, entry.number <= detailed)]
         fixes = [["### Fix first", *items], _completing(entries), _further(entries)] if entries else []
         if len(lines := paragraphs([*opening, *middle, *fixes])) <= MOST_LINES:
-            return "\n".join(lines)
-    return "\n".join(paragraphs([*opening, *middle[-2:], *fixes]))
+            examples: Shown = {
+                (each.number, each.example) for each in entries[:detailed] if fix_lines("", each.example)[1]
+            }
+            return "\n".join(lines), shown | first | examples
+    return "\n".join(paragraphs([*opening, *middle[-2:], *fixes])), in_short | first
 
 
 def _news(report: Report) -> str:
@@ -93,15 +100,12 @@ def _limits(report: Report) -> list[str]:
 
 
 def _prerequisites(report: Report) -> str:
-    names = (
-        f"{SIGNS[view.prerequisite_status(report, number)]} {name}"
-        + " (assumed job)" * assumptions.rests_on_assumed_jobs(report, number)
-        for number, name in _PREREQUISITES.items()
-    )
-    return f"**Prerequisites:** {' · '.join(names)}"
+    found = marks.list_marks(report).values()
+    names = (f"{MINOR if each.state == 'minor' else SIGNS[each.state]} {each.name}{each.note}" for each in found)
+    return f"**{marks.TITLE}:** {marks.POSTPONED if all(each.is_postponed for each in found) else ' · '.join(names)}"
 
 
-def _item(report: Report, entry: Priority, detailed: bool) -> list[str]:
+def _item(report: Report, entry: Problem, detailed: bool) -> list[str]:
     """Return an entry with its location and its fix. Only a detailed one has the text to paste."""
     count = f", {plural(len(entry.results), 'finding')}" if len(entry.results) > 1 else ""
     where = linked_location(report, entry.finding.at, entry.finding.object_id)
@@ -110,7 +114,7 @@ def _item(report: Report, entry: Priority, detailed: bool) -> list[str]:
     return list_item(entry.number, lines, example)
 
 
-def _completing(entries: list[Priority]) -> list[str]:
+def _completing(entries: list[Problem]) -> list[str]:
     """Return the later fixes that the effects of the first ones refer to by number, on one line."""
     planned = {entry.result.container for entry in entries[:FIRST] if entry.effect}
     later = [entry for entry in entries[FIRST:] if entry.effect and entry.result.container in planned]
@@ -118,8 +122,9 @@ def _completing(entries: list[Priority]) -> list[str]:
     return [" ".join(texts)] if texts else []
 
 
-def _further(entries: list[Priority]) -> list[str]:
+def _further(entries: list[Problem]) -> list[str]:
     """Return the other critical entries, or else the number of all others."""
     if critical := also_critical(entries):
-        return [f"**Also critical:** {shorten_list([prose(one.title) for one in critical], _MOST_CRITICAL, '; ')}."]
-    return [f"The details have {plural(len(entries) - FIRST, 'more fix', 'more fixes')}."] * (len(entries) > FIRST)
+        titles = [f"{prose(one.title)} (problem {one.number})" for one in critical]
+        return [f"**Also critical:** {shorten_list(titles, _MOST_CRITICAL, '; ')}."]
+    return [f"The details have {plural(len(entries) - FIRST, 'more problem')}."] * (len(entries) > FIRST)

@@ -32,11 +32,16 @@ SIGNS: dict[Status, str] = {
     "pass": "✅",
     "not_applicable": "➖",
 }
+MINOR = "⚠️"
+"""Sign of a prerequisite whose findings are not severe."""
 _LONGEST_VISIBLE, _LONGEST_QUOTE = 600, 120
 """Maximum number of characters of a text, and of a name or source line, before the folded details."""
 _MOST_EXAMPLE_LINES = 8
 _SPARE = 300
 """Number of bytes reserved in each section for its title and the number of entries that are left out."""
+
+Shown = set[tuple[int | str, str]]
+"""The texts that the visible part has in full, each after the number of its problem or the label of its question."""
 
 
 @dataclass
@@ -117,6 +122,11 @@ def how_to_fix(fix: str) -> str:
 def prose(source: str) -> str:
     """Return an escaped text for the visible part of a page."""
     return text(shorten(source, _LONGEST_VISIBLE))
+
+
+def is_whole(source: str) -> bool:
+    """Return whether `prose` does not shorten a text."""
+    return len(source) <= _LONGEST_VISIBLE
 
 
 def quote(source: str) -> str:

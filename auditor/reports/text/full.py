@@ -1,21 +1,19 @@
-"""The complete text report. Every result is listed, worst first. Failed and unknown results have all their locations,
-reasons and fixes. Results that repeat in many repositories are shown once."""
+"""The complete text report: the problems, the questions, and all other results. Results that repeat in many
+repositories are shown once."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
-import msgspec
 from rich.text import Text
 
 from auditor.model.control import SEVERITIES, Aspect, Key, Status
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
 from auditor.reports.common import assumptions, changes, repeated, shared, view
-from auditor.reports.common.priorities import rank
 from auditor.reports.common.questions import group_by_result
-from auditor.reports.common.words import ASPECT_NAMES, CONFIRMED, KNOWN, one_line, tally
-from auditor.reports.text import differences, finding, fixes, heading, imported, paths, questions, services
+from auditor.reports.common.words import ASPECT_NAMES, CONFIRMED, KNOWN, one_line
+from auditor.reports.text import differences, finding, heading, imported, paths, problems, questions, services
 from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
 from auditor.words import inflect, plural, shorten_list
 
@@ -32,7 +30,8 @@ def lines(report: Report, width: int, explain: str) -> Iterator[Line]:
     yield from (EMPTY, heading.prerequisites(report))
     if (comparison := changes.since_previous_run(report)) is not None:
         yield from (EMPTY, *differences.since_previous_run(report, comparison, verbose=True))
-    yield from fixes.complete(report, rank(report), width)
+    shown_excerpts: finding.ShownExcerpts = set()
+    yield from problems.lines(report, width, shown_excerpts)
     yield EMPTY
     yield from heading.lines(report, width)
     yield from services.overview(report, width, explain)
@@ -43,15 +42,14 @@ def lines(report: Report, width: int, explain: str) -> Iterator[Line]:
         for key, own in group_by_result(report).items()
     }
     controls = view.evaluated_controls(report)
-    shown_excerpts: finding.ShownExcerpts = set()
-    for statuses in (("fail", "error"), ("unknown",)):
+    for status in ("error", "unknown"):
         for control in sorted(
             controls, key=lambda control: (not control.enforced, -SEVERITIES.index(control.definition.severity))
         ):
-            selected = [result for result in control.results if result.status in statuses]
+            selected = [result for result in control.results if result.status == status]
             if selected:
                 yield EMPTY
-                yield from _control(report, control, selected, width, shown_excerpts, labels)
+                yield from _undecided(report, selected, width, shown_excerpts, labels)
     yield from _existing_lines(report)
     yield from _waived_lines(report)
     yield from _confirmed_lines(report)
@@ -63,93 +61,35 @@ def lines(report: Report, width: int, explain: str) -> Iterator[Line]:
     yield from (heading.totals(report, width), heading.exit_code(report))
 
 
-def _control(
-    report: Report,
-    control: view.EvaluatedControl,
-    results: list[Result],
-    width: int,
-    shown_excerpts: finding.ShownExcerpts,
-    labels: _Labels,
+def _undecided(
+    report: Report, results: list[Result], width: int, shown_excerpts: finding.ShownExcerpts, labels: _Labels
 ) -> Iterator[Line]:
-    """Yield a control with its failed or unknown results. Results that differ only in the resource are grouped, and so
-    are those with the same fix."""
-    right = " · ".join(
-        [
-            tally(view.count_statuses(results)),
-            *dict.fromkeys(ASPECT_NAMES[r.aspect] for r in results),
-            finding.section(report, control.id),
-        ]
-    )
-    head = Text.assemble(
-        (f"{finding.label(report, results[0]):<11} ", f"bold {COLORS[results[0].status]}"), (control.id, "bold")
-    )
-    space = width - len(head) - len(right)
-    yield Line(head.append(" " * space).append(right, "dim") if space >= 2 else head, 0, 2)
-    if space < 2:
-        yield Line(Text(right, "dim"), 2, 2)
+    """Yield the errors or the unknown results of a control. Those with the same reasons or questions are grouped."""
     is_same = all(result.assumed_jobs == results[0].assumed_jobs for result in results)
     title = (shared.headline if is_same else shared.plain_headline)(report, results[0])
-    yield Line(Text(title), 2, 2)
-    by_fix: dict[tuple[str, ...], list[list[Result]]] = {}
-    groups_of_repeated = repeated.group(report, view.merge_duplicates(results))
-    repeats = {same[0].key: same for same in groups_of_repeated if len(same) > 1}
-    single = [same[0] for same in groups_of_repeated if len(same) == 1]
-    for alike in [*(same[:1] for same in repeats.values()), *_group_alike(report, single, labels)]:
-        by_fix.setdefault(tuple(shared.fixes(report, alike[0])) if alike[0].status == "fail" else (), []).append(alike)
-    shown_fixes: set[str] = set()
-    for texts, groups in by_fix.items():
-        for number, alike in enumerate(groups):
-            if number or shown_fixes:
-                yield EMPTY
-            subjects = [one_line(result.subject) for result in alike]
-            yield from finding.condition(report, alike, title)
-            if _is_only_unknown(alike[0]):
-                yield from (unbroken(subject, 2, "bold") for subject in subjects)
-                yield from finding.description(alike[0]) if len(alike) == 1 else ()
-                yield Line(Text(f"See {shorten_list(labels.get(alike[0].key, []), _MOST_LABELS)}."), 4, 2)
-            else:
-                yield from finding.findings(report, _summarize(alike), shown_excerpts, width, subjects)
-            if same := repeats.get(alike[0].key):
-                yield Line(Text.assemble((repeated.describe(report, same), "bold"), f" {repeated.SEE_ALL}"), 2, 2)
-        yield from finding.fix([text for text in texts if text not in shown_fixes])
-        shown_fixes.update(texts or [""])
+    yield from (problems.heading(report, results), Line(Text(title), 2, 2))
 
+    def identify(same: list[Result]) -> object:
+        first = same[0]
+        if same[1:] or first.findings:
+            return first.key
+        reasons = labels.get(first.key, ()) if first.status == "unknown" else (first.about, *first.reasons)
+        return tuple(reasons), bool(first.assumed_jobs)
 
-def _group_alike(report: Report, results: list[Result], labels: _Labels) -> list[list[Result]]:
-    """Return the results in groups that differ only in the resource. Several calls of one workflow of GitHub Actions are
-    also a group, although the messages contain different images and calling jobs. So are unknown results with the same
-    questions."""
-    groups: dict[object, list[Result]] = {}
-    for result in results:
-        job = _called_job(result.subject)
-        findings = tuple((job or (item.message, item.whole_fix), item.at) for item in result.findings)
-        key: object = (result.status, result.about, findings, tuple(shared.unknown_reasons(report, result)))
-        if _is_only_unknown(result):
-            key = tuple(labels.get(result.key, ()))
-        groups.setdefault((key, bool(result.assumed_jobs)), []).append(result)
-    return list(groups.values())
-
-
-def _is_only_unknown(result: Result) -> bool:
-    return result.status == "unknown" and not result.findings
-
-
-def _called_job(subject: str) -> str:
-    """Return the name of a job in a called workflow: `build` for `my-org/shop#ci.yml/image/build`. Return "" for any
-    other resource."""
-    workflow, *jobs = subject.partition("#")[2].split("/")
-    return jobs[-1] if len(jobs) > 1 and ".y" in workflow else ""
-
-
-def _summarize(alike: list[Result]) -> Result:
-    """Return the first of several similar results, with a note if the messages of the others differ."""
-    first = alike[0]
-    messages = [[finding.message for finding in result.findings] for result in alike]
-    if all(other == messages[0] for other in messages):
-        return first
-    count = sum(1 for finding in first.findings if finding.at == first.findings[0].at)
-    note = msgspec.structs.replace(first.findings[0], message="The other jobs have similar findings.")
-    return msgspec.structs.replace(first, findings=[*first.findings[:count], note, *first.findings[count:]])
+    for number, groups in enumerate(
+        group_by(repeated.group(report, view.merge_duplicates(results)), identify).values()
+    ):
+        alike = [same[0] for same in groups]
+        subjects = [one_line(result.subject) for result in alike]
+        yield from [EMPTY] if number else []
+        yield from finding.condition(report, alike, title)
+        if alike[0].status == "unknown" and not alike[0].findings:
+            yield from (unbroken(subject, 2, "bold") for subject in subjects)
+            yield from finding.description(alike[0]) if len(alike) == 1 else ()
+            yield Line(Text(f"See {shorten_list(labels.get(alike[0].key, []), _MOST_LABELS)}."), 4, 2)
+        else:
+            yield from finding.findings(report, alike[0], shown_excerpts, width, subjects)
+        yield from problems.repeats(report, groups[0])
 
 
 def _list_resources(report: Report, results: list[Result]) -> str:

@@ -1,0 +1,85 @@
+"""The problems of the complete report, each with its fix, its controls and its locations."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from rich.text import Text
+
+from auditor.model.record import group_by
+from auditor.model.report import Report, Result
+from auditor.reports.common import outline, repeated, shared
+from auditor.reports.common.problems import Problem, list_problems
+from auditor.reports.common.words import ASPECT_NAMES, escape_controls, one_line
+from auditor.reports.text import finding
+from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
+
+
+def lines(report: Report, width: int, shown_excerpts: finding.ShownExcerpts) -> Iterator[Line]:
+    """Yield all problems in the order of their numbers."""
+    problems = list_problems(report)
+    listed = outline.outline(report, problems)
+    for problem, edits in listed:
+        number = (f"Problem {problem.number}: ", "bold red" if problem.enforced else "bold")
+        yield from (EMPTY, Line(Text.assemble(number, (one_line(problem.title), "bold")), 0, 2))
+        yield Line(Text(f"{outline.describe_size(problem)} · {problem.id}", "dim"), 2, 2)
+        for step, (edit, controls) in enumerate(edits, 1):
+            yield from [EMPTY] if step > 1 else []
+            yield from _fix(edit, f"Fix {step} of {len(edits)}: " if problem.parts else "Fix: ")
+            yield from [Line(Text(one_line(problem.effect), "green"), 2, 2)] if problem.effect and step == 1 else []
+            for groups in controls.values():
+                yield EMPTY
+                yield from _control(report, problem, edit, groups, width, shown_excerpts)
+    if omitted := len(problems) - len(listed):
+        yield from (EMPTY, Line(Text(outline.describe_omitted(omitted)), 0, 2))
+
+
+def _fix(edit: Problem, label: str) -> Iterator[Line]:
+    yield Line(Text.assemble((label, "bold green"), one_line(edit.fix)), 2, 2, keeps_code=True)
+    if example := escape_controls(edit.example).strip("\n").expandtabs(4):
+        yield from (unbroken(line, 6, "green") for line in example.split("\n"))
+
+
+def _control(
+    report: Report,
+    problem: Problem,
+    edit: Problem,
+    groups: list[list[Result]],
+    width: int,
+    shown_excerpts: finding.ShownExcerpts,
+) -> Iterator[Line]:
+    """Yield the findings of one control. Resources with equal findings are listed together."""
+    first = groups[0][0]
+    yield heading(report, [same[0] for same in groups], 2)
+    title = shared.headline(report, first)
+    yield from [] if title in problem.title else [Line(Text(title), 2, 2)]
+    fixes: dict[str, None] = {}
+    for number, equal in enumerate(group_by(groups, _identify).values()):
+        alike = [same[0] for same in equal]
+        yield from [EMPTY] if number else []
+        if (own := shared.headline(report, alike[0])) != title:
+            yield Line(Text(title := own), 2, 2)
+        yield from finding.findings(report, alike[0], shown_excerpts, width, [one_line(r.subject) for r in alike])
+        yield from repeats(report, equal[0])
+        fixes.update((fix, None) for each in alike for fix in outline.list_further_fixes(report, edit, each))
+    yield from finding.fix(list(fixes))
+
+
+def _identify(same: list[Result]) -> object:
+    first = same[0]
+    findings = tuple((each.message, each.at) for each in first.findings)
+    return first.key if same[1:] else (findings, first.about, tuple(first.reasons), tuple(first.assumed_jobs or ()))
+
+
+def heading(report: Report, results: list[Result], indent: int = 0) -> Line:
+    """Return the severity, ID, type of evidence and family of the control of some results."""
+    first = results[0]
+    notes = [*dict.fromkeys(ASPECT_NAMES[each.aspect] for each in results), finding.section(report, first.control)]
+    label = (f"{finding.label(report, first):<11} ", f"bold {COLORS[first.status]}")
+    return Line(Text.assemble(label, (first.control, "bold"), (f"   {' · '.join(notes)}", "dim")), indent, 2)
+
+
+def repeats(report: Report, same: list[Result]) -> Iterator[Line]:
+    """Yield the number of the results that repeat the first one, if there are any."""
+    if same[1:]:
+        yield Line(Text.assemble((repeated.describe(report, same), "bold"), f" {repeated.SEE_ALL}"), 2, 2)
