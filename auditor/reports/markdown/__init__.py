@@ -7,7 +7,6 @@ section shows how many entries are left out.
 
 from __future__ import annotations
 
-from itertools import groupby
 from textwrap import indent
 
 from auditor.model.record import group_by
@@ -18,10 +17,8 @@ from auditor.reports.common.problems import Problem, list_problems
 from auditor.reports.common.question_list import TITLES
 from auditor.reports.common.shared import (
     describe_waiver,
-    fixes,
     headline,
     reasons,
-    severity,
     short_reasons,
     worst_first,
 )
