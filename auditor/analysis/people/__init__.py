@@ -4,6 +4,7 @@
     (the input)    (paths)   (roles to fill)   (people)  (two runs)  (texts)
 
 `remedies.py` proposes changes to the permissions, and `fixes.py` proves them by counting again.
+`alone.py` finds who needs no other person, and `methods.py` describes how.
 `unreviewed.py` selects the paths that need no review.
 """
 

@@ -93,6 +93,8 @@ class Directory:
 
     def __init__(self, people: People) -> None:
         self._names: list[str] = []
+        self._labels: list[str] = []
+        self._spellings: dict[str, str] = {}
         self._bits: dict[str, int] = {}
         self._places: dict[Account, list[tuple[Layer, int]]] = {}
         self._actors: defaultdict[tuple[str, int], dict[int, Actor]] = defaultdict(dict)
@@ -123,6 +125,8 @@ class Directory:
         if person not in self._bits:
             self._bits[person] = len(self._names)
             self._names.append(person)
+            label = "" if ":?" in person else person.partition(":")[2] or person
+            self._labels.append(self._spellings.setdefault(label.lower(), label))
         self._places.setdefault(account, []).append((layer, 1 << self._bits[person]))
         if not layer.shared:
             self._actors[layer.system, layer.position][self._bits[person]] = Actor(person, account)
@@ -164,12 +168,17 @@ class Directory:
         """Like `actors`, but faster for large masks. No mask may be `ANYBODY`."""
         actors: list[Actor] = []
         for layer, mask in masks.items():
-            bits = f"{mask:b}".encode().replace(b"0", b"\0")[::-1]
+            bits = _flags(mask)
             if layer.shared:
                 actors += map(Actor, compress(self._names, bits), repeat(layer.shared))
             else:
                 actors += map(self._actors[layer.system, layer.position].__getitem__, compress(count(), bits))
         return frozenset(actors)
+
+    def name_people(self, mask: int) -> frozenset[str]:
+        """Return the names of people, and "" for unnamed ones. As in the access list, equal names in different systems
+        are one person."""
+        return frozenset(compress(self._labels, _flags(mask)))
 
     def actors(self, accounts: Accounts) -> Iterator[Actor]:
         """Yield the holders of the accounts. The sequence is endless if the set includes unnamed people."""
@@ -179,6 +188,11 @@ class Directory:
         for layer, mask in accounts:
             if mask == ANYBODY:
                 yield from (unnamed(layer.system, f"other{number}") for number in range(UNLIMITED))
+
+
+def _flags(mask: int) -> bytes:
+    """Return a byte for each bit, the lowest first. It is 0 if the bit is not set."""
+    return f"{mask:b}".encode().replace(b"0", b"\0")[::-1]
 
 
 def unnamed(system: str, label: str) -> Actor:

@@ -5,15 +5,22 @@ The count needs only one such person. This search fills all roles with one seat 
 
 from __future__ import annotations
 
-from msgspec import Struct
+from collections.abc import Iterable, Iterator
+from functools import cache, reduce
+from operator import or_
 
-from auditor.analysis.people.accounts import ANYBODY, Actor, Layer, directory_of
-from auditor.analysis.people.counter import UNFINISHED
-from auditor.analysis.people.permissions import Permissions, Unread
-from auditor.analysis.people.plans import list_plans
-from auditor.analysis.people.routes import list_routes
-from auditor.analysis.people.runs import UNDECLARED, list_runs, list_unread
-from auditor.analysis.people.search import MOST_STEPS, Role, Seat
+from msgspec import Struct
+from msgspec.structs import replace
+
+from auditor.analysis.people.accounts import ANYBODY, Accounts, Actor, Directory, Layer, directory_of
+from auditor.analysis.people.counter import UNFINISHED, Solution
+from auditor.analysis.people.permissions import ADMINISTRATOR, Group, Permissions, Unread
+from auditor.analysis.people.plans import Plan, list_plans
+from auditor.analysis.people.routes import Route, list_routes
+from auditor.analysis.people.runs import UNDECLARED, Run, list_runs, list_unread
+from auditor.analysis.people.search import MOST_STEPS, Role, Seat, find_cast
+from auditor.analysis.people.steps import list_machines
+from auditor.model.facts.services import MOST_NAMES, PathPeople
 
 _ALL_ACCOUNTS = 200
 """After this number of steps, the search looks only for more people, not for their other accounts."""
@@ -36,15 +43,84 @@ def find_alone(permissions: Permissions) -> Alone:
     for route in list_routes(permissions):
         parts = list_unread(route, directory)
         for opened in dict.fromkeys((frozenset[Unread](), frozenset(parts))):
-            for run in list_runs(route, directory, opened):
-                for plan in list_plans(route, run):
-                    search = _Search(plan.roles, run.opens(UNDECLARED), possible if opened else proven)
-                    search.fill({})
-                    unread += [UNFINISHED] if search.steps > MOST_STEPS else []
-                    unread += [part for part in parts if part != UNDECLARED] if search.has_unnamed else []
+            for _, _, search in _search_plans(route, directory, opened, possible if opened else proven):
+                unread += [UNFINISHED] if search.steps > MOST_STEPS else []
+                unread += [part for part in parts if part != UNDECLARED] if search.has_unnamed else []
     actors = directory.name_actors(proven)
     gaps = tuple(dict.fromkeys(gap for part in unread for gap in part))
     return Alone(actors, actors | directory.name_actors(possible), gaps)
+
+
+def find_widest(solved: dict[Route, Solution], directory: Directory) -> dict[Route, tuple[Solution, PathPeople]]:
+    """Return for each route the solution that most people can use, and these people. `solved`: the routes of a service
+    on which one person is proven to be enough."""
+    widest, everyone = dict[Route, tuple[Solution, int]](), 0
+    for route, solution in solved.items():
+        best = 0
+        for run, plan, search in _search_plans(route, directory, frozenset(), {}):
+            everyone |= search.people
+            if search.people.bit_count() > best.bit_count():
+                # The example is a person who needs this plan, so that the steps show its machine accounts.
+                if best and (cast := find_cast(_limit(plan.roles, search.people & ~best), False, 1)[0]):
+                    solution = Solution(plan, cast, run)
+                best = search.people
+        widest[route] = solution, best
+
+    @cache
+    def name(mask: int) -> PathPeople:
+        found = directory.name_people(mask)
+        names = sorted(filter(None, found), key=str.lower)
+        return PathPeople(count=len(names), names=names[:MOST_NAMES], incomplete="" in found or not found)
+
+    def describe(route: Route, solution: Solution, mask: int) -> PathPeople:
+        people, groups = name(mask), _list_groups(route, solution)
+        writers = route.change.branch.writers if route.change else None
+        any_writer = False
+        if writers and writers.repository and writers.name != ADMINISTRATOR:
+            is_all = mask == _people_of(directory.certain(writers.accounts))
+            # A placeholder for unread names is a member of all groups, so it shows nothing about other writers.
+            is_read = not (people.incomplete or writers.unread)
+            any_writer = is_all and (is_read or all(group.name == writers.name for group in groups))
+        # A group that is fully read limits the people, unless they act as a machine account.
+        is_open = (any if solution.run.machines else all)(group.unread for group in groups)
+        others = name(everyone).count - people.count
+        return replace(people, any_writer=any_writer, incomplete=people.incomplete or is_open, others=others)
+
+    return {route: (solution, describe(route, solution, mask)) for route, (solution, mask) in widest.items()}
+
+
+def _people_of(accounts: Accounts) -> int:
+    return reduce(or_, (mask for _, mask in accounts), 0)
+
+
+def _limit(roles: Iterable[Role], people: int) -> tuple[Role, ...]:
+    """Return the roles with only the accounts of these people."""
+    return tuple(
+        replace(role, accounts=tuple((layer, mask & people) for layer, mask in role.accounts if mask & people))
+        for role in roles
+    )
+
+
+def _list_groups(route: Route, solution: Solution) -> list[Group]:
+    """Return the groups whose permissions a solution uses."""
+    plan = solution.plan
+    groups = [plan.starters, plan.review.owner if plan.review.owner_is_fresh else None]
+    groups += [each.bypass or each.gate.approvers for each in plan.passages]
+    groups += [machine.holders for machine in list_machines(solution)]
+    if change := route.change:
+        groups += [change.branch.pushers, *([each.group for each in change.bypasses] or [change.branch.writers])]
+    return [group for group in groups if group]
+
+
+def _search_plans(
+    route: Route, directory: Directory, opened: frozenset[Unread], found: dict[Layer, int]
+) -> Iterator[tuple[Run, Plan, _Search]]:
+    """Yield the finished search of each plan. Paths and the access list share it, so they name the same people."""
+    for run in list_runs(route, directory, opened):
+        for plan in list_plans(route, run):
+            search = _Search(plan.roles, run.opens(UNDECLARED), found)
+            search.fill({})
+            yield run, plan, search
 
 
 class _Search:

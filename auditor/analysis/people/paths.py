@@ -8,11 +8,13 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.people import controls
+from auditor.analysis.people.alone import find_widest
 from auditor.analysis.people.counter import TOO_MANY, Counter, Solution, size_of
+from auditor.analysis.people.methods import describe_method
 from auditor.analysis.people.permissions import DirectAccess, Job, JobInput, Permissions
 from auditor.analysis.people.plans import Plan
 from auditor.analysis.people.routes import Change, Path, find_outsiders, list_paths
-from auditor.analysis.people.steps import list_actors, list_machines, list_steps, name_target
+from auditor.analysis.people.steps import list_machines, list_steps, name_target, uses_second_account
 from auditor.analysis.people.words import conjugate, quote
 from auditor.analysis.vocabulary.stages import names_production
 from auditor.model.facts.services import LABELED_AUTHORS, UNKNOWN_PATH, UNREAD_FILES, ProductionPath
@@ -21,7 +23,8 @@ from auditor.words import capitalize, join_words, plural
 
 def describe_paths(permissions: Permissions, counter: Counter) -> list[ProductionPath]:
     """Return the paths that can exist: the proven ones by `most`, then the others by `least`. Among equals, a
-    path of outsiders is first, then a bypass, because it is the shorter proof, then a job that is named production."""
+    path of outsiders is first, then the one that most people can take alone, then a bypass, because it is the shorter
+    proof, then a job that is named production."""
     alike: dict[object, list[Path]] = {}
     for path in list_paths(permissions):
         target = path.target
@@ -30,13 +33,18 @@ def describe_paths(permissions: Permissions, counter: Counter) -> list[Productio
             key = path.type, path.route, target.at.source, _trigger(path), target.input
         alike.setdefault(key, []).append(path)
     described, entries, solved = [], dict[int, object](), dict[int, tuple[Path, Solution]]()
+    routes = (path.route for path, *_ in alike.values() if _is_for_members(path))
+    single = {route: found for route in routes if (found := counter.proven(route)) and size_of(found) == 1}
+    widest = find_widest(single, counter.directory)
     for path, *others in alike.values():
         if possible := counter.possible(path.route):
-            proven = counter.proven(path.route)
+            is_single = path.route in widest and _is_for_members(path)
+            proven, alone = widest[path.route] if is_single else (counter.proven(path.route), None)
             names = {other.target.name for other in others} - {path.target.name}
             least = counter.least(path.route)
             solution, is_gated = proven or possible, permissions.process == "gated"
-            described.append(_describe(path, sorted(names), least, solution, bool(proven), is_gated))
+            entry = _describe(path, sorted(names), least, solution, bool(proven), is_gated)
+            described.append(replace(entry, alone=alone or UNSET))
             solved[id(described[-1])] = path, proven or possible
             if path.route.outsiders:
                 entries[id(described[-1])] = path.route.machines[0].entry
@@ -53,7 +61,15 @@ def describe_paths(permissions: Permissions, counter: Counter) -> list[Productio
 def _rank(path: ProductionPath) -> tuple[int, ...]:
     is_other_job = not any(map(names_production, path.name.split("/")))
     actor = 2 if path.actor != "outsider" else path.outsider == capitalize(LABELED_AUTHORS)
-    return path.most or TOO_MANY, path.least, actor, path.entry != "bypass", is_other_job
+    people, is_unlimited = (
+        (path.alone.count, path.alone.any_writer and path.alone.incomplete) if path.alone else (0, False)
+    )
+    return path.most or TOO_MANY, path.least, actor, -people, not is_unlimited, path.entry != "bypass", is_other_job
+
+
+def _is_for_members(path: Path) -> bool:
+    used = _input_of(path)
+    return not find_outsiders(path) and not (used and used.actor == "third_party")
 
 
 def _input_of(path: Path) -> JobInput | None:
@@ -80,7 +96,7 @@ def _describe(
     elif machines:
         causes = join_words([f"{machine.holders.name} {machine.action}" for machine in machines])
         summary = f"{summary.removesuffix('.')}, because {causes}."
-    elif _uses_second_account(solution):
+    elif uses_second_account(solution):
         summary = f"{summary.removesuffix('.')} (one person uses two accounts)."
     if limit := target.gate_limit if isinstance(target, Job) and not path.route.gates else "":
         summary += f" An approval does not help, because {limit}." if proven else ""
@@ -96,6 +112,7 @@ def _describe(
         approvals=sum(passage.gate.required for passage in plan.passages if not passage.bypass),
         evades_approval=bool(limit) or UNSET,
         summary=capitalize(("" if proven else "not proven: ") + summary),
+        method=describe_method(path, solution) if proven else UNSET,
         least=least,
         most=size_of(solution) if proven else 0,
         steps=[],
@@ -120,12 +137,6 @@ def _summarize_entry(path: Path, solution: Solution) -> str:
         f"{first.holders.name} {conjugate(first.entry.action)}, and {first.entry.name}. This person "
         f"{join_words([machine.action for machine in machines])}. The change reaches {name} through {reached}."
     )
-
-
-def _uses_second_account(solution: Solution) -> bool:
-    """Return whether one person acts with two accounts in the same system."""
-    actors = {actor for actors in list_actors(solution).values() for actor in actors}
-    return len({(actor.person, actor.account.partition(":")[0]) for actor in actors}) < len(actors)
 
 
 def _summarize(path: Path, plan: Plan, other_jobs: list[str]) -> str:

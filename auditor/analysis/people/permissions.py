@@ -29,6 +29,8 @@ are restricted; `start`: the job; `account`: everything that its groups permit; 
 of its system, because the account is unknown."""
 OUTSIDER: Account = "github:?outsider"
 """The account of a person without write access."""
+ADMINISTRATOR = "an administrator"
+"""`Group.name` for the administrators of a repository."""
 
 
 class People(Struct, frozen=True, eq=False):
@@ -177,6 +179,8 @@ class JobInput(Struct, frozen=True, kw_only=True):
     actor: PathActor = "person"
     origin: str = ""
     """`Input.origin`. Empty for a secret."""
+    expression: str = ""
+    """`Input.name`, such as `github.event.comment.body`. Empty for a secret."""
     fix: Fix
     """How to remove the input."""
     entered: At

@@ -49,6 +49,12 @@ def list_machines(solution: Solution) -> dict[Machine, Actor]:
     return {machine: actors[machine.account] for machine in solution.run.machines if machine.account in actors}
 
 
+def uses_second_account(solution: Solution) -> bool:
+    """Return whether one person acts with two accounts in the same system."""
+    actors = {actor for actors in list_actors(solution).values() for actor in actors}
+    return len({(actor.person, actor.account.partition(":")[0]) for actor in actors}) < len(actors)
+
+
 def list_steps(path: Path, solution: Solution) -> list[PathStep]:
     """Return the steps of a path in the order in which they happen."""
     return list(_Steps(path, solution).all())

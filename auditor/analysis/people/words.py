@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 
 from auditor.analysis.people.permissions import UNNAMED_GATE
 from auditor.words import join_words
+
+_VERB = re.compile(r"`[^`]*`|\b([a-z]+?)e?\{e?s\}")
+_STEMS = {"set": "sett", "run": "runn", "control": "controll"}
 
 
 def quote(name: str) -> str:
@@ -16,6 +20,11 @@ def quote(name: str) -> str:
 def conjugate(action: str, *, is_singular: bool = True) -> str:
     """Return an action with the endings of its verbs, which `{s}` and `{es}` mark."""
     return action.replace("{s}", "s" * is_singular).replace("{es}", "es" * is_singular)
+
+
+def as_gerund(action: str) -> str:
+    """Return "writing a text" for "write{s} a text"."""
+    return _VERB.sub(lambda match: f"{_STEMS.get(match[1], match[1])}ing" if match[1] else match[0], action)
 
 
 def join_alternatives(names: Sequence[str]) -> str:

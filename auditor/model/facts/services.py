@@ -13,6 +13,8 @@ from auditor.model.record import Fact, Record
 
 MOST_PEOPLE = 6
 """Largest number of people that is searched for. `least` is one more if that many are not enough."""
+MOST_NAMES = 3
+"""Number of people that a path names, so that reports do not grow with the pairs of people and paths."""
 SERVICE_SOURCES = frozenset({"job", "deployed_branch"})
 """Fact types that show whether a repository changes production."""
 DERIVED_KINDS = frozenset(
@@ -44,6 +46,21 @@ class PathStep(Record, frozen=True, kw_only=True):
     """Location of the line or setting that allows or requires the action."""
 
 
+class PathPeople(Record, frozen=True, kw_only=True):
+    """The people of whom each is proven to need no other person on a path. `service_access` lists all of them."""
+
+    count: int
+    """Number of those whose names were read."""
+    names: list[str]
+    """The first three names."""
+    any_writer: bool = False
+    """Whether write access is enough."""
+    incomplete: bool = False
+    """Whether there can be more people, whose names were not read."""
+    others: int = 0
+    """Number of further people who can change the service alone, but only in another way."""
+
+
 class ProductionPath(Record, frozen=True, kw_only=True):
     """A sequence of permitted actions that changes production."""
 
@@ -73,6 +90,10 @@ class ProductionPath(Record, frozen=True, kw_only=True):
     """`true` if the job has or may have an approval gate that does not cover the changed input. Missing otherwise."""
     summary: str
     """The path in one or two sentences."""
+    method: str | UnsetType = UNSET
+    """What the people do, such as "writing a comment". Missing if the path is not proven."""
+    alone: PathPeople | UnsetType = UNSET
+    """Who can take the path alone. Missing for outsiders and third parties, and unless `most` is 1."""
     least: int
     """Number of people that the path needs at least."""
     most: int
@@ -166,7 +187,8 @@ class Service(Fact, frozen=True, kw_only=True):
     exact: bool | None = True
     """`true` if `least` and `most` do not depend on evidence that could not be read, otherwise `null`."""
     paths: list[ProductionPath]
-    """All paths: the proven ones by `most`, then the others by `least`. Among equals, those of outsiders are first."""
+    """All paths: the proven ones by `most`, then the others by `least`. Among equals, those of outsiders are first,
+    then those that most people can take alone."""
     fixes: list[ProvenFix] = []
     """Fixes that together make a change need more people. Empty if none is known."""
     not_evaluated: list[str] = []

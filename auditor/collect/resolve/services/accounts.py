@@ -7,7 +7,7 @@ from functools import cache
 
 from msgspec.structs import replace
 
-from auditor.analysis.people.permissions import Account, Group, People, Unread
+from auditor.analysis.people.permissions import ADMINISTRATOR, Account, Group, People, Unread
 from auditor.analysis.people.words import join_alternatives
 from auditor.analysis.scope.declared import matches_any
 from auditor.collect.resolve.services.audit import Audit, ask, doubt
@@ -24,7 +24,7 @@ _ROLES = {
     "triage": "a person with write access",
     "write": "a person with write access",
     "maintain": "a maintainer",
-    "admin": "an administrator",
+    "admin": ADMINISTRATOR,
 }
 _MEMBERS_HINT = "Give the token the permission `Members: read` for the organization."
 

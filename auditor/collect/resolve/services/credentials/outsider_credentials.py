@@ -137,6 +137,7 @@ class OutsiderCredentials:
                     named = JobInput(
                         name=f"`{name_job(job)}` uses {describe(use)}",
                         action=write.action,
+                        expression=write.use.input.name,
                         actor="outsider",
                         fix=write.fix,
                         entered=write.use.input.entered or write.use.input.at,

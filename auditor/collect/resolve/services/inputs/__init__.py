@@ -177,6 +177,7 @@ def add_input_paths(
         named = JobInput(
             name=_describe_input(write, own) + detail,
             action=write.action,
+            expression=write.use.input.name,
             actor=write.actor,
             origin=write.use.input.origin,
             fix=fix or _choose_fix(write, own),
