@@ -28,6 +28,7 @@ UNKNOWN_PATH = "(unknown path)"
 PathType = Literal["job", "job file", "input", "CI server", "cluster"]
 PathActor = Literal["person", "machine", "third_party", "outsider"]
 Entry = Literal["review", "bypass", "push", ""]
+FixOrder = Literal["outsiders", "people", "rules"]
 StepType = Literal["earlier", "edit", "review", "merge", "start", "gate", "apply"]
 
 
@@ -102,6 +103,11 @@ class ProvenFix(Record, frozen=True, kw_only=True):
     """Feature of GitHub's plan that the instruction uses. Missing if there is none."""
     plan_limit: PlanLimit | UnsetType = UNSET
     """Present in a report if the GitHub plan does not offer the instruction, or may not offer it."""
+    target: str | UnsetType = UNSET
+    """What the fix changes, such as "the rules of `main`". Fixes with the same target are one step of a plan."""
+    order: FixOrder | UnsetType = UNSET
+    """`outsiders`: it closes a path that needs no write access; `people`: it adds people that later fixes need;
+    `rules`: it makes later changes need more approvals. Missing for other fixes."""
 
 
 class Administrators(Record, frozen=True, kw_only=True):
@@ -169,6 +175,8 @@ class Service(Fact, frozen=True, kw_only=True):
     """All paths: the proven ones by `most`, then the others by `least`. Among equals, those of outsiders are first."""
     fixes: list[ProvenFix] = []
     """Fixes that together make a change need more people. Empty if none is known."""
+    plan: list[ProvenFix] | UnsetType = UNSET
+    """Fixes that lead to the required number of people. Missing if they are `fixes`, or if none are known."""
     not_evaluated: list[str] = []
     """Paths that no configured source covers, such as `permissions in the cluster`."""
     assumptions: list[Assumption] | UnsetType = UNSET
