@@ -86,6 +86,7 @@ def _context(
         period=_audit_period(tasks, as_of),
         products=frozenset(task.collector.PRODUCT for task in tasks),
         older=bool(settings.parameter(settings.OLDER_PARAMETER, configuration.resolved, library)),
+        required_people=settings.parameter(settings.PEOPLE_PARAMETER, configuration.resolved, library) or 2,
         progress=progress,
         render_chart=chart_renderer(),
         answers=answers or ResponseStore(default_folder()),

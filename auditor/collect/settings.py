@@ -19,6 +19,7 @@ from auditor.policy.parameters import resolve
 from auditor.readers.text.decode import did_you_mean
 
 RISK_PARAMETER = ("duties.code_owners_cover_risk", "paths")
+PEOPLE_PARAMETER = ("duties.two_people_at_least", "minimum")
 OLDER_PARAMETER = ("migrations.expand_contract", "older")
 
 

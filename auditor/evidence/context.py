@@ -185,6 +185,8 @@ class CollectContext(Struct, frozen=True):
     """The audit period, None if no source covers activity."""
     products: frozenset[str] = frozenset()
     """Products whose pipelines are read."""
+    required_people: int = 2
+    """Number of people that the plan of a service leads to."""
     older: bool = False
     """Whether to evaluate migrations that were released before the audit period."""
     collector: str = ""

@@ -8,7 +8,7 @@ from collections.abc import Callable, Collection
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from auditor.model.facts.services import ProductionPath, Service
+from auditor.model.facts.services import ProductionPath, ProvenFix, Service
 
 _UNNAMED = re.compile(r"person [A-Z]")
 _NAME = re.compile(r"((?:account|user|deploy key|Role|[Bb]inding) )?`([^`]+)`")
@@ -35,6 +35,10 @@ def anonymize_service(
         name = replace_names(path.name) if path.other_system else path.name  # a person can create deployment records
         return replace(path, name=name, summary=anonymize_text(path.summary), steps=steps)
 
+    def anonymize_fix(fix: ProvenFix) -> ProvenFix:
+        settings = [each for each in fix.settings or () if each.type != "bypass"]  # its actor can be a person
+        return replace(fix, text=anonymize_text(fix.text), settings=settings or UNSET)
+
     systems = [
         replace(system, name=replace_names(system.name), setting=replace_names(system.setting))
         for system in service.deployed_by or ()
@@ -43,7 +47,8 @@ def anonymize_service(
         service,
         deployed_by=systems or UNSET,
         paths=[*map(anonymize_path, service.paths)],
-        fixes=[replace(fix, text=anonymize_text(fix.text)) for fix in service.fixes],
+        fixes=[*map(anonymize_fix, service.fixes)],
+        plan=service.plan and [*map(anonymize_fix, service.plan)],
         job_reviews=[
             replace(review, summary=anonymize_text(review.summary), fix=anonymize_text(review.fix))
             for review in service.job_reviews or ()

@@ -27,6 +27,7 @@ class Count(Struct, frozen=True, kw_only=True):
     most: int
     paths: list[ProductionPath]
     fixes: list[ProvenFix]
+    plan: list[ProvenFix]
     unread: Unread
     """Gaps that cause the difference between `least` and `most`. Empty if there is none. If each has its safe answer, no
     path needs fewer people than `most`."""
@@ -44,20 +45,18 @@ def count_people(permissions: Permissions) -> Count:
     least, most = counter.interval(routes)
     gaps = [gap for route in routes for part in counter.decisive_unread(route, most or TOO_MANY) for gap in part]
     further = [gap for route in routes if most == 1 for part in counter.decisive_unread(route, 2) for gap in part]
-    fixes = []
+    fixes, plan = list[ProvenFix](), list[ProvenFix]()
     if most:
-        from auditor.analysis.people.fixes import find_fixes
+        from auditor.analysis.people.fixes import prove_fixes, prove_plan
 
-        for fix, fixed in find_fixes(permissions, most, counter):
-            after = counter.interval(list_routes(fixed))
-            fixes.append(
-                ProvenFix(control=fix.control, text=fix.text, least=after[0], most=after[1], at=fix.at, needs=fix.needs)
-            )
+        fixes = prove_fixes(permissions, most, counter)
+        plan = prove_plan(permissions, permissions.required, counter) if permissions.required > max(most, 2) else []
     return Count(
         least=least,
         most=most,
         paths=paths,
         fixes=fixes,
+        plan=[] if plan == fixes else plan,
         unread=tuple(dict.fromkeys(gaps)),
         further=tuple(dict.fromkeys(further)),
         has_path=least < TOO_MANY or any(map(counter.exists, routes)),

@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Branch, Fix, Gate, Group, Job, Permissions
+from auditor.analysis.people.words import quote
 
 
 class Edit(NamedTuple):
@@ -51,15 +52,20 @@ def is_same(first: Branch | Gate, second: Branch | Gate) -> bool:
     return first.name == second.name and first.at == second.at
 
 
+def name_rules(holder: Branch | Gate) -> str:
+    """Return the target of the fixes that change a branch or gate."""
+    return f"the rules of {holder.name}" if isinstance(holder, Branch) else f"the approval gate {quote(holder.name)}"
+
+
 def set_rules(branch: Branch, control: str, text: str, **rules: Any) -> Edit:
     """Return an edit that sets fields of one branch."""
-    fix = Fix(control=control, text=text, at=branch.at, needs="rules")
+    fix = Fix(control=control, text=text, at=branch.at, needs="rules", target=name_rules(branch), order="rules")
     return edit_branches(fix, lambda other: replace(other, **rules) if is_same(other, branch) else other)
 
 
 def set_gate(gate: Gate, control: str, text: str, **settings: Any) -> Edit:
     """Return an edit that sets fields of one gate."""
-    fix = Fix(control=control, text=text, at=gate.at)
+    fix = Fix(control=control, text=text, at=gate.at, target=name_rules(gate), order="rules")
     return edit_gates(fix, lambda other: replace(other, **settings) if is_same(other, gate) else other)
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from itertools import filterfalse
 from typing import NamedTuple
 
-from msgspec import Struct
+from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor.analysis.people import controls
@@ -15,6 +15,7 @@ from auditor.analysis.people.permissions import Fix, Job, Permissions
 from auditor.analysis.people.remedies import Remedy, list_remedies
 from auditor.analysis.people.routes import Path, find_outsiders, list_paths, list_routes, outsiders_of, paths_through
 from auditor.analysis.people.staffing import list_staffing
+from auditor.model.facts.services import ProvenFix
 
 MOST_REMEDIES = 40
 
@@ -31,6 +32,41 @@ class _Step(Struct, frozen=True):
 
     edit: Edit
     permissions: Permissions
+
+
+def prove_fixes(permissions: Permissions, most: int, counter: Counter) -> list[ProvenFix]:
+    """Return the fixes of `find_fixes`, each with the number of people after it."""
+    return [_prove(stage, counter) for stage in find_fixes(permissions, most, counter)]
+
+
+def prove_plan(permissions: Permissions, required: int, counter: Counter) -> list[ProvenFix]:
+    """Return fixes that lead to the required number of people. Reviews replace changes of approval gates if that takes
+    fewer steps, and removes no further direct access."""
+    stages = find_fixes(permissions, required - 1, counter)
+    if permissions.process == "gated" and _count_steps(stages) > 1:
+        other = find_fixes(replace(permissions, process="reviewed"), required - 1, counter)
+        if other and other[-1].permissions.direct == stages[-1].permissions.direct:
+            stages = min(stages, other, key=_count_steps)
+    return [_prove(stage, counter) for stage in stages]
+
+
+def _count_steps(stages: list[Stage]) -> int:
+    return len({fix.target or fix.text for fix, _ in stages})
+
+
+def _prove(stage: Stage, counter: Counter) -> ProvenFix:
+    fix, (least, most) = stage.fix, counter.interval(list_routes(stage.permissions))
+    return ProvenFix(
+        control=fix.control,
+        text=fix.text,
+        least=least,
+        most=most,
+        at=fix.at,
+        needs=fix.needs,
+        target=fix.target or UNSET,
+        order=fix.order,
+        settings=list(fix.settings) or UNSET,
+    )
 
 
 def find_fixes(permissions: Permissions, most: int, counter: Counter) -> list[Stage]:
@@ -50,6 +86,7 @@ def find_fixes(permissions: Permissions, most: int, counter: Counter) -> list[St
         current = attempt[1][-1].permissions
     if not any(map(counter.exists, list_routes(current))):
         return []
+    urgent = {edit.fix: replace(edit.fix, order="outsiders") for index in entries for edit in chosen[index][0]}
     # A later remedy can make an earlier one unnecessary. The entries of outsiders are always closed.
     for index in sorted(set(range(len(chosen) - 1)) - entries, reverse=True):
         shorter = chosen[:index]
@@ -61,7 +98,7 @@ def find_fixes(permissions: Permissions, most: int, counter: Counter) -> list[St
         if not _find_cheap_path(current, most, counter):
             chosen = shorter
     steps = _without_overwritten([step for _, steps in chosen for step in steps], permissions)
-    return [Stage(step.edit.fix, step.permissions) for step in steps]
+    return [Stage(urgent.get(step.edit.fix, step.edit.fix), step.permissions) for step in steps]
 
 
 def _without_overwritten(steps: list[_Step], before: Permissions) -> list[_Step]:

@@ -12,10 +12,11 @@ from typing import Literal
 from msgspec import UNSET, Struct, UnsetType
 
 from auditor.model.control import Process
-from auditor.model.facts.services import PathActor
+from auditor.model.facts.services import FixOrder, PathActor
 from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.plans import Feature
+from auditor.model.setting_change import SettingChange
 
 Account = str
 """`SYSTEM:NAME` in lower case, such as `github:ana`, `key:my-org/pay/ci`, `gocdnext:ana@example.com` or `cluster:ana`. A
@@ -72,6 +73,11 @@ class Fix(Struct, frozen=True, kw_only=True):
     at: At
     needs: Feature | UnsetType = UNSET
     """Feature of GitHub's plan that the instruction uses. Missing if there is none."""
+    settings: tuple[SettingChange, ...] = ()
+    """The settings on GitHub that it changes."""
+    target: str = ""
+    """See `ProvenFix.target`."""
+    order: FixOrder | UnsetType = UNSET
 
 
 class Machine(Struct, frozen=True, kw_only=True, cache_hash=True):
@@ -249,3 +255,5 @@ class Permissions(Struct, frozen=True, kw_only=True):
     direct: tuple[DirectAccess, ...] = ()
     process: Process = "gated"
     """It determines the fixes, not the number."""
+    required: int = 2
+    """Number of people that the plan leads to."""

@@ -9,7 +9,16 @@ from msgspec.structs import replace
 from auditor.analysis.people import controls
 from auditor.analysis.people.accounts import count_accounts
 from auditor.analysis.people.counter import Solution, size_of
-from auditor.analysis.people.edits import Edit, edit_branches, edit_jobs, edit_members, is_same, set_gate, set_rules
+from auditor.analysis.people.edits import (
+    Edit,
+    edit_branches,
+    edit_jobs,
+    edit_members,
+    is_same,
+    name_rules,
+    set_gate,
+    set_rules,
+)
 from auditor.analysis.people.permissions import Account, Branch, Bypass, DirectAccess, Fix, Gate, Job, Permissions
 from auditor.analysis.people.plans import EDIT, OWNER, REVIEW
 from auditor.analysis.people.routes import Path
@@ -148,7 +157,8 @@ def _remove_bypass(branch: Branch, bypass: Bypass) -> Edit:
         return replace(other, bypasses=kept) if is_same(other, branch) else other
 
     text = f"Do not allow {bypass.group.name} to bypass the rules of {branch.name}."
-    return edit_branches(Fix(control=controls.NO_BYPASS, text=text, at=bypass.at), change)
+    fix = Fix(control=controls.NO_BYPASS, text=text, at=bypass.at, target=name_rules(branch), order="rules")
+    return edit_branches(fix, change)
 
 
 def _limit_to_protected(fix: Fix) -> Edit:

@@ -32,4 +32,6 @@ def _fill(
     if missing > 0:
         names = (f"{group.system}:?new {holder.name} {number}" for number in range(2 * needed))
         added = frozenset([name for name in names if name not in group.accounts][:missing])
-        yield edit_members(Fix(control=control, text=text, at=group.at), holder, lambda accounts: accounts | added)
+        target = f"the approvers of {quote(holder.name)}" if control else f"the writers of `{group.repository}`"
+        fix = Fix(control=control, text=text, at=group.at, target=target, order="people")
+        yield edit_members(fix, holder, lambda accounts: accounts | added)

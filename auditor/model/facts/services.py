@@ -10,6 +10,7 @@ from auditor.model.place import At
 from auditor.model.plans import Feature, PlanLimit
 from auditor.model.question import Assumption
 from auditor.model.record import Fact, Record
+from auditor.model.setting_change import SettingChange
 
 MOST_PEOPLE = 6
 """Largest number of people that is searched for. `least` is one more if that many are not enough."""
@@ -86,6 +87,16 @@ class ProductionPath(Record, frozen=True, kw_only=True):
     """Location of the job, or of the permission."""
 
 
+class FileEdit(Record, frozen=True, kw_only=True):
+    """A change of a file that belongs to a fix."""
+
+    text: str
+    """What to change, as an instruction."""
+    example: str = ""
+    """Text to paste."""
+    at: At
+
+
 class ProvenFix(Record, frozen=True, kw_only=True):
     """A fix, and the number of people after this fix and all previous ones in the list."""
 
@@ -108,6 +119,10 @@ class ProvenFix(Record, frozen=True, kw_only=True):
     order: FixOrder | UnsetType = UNSET
     """`outsiders`: it closes a path that needs no write access; `people`: it adds people that later fixes need;
     `rules`: it makes later changes need more approvals. Missing for other fixes."""
+    settings: list[SettingChange] | UnsetType = UNSET
+    """The settings on GitHub that the fix changes. Missing if none is known."""
+    edits: list[FileEdit] | UnsetType = UNSET
+    """For a fix that moves secrets, the changes of the jobs that use them. Missing if there are none."""
 
 
 class Administrators(Record, frozen=True, kw_only=True):

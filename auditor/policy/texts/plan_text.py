@@ -24,7 +24,8 @@ def limit_finding(finding: Finding, limit: Limit) -> Finding:
 def limit_service(name: str, evidence: Evidence) -> Service:
     """Return a service with the limits of its fixes. They keep the order in which they were proven."""
     service = evidence.service[name]
-    return replace(service, fixes=[_limit(fix, [name], evidence) for fix in service.fixes])
+    plan = service.plan and [_limit(fix, [name], evidence) for fix in service.plan]
+    return replace(service, plan=plan, fixes=[_limit(fix, [name], evidence) for fix in service.fixes])
 
 
 def limit_result(result: Result, services: dict[str, Service]) -> Result:

@@ -38,7 +38,9 @@ class Audit:
         gaps: Iterable[Gap],
         repositories: AuditedRepositories,
         names: Collection[str],
+        required_people: int = 2,
     ) -> None:
+        self.required_people = required_people
         self.facts, self.live, self.repositories, self.names = facts, live, repositories, names
         self.scope, self.hosting = repositories.scope, repositories.hosting
         self._hosted = {name.lower(): name for name in self.hosting.hosted}

@@ -102,8 +102,9 @@ def _count_service(audit: Audit, people: People, paths: ServicePaths, access: Ac
             paths.update_gaps, "bot_updates.unattended.proven", paths.repository, lacks_github=lacks_github
         )
     try:
+        jobs, direct = tuple(paths.jobs), tuple(paths.direct)
         count = count_people(
-            Permissions(people=people, jobs=tuple(paths.jobs), direct=tuple(paths.direct), process=paths.process)
+            Permissions(people=people, jobs=jobs, direct=direct, process=paths.process, required=audit.required_people)
         )
         reviews, unreviewed = list_job_reviews(audit, people, paths) if paths.process == "reviewed" else ([], ())
         holders = access.describe(paths, paths.at, count.least)
@@ -142,6 +143,7 @@ def _count_service(audit: Audit, people: People, paths: ServicePaths, access: Ac
             exact=None if count.unread else True,
             paths=[_locate_steps(path, paths.at) for path in count.paths],
             fixes=[_name_pushing_jobs(fix, audit, paths.repository) for fix in count.fixes],
+            plan=[_name_pushing_jobs(fix, audit, paths.repository) for fix in count.plan] or UNSET,
             not_evaluated=sorted(paths.not_evaluated.union(paths.gate_limits if count.least > 1 else ())),
             assumptions=list_assumptions(paths, count.most) or UNSET,
             administrators=paths.administrators,
