@@ -79,24 +79,32 @@ def totals(report: Report) -> Totals:
     )
 
 
-def answer(report: Report) -> Answer:
-    """Return who can change production. For a report without services, return what its controls found."""
+def answer(report: Report, *, is_brief: bool = False) -> Answer:
+    """Return who can change production. For a report without services, return what its controls found. `is_brief` is
+    for a screen that names the process, and the people of each service."""
     rows = services.rows(report)
     if not rows:
         return _answer_without_services(report)
-    found = _count_people(report, rows)
+    found = _count_people(report, rows, is_brief=is_brief)
+    verdict = "" if is_brief and found.status == "pass" else shared.explain_verdict(report)
     accepted = _ACCEPTED.get(found.status or "", "")
-    return replace(found, detail=sentences([found.detail, accepted, shared.explain_verdict(report)]))
+    return replace(found, detail=sentences([found.detail, accepted, verdict]))
 
 
-def _count_people(report: Report, rows: list[services.Row]) -> Answer:
+def _count_people(report: Report, rows: list[services.Row], *, is_brief: bool) -> Answer:
     required, first = services.minimum(report), rows[0]
     process = services.describe_process(rows) if first.service.process == "reviewed" else ""
     process = f", with the process {process}" if process else ""
-    requirement = f"You require {required}{process}."
+    requirement = f"You require {required}{process}." * (required != 2 or not is_brief)
+    failed = [row for row in rows if _outsider(row) or 0 < row.service.most < required]
+    if is_brief and failed and rows[1:]:
+        share = f"{len(failed):,} of {len(rows):,} services"
+        how = "without a second person" if required <= 2 else f"by fewer than {required} people"
+        status = "fail" if any(row.result.status == "fail" for row in failed) else first.result.status
+        return _qualify(Answer(status, f"{share} can be changed {how}", share, ""), failed)
     if who := _outsider(first):
         same = [row for row in rows if _outsider(row) == who]
-        detail = f"You require {services.describe_people(required)}{process}."
+        detail = f"You require {services.describe_people(required)}{process}." if requirement else ""
         if others := [row.service.most for row in rows if 0 < row.service.most < required and _outsider(row) != who]:
             few = "One person" if max(others) == 1 else services.describe_people(max(others))
             detail = f"{few} can change {plural(len(others), 'other service')}. {detail}"
@@ -113,11 +121,11 @@ def _count_people(report: Report, rows: list[services.Row]) -> Answer:
         who = "one person" if least <= 1 else services.describe_people(least)
         same = [row for row in rows if row.service.least == least]
         headline = f"It is unknown whether {who} can change production{_where(same, rows)}"
-        detail = f"A change needs {max(least, 1)} or more people. {requirement}"
+        detail = f"A change needs at least {least} people. " * (least > 1) + requirement
         return _qualify(Answer("unknown", headline, "unknown", detail), same)
     number = f"at least {services.describe_people(least)}"
     if any(r.control == PEOPLE_CONTROL and r.status in ("unknown", "error") for r in report.results):
-        detail = f"{requirement} Not everything could be read, so other paths can exist."
+        detail = f"{requirement} Not everything could be read, so other paths can exist.".lstrip()
         return _qualify(Answer("unknown", f"The evaluated paths to production need {number}", number, detail), rows)
     how = " through Git" if any(row.service.deployed_by for row in rows) else ""
     number = services.describe_people(least)

@@ -1,4 +1,4 @@
-"""A path to production as five stages, for the table in a terminal and for diagrams."""
+"""A path to production as five stages, for comparisons and diagrams."""
 
 from __future__ import annotations
 
@@ -26,12 +26,19 @@ class Stage(Struct, frozen=True):
     """`person`: someone could stop the change here; `open`: a protection is missing or bypassed; `automatic`: nothing
     is decided here; `unknown`: the protection could not be read."""
     label: str
-    """A word or two for a column, such as `admin`, `BYPASSED`, `1 person` or the name of the job."""
+    """A key for comparing stages, such as `admin` or `1 person`, or the name of the job. Reports show `title`."""
     title: str
     """Such as `Review bypassed`."""
     detail: str
     """What happens, in sentences."""
     at: At | None
+
+    @property
+    def phrase(self) -> str:
+        """Return the title as a part of a sentence."""
+        if self.type == "job":
+            return f"through `{self.label}`" if self.title == self.label else self.title
+        return self.title[:1].lower() + self.title[1:]
 
 
 def stages(path: ProductionPath, service: Service | None = None) -> list[Stage]:
@@ -139,7 +146,7 @@ def _approval(path: ProductionPath, authors: set[str], service: Service | None) 
         return Stage("approval", "unknown", "unknown", "Approval unknown", text, path.at)
     if path.type == "job file" and any(other.approvals for other in same_job):
         text = "The same change removes the approval gate from the pipeline file."
-        return Stage("approval", "open", "removable", "Approval removable", text, path.at)
+        return Stage("approval", "open", "removable", "Author can remove the approval", text, path.at)
     return Stage("approval", "open", "NONE", "No approval", "No approval gate stops the change.", path.at)
 
 

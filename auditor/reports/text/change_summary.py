@@ -21,14 +21,14 @@ ROWS = 45
 """Number of rows to fill. The first entry is always shown."""
 _MOST_ENTRIES = 7
 _MOST_EXAMPLE_LINES = 6
-_LONGEST, _LONGEST_TITLE = 600, 200
+_LONGEST, _LONGEST_TITLE, _LONGEST_STAGE = 600, 200, 60
 _LEVELS = {"fails": ("✕", "red"), "warns": ("!", "yellow"), "unknown": ("?", "yellow")}
 _STYLES = {"person": "green", "open": "bold red", "automatic": "", "unknown": "yellow"}
 
 
 def lines(report: Report, comparison: Comparison, entries: list[Entry], width: int) -> list[Line]:
     """Return the summary. Details give way to further entries."""
-    start, end = list(opening(report, comparison, width)), list(_closing(report, comparison))
+    start, end = list(opening(report, comparison)), list(_closing(report, comparison))
     results = changes.results_by_key(report, comparison.differences)
     shown = [(entry, change_entries.summarize(report, entry, results)) for entry in entries[:_MOST_ENTRIES]]
     for count, detailed in change_entries.layouts(len(shown)):
@@ -47,7 +47,7 @@ def lines(report: Report, comparison: Comparison, entries: list[Entry], width: i
     return found
 
 
-def opening(report: Report, comparison: Comparison, width: int) -> Iterator[Line]:
+def opening(report: Report, comparison: Comparison) -> Iterator[Line]:
     """Yield the verdict, the number of people, and the paths before and after."""
     answer = change_answer.headline(report, comparison)
     if answer:
@@ -62,27 +62,18 @@ def opening(report: Report, comparison: Comparison, width: int) -> Iterator[Line
         yield Line(Text(assumed), 0, 2)
     if rows := change_answer.rows(report, comparison):
         yield EMPTY
-        yield from _paths(rows, width)
+        yield from _paths(rows)
     if warning := unverified.describe_findings(report, comparison):
         yield EMPTY
         yield Line(Text.assemble(("NOT VERIFIED: ", "bold yellow"), warning), 0, 2)
 
 
-def _paths(rows: list[change_answer.Row], width: int) -> Iterator[Line]:
-    """Yield both paths in the columns of an audit."""
-    titles = ["change", "review", "job", "approval"]
-    found = [stages(row.path, row.service)[:4] if row.path is not None else [] for row in rows]
-    sizes = [max([len(title), *(len(one[n].label) for one in found if one)]) for n, title in enumerate(titles)]
-    sizes[2] = max(min(sizes[2], width - 28 - sum(sizes) + sizes[2]), 5)
-    yield Line(Text("   ".join(map(str.ljust, titles, sizes)), "dim"), 10)
-    for row, of_row in zip(rows, found, strict=True):
-        text = Text(f"{row.side.lower():<8}", "bold")
-        line = Text.assemble(text)
-        for stage, size in zip(of_row, sizes, strict=False):
-            label = elide(stage.label, size)
-            line.append(label, _STYLES[stage.state])
-            line.append(f" {'─' * (size - len(label) + 1)}{'▶' * (stage.type == 'approval')} ", "dim")
-        yield Line(line.append("prod" if of_row else row.number), 2, 8)
+def _paths(rows: list[change_answer.Row]) -> Iterator[Line]:
+    """Yield who makes the change on each path, and the review, job and approval that it passes."""
+    for row in rows:
+        found = stages(row.path, row.service)[:4] if row.path is not None else []
+        words = [Text(elide(stage.phrase, _LONGEST_STAGE), _STYLES[stage.state]) for stage in found]
+        yield Line(Text.assemble((f"{row.side.lower():<8}", "bold"), Text(", ").join(words) or row.number), 2, 8)
 
 
 def _closing(report: Report, comparison: Comparison) -> Iterator[Line]:

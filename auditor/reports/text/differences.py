@@ -28,7 +28,7 @@ def lines(report: Report, comparison: Comparison, width: int, *, verbose: bool =
     if comparison.of_change and not verbose:
         yield from change_summary.lines(report, comparison, entries, width)
         return
-    yield from change_summary.opening(report, comparison, width)
+    yield from change_summary.opening(report, comparison)
     yield Line(Text(changes.basis(report, comparison), "dim"), 0, 2)
     if comparison.fewer_people:
         yield EMPTY

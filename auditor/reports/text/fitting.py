@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from enum import IntEnum, auto
+from itertools import pairwise
 
 from rich.cells import cell_len
 
@@ -21,11 +22,7 @@ class Need(IntEnum):
     SOURCE = auto()
     LIMITS = auto()
     SPACE = auto()
-    EFFECT = auto()
     CAUSE = auto()
-    CRITICAL = auto()
-    MESSAGE = auto()
-    NEXT_FIXES = auto()
     WHOLE_FIX = auto()
     DETAIL = auto()
     OTHER_FINDINGS = auto()
@@ -68,8 +65,8 @@ def fit(parts: Sequence[Part], width: int, rows: int) -> Iterator[Line]:
         if need == Need.ALWAYS or size - used <= max(rows, 0):
             chosen[index] = level, size
             rows -= size - used
-    for index, (level, _) in sorted(chosen.items()):
-        yield from parts[index][level][1]
+    shown = [line for index, (level, _) in sorted(chosen.items()) for line in parts[index][level][1]]
+    yield from (line for previous, line in pairwise([EMPTY, *shown]) if line.text or previous.text)
 
 
 def first_that_fits(texts: Iterable[str], room: int) -> str:

@@ -3,39 +3,52 @@ totals."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from rich.text import Text
 
+from auditor.model.place import At
 from auditor.model.report import Report
-from auditor.reports.common import answer, assumptions, no_production, services, view
-from auditor.reports.common.words import AFTER_NUMBER, CONFIRMED, SIGNS, format_time
+from auditor.reports.common import answer, marks, no_production, services, shared, unverified, view
+from auditor.reports.common.problems import Problem
+from auditor.reports.common.words import AFTER_NUMBER, CONFIRMED, SIGNS, format_time, one_line
 from auditor.reports.text.finding import status_label
 from auditor.reports.text.fitting import first_that_fits
 from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
 from auditor.words import plural
 
 TABLE_TITLE = "Control family (1 to 5: prerequisites)"
-_PREREQUISITES = {"1": "signatures", "2": "digests", "3": "migrations", "4": "rollouts", "5": "SBOM"}
 
 
-def title(report: Report) -> Line:
+def title(report: Report, *, has_time: bool = True) -> Line:
     """Return what was audited, and when."""
-    is_one = sum(kind != "organization" for kind in report.containers.values()) == 1
-    name = view.audited_name(report)
-    details = [*([] if is_one and name in report.containers else [view.describe_containers(report)])]
-    details.append(format_time(report.as_of))
+    name, rows = view.audited_name(report), services.rows(report)
+    containers = [each for each, kind in report.containers.items() if kind != "organization"]
+    if len(containers) == 1 and report.containers[containers[0]] == "repository":
+        name, details = one_line(containers[0]), []
+    else:
+        details = [plural(len(rows), "service") if rows[1:] else view.describe_containers(report)]
+    if rows and all(row.service.process == "reviewed" for row in rows):
+        details.append("process: reviewed")
+    if unverified.needs_settings(report) and not any(
+        shared.is_live(report, At(source=each)) for each in report.sources
+    ):
+        details.append("files only")
+    time = format_time(report.as_of)
+    details.append(time if has_time else time.partition(" ")[0])
     return Line(Text.assemble((name, "bold"), (f" · {' · '.join(details)}", "dim")), 0, 2)
 
 
-def prerequisites(report: Report) -> Line:
-    """Return the status of each prerequisite. `–` stands for not applicable, or not evaluated."""
-    text = Text("Prerequisites")
-    for number, name in _PREREQUISITES.items():
-        status = view.prerequisite_status(report, number)
-        text.append(f"  {SIGNS[status]}", COLORS[status]).append(f" {name}", "dim" * (status == "not_applicable"))
-        text.append(" (assumed job)" * assumptions.rests_on_assumed_jobs(report, number), "yellow")
-    return Line(text, 2, 2)
+def prerequisites(report: Report, problems: Sequence[Problem] = ()) -> Line:
+    """Return the mark of each prerequisite. `–` stands for not applicable, or not evaluated."""
+    text, found = Text(marks.TITLE), marks.list_marks(report).values()
+    if all(mark.is_postponed for mark in found):
+        count = sum(bool(each.prerequisite) for each in problems)
+        return Line(text.append(f"  {marks.POSTPONED}" + f" ({plural(count, 'problem')})" * bool(count), "dim"), 0, 2)
+    for mark in found:
+        text.append(f"  {mark.sign}", COLORS[mark.tone])
+        text.append(f" {mark.name}", "dim" * (mark.state == "not_applicable")).append(mark.note, "yellow")
+    return Line(text, 0, 2)
 
 
 def lines(report: Report, width: int) -> Iterator[Line]:

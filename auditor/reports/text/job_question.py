@@ -76,7 +76,7 @@ def part(report: Report, jobs: list[str], entry: Entry, width: int) -> Part:
         if height(lines, width) > most_rows:
             lines = show(f"If so, add this entry to `scope.production.jobs` in auditor.yaml. {_SWAP}", item)
     short = [(Need.PATHS, show(""))] if height(show(""), width) <= 2 else []
-    return [*short, (Need.LIMITS if height(lines, width) <= most_rows else Need.DETAIL, lines)]
+    return [*short, (Need.PATHS if height(lines, width) <= most_rows else Need.DETAIL, lines)]
 
 
 def _propose(report: Report, jobs: list[str], *, has_scope: bool) -> tuple[str, str] | None:

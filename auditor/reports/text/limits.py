@@ -12,7 +12,7 @@ from auditor.discovery.unsupported_deployments import PARTLY_READ
 from auditor.model.evidence import ASSUMED_DEPLOYMENT
 from auditor.model.record import group_by
 from auditor.model.report import MissingProduction, Report, Result
-from auditor.reports.common import assumptions, services, shared
+from auditor.reports.common import services, shared
 from auditor.reports.common.words import one_line, sentences
 from auditor.reports.text.fitting import Need, Part
 from auditor.reports.text.lines import EMPTY, Line
@@ -30,7 +30,7 @@ def parts(report: Report) -> Iterator[Part]:
     """Yield the controls that were not evaluated, and the waivers and confirmations without effect."""
     if limits := list(_not_evaluated(report)):
         counted, named = (
-            Line(Text.assemble(("Not evaluated: ", "yellow"), "; ".join(texts), "."), 2, 2, keeps_code=True)
+            Line(Text.assemble(("Not evaluated: ", "yellow"), "; ".join(texts), "."), 0, 2, keeps_code=True)
             for texts in zip(*limits, strict=True)
         )
         yield [(Need.ALWAYS, [counted]), (Need.LIMITS if report.unsupported else Need.DETAIL, [named])]
@@ -44,9 +44,7 @@ def parts(report: Report) -> Iterator[Part]:
         f"{plural(len(each), noun)} ({', '.join(sorted(set(each)))})" for noun, each in invalid.items() if each
     ]:
         text = f"{' and '.join(texts)}. For details, add -v."
-        has_guess = any(service.assumed_jobs for service in report.services.values())
-        need = Need.LIMITS if has_guess else Need.CRITICAL  # conditions leave no rows for later needs
-        yield [(need, [Line(Text.assemble(("Not applied: ", "yellow"), text), 2, 2)])]
+        yield [(Need.LIMITS, [Line(Text.assemble(("Not applied: ", "yellow"), text), 0, 2)])]
 
 
 def assumed_steps(report: Report, results: Iterable[Result]) -> list[Line]:
@@ -58,9 +56,8 @@ def assumed_steps(report: Report, results: Iterable[Result]) -> list[Line]:
 
 
 def _not_evaluated(report: Report) -> Iterator[tuple[str, str]]:
-    """Yield the products, controls and periods without results, each as a short and a long text."""
-    if systems := assumptions.describe_job_controls(report):
-        yield systems if len(systems) <= _LONGEST else "controls about jobs for other systems", systems
+    """Yield the products, controls and periods without results, each as a short and a long text. Controls are counted
+    only if options select them, or if there is no service whose questions state what is missing."""
     products = [one_line(entry.product) for entry in report.unsupported]
     if _WORKFLOWS in products:
         products.remove(_WORKFLOWS)
@@ -73,9 +70,8 @@ def _not_evaluated(report: Report) -> Iterator[tuple[str, str]]:
     texts = {question.id: one_line(question.text) for question in list_questions(report)}
     if NO_DEPLOYMENT in texts and not services.rows(report):
         yield "deployments (none found)", "who can change production, because no job was found that deploys there"
-    listed = assumptions.list_job_controls(report) if systems else []
-    skipped = {name: control for name, control in report.controls.items() if not (control.assessed or name in listed)}
-    if skipped:
+    skipped = {name: control for name, control in report.controls.items() if not control.assessed}
+    if skipped and (report.only or not report.services):
         no_production = skipped.keys() & set((report.no_production or MissingProduction()).controls)
         excluded = {name for name, control in skipped.items() if control.excluded_by or report.only} - no_production
         groups = (

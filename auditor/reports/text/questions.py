@@ -7,62 +7,91 @@ from collections.abc import Iterator, Sequence
 from msgspec.structs import replace
 from rich.text import Text
 
+from auditor.analysis.questions.commands import AUDIT
 from auditor.analysis.questions.safe_answers import format_confirmation
 from auditor.model.record import group_by
 from auditor.model.report import Report
 from auditor.reports.common import question_list, services, unverified, view
 from auditor.reports.common.question_list import Entry
-from auditor.reports.common.questions import ALWAYS_ASSUMED
 from auditor.reports.common.words import escape_controls, one_line
-from auditor.reports.text import job_question
-from auditor.reports.text.fitting import Need, Part, always, height
+from auditor.reports.text import hints, job_question, unread_settings
+from auditor.reports.text.fitting import SPACE, Need, Part, height
 from auditor.reports.text.lines import EMPTY, Line
 from auditor.words import plural
 
-_MOST_OPEN, _MOST_NAMED, _MOST_ROWS = 3, 5, 7
+_MOST_OPEN, _MOST_NAMED, _MOST_ROWS = 3, 8, 7
 """Maximum number of open questions and of other entries on the first screen, and of rows that one of them can claim."""
 
 
-def parts(report: Report, width: int) -> Iterator[Part]:
-    """Yield the section for the first screen. Only its counts are on every screen."""
+def parts(report: Report, width: int, explain: str) -> Iterator[Part]:
+    """Yield the questions and assumptions that the answer on the first screen depends on."""
     entries, rows = question_list.list_entries(report), services.rows(report)
-    yield [(Need.EXTRA, [EMPTY])] if entries else []
-    if counted := question_list.count_open(report):
-        yield always(Line(Text.assemble((counted, "yellow"), (" (answers: `auditor explain Q1`)", "dim")), 2, 2, True))
-    jobs = unverified.questions(report)
-    about_job = job_question.find_entry(report, jobs[0], entries) if jobs else None
-    shown = question_list.select_open([each for each in entries if each is not about_job], _MOST_OPEN)
-    is_blocking = any(row.result.status == "unknown" for row in rows[:1])
-    has_entry = bool(jobs) or any(each.is_essential and each.is_entry for each in entries)  # only one can be pasted
-    for entry in shown:
-        if entry.is_essential:
-            yield _versions(entry, width, Need.ANSWER, Need.ANSWER)
-    yield job_question.part(report, jobs, about_job, width) if about_job else []
-    for number, entry in enumerate(each for each in shown if not each.is_essential):
-        need = Need.EXTRA if number else Need.CAUSE if entry.count > 2 else Need.DETAIL
-        need = Need.LIMITS if is_blocking and entry.services else need
-        yield _versions(entry, width, need, need if need == Need.LIMITS else max(need, Need.WHOLE_FIX))
-    if counted := question_list.count_settled(report, rows):
-        texts = ((Need.ALWAYS, question_list.count_settled(report, [])), (Need.ANSWER, counted))
-        yield [(need, [Line(Text.assemble((text, "yellow"), (" (all: -v)", "dim")), 2, 2)]) for need, text in texts]
-    is_failed = any(row.result.status == "fail" for row in rows)
-    for number, entry in enumerate(question_list.select_settled(entries, rows, _MOST_NAMED)):
-        need = Need.LIMITS if entry.is_about_jobs and not number else Need.EXTRA if is_failed else Need.DETAIL
-        if entry.is_essential:
-            need = Need.LIMITS if is_failed and not entry.example else Need.ANSWER
-        has_answer = entry.is_entry and (entry.is_essential or not has_entry)
-        has_entry = has_entry or has_answer
-        if entry.is_entry and not entry.is_essential:  # a platform
-            need = Need.EXTRA if is_failed else Need.LIMITS
-            yield _versions(entry, width, need, need)[1:] if has_answer else []
-        else:
-            yield _versions(entry, width, need, need)[: 1 + has_answer]
-    if any(row.is_met for row in rows):
-        yield [(Need.EXTRA if is_failed else Need.LIMITS, [Line(Text(ALWAYS_ASSUMED, "dim"), 2, 2)])]
+    basis = [each for each in entries if each.state != "open" and each.services and not each.is_entry]
+    basis = basis if rows and all(row.is_met for row in rows) else []
+    named = {each.label for each in basis}
+    found = [
+        _basis(basis, explain),
+        *_declarations(report, [each for each in entries if each.label not in named], rows, width),
+        *_open(report, entries, rows, width),
+    ]
     if count := len(report.proposed_confirmations):
         text = f"For read-only tokens: {plural(count, 'confirmation')} to paste (print: -v)"
-        brief, whole = (Need.EXTRA, Need.EXTRA) if is_failed else (Need.ANSWER, Need.LIMITS)
-        yield [(brief, [Line(Text(text), 2, 2)]), (whole, list(_proposals(report)))][: 1 if is_failed else 2]
+        whole = [] if any(row.result.status == "fail" for row in rows) else [(Need.PATHS, list(_proposals(report)))]
+        found.append([(Need.ANSWER, [Line(Text(text), 2, 2)]), *whole])
+    if any(found):
+        yield from (SPACE, *found)
+
+
+def _basis(entries: Sequence[Entry], explain: str) -> Part:
+    """Return the assumptions and confirmations behind a passed answer."""
+    groups = list(group_by(entries, lambda each: (each.state, each.text)).values())
+    lines = [
+        _head(replace(each, location="", results=()), each.label if each.state == "assumed" else each.title)
+        for each, *_ in groups[:_MOST_NAMED]
+    ]
+    part: Part = []
+    for count in range(1, len(lines) + 1):
+        rest = len(entries) - count
+        more = [Line(Text(f"and {rest:,} more (all: -v)", "dim"), 2)] * bool(rest)
+        part.append((Need.ANSWER if count == 1 else Need.PATHS, lines[:count] + more))
+    if first := next((each for each in entries if each.state == "assumed"), None):
+        hint = Line(Text(f"To confirm one: {hints.command(explain, first.label)}"), 2)
+        part.append((Need.SPACE, [*part[-1][1], EMPTY, hint]))
+    return part
+
+
+def _declarations(report: Report, entries: list[Entry], rows: list[services.Row], width: int) -> Iterator[Part]:
+    """Yield the guesses about what deploys production. Only one has a line to paste, because lines can conflict."""
+    has_entry = bool(unverified.questions(report)) or any(each.is_essential and each.is_entry for each in entries)
+    is_failed = any(row.result.status == "fail" for row in rows)
+    for number, entry in enumerate(question_list.select_settled(entries, rows, _MOST_OPEN)):
+        if entry.is_entry and (entry.is_essential or not has_entry):
+            need = Need.ANSWER if entry.is_essential else Need.EXTRA if is_failed else Need.LIMITS
+            yield _versions(entry, width, need)[not entry.is_essential :]
+            has_entry = True
+        elif (entry.is_about_jobs and not number) or (entry.is_essential and len(rows) == 1):
+            yield _versions(entry, width, Need.LIMITS)[:1]
+
+
+def _open(report: Report, entries: list[Entry], rows: list[services.Row], width: int) -> Iterator[Part]:
+    """Yield the open questions that decide the answer or the exit code, and those that another token answers."""
+    jobs = unverified.questions(report)
+    about_job = job_question.find_entry(report, jobs[0], entries) if jobs else None
+    yield job_question.part(report, jobs, about_job, width) if about_job else []
+    unknown = {row.name for row in rows if row.result.status == "unknown"}
+    printed = one_line(unverified.next_step(report)) if unread_settings.decide(report) else None
+
+    def weigh(entry: Entry) -> Need:
+        if entry.is_essential or AUDIT in entry.instruction:
+            return Need.ANSWER
+        if not unknown.isdisjoint(entry.services):
+            return Need.CAUSE if printed else Need.PATHS
+        return Need.CAUSE if report.exit_code > 1 or not rows else Need.EXTRA
+
+    others = [each for each in entries if each is not about_job and each.instruction != printed]
+    needed = sorted((each for each in others if weigh(each) != Need.EXTRA), key=weigh)
+    for entry in question_list.select_open(needed, _MOST_OPEN):
+        yield _versions(entry, width, weigh(entry))
 
 
 def _proposals(report: Report) -> Iterator[Line]:
@@ -74,12 +103,11 @@ def _proposals(report: Report) -> Iterator[Line]:
         yield Line(Text(escape_controls(line), "bold"), 4, 2)
 
 
-def _versions(entry: Entry, width: int, for_text: Need, for_answer: Need) -> Part:
+def _versions(entry: Entry, width: int, need: Need) -> Part:
     """Return an entry without and with its answer. A long version is shown only if there is room to spare."""
-    brief = entry if entry.state == "open" else replace(entry, location="", results=())
-    whole = [_head(brief, entry.title, entry.instruction), *_example(entry)]
-    versions = ((for_text, [_head(brief, entry.title)]), (for_answer, whole))
-    return [(need if height(lines, width) <= _MOST_ROWS else max(need, Need.DETAIL), lines) for need, lines in versions]
+    brief = replace(entry, results=(), others=(), location=entry.location * (entry.state == "open"))
+    versions = [_head(brief, entry.title)], [_head(brief, entry.title, entry.instruction), *_example(entry)]
+    return [(need if height(lines, width) <= _MOST_ROWS else max(need, Need.DETAIL), lines) for lines in versions]
 
 
 def _head(entry: Entry, title: str, instruction: str = "") -> Line:

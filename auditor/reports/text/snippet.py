@@ -18,8 +18,9 @@ _CODE = compile_lazily(r"(\b[Jj]ob )?`([^`]*)`")
 _ASCII_END = compile_lazily(r"(?<![ -~])[ -~]*$")
 _COMMENT = compile_lazily(r"\s+#\s.*")
 _ONLY_KEY = compile_lazily(r"\s*(?:- )?[\w.-]+:\s*")
+_REST_OF_WORD = compile_lazily(r"^(?:\$\{\{[^{}]*\}\}|\S)*")
 _CONTEXT = 12
-"""Minimum number of characters before the span that a shortened line keeps."""
+"""Number of characters before the span that a shortened line tries to keep."""
 
 
 def gutter(finding: Finding) -> int:
@@ -44,18 +45,7 @@ def quote(report: Report, finding: Finding, width: int, label: str = "") -> list
         return [Line(Text(label), gutter(finding) + 1)] if label else []
     size = gutter(finding)
     room = width - size - 3
-    number, start, end = _find_span(finding)
-    source = finding.excerpt[number - finding.excerpt_start].rstrip()
-    before, span, after = (
-        escape_line(part.expandtabs(4)) for part in (source[:start], source[start:end], source[end:])
-    )
-    if not before.isascii():  # terminals differ in the width of emoji, and some print escape sequences instead
-        before = "..." + "".join(_ASCII_END.findall(before))
-    if cell_len(before + span + after) > room:
-        before = before.lstrip()
-    kept = max(room - cell_len(span + after) - 3, _CONTEXT)
-    if cell_len(before + span + after) > room and cell_len(before) > kept + 3:
-        before = "..." + before[-kept:]
+    number, before, span, after = _shorten(finding, room)
     shown = Text(elide(escape_line(before + span + after), room))
     offset = cell_len(before)
     marks = "^" * max(min(cell_len(span), room - offset), 1)
@@ -66,6 +56,43 @@ def quote(report: Report, finding: Finding, width: int, label: str = "") -> list
     if label and marked.cell_len + 1 + cell_len(label) <= width:
         return [*lines, Line(marked.append(f" {label}"))]
     return [*lines, Line(marked), *([Line(Text(label), size + 1, keeps_code=True)] if label else [])]
+
+
+def inline(report: Report, finding: Finding, width: int) -> Line:
+    """Return the name of the file and the line of a finding in one row. Without a line, return the location."""
+    if not _has_quote(report, finding):
+        return Line(Text(shared.location(report, finding), "cyan"), 4)
+    moved = replace(finding, at=replace(finding.at, line=_find_span(finding)[0]))
+    where = shared.location(report, moved).rpartition("/")[2]
+    room = max(width - cell_len(where) - 6, 2 * _CONTEXT)
+    source = "".join(_shorten(finding, room)[1:]).lstrip()
+    return Line(Text.assemble((where, "cyan"), "  ", elide(escape_line(source), room)), 4)
+
+
+def _shorten(finding: Finding, room: int) -> tuple[int, str, str, str]:
+    """Return the number of the line, and its text before, in and after the span. The span and the rest of its word,
+    such as the tag of an image, end within `room` columns."""
+    number, start, end = _find_span(finding)
+    source = finding.excerpt[number - finding.excerpt_start].rstrip()
+    before, span, after = (
+        escape_line(part.expandtabs(4)) for part in (source[:start], source[start:end], source[end:])
+    )
+    if not before.isascii():  # terminals differ in the width of emoji, and some print escape sequences instead
+        before = "..." + "".join(_ASCII_END.findall(before))
+    if cell_len(before + span + after) > room:
+        before = before.lstrip()
+    if cell_len(before + span + after) <= room:
+        return number, before, span, after
+    value = _REST_OF_WORD.findall(after)[0]
+    rest = after[len(value) :]
+    free = room - len("... ") - min(len(rest), len(" ..."))
+    kept = max(room - cell_len(span + after) - 4, min(_CONTEXT, free - cell_len(span + value)), 0)
+    if len(before) > kept + 4:
+        before = "... " + before[len(before) - kept - 1 :].partition(" ")[2]
+    if cell_len(span + value) > free:
+        whole, head = span + value, free // 3
+        return number, before, f"{whole[:head]}...{whole[head + 3 - free :]}", rest
+    return number, before, span, after
 
 
 def _has_quote(report: Report, finding: Finding) -> bool:

@@ -10,54 +10,46 @@ from rich.cells import cell_len
 from rich.text import Text
 
 from auditor.analysis.questions import list_questions
-from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.report import Report, Result
-from auditor.readers.text.regex import compile_lazily
-from auditor.reports.common import changes, no_production, services
-from auditor.reports.common.priorities import rank
+from auditor.reports.common import changes, no_production
+from auditor.reports.common.answer import totals
+from auditor.reports.common.problems import Problem, list_problems
 from auditor.reports.common.words import one_line
-from auditor.reports.text import fixes, heading, imported, limits, paths, questions
-from auditor.reports.text.fitting import SPACE, Need, Part, always, first_that_fits, fit, height
-from auditor.reports.text.lines import EMPTY, Line, unbroken
-from auditor.words import capitalize
+from auditor.reports.text import heading, hints, imported, limits, next_fixes, paths, questions
+from auditor.reports.text.fitting import SPACE, Need, Part, always, fit, height
+from auditor.reports.text.lines import EMPTY, Line
+from auditor.words import plural
 
-ROWS, COLUMNS = 45, 80
-"""Size of the first screen. On a narrower terminal, it has more rows."""
-_SHELL_WORD = compile_lazily(r"""(?:'[^']*'|"[^"]*"|\S)+""")
+ROWS, ROWS_FOR_ONE, COLUMNS = 35, 25, 80
+"""Size of the first screen, for several repositories and for one. On a narrower terminal, it has more rows."""
+_ROWS_WITH_NOTES = 45
 
 
 def lines(report: Report, width: int, explain: str, used_rows: int = 0) -> Iterator[Line]:
     """Yield the first screen. `explain` is the command that shows one finding, without its argument. `used_rows` is the
     number of rows that other messages of the command fill."""
-    entries = rank(report)
-    rows = services.rows(report)
-    is_open = any(question.state == "open" for question in list_questions(report)[:1])
-    if is_open and (not entries or report.exit_code == 3):
-        command = f"{explain} Q1"
-    elif entries:
-        command = f"{explain} 1"
-    else:
-        command = f"{explain} {PEOPLE_CONTROL}" if rows else ""
+    problems = list_problems(report, [result for result in report.results if result.status == "fail"])
     parts = [
         *_opening(report, width),
-        *questions.parts(report, width),
-        *limits.parts(report),
+        *questions.parts(report, width, explain),
         _no_production(report, width),
-        SPACE,
-        always(heading.prerequisites(report)),
+        *next_fixes.parts(report, [each for each in problems if each.enforced], width, explain),
+        always(EMPTY, heading.prerequisites(report, problems)),
+        *limits.parts(report),
         *_previous_run(report, width),
-        *fixes.parts(report, entries, width),
+        SPACE,
         limits.errors(report),
         imported.part(report, width),
-        *_closing(report, width),
-        always(*_next_command(command, width)),
+        *_closing(report, problems, width, explain),
     ]
-    return fit(parts, width, ROWS * max(COLUMNS, width) // width - used_rows)
+    is_one = sum(kind == "repository" for kind in report.containers.values()) <= 1 and len(report.services) <= 1
+    rows = min(ROWS_FOR_ONE if is_one else ROWS, _ROWS_WITH_NOTES - used_rows)
+    return fit(parts, width, rows * max(COLUMNS, width) // width)
 
 
 def _opening(report: Report, width: int) -> Iterator[Part]:
     """Yield what was audited, and the answer."""
-    title = heading.title(report)
+    title = heading.title(report, has_time=False)
     yield [(Need.ANSWER if height([title], width) <= 2 else Need.EXTRA, [title])]
     yield SPACE
     yield from paths.parts(report, width)
@@ -106,30 +98,29 @@ def _previous_run(report: Report, width: int) -> Iterator[Part]:
     ]
 
 
-def _closing(report: Report, width: int) -> Iterator[Part]:
-    """Yield the totals, and the reason for the exit code unless findings explain it."""
-    yield always(heading.totals(report, width))
-    if report.exit_code != 1:
+def _closing(report: Report, problems: list[Problem], width: int, explain: str) -> Iterator[Part]:
+    """Yield the totals, the reason for the exit code unless they explain it, and how to see more."""
+    numbers, enforced = totals(report), sum(each.enforced for each in problems)
+    asked = sum(question.state == "open" for question in list_questions(report))
+    found = f"{plural(enforced, 'problem')} ({plural(numbers.findings - numbers.advice, 'finding')})"
+    counts = [
+        (len(problems) - enforced, f"{len(problems) - enforced:,} postponed"),
+        (numbers.errors, plural(numbers.errors, "error")),
+        (numbers.existing, plural(numbers.existing, "existing finding")),
+        (numbers.waived, f"{numbers.waived:,} waived"),
+        (asked, plural(asked, "open question")),
+    ]
+    others = [text for count, text in counts if count]
+    none = (
+        "No new problems" if numbers.existing else "No problems found" if report.exit_code or asked else "No problems"
+    )
+    yield always(Line(Text(" · ".join([found if enforced else none, *others, f"exit code {report.exit_code}"])), 0, 2))
+    if report.exit_code > 1 or (report.exit_code == 0 and (enforced or numbers.unknown)):
         yield [(Need.LIMITS, [heading.exit_code(report)])]
-
-
-def _next_command(command: str, width: int) -> Iterator[Line]:
-    """Yield the command to run next, and the options that show everything. A long command continues after a
-    backslash."""
-    options = ["everything: -v · in a browser: --format html=FILE", "everything: -v"]
-    rest = first_that_fits(options, width - cell_len(f"Next: {command} · "))
-    if command and rest:
-        yield Line(Text.assemble(("Next: ", "dim"), (command, "bold"), (f" · {rest}", "dim")))
-        return
-    yield Line(Text(capitalize(options[0]), "dim"), 0, 2)
-    row = "Next:"
-    for word in _SHELL_WORD.findall(command):
-        if row != "Next:" and cell_len(f"{row} {word} \\") > width:
-            yield unbroken(f"{row} \\", 0, "bold")
-            row = " "
-        row += f" {word}"
-    if command:
-        yield unbroken(row, 0, "bold")
+    if enforced or others:
+        yield always(hints.everything(explain))
+    if enforced or list_questions(report):
+        yield always(*hints.long_command(explain, "1" if enforced and report.exit_code != 3 else "Q1", width))
 
 
 def command_for(result: Result, explain: str) -> str:

@@ -1,0 +1,50 @@
+"""The commands that the first screen proposes. `explain` is `auditor explain` with the options for this report."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterator
+
+from rich.cells import cell_len
+from rich.text import Text
+
+from auditor.readers.text.regex import compile_lazily
+from auditor.reports.text.lines import Line, lay_out, unbroken
+
+_LONGEST = 26
+"""Maximum length of a command that is repeated. A longer one is printed once, at the end."""
+_SHELL_WORD = compile_lazily(r"""(?:'[^']*'|"[^"]*"|\S)+""")
+_OF_AUDIT = compile_lazily(r"auditor explain((?: --demo| --offline)*)")
+
+
+def command(explain: str, target: object) -> str:
+    """Return the command that explains a service, a problem or a question."""
+    return f"{explain if len(explain) <= _LONGEST else 'explain'} {shlex.quote(str(target))}"
+
+
+def beside(line: Line, hint: str, width: int) -> list[Line]:
+    """Return a line with a hint at the right edge of its last row, or below it."""
+    *rows, last = lay_out([line], width)
+    if last.cell_len + 2 + cell_len(hint) > width:
+        rows, last = [*rows, last], Text()
+    last.append(" " * (width - last.cell_len - cell_len(hint))).append(hint, "dim")
+    return [Line(row) for row in (*rows, last)]
+
+
+def everything(explain: str) -> Line:
+    """Return how to list all problems and questions."""
+    options = _OF_AUDIT.fullmatch(explain)
+    return Line(Text.assemble(("All of them: ", "dim"), f"auditor audit{options[1]} -v" if options else "add -v"))
+
+
+def long_command(explain: str, target: str, width: int) -> Iterator[Line]:
+    """Yield a command that the other hints abbreviate. It continues after a backslash."""
+    if len(explain) <= _LONGEST:
+        return
+    row = "Next:"
+    for word in _SHELL_WORD.findall(f"{explain} {target}"):
+        if row != "Next:" and cell_len(f"{row} {word} \\") > width:
+            yield unbroken(f"{row} \\", 0, "bold")
+            row = " "
+        row += f" {word}"
+    yield unbroken(row, 0, "bold")

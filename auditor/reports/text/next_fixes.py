@@ -1,0 +1,135 @@
+"""What to do, on the first screen: the plan of each service that fails, and then the most severe other problems."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from rich.text import Text
+
+from auditor.analysis.plan_limits import Limit, add_limit, remove_limit
+from auditor.model.control import SEVERITIES
+from auditor.model.report import Report
+from auditor.readers.text.images import shorten_digests
+from auditor.readers.text.regex import compile_lazily
+from auditor.reports.common import services
+from auditor.reports.common.problems import Problem
+from auditor.reports.common.service_plan import list_steps
+from auditor.reports.common.words import one_line
+from auditor.reports.text import fixes, hints, paths, snippet, unread_settings
+from auditor.reports.text.fitting import Need, Part, first_that_fits, height
+from auditor.reports.text.lines import EMPTY, Line
+from auditor.words import plural
+
+_MOST_PLANS, _MOST_STEPS, _MOST_OTHERS, _MOST_ROWS = 3, 6, 3, 6
+"""Maximum number of plans, of problems in a plan, of other problems, and of rows of a short fix."""
+_SENTENCE = compile_lazily(r"(?<=\.)\s+(?=[A-Z])")
+
+
+def parts(report: Report, problems: list[Problem], width: int, explain: str) -> Iterator[Part]:
+    """Yield the plans and the other problems. If the answer depends on questions, minor problems are left out."""
+    rows, planned = services.rows(report), set[int]()
+    for row, name in zip(rows[:_MOST_PLANS], paths.name_services(rows), strict=False):
+        if steps := [each for each in problems if each.steps and each.service == row.name]:
+            yield _plan(report, row, name, steps, width, explain)
+            planned.update(each.number for each in steps)
+    others = [each for each in problems if each.number not in planned]
+    if not others:
+        return
+    worst = max(others, key=lambda each: (each.tier == "outsider", SEVERITIES.index(each.severity)))
+    others = [worst, *(each for each in others if each is not worst)]
+    if planned:
+        if _is_severe(worst):
+            yield _listed(report, [worst], [Line(Text(f"Also {worst.severity}:", "bold"))], width, explain, Need.CAUSE)
+    elif any(row.result.status == "unknown" for row in rows[:1]):
+        shown = [each for each in others if _is_urgent(each) or (each is worst and report.exit_code == 1)]
+        head = [Line(Text("Already known:", "bold"))]
+        if unread_settings.decide(report):
+            head = [Line(Text("From the files:", "bold")), *unread_settings.without_outsiders(report)]
+        yield _listed(report, shown[:_MOST_OTHERS], head, width, explain, Need.SOURCE)
+    else:
+        yield _with_fixes(report, others[:_MOST_OTHERS], width, explain)
+
+
+def _is_severe(problem: Problem) -> bool:
+    return problem.severity in ("critical", "high")
+
+
+def _is_urgent(problem: Problem) -> bool:
+    return problem.severity == "critical" or problem.tier in ("outsider", "one_person", "credential")
+
+
+def _plan(report: Report, row: services.Row, name: str, steps: list[Problem], width: int, explain: str) -> Part:
+    """Return the proven fixes of a service, each below its problem. All fixes come before any source line."""
+    proven = list_steps(report, row.name)
+    bound = "at least " * (proven[-1].fixes[-1].least < services.minimum(report))
+
+    def show(count: int, quoted: int = 0, *, is_whole: bool = False) -> list[Line]:
+        number = len({step for each in steps[:count] for step in each.steps})
+        title = Text(f"{name} needs {bound}{plural(len(proven), 'fix', 'fixes')}", "bold")
+        title.append(f" ({number} shown)" * (0 < number < len(proven)), "dim")
+        lines = [EMPTY, *hints.beside(Line(title), hints.command(explain, name), width)]
+        for index, each in enumerate(steps[:count]):
+            lines.append(fixes.title(each, _title(each, width - 3, f" in {name}")))
+            lines += _source(report, each, width) if index < quoted else []
+            for fix in (fix for step in each.steps for fix in proven[step - 1].fixes):
+                lines += _fix(each, fix.text, fix.plan_limit, width, is_whole=is_whole)
+        return lines
+
+    most = min(len(steps), _MOST_STEPS)
+    return [
+        (Need.ANSWER, show(0)),
+        *((Need.FIXES if count == 1 else Need.PATHS, show(count)) for count in range(1, most + 1)),
+        (Need.SOURCE, show(most, 1)),
+        (Need.WHOLE_FIX, show(most, 1, is_whole=True)),
+        (Need.DETAIL, show(most, most, is_whole=True)),
+    ]
+
+
+def _with_fixes(report: Report, problems: Sequence[Problem], width: int, explain: str) -> Part:
+    """Return problems with their source lines and fixes."""
+    first = problems[0]
+    head = [EMPTY, *hints.beside(Line(Text("Fix first", "bold")), hints.command(explain, first.number), width)]
+
+    def show(each: Problem, *, has_source: bool = True, is_whole: bool = False) -> list[Line]:
+        source = _source(report, each, width, fixes.message(each) * is_whole) if has_source else []
+        fix = _fix(each, each.fix, each.plan_limit, width, is_whole=is_whole)
+        return [fixes.title(each, _title(each, width - 3)), *source, *fix]
+
+    part = [(Need.FIXES, head + show(first, has_source=False)), (Need.SOURCE, head + show(first))]
+    for each in problems:
+        head = head + show(each, is_whole=True)
+        part.append((Need.WHOLE_FIX if each is first else Need.OTHER_FINDINGS, head))
+    return part
+
+
+def _listed(report: Report, problems: list[Problem], head: list[Line], width: int, explain: str, need: Need) -> Part:
+    """Return problems with their source lines, and the commands that show their fixes."""
+    part: Part = []
+    lines = [EMPTY, *head]
+    for each in problems:
+        hint = hints.command(explain, each.number)
+        title = Line(Text.assemble(("✕ ", "red"), _title(each, width - 4)), 2, 2)
+        if len(short := hints.beside(title, hint, width)) == 1:
+            lines = [*lines, *short, snippet.inline(report, each.finding, width)]
+        else:
+            source = snippet.inline(report, each.finding, width - len(hint) - 2)
+            lines = [*lines, title, *hints.beside(source, hint, width)]
+        part.append((Need.OTHER_FINDINGS if part else need, lines))
+    return part
+
+
+def _title(problem: Problem, room: int, suffix: str = "") -> str:
+    """Return the title, or the risk without the resource if only this fits in a row."""
+    title = shorten_digests(one_line(problem.title)).removesuffix(suffix)
+    return first_that_fits([title, problem.risk], room) or title
+
+
+def _source(report: Report, problem: Problem, width: int, label: str = "") -> list[Line]:
+    return snippet.location(report, problem.finding, width) + snippet.quote(report, problem.finding, width, label)
+
+
+def _fix(problem: Problem, text: str, limit: Limit, width: int, *, is_whole: bool) -> list[Line]:
+    """Return a fix, or its first sentence with the limit of the GitHub plan."""
+    first = _SENTENCE.split(remove_limit(one_line(text), limit))[0]
+    lines = [fixes.instruction(problem, text if is_whole else add_limit(first, limit))]
+    return lines if is_whole or height(lines, width) <= _MOST_ROWS else []

@@ -1,0 +1,101 @@
+"""The answer for one service without a token: what deploys it, and which settings on GitHub decide who can."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from rich.text import Text
+
+from auditor.analysis.questions.commands import AUDIT
+from auditor.model.facts.services import UNREAD_FILES, ProductionPath, Service
+from auditor.model.report import Report, Result
+from auditor.reports.common import services, shared, unverified
+from auditor.reports.common.assumptions import name_jobs
+from auditor.reports.common.triggers import describe_triggers
+from auditor.reports.common.words import one_line
+from auditor.reports.text.fitting import SPACE, Need, Part, always
+from auditor.reports.text.lines import Line, elide
+from auditor.words import inflect, join_words, plural, shorten_list
+
+_LONGEST_NAME = 50
+
+
+def decide(report: Report) -> bool:
+    """Return whether the only service has known deployments, and its answer depends on unread settings."""
+    rows = services.rows(report)
+    is_open = len(rows) == 1 and rows[0].result.status == "unknown" and not rows[0].service.most
+    return is_open and unverified.needs_settings(report) and bool(_list_jobs(report))
+
+
+def parts(report: Report) -> Iterator[Part]:
+    """Yield the deployments, the questions about the settings, and the command that answers them."""
+    service, jobs = services.rows(report)[0].service, _list_jobs(report)
+    asked, required = list(_ask(report, service, jobs)), services.minimum(report)
+    who = "one person can do this alone" if required <= 2 else f"this needs {required} people"
+    yield always(
+        Line(Text.assemble(("? ", "bold yellow"), (_describe_deployments(report, service, jobs), "bold")), 0, 2),
+        Line(Text(f"Whether {who} depends on {plural(len(asked), 'setting')} on GitHub:"), 2),
+    )
+    yield SPACE
+    yield [(Need.ANSWER, [Line(Text.assemble(("? ", "yellow"), text), 2, 2) for text in asked])]
+    yield SPACE
+    step = one_line(unverified.next_step(report)).replace(f"Run `{AUDIT}`.", AUDIT)
+    text = Text.assemble(f"To read {inflect(len(asked), 'it', 'them')}:  ", (step, "bold"))
+    yield [(Need.ANSWER, [Line(text, 2, 2, keeps_code=True)])]
+
+
+def without_outsiders(report: Report) -> list[Line]:
+    """Return that the workflows contain no path for outsiders, unless one exists or is possible."""
+    statuses = {result.status for result in report.results if result.control == "pipelines.pr_never_publishes"}
+    paths = (path for service in report.services.values() for path in service.paths)
+    is_possible = any(path.actor in ("outsider", "third_party") or path.name == UNREAD_FILES for path in paths)
+    if is_possible or not statuses or statuses - {"pass", "not_applicable"}:
+        return []
+    return [Line(Text.assemble(("✓ ", "green"), "No path was found for the code or text of an outsider."), 2, 2)]
+
+
+def _list_jobs(report: Report) -> list[Result]:
+    return [job for job in unverified.deployments(report) if not unverified.has_unknown_target(report, job)]
+
+
+def _quote(names: Sequence[str]) -> str:
+    return shorten_list([f"`{elide(one_line(name), _LONGEST_NAME)}`" for name in names], 2)
+
+
+def _name_branch(path: ProductionPath) -> list[str]:
+    """Return the branch that a path changes, if its step quotes one."""
+    return [name for step in path.steps if step.type == "edit" for name in step.text.split("`")[1::2]][:1]
+
+
+def _describe_deployments(report: Report, service: Service, jobs: list[Result]) -> str:
+    """Return what deploys to production. A job with several triggers counts once."""
+    names = name_jobs(job.subject for job in jobs)
+    assumed = len(names) - len(name_jobs(job.subject for job in jobs if not job.assumed_jobs))
+    if names[1:]:
+        verb = "are assumed to deploy" if assumed == len(names) else "deploy"
+        note = f" ({assumed:,} of them assumed)" if 0 < assumed < len(names) else ""
+        return f"{len(names):,} jobs {verb} to production{note}: {_quote(names)}."
+    verb = "is assumed to deploy" if assumed else "deploys"
+    own = {job.subject.partition("#")[2] for job in jobs}
+    paths = [path for path in service.paths if path.type == "job" and path.name in own]
+    where = shared.evidence_location(report, paths[0].at if paths else service.at).rpartition("/")[2]
+    where = elide(where, _LONGEST_NAME)
+    if pushed := sorted({name for path in paths if path.trigger == "on a push" for name in _name_branch(path)}):
+        return f"A push to {_quote(pushed[:1])} {verb} to production ({where})."
+    triggers = sorted({one_line(describe_triggers(report, job)) for job in jobs} - {""})
+    when = f" {elide(join_words(triggers, 'or'), _LONGEST_NAME)}" if triggers else ""
+    return f"{_quote(names)} {verb} to production{when} ({where})."
+
+
+def _ask(report: Report, service: Service, jobs: list[Result]) -> Iterator[str]:
+    """Yield a question for each type of setting."""
+    branches = sorted({name for path in service.paths if path.type == "job" for name in _name_branch(path)})
+    subject = f"{inflect(len(branches), 'Does', 'Do')} {_quote(branches)}" if branches else "Does the deployed code"
+    yield f"{subject} need a review that nobody can skip?"
+    names = sorted({result.subject.partition("#environments/")[2] for result in report.results} - {""})
+    if not (names or unverified.jobs(report)):
+        return
+    where = f"the {inflect(len(names), 'environment')} {_quote(names)}" if names else "the production environment"
+    has_gate = unverified.name_approval(report, jobs) == "an approval"
+    yield f"Which branches can use {where}{', and who approves' * has_gate}?"
+    yield f"Can only {'these environments' if names[1:] else 'that environment'} get the credentials for production?"
