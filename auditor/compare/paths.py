@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Mapping
 
+from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.compare.facts import Changes, rename_id
@@ -28,7 +29,7 @@ def find_service_changes(
         return []
     former = {rename_id(name, renamed): name for name in old.services}
     required = services.minimum(new)
-    entries = []
+    entries, confirmed = [], services.find_confirmed(old)
     for name in sorted(former.keys() | new.services.keys()):
         was, now = old.services.get(former.get(name, "")), new.services.get(name)
         if was == now or name not in new.containers:
@@ -42,7 +43,10 @@ def find_service_changes(
         opened, closed = _missing(after, before, required), _missing(before, after, required, surely=True)
         if opened or closed or _has_other_number(was, now):
             paths = [OpenedPath(path=number) for number in opened]
-            entries.append(ServiceChange(service=name, before=was, opened=paths, closed=closed))
+            people = confirmed.get(former.get(name, ""), UNSET)
+            entries.append(
+                ServiceChange(service=name, before=was, confirmed_before=people, opened=paths, closed=closed)
+            )
     return entries
 
 

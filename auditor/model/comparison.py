@@ -185,6 +185,8 @@ class ServiceChange(Record, frozen=True, kw_only=True):
     """ID of the service. `services` of the report does not contain it if no path to production is known anymore."""
     before: Service | None = None
     """The service in the older report, to whose sources its locations refer. null if it is new."""
+    confirmed_before: int | UnsetType = UNSET
+    """Number of people that confirmations gave in the older report. Missing if its result was not confirmed."""
     opened: list[OpenedPath] = []
     """Paths that were opened, the most dangerous first."""
     closed: list[int] = []

@@ -33,7 +33,7 @@ def anonymize_service(
             replace(step, text=anonymize_text(step.text), people=anonymize_people(step.people)) for step in path.steps
         ]
         name = replace_names(path.name) if path.other_system else path.name  # a person can create deployment records
-        alone = replace(path.alone, names=[*map(replace_person, path.alone.names)]) if path.alone else UNSET
+        alone = replace(path.alone, names=anonymize_people(path.alone.names)) if path.alone else UNSET
         method = anonymize_text(path.method) if path.method else UNSET
         return replace(path, name=name, summary=anonymize_text(path.summary), method=method, alone=alone, steps=steps)
 

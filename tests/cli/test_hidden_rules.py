@@ -170,3 +170,13 @@ def test_the_confirmation_for_a_ruleset_of_the_organization_gives_no_pass_after_
         with monkeypatch.context() as patch:
             patch.setattr(*change)
             assert "✓ A change" not in team.run("app")[1]
+
+
+def test_a_changed_service_keeps_the_number_that_confirmations_give(team):
+    team.paste_from_owner()
+    workflow = next(path for path in (team.root / ".github/workflows").iterdir() if "environment" in path.read_text())
+    workflow.with_name("second.yml").write_text(workflow.read_text())
+
+    _, output = team.run("app", "check", "--base", "HEAD")
+
+    assert re.search(r"in `?my-org/pay`?: still 2 people \(confirmed\)", " ".join(output.split())), output

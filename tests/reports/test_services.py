@@ -37,7 +37,7 @@ def plain(found):
         (3, 0, 2, "at least 3 people"),
         (1, 2, 2, "1 or 2 people"),
         (1, 3, 2, "between 1 and 3 people"),
-        (1, 0, 2, "1 or more people"),
+        (1, 0, 2, "an unknown number of people"),
     ],
 )
 def test_a_number_claims_only_what_is_proven(least, most, minimum, expected):

@@ -2,7 +2,7 @@
 
 import msgspec
 
-from auditor.model.facts.services import PathStep
+from auditor.model.facts.services import PathPeople, PathStep
 from auditor.runs.anonymize import anonymize
 from tests.reports import minimal, people
 from tests.runs.demo import demo
@@ -16,9 +16,11 @@ def test_names_in_paths_are_removed_even_if_no_other_fact_contains_them():
     ]
     at = demo().branch["my-org/pay@main"].at
     steps = [PathStep(type="edit", text=text, people=[*names, "person A"], at=at) for text in texts]
-    service = people.service(1, 1, steps=steps, summary="The user `wim` changes a workload.")
+    service = people.service(
+        1, 1, steps=steps, summary="The user `wim` changes a workload.", alone=PathPeople(count=1, names=["ulla"])
+    )
     fix = minimal.changed(service.fixes[0], text="Remove RoleBinding `vera-admin`.")
     result = anonymize(minimal.changed(demo(), service={"my-org/pay": minimal.changed(service, fixes=[fix])}))
     public = msgspec.json.encode(result.service["my-org/pay"]).decode()
-    assert [name for name in ("Zoe", "yan", "zq-", "xena", "wim", "vera", '"ben"') if name in public] == []
+    assert [name for name in ("Zoe", "yan", "zq-", "xena", "wim", "vera", "ulla", '"ben"') if name in public] == []
     assert "and person A push to `main`." in public

@@ -55,8 +55,8 @@ def find_widest(solved: dict[Route, Solution], directory: Directory) -> dict[Rou
     """Return for each route the solution that most people can use, and these people. `solved`: the routes of a service
     on which one person is proven to be enough."""
     widest, everyone = dict[Route, tuple[Solution, int]](), 0
-    for route, solution in solved.items():
-        best = 0
+    for route, first in solved.items():
+        solution, best = first, 0
         for run, plan, search in _search_plans(route, directory, frozenset(), {}):
             everyone |= search.people
             if search.people.bit_count() > best.bit_count():

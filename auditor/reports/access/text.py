@@ -33,11 +33,6 @@ def render(access: AccessList) -> bytes:
 def lines(access: AccessList, width: int, *, verbose: bool) -> Iterator[Line]:
     """Yield the lines for everyone, for one person or for one service."""
     yield _line(wording.headline(access), style="bold")
-    yield _line(wording.CLOUD, style="dim")
-    assumptions = wording.describe_assumptions(access)
-    yield from (_line(text, style="yellow") for text in (assumptions if verbose else assumptions[:MOST]))
-    if not verbose and len(assumptions) > MOST:
-        yield _line(f"To show {plural(len(assumptions) - MOST, 'more assumption')}, add -v.")
     for text in wording.describe_outsiders(access):
         yield _line(text, style="red")
     yield from _table(_TITLES, [*map(_row, access.entries)], width)
@@ -53,8 +48,13 @@ def lines(access: AccessList, width: int, *, verbose: bool) -> Iterator[Line]:
         yield from (EMPTY, _line(wording.changes_title(access), style="bold"))
         yield from (_line(" ".join(parts), 2) for parts in wording.summarize_changes(access))
         yield from [_line(wording.NO_CHANGES, 2)] * (not access.changes)
+    yield EMPTY
+    yield _line(wording.CLOUD, style="dim")
+    assumptions = wording.describe_assumptions(access)
+    yield from (_line(text, style="yellow") for text in (assumptions if verbose else assumptions[:MOST]))
+    if not verbose and len(assumptions) > MOST:
+        yield _line(f"To show {plural(len(assumptions) - MOST, 'more assumption')}, add -v.")
     limits = wording.limits(access)
-    yield from [EMPTY] * bool(limits)
     for label, text in limits if verbose else limits[:MOST]:
         yield _line(f"{label}: {text}", style="yellow" if label == "Incomplete" else "")
     if not verbose and len(limits) > MOST:

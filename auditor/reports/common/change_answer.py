@@ -115,18 +115,15 @@ def describe_closed(comparison: Comparison) -> str:
     return f"{first} and {plural(others, 'other path')} are closed" if others else f"{first} is closed"
 
 
-def _describe_number(service: Service) -> str:
+def _describe_number(service: Service | None, confirmed: int | None) -> str:
+    """Return the number of a service. `confirmed`: the number that confirmations give, as in an audit."""
+    if service is None:
+        return "no known path"
+    if confirmed:
+        return f"{services.describe_people(confirmed)} (confirmed)"
     if service.open_paths:
         return "open to outsiders"
     return services.describe_interval(service.least, service.most) if service.most or service.least > 1 else "unknown"
-
-
-def _describe_current(report: Report, name: str) -> str:
-    """Return the number of a service. With confirmations, it is the number that they give, as in an audit."""
-    service = report.services[name]
-    if any(one.confirmed_by for one in report.results if one.control == PEOPLE_CONTROL and one.subject == name):
-        return f"{services.describe_people(max(service.most, services.minimum(report)))} (confirmed)"
-    return _describe_number(service)
 
 
 def _describe_guess(report: Report, name: str) -> str:
@@ -153,17 +150,17 @@ def numbers(report: Report, comparison: Comparison) -> str:
         comparison.fewer_people or any(one.control == PEOPLE_CONTROL for one in comparison.differences)
     ):
         return ""  # the numbers may differ, but were not compared
-    parts = []
+    parts, confirmed = [], services.find_confirmed(report)
     for change in changed[:_MOST_SERVICES]:
-        was, now = change.before, report.services.get(change.service)
-        before = _describe_number(was) if was is not None else "no known path"
-        after = _describe_number(now) if now is not None else "no known path"
+        before = _describe_number(change.before, change.confirmed_before or None)
+        after = _describe_number(report.services.get(change.service), confirmed.get(change.service))
         after = "cannot be evaluated" if _may_hide_paths(report, change) else after
         text = f"still {after}" if before == after else f"{before} before, {after} now"
         parts.append(f"`{one_line(change.service)}`: {text}{_describe_guess(report, change.service)}")
     parts += [f"{plural(len(changed) - len(parts), 'other service')} changed too"] * (len(changed) > len(parts))
     if not parts and len(report.services) == 1:
-        parts = [f"still {_describe_current(report, name)}{_describe_guess(report, name)}" for name in report.services]
+        [(name, service)] = report.services.items()
+        parts = [f"still {_describe_number(service, confirmed.get(name))}{_describe_guess(report, name)}"]
     parts = parts or [f"unchanged in all {len(report.services):,} services"] * bool(report.services)
     if not parts:
         return ""

@@ -14,6 +14,7 @@ from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.services import MOST_PEOPLE, UNREAD_FILES, Administrators, ProductionPath, ProvenFix, Service
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
+from auditor.reports.common import who
 from auditor.reports.common.assumptions import ASSUMED_JOB
 from auditor.reports.common.questions import describe_basis
 from auditor.reports.common.shared import FAILED, evidence_location
@@ -100,6 +101,15 @@ def _build_row(result: Result, service: Service, required: int, assumptions: int
     return Row(result.subject, service, result, number + _ASSUMED * bool(result.assumed_jobs), assumptions)
 
 
+def find_confirmed(report: Report) -> dict[str, int]:
+    """Return the number of people of each service whose result rests on confirmations."""
+    return {
+        result.subject: max(service.most, minimum(report))
+        for result in report.results
+        if result.confirmed_by and (service := service_of(report, result)) is not None
+    }
+
+
 def groups(found: list[Row]) -> list[list[Row]]:
     """Return the rows in groups with the same number and status, in their order."""
     return list(group_by(found, lambda row: (row.number, row.result.status)).values())
@@ -138,12 +148,12 @@ def describe_who(number: int) -> str:
 
 
 def describe_interval(least: int, most: int) -> str:
-    """Return `2 people`, `1 or 2 people`, `between 1 and 3 people` or `1 or more people`. `most` is 0 if no number is
+    """Return `2 people`, `1 or 2 people`, `between 1 and 3 people` or `2 or more people`. `most` is 0 if no number is
     proven to be enough."""
     if least == most:
         return describe_people(most)
     if not most:
-        return f"{least} or more people"
+        return f"{least} or more people" if least > 1 else "an unknown number of people"
     return f"{least} or {most} people" if most == least + 1 else f"between {least} and {most} people"
 
 
@@ -168,9 +178,11 @@ def describe_closing(path: ProductionPath) -> tuple[str, list[str]]:
 
 def describe_cheapest(service: Service) -> str:
     """Return the path that needs the fewest people, as sentences."""
-    return (
-        sentences([describe_path(service.paths[0]), one_line(service.paths[0].summary)]) if service.paths else NO_PATH
-    )
+    if not service.paths:
+        return NO_PATH
+    path = service.paths[0]
+    people = f"Who: {who.describe(path)}" if path.alone else ""
+    return sentences([describe_path(path), one_line(path.summary), people])
 
 
 def list_administrators(administrators: Iterable[Administrators]) -> list[str]:
