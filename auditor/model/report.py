@@ -80,6 +80,9 @@ class Finding(Record, frozen=True, kw_only=True):
     """Where the value of an outsider enters, and where it becomes code. Missing for other findings."""
     plan_limit: PlanLimit | UnsetType = UNSET
     """Present if the GitHub plan does not offer the fix, or may not offer it."""
+    edit: str | UnsetType = UNSET
+    """What the fix changes, such as `environment:production`. The findings of a repository with the same value are one
+    problem. Missing if the control and the resource determine the problem."""
 
     @property
     def whole_fix(self) -> str:
@@ -389,6 +392,44 @@ class ImportedRun(Record, frozen=True, kw_only=True):
     """Findings, the most severe first."""
 
 
+class ProblemEdit(Record, frozen=True, kw_only=True):
+    """One of several instructions of a problem."""
+
+    fix: str
+    """What to change."""
+    results: list[int]
+    """Indexes in `results` of the report."""
+
+
+class ProblemLine(Record, frozen=True, kw_only=True):
+    """The findings with one cause."""
+
+    number: int
+    """Position, from 1."""
+    id: str
+    """Identifier that does not depend on wording, line numbers or ranking."""
+    service: str
+    """Repository, cluster or `organization` of the first result."""
+    severity: Severity
+    """Highest severity of the controls."""
+    enforced: bool
+    """`false` if the findings are only advice."""
+    title: str
+    """The risk and its resource."""
+    fix: str
+    """What to change, or to change first."""
+    edits: list[ProblemEdit] = []
+    """All instructions. Empty if `fix` is the only one."""
+    steps: list[int] = []
+    """Numbers, from 1, of the `fixes` of the service that belong to the problem."""
+    controls: list[str]
+    """IDs of the controls that fail."""
+    places: list[At]
+    """Locations of the findings."""
+    results: list[int]
+    """Indexes in `results` of the report."""
+
+
 class Report(Record, frozen=True, kw_only=True):
     """The results of an audit."""
 
@@ -447,6 +488,9 @@ class Report(Record, frozen=True, kw_only=True):
     Missing in the JSON if there are none."""
     results: list[Result] = []
     """Results of all controls."""
+    problems: list[ProblemLine] = []
+    """The failed results by cause, the most important first. Each is in exactly one problem. The list is derived
+    whenever JSON is written, and ignored when it is read."""
     services: dict[str, Service] = {}
     """Repositories that change production, by their IDs, with the number of people that a change needs and all paths.
     Missing in the JSON if there are none."""

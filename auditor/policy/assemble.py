@@ -410,6 +410,7 @@ def _finding(
         risk=failure.risk,
         fix=fix,
         example=example,
+        edit=failure.edit or msgspec.UNSET,
         object_id=object_ids.get(entry, "") if entry else "",
         excerpt=lines,
         excerpt_start=start,

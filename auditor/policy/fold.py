@@ -32,7 +32,7 @@ from auditor.readers.text.regex import compile_lazily
 _LEG = compile_lazily(r" \([^()]*\)$")
 EVERYWHERE = "*"
 ALL_REPOSITORIES = "**"
-OPTIONAL_KEYS = frozenset({"absent", "risk", "fix", "example", "needs"})
+OPTIONAL_KEYS = frozenset({"absent", "risk", "fix", "example", "needs", "edit"})
 FAILURE_KEYS = frozenset({"subject", "message", "at"}) | OPTIONAL_KEYS
 """Keys of the failures that a policy returns."""
 
@@ -56,6 +56,8 @@ class Failure(Struct, frozen=True):
     """Text to paste for this fix."""
     needs: Feature | UnsetType = UNSET
     """Feature of GitHub's plan that the instruction uses. Missing if there is none."""
+    edit: str = ""
+    """What the fix changes, as in a finding."""
 
 
 class ControlOutput(Struct):

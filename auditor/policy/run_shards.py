@@ -107,7 +107,7 @@ def _subject_id(value: Any) -> str:
 def _failure(item: Any) -> Failure:
     at = msgspec.convert(item["at"], At)
     absent = item.get("absent", [])
-    texts = [item["message"], *absent, *(item.get(name, "") for name in ("risk", "fix", "example"))]
+    texts = [item["message"], *absent, *(item.get(name, "") for name in ("risk", "fix", "example", "edit"))]
     if not all(isinstance(text, str) for text in texts) or set(item) - FAILURE_KEYS:
         raise TypeError(f"allowed keys, all strings except at and absent: {', '.join(sorted(FAILURE_KEYS))}")
     if item.get("needs", "") not in ("", *OFFERED_BY):
@@ -121,4 +121,5 @@ def _failure(item: Any) -> Failure:
         fix=item.get("fix", ""),
         example=item.get("example", ""),
         needs=item.get("needs") or msgspec.UNSET,
+        edit=item.get("edit", ""),
     )

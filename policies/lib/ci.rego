@@ -27,6 +27,18 @@ gate_needs(id, job) := "reviewers" if {
 	data.lib.fixes.by_credential(id, job) == ""
 } else := ""
 
+# What such a fix changes, for the key `edit` of a failure.
+gate_edit(id, job) := concat(":", ["credentials", id]) if {
+	data.lib.fixes.by_credential(id, job) != ""
+} else := "" if {
+	not is_github(job)
+} else := concat(":", ["environment", job.environment]) if {
+	is_string(job.environment)
+	job.environment != ""
+} else := concat(":", ["environment", name]) if {
+	name := data.lib.github_actions.written_environment(job)
+} else := ""
+
 # An approval gate before a job.
 approval_gate(id, job) := data.lib.github_actions.approval_gate(id, job) if {
 	is_github(job)

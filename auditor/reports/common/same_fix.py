@@ -1,34 +1,35 @@
-"""Findings that one change resolves. A finding joins a group only if the fields of the report show that the change
-resolves all of its messages."""
+"""Group findings by their cause. Only fields decide: control, resource, location, `edit` and `plan_limit`.
+
+A cause is one setting (the rules of a branch, an environment, a key), one past event, one prerequisite, or one mistake
+that a repository repeats. A finding keeps its own fix, unless the fields show that the fix of another one resolves it.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+import hashlib
+from collections.abc import Iterable
 
 from msgspec import Struct
 
 from auditor.analysis.plan_limits import is_missing
-from auditor.model.control import PEOPLE_CONTROL
+from auditor.model.control import PEOPLE_CONTROL, Key
 from auditor.model.facts.services import ProvenFix
 from auditor.model.place import At
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
-from auditor.reports.common.repeated import group as group_repeated
-from auditor.reports.common.repeated import setting_of, without_names
 
 GATED = "duties.production_gated"
 UNREVIEWED_CODE = "pipelines.pr_never_publishes"
+_SCOPED = "credentials.scoped"
+_GUARDED = "duties.environments_guarded"
 _MIXED = "duties.only_production_pipeline_deploys"
-_OF_PIPELINES = ("pipelines.main_never_releases", "pipelines.production_manual_only")
-ABOUT_APPROVALS = frozenset({GATED, _MIXED, *_OF_PIPELINES})
-"""Controls that fail if a production job starts without a decision by a person."""
-_OF_PROCESS = ABOUT_APPROVALS | {"duties.environments_guarded"}
+_AUTOMATIC = "pipelines.production_manual_only"
+_OF_PIPELINES = ("pipelines.main_never_releases", _AUTOMATIC)
+_OF_PROCESS = frozenset({GATED, _MIXED, _GUARDED, *_OF_PIPELINES})
 """Controls that require no reviewers of environments with the process `reviewed`."""
-_SHARING_FIXES = ABOUT_APPROVALS | {UNREVIEWED_CODE, "credentials.scoped"}
-"""Controls whose fixes name their job or secret, so that equal fixes in a file are one edit. Other controls can share a
-fix that is only the first of several steps."""
 _OF_PRODUCTION_JOBS = frozenset(
     {
+        _MIXED,
         "credentials.workload_identity",
         "digests.deploy_by_digest",
         "digests.preflight_match",
@@ -38,83 +39,148 @@ _OF_PRODUCTION_JOBS = frozenset(
     }
 )
 """Controls that apply to a job only while it changes production."""
+_PER_RESOURCE = frozenset(
+    {
+        PEOPLE_CONTROL,
+        "access.leavers_removed",
+        "credentials.least_privilege",
+        "credentials.no_direct_access",
+        "credentials.trust_condition",
+        "pipelines.honoured_keys",
+    }
+)
+"""Controls whose resources are separate settings."""
+_BRANCHES = {"branch.production", "hosted_repository.named"}
+"""The population of the controls about the rules of a branch."""
+
+
+class Cause(Struct, frozen=True):
+    """What the findings of a problem have in common within their repository or cluster."""
+
+    kind: str
+    name: str = ""
 
 
 class Group(Struct):
-    """Results that the fix of the first one resolves."""
+    """The findings of a problem."""
 
+    id: str
+    cause: Cause
     results: list[Result]
-    repeats: list[Result]
-    """Those of `results` for which the fix must be made again, with their own names."""
+    """Findings with their own fixes."""
+    resolved: dict[Key, list[Result]]
+    """One of `results` -> other findings that its fix resolves."""
 
 
 def group(report: Report, results: list[Result]) -> list[Group]:
-    """Return the results in groups, in their order."""
-    consequences = _Consequences(report, results)
-    widespread = {id(result): id(same[0]) for same in group_repeated(report, results) if same[1:] for result in same}
-    groups: list[Group] = []
-    by_key: dict[Hashable, Group] = {}
-    by_job: dict[str, Group] = {}
-    for result in sorted(results, key=lambda result: result.control != GATED):
-        same, repeated = _instructions(report, result), _pattern(result)
-        repeated = repeated and widespread.get(id(result), repeated)
-        if found := _only([by_job[job] for job in consequences.causes(result)]):
-            found.results.append(result)
-            continue
-        jobs = consequences.jobs.get(result.subject) if result.control in _OF_PIPELINES else None
-        if jobs and not _only([by_job.get(job) for job in jobs]):  # the fix of a pipeline names only its first job
-            same = []
-        if (found := _only([by_key.get(key) for key in same])) is None:
-            if found := by_key.get(repeated) or by_key.get(setting_of(report, result)):
-                found.repeats.append(result)
+    """Return failed results by cause. Enforced and advised ones are never in one group."""
+    causes = _Causes(report)
+    groups: dict[object, Group] = {}
+    by_cause = group_by(results, lambda result: (result.container, result.enforced, causes.of(result)))
+    for (container, enforced, cause), same in sorted(by_cause.items(), key=lambda item: item[0][0]):
+        text = f"{container}\n{enforced}\n{cause.kind}\n{cause.name}"
+        identity = "P-" + hashlib.sha256(text.encode("utf-8", "replace")).hexdigest()[:10]
+        lines = cause.kind == "control" and _list_lines(report, same)  # repositories can share a workflow
+        found = groups.setdefault((lines or container, enforced, cause), Group(identity, cause, [], {}))
+        jobs = {result.subject: result for result in same if result.control == GATED}
+        for result in same:
+            names = causes.list_resolving_jobs(result)
+            if cause.kind == "process" and result is not same[0]:
+                found.resolved.setdefault(same[0].key, []).append(result)
+            elif cause.kind != "process" and names and all(name in jobs for name in names):
+                found.resolved.setdefault(jobs[names[0]].key, []).append(result)
             else:
-                groups.append(found := Group([], []))
-        found.results.append(result)
-        for key in filter(None, (*same, repeated, setting_of(report, result))):
-            by_key.setdefault(key, found)
+                found.results.append(result)
+    return list(groups.values())
+
+
+def _list_lines(report: Report, results: list[Result]) -> frozenset[At]:
+    """Return the locations of findings if they all are lines of audited files, otherwise nothing."""
+    places = frozenset(finding.at for result in results for finding in result.findings)
+    are_lines = all(at.line and (source := report.sources.get(at.source)) and source.kind == "file" for at in places)
+    return places if are_lines else frozenset()
+
+
+class _Causes:
+    """The causes of findings. They depend on the whole report, so a selection of results has the same ones."""
+
+    def __init__(self, report: Report) -> None:
+        self._report = report
+        failed = [result for result in report.results if result.status == "fail"]
+        self._ungated = {result.subject: result for result in failed if result.control == GATED and result.findings}
+        unsettled = (result.subject for result in report.results if result.control == GATED and result.status != "pass")
+        self._jobs = group_by(unsettled, pipeline_of)
+        self._by_place = {(r.container, r.control, finding.at): r for r in failed for finding in r.findings}
+        self._settings: dict[tuple[str, At], Result] = {}
+        """For the process `reviewed`: a job and the location of its fix -> the finding about this setting."""
+        self._reviews: dict[tuple[str, str, At], str] = {}
+        """The reverse: repository, control and location -> the job whose fix changes this setting."""
+        for name, service in report.services.items():
+            for review in service.job_reviews or ():
+                for place in ((name, control, review.at) for control in review.controls if control != GATED):
+                    if place in self._by_place and (job := f"{name}#{review.job}") in self._ungated:
+                        self._settings.setdefault((job, review.at), self._by_place[place])
+                        self._reviews.setdefault(place, job)
+
+    def of(self, result: Result) -> Cause:
+        """Return the cause of a finding."""
         if result.control == GATED:
-            by_job[result.subject] = found
-    order = {id(result): number for number, result in enumerate(results)}
-    return sorted(groups, key=lambda found: order[id(found.results[0])])
+            settings = (self._settings.get((result.subject, finding.at)) for finding in result.findings)
+            shared = _only(setting and self._own(setting) for setting in settings)
+        else:
+            shared = _only(self.of(self._ungated[job]) for job in self._list_gates(result))
+        return shared or self._own(result)
+
+    def _own(self, result: Result) -> Cause:
+        control, name = self._report.controls[result.control], result.subject.removeprefix(result.container)
+        limits = {limit.feature if (limit := each.plan_limit) and limit.is_missing else "" for each in result.findings}
+        if result.control in _OF_PROCESS and limits == {"reviewers"}:
+            return Cause("process")
+        if control.prerequisite:
+            return Cause("prerequisite", str(control.prerequisite))
+        if set(control.reads.get("population", ())) == _BRANCHES:
+            return Cause("branch", name)
+        if result.control in _PER_RESOURCE or is_open_to_outsiders(result):
+            return Cause(result.control, name)
+        if result.aspect == "operation" and control.severity != "low":
+            return Cause("event", name)
+        if edit := _edit(result):
+            return edit
+        if result.control == _GUARDED:
+            return Cause("environment", name.removeprefix("#environments/"))
+        if result.control == _SCOPED:
+            jobs = (self._by_place.get((result.container, UNREVIEWED_CODE, each.at)) for each in result.findings)
+            return _only(job and self._own(job) for job in jobs) or Cause("secret", name.rpartition("#")[2])
+        if result.control in (UNREVIEWED_CODE, _MIXED, *_OF_PIPELINES):
+            return Cause("triggers", pipeline_of(name).partition(" (")[0])
+        return Cause("control", result.control)
+
+    def list_resolving_jobs(self, result: Result) -> list[str]:
+        """Return the production jobs without an approval whose fixes together resolve a finding, [] if they do not."""
+        jobs = [self._reviews.get((result.container, result.control, each.at), "") for each in result.findings]
+        return jobs if jobs and all(jobs) else self._list_gates(result)
+
+    def _list_gates(self, result: Result) -> list[str]:
+        if result.control in _OF_PIPELINES:
+            names = self._jobs.get(result.subject, [])
+        else:
+            names = [result.subject] if result.control in _OF_PRODUCTION_JOBS else []
+        edit = _only(_edit(self._ungated[name]) if name in self._ungated else None for name in names)
+        if edit is None:
+            return []
+        leaves_production = edit.kind == "credentials" and result.control in _OF_PRODUCTION_JOBS
+        return names if leaves_production or result.control == _AUTOMATIC or edit == _edit(result) else []
 
 
-def _only(groups: list[Group | None]) -> Group | None:
-    """Return the group if all entries are the same one."""
-    return groups[0] if groups and all(other is groups[0] for other in groups) else None
+def _only(causes: Iterable[Cause | None]) -> Cause | None:
+    """Return the cause if all entries are the same one."""
+    distinct = set(causes)
+    return distinct.pop() if len(distinct) == 1 else None
 
 
-def _instructions(report: Report, result: Result) -> list[Hashable]:
-    """Return a key for each message. It is equal for messages that the same edit resolves."""
-    keys: list[Hashable] = []
-    for finding in result.findings if result.control != PEOPLE_CONTROL else ():
-        source = report.sources.get(finding.at.source)
-        limit = finding.plan_limit
-        if limit and limit.is_missing and limit.feature == "reviewers" and result.control in _OF_PROCESS:
-            keys.append((result.container, limit))
-        elif finding.fix and result.control in _SHARING_FIXES and not is_open_to_outsiders(result):
-            keys.append((finding.at.source, finding.whole_fix))
-        elif (finding.example or "").startswith("gh api -X POST"):
-            keys.append((result.subject, finding.whole_fix))  # one ruleset can add several rules to a branch
-        else:  # many findings point to the line of auditor.yaml that declares production, or to a whole source
-            is_line = source is not None and source.kind not in ("configuration", "default") and finding.at.line > 0
-            keys.append(
-                (result.control, "" if is_line else result.subject, finding.at, finding.risk, finding.whole_fix)
-            )
-    return keys
-
-
-def _pattern(result: Result) -> Hashable:
-    """Return a key that is equal for the fixes of a control that differ only in the names of their resources. None if
-    a result needs its own entry."""
-    if not result.findings or result.control == PEOPLE_CONTROL or is_open_to_outsiders(result):
-        return None
-    # After its first sentence, the fix for a missing approval names the other jobs that it affects.
-    fixes = set()
-    for each in result.findings:
-        text = each.fix.partition(". ")[0] if result.control == GATED else each.fix
-        start, _, rest = text.rpartition(" to job ") if result.control == GATED else ("", "", text)
-        fixes.add((each.risk, start, without_names(rest, result.subject)))  # a job can be named like its environment
-    return result.control, result.container, frozenset(fixes)
+def _edit(result: Result) -> Cause | None:
+    """Return the edit that all messages of a result name."""
+    return _only(Cause(*finding.edit.split(":", 1)) if finding.edit else None for finding in result.findings)
 
 
 def is_open_to_outsiders(result: Result) -> bool:
@@ -145,9 +211,9 @@ def includes(report: Report, result: Result, fix: ProvenFix) -> bool:
         return False
     if not fix.control and is_open_to_outsiders(result):
         return any(finding.risk and contains(finding.at, fix.at) for finding in result.findings)
-    if result.control == GATED and any(finding.fix == fix.text for finding in result.findings):
+    if result.control == GATED and any(finding.risk and finding.at == fix.at for finding in result.findings):
         return True
-    if fix.control == "credentials.scoped" and _adds_environment(report, result):
+    if fix.control == _SCOPED and _adds_environment(report, result):
         job = result.findings[0].at
         return contains(job, fix.at) or (job.source == fix.at.source and fix.at.pointer.startswith("/env/"))
     source = report.sources.get(fix.at.source)
@@ -158,51 +224,7 @@ def includes(report: Report, result: Result, fix: ProvenFix) -> bool:
     )
 
 
-class _Consequences:
-    """Findings that exist only because production jobs have no approval gate."""
-
-    def __init__(self, report: Report, results: list[Result]) -> None:
-        self._report = report
-        self._ungated = {result.subject: result for result in results if result.control == GATED and result.findings}
-        self._mixed = {r.subject: r.findings[0].fix for r in report.results if r.control == _MIXED and r.findings}
-        self._in_pull_requests = {result.subject for result in report.results if result.control == UNREVIEWED_CODE}
-        unsettled = (result.subject for result in report.results if result.control == GATED and result.status != "pass")
-        self.jobs = group_by(unsettled, _pipeline_of)
-        self._by_setting = {
-            (control, review.at): job
-            for name, service in report.services.items()
-            for review in reversed(service.job_reviews or ())
-            if (job := f"{name}#{review.job}") in self._ungated
-            for control in review.controls
-            if control != GATED
-        }
-        """For the process `reviewed`: control and location of a finding -> the job whose fix resolves it."""
-
-    def causes(self, result: Result) -> list[str]:
-        """Return the jobs whose fixes together resolve a result, [] if they do not."""
-        settings = [(result.control, finding.at) for finding in result.findings] if self._by_setting else []
-        if settings and all(setting in self._by_setting for setting in settings):
-            return [self._by_setting[setting] for setting in settings]
-        if (job := self._ungated.get(result.subject)) is not None and result.control != GATED:
-            at, fix = job.findings[0].at, job.findings[0].fix
-            if result.control in _OF_PRODUCTION_JOBS:
-                # The two controls have the same fix only if it takes the production credentials away from the job.
-                return [job.subject] if fix and fix == self._mixed.get(job.subject) else []
-            is_mixed = result.control == _MIXED and job.subject not in self._in_pull_requests
-            is_job = all(finding.at == at for finding in result.findings)
-            return [job.subject] if is_mixed and is_job and _adds_environment(self._report, job) else []
-        if result.control not in _OF_PIPELINES:
-            return []
-        names = self.jobs.get(result.subject, [])
-        jobs = [self._ungated[name] for name in names if name in self._ungated]
-        if len(jobs) < len(names) or not all(_adds_environment(self._report, job) for job in jobs):
-            return []
-        is_covered = result.control == "pipelines.production_manual_only" or all(
-            any(contains(job.findings[0].at, finding.at) for job in jobs) for finding in result.findings
-        )
-        return names if is_covered else []
-
-
-def _pipeline_of(job: str) -> str:
+def pipeline_of(job: str) -> str:
+    """Return the ID of the pipeline of a job."""
     repository, _, name = job.partition("#")
     return f"{repository}#{name.partition('/')[0]}"

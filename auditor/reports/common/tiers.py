@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from typing import Literal
 
+from auditor.analysis.vocabulary.purposes import stages_of_title
 from auditor.model.control import PEOPLE_CONTROL, SEVERITIES
 from auditor.model.place import At
 from auditor.model.report import Report, Result
 from auditor.reports.common import same_fix, services
 
-Tier = Literal["outsider", "one_person", "credential", "prerequisite", "hygiene"]
-TIERS: tuple[Tier, ...] = ("outsider", "one_person", "credential", "prerequisite", "hygiene")
+Tier = Literal["outsider", "one_person", "credential", "prerequisite", "hygiene", "other_stage"]
+TIERS: tuple[Tier, ...] = ("outsider", "one_person", "credential", "prerequisite", "hygiene", "other_stage")
 """The most important first."""
 
 _PATH_CONTROLS = (
@@ -42,6 +43,7 @@ class Tiers:
     def __init__(self, report: Report) -> None:
         self._report = report
         self._production_jobs = {result.subject for result in report.results if result.control == same_fix.GATED}
+        self._production_pipelines = set(map(same_fix.pipeline_of, self._production_jobs))
         self._with_third_parties = {
             _job_of(step.at)
             for service in report.services.values()
@@ -71,6 +73,8 @@ class Tiers:
             return "hygiene" if (is_protected or is_unused) and not is_critical else "one_person"
         if self.admits_third_party(result):
             return "credential"
+        if (control.family != "credentials" or result.control == _ON_ARGV) and self._is_for_other_stage(result):
+            return "other_stage"
         if control.severity == "low" or (result.control == _ON_ARGV and result.subject not in self._production_jobs):
             return "hygiene"
         is_urgent = control.step < 3 or is_critical
@@ -78,11 +82,20 @@ class Tiers:
             return "credential"
         return "prerequisite" if control.prerequisite else "hygiene"
 
+    def _is_for_other_stage(self, result: Result) -> bool:
+        """Return whether a finding is about a pipeline for another environment that has no production job."""
+        return (
+            result.subject.startswith(f"{result.container}#")
+            and result.control not in _CREDENTIAL_CONTROLS
+            and same_fix.pipeline_of(result.subject) not in self._production_pipelines
+            and stages_of_title(result.subject.partition("#")[2]) == {"other"}
+        )
+
     def position(self, tier: Tier, result: Result) -> int:
         """Return where a tier is sorted. Hygiene that is critical, or high and of step 1, is among the prerequisites."""
         control = self._report.controls[result.control]
         is_urgent = control.severity == "critical" or (control.step == 1 and control.severity == "high")
-        return min(TIERS.index(tier), TIERS.index("prerequisite") if is_urgent else len(TIERS))
+        return min(TIERS.index(tier), TIERS.index("prerequisite") if is_urgent and tier == "hygiene" else len(TIERS))
 
     def weigh(self, result: Result) -> tuple[int, bool, int, int, int, int, str, bool]:
         """Return a sort key for findings, the most important first. A secret in a command is last in its tier, because

@@ -18,6 +18,7 @@ from auditor.evidence.chunks import hash_pieces
 from auditor.model.record import ORGANIZATION
 from auditor.model.report import REPORT_VERSION, Report
 from auditor.reports.common.presentations import Presentation
+from auditor.reports.common.problems import list_lines
 from auditor.reports.common.words import COMMAND
 from auditor.reports.json import sharing
 
@@ -63,7 +64,7 @@ def pieces(report: Report) -> Iterator[str]:
     """Yield the report as JSON in pieces, because the text of a large report needs much more memory than the report."""
     names = [name for name in sorted(Report.__struct_fields__) if name not in OPTIONAL or getattr(report, name)]
     for number, name in enumerate(names):
-        value = getattr(report, name)
+        value: Any = list_lines(report) if name == "problems" else getattr(report, name)
         yield f'{"," if number else "{"}\n  "{name}": '
         if not isinstance(value, list | dict) or len(value) <= BATCH:
             yield _encode(value)

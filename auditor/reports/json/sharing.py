@@ -34,6 +34,7 @@ def decode(data: bytes, beside: Report | None = None) -> Report:
     try:
         outline = msgspec.json.decode(data, type=_Outline)
         members = {
+            "problems": [],
             "results": list(_results(outline.results, beside.results if beside else [])),
             "sources": dict(_records(outline.sources, SourceLine, beside.sources if beside else {})),
             "services": dict(_records(outline.services, Service, beside.services if beside else {})),

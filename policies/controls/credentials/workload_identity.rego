@@ -146,7 +146,10 @@ _request_keys[id] contains [touch, name] if {
 	some name in ((pushing | {touch.credential}) - {"", "GITHUB_TOKEN"})
 }
 
-failures contains {"subject": id, "message": message, "at": key.at, "absent": absent, "fix": fix} if {
+failures contains {
+	"subject": id, "message": message, "at": key.at, "absent": absent,
+	"fix": fix, "edit": sprintf("key:%v", [key.name]),
+} if {
 	some id, keys in _image_keys
 	some key in keys
 	absent := ["unread commands" | _may_be_mirror(data.lib.jobs.production[id])]
@@ -199,7 +202,7 @@ _login_keys[id] := _keys(job) if {
 
 failures contains {
 	"subject": id, "message": message, "at": key.at,
-	"fix": advice.fix, "example": advice.example,
+	"fix": advice.fix, "example": advice.example, "edit": sprintf("key:%v", [key.name]),
 } if {
 	some id, logins in _login_keys
 	some keys in logins

@@ -101,7 +101,7 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ab
 
 failures contains {
 	"subject": id, "message": message, "at": job.at, "absent": absent, "fix": fix,
-	"needs": data.lib.ci.gate_needs(id, job),
+	"needs": data.lib.ci.gate_needs(id, job), "edit": data.lib.ci.gate_edit(id, job),
 } if {
 	some id, job in data.lib.jobs.production
 	data.lib.ci.is_github(job)

@@ -81,7 +81,7 @@ subjects contains id if some id, _ in data.lib.jobs.production
 failures contains {
 	"subject": id, "message": message, "at": job.at,
 	"fix": concat("", [advice.fix, _other_process(id, job)]), "example": advice.example,
-	"needs": data.lib.ci.needs(advice),
+	"needs": data.lib.ci.needs(advice), "edit": _edit(id, job, advice),
 } if {
 	some id, job in data.lib.jobs.production
 	not _reviewed[id]
@@ -93,7 +93,7 @@ failures contains {
 
 failures contains {
 	"subject": id, "message": review.summary, "at": review.at, "risk": risk,
-	"fix": advice.fix, "needs": data.lib.ci.needs(advice),
+	"fix": advice.fix, "needs": data.lib.ci.needs(advice), "edit": _edit(id, input.job[id], {}),
 } if {
 	some id, reviews in _reviewed
 	some review in reviews
@@ -169,6 +169,14 @@ _advice(id, job) := {"fix": _elsewhere(id, job), "example": ""} if {
 } else := data.lib.ci.approval_gate(id, job)
 
 # A job without an environment pushes to another repository with a secret.
+_edit(id, job, advice) := data.lib.ci.gate_edit(id, job) if {
+	not job.notification == true
+	true in {
+		data.lib.ci.needs(advice) == "reviewers", object.get(advice, "example", "") != "",
+		data.lib.fixes.by_credential(id, job) != "",
+	}
+} else := ""
+
 _has_stored_key(job) if {
 	job.environment == ""
 	count(job.secrets) > 0

@@ -149,7 +149,7 @@ failures contains {
 failures contains {
 	"subject": job.pipeline, "message": message, "at": touch.at,
 	"absent": absent, "fix": fix,
-	"needs": data.lib.ci.gate_needs(id, job),
+	"needs": data.lib.ci.gate_needs(id, job), "edit": data.lib.ci.gate_edit(id, job),
 } if {
 	some id, job in data.lib.jobs.with_touches
 	job.pipeline in subjects
