@@ -421,7 +421,7 @@ class ProblemLine(Record, frozen=True, kw_only=True):
     edits: list[ProblemEdit] = []
     """All instructions. Empty if `fix` is the only one."""
     steps: list[int] = []
-    """Numbers, from 1, of the `fixes` of the service that belong to the problem."""
+    """Numbers, from 1, of the steps in `auditor explain SERVICE` that belong to the problem."""
     controls: list[str]
     """IDs of the controls that fail."""
     places: list[At]

@@ -62,7 +62,7 @@ class Problem(Struct):
     service: str = ""
     """Repository, cluster or `organization` of `result`."""
     steps: list[int] = []
-    """Numbers, from 1, of the proven fixes of the service that belong to the problem."""
+    """Numbers, from 1, of the steps of the service's plan that belong to the problem."""
     prerequisite: int | None = None
     """Number of the prerequisite, if the problem is all that the service lacks of it."""
     parts: list[Problem] = []

@@ -13,7 +13,7 @@ from auditor.model.facts.services import ProductionPath, ProvenFix, Service
 from auditor.model.place import At
 from auditor.model.record import group_by
 from auditor.model.report import Finding, ProblemEdit, ProblemLine, Report, Result
-from auditor.reports.common import same_fix, services, shared
+from auditor.reports.common import same_fix, service_plan, services, shared
 from auditor.reports.common.assumptions import add_condition
 from auditor.reports.common.problem_parts import Names, Problem, join_fixes, join_parts, list_parts
 from auditor.reports.common.stages import stages
@@ -103,11 +103,9 @@ class _Plan:
         candidates = sorted(others, key=lambda entry: entry.result.control != same_fix.GATED)
         self._fixes: dict[int, list[ProvenFix]] = {}
         self.steps: list[Problem] = []
-        for number, fix in enumerate(service.fixes, 1):
-            step = next((s for s in candidates if any(same_fix.includes(report, r, fix) for r in s.results)), own)
-            step.steps = [*step.steps, number]
-            self.steps += [] if id(step) in self._fixes else [step]
-            self._fixes.setdefault(id(step), []).append(fix)
+        self._proof = service_plan.list_fixes(report, own.result.subject)
+        for number, planned in enumerate(service_plan.list_steps(report, own.result.subject), 1):
+            self._assign(report, candidates, number, planned.fixes)
         fixes = self._fixes.get(id(own), [])
         self.steps = self.steps or [own]
         closing = (s for s in self.steps for fix in self._fixes.get(id(s), ()) if _closes(fix, service.paths[0]))
@@ -123,12 +121,31 @@ class _Plan:
             is_first = step is self.steps[0]  # the fixes for outsiders are the first ones
             limit = tier if is_outsider or is_first else "one_person"
             step.tier = limit if step is own else min(step.tier, limit, key=TIERS.index)
-        if service.fixes and not fixes:
+        if self._proof and not fixes:
             last = self.steps[-1]
             last.severity = max(last.severity, own.severity, key=SEVERITIES.index)
             last.results, own.results = [*last.results, own.result], []
         elif service.paths:
             self._describe_own(names, fixes)
+
+    def _assign(self, report: Report, entries: list[Problem], number: int, fixes: list[ProvenFix]) -> None:
+        """Add the fixes of a step to the entries that require them. A fix that no finding requires is added to the text
+        of the step's first entry, or of the entry for its branch."""
+        found = [
+            next((entry for entry in entries if any(same_fix.includes(report, r, fix) for r in entry.results)), None)
+            for fix in fixes
+        ]
+        branches = (entry for entry in entries if same_fix.changes_branch(report, entry.result, fixes[0]))
+        first = next(filter(None, found), None) or next(branches, self.own)
+        for fix, match in zip(fixes, found, strict=True):
+            entry = match or first
+            # Only `fixes` are what the controls require. A plan for more people can need higher numbers.
+            if entry is not self.own and not (match and fix in self._service.fixes):
+                texts = [(entry.fix, entry.plan_limit), (one_line(fix.text), fix.plan_limit)]
+                entry.fix, entry.plan_limit = join_fixes(texts)
+            entry.steps = sorted({*entry.steps, number})
+            self.steps += [] if id(entry) in self._fixes else [entry]
+            self._fixes.setdefault(id(entry), []).append(fix)
 
     def _describe_own(self, names: Names, fixes: list[ProvenFix]) -> None:
         """Show the path that the first fix closes, and the location of this fix."""
@@ -171,13 +188,13 @@ class _Plan:
     def state_effect(self, steps: list[Problem]) -> None:
         """State the effect in each entry, with the numbers of the other entries that it needs."""
         service = self._service
-        for step in steps if service.fixes else ():
-            last, others = service.fixes[-1], sorted(other.number for other in steps if other is not step)
+        for step in steps if self._proof else ():
+            last, others = self._proof[-1], sorted(other.number for other in steps if other is not step)
             if len(others) > _MOST_NAMED:
                 names = plural(len(others), "other fix", "other fixes")
             else:
                 names = f"{'fix' if len(others) == 1 else 'fixes'} {join_words([str(number) for number in others])}"
-            if any(is_missing(fix.plan_limit) for fix in service.fixes):  # the alternatives are not proven
+            if any(is_missing(fix.plan_limit) for fix in self._proof):  # the alternatives are not proven
                 names = f"an upgrade and {names}" if others else "an upgrade"
             elif not others:
                 names = ""

@@ -138,7 +138,7 @@ class _Causes:
             return Cause("process")
         if control.prerequisite:
             return Cause("prerequisite", str(control.prerequisite))
-        if set(control.reads.get("population", ())) == _BRANCHES:
+        if _is_branch_rule(self._report, result):
             return Cause("branch", name)
         if result.control in _PER_RESOURCE or is_open_to_outsiders(result):
             return Cause(result.control, name)
@@ -222,6 +222,16 @@ def includes(report: Report, result: Result, fix: ProvenFix) -> bool:
         contains(at, fix.at) or contains(fix.at, at) or (is_settings and at.source == fix.at.source)
         for at in (finding.at for finding in result.findings)
     )
+
+
+def _is_branch_rule(report: Report, result: Result) -> bool:
+    return set(report.controls[result.control].reads.get("population", ())) == _BRANCHES
+
+
+def changes_branch(report: Report, result: Result, fix: ProvenFix) -> bool:
+    """Return whether a finding and a proven fix are about the rules of the same branch."""
+    branches = (f"{setting.repository}@{setting.name}" for setting in fix.settings or () if setting.rule)
+    return result.subject in branches and _is_branch_rule(report, result)
 
 
 def pipeline_of(job: str) -> str:
