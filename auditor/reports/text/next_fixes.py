@@ -13,7 +13,7 @@ from auditor.readers.text.images import shorten_digests
 from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common import services
 from auditor.reports.common.problems import Problem
-from auditor.reports.common.service_plan import list_steps
+from auditor.reports.common.service_plan import list_fixes, list_steps
 from auditor.reports.common.words import one_line
 from auditor.reports.text import fixes, hints, paths, snippet, unread_settings
 from auditor.reports.text.fitting import Need, Part, first_that_fits, height
@@ -61,7 +61,7 @@ def _is_urgent(problem: Problem) -> bool:
 def _plan(report: Report, row: services.Row, name: str, steps: list[Problem], width: int, explain: str) -> Part:
     """Return the proven fixes of a service, each below its problem. All fixes come before any source line."""
     proven = list_steps(report, row.name)
-    bound = "at least " * (proven[-1].fixes[-1].least < services.minimum(report))
+    bound = "at least " * (list_fixes(report, row.name)[-1].least < services.minimum(report))
 
     def show(count: int, quoted: int = 0, *, is_whole: bool = False) -> list[Line]:
         number = len({step for each in steps[:count] for step in each.steps})
@@ -71,8 +71,9 @@ def _plan(report: Report, row: services.Row, name: str, steps: list[Problem], wi
         for index, each in enumerate(steps[:count]):
             lines.append(fixes.title(each, _title(each, width - 3, f" in {name}")))
             lines += _source(report, each, width) if index < quoted else []
-            for fix in (fix for step in each.steps for fix in proven[step - 1].fixes):
-                lines += _fix(each, fix.text, fix.plan_limit, width, is_whole=is_whole)
+            for step in (proven[position - 1] for position in each.steps):
+                text = " ".join(step.details) if step.details and is_whole else step.title
+                lines += _fix(each, add_limit(text, step.plan_limit), step.plan_limit, width, is_whole=is_whole)
         return lines
 
     most = min(len(steps), _MOST_STEPS)

@@ -28,7 +28,7 @@ _ROWS_WITH_NOTES = 45
 def lines(report: Report, width: int, explain: str, used_rows: int = 0) -> Iterator[Line]:
     """Yield the first screen. `explain` is the command that shows one finding, without its argument. `used_rows` is the
     number of rows that other messages of the command fill."""
-    problems = list_problems(report, [result for result in report.results if result.status == "fail"])
+    problems = list_problems(report)
     parts = [
         *_opening(report, width),
         *questions.parts(report, width, explain),
