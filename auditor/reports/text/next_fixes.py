@@ -104,17 +104,15 @@ def _with_fixes(report: Report, problems: Sequence[Problem], width: int, explain
 
 
 def _listed(report: Report, problems: list[Problem], head: list[Line], width: int, explain: str, need: Need) -> Part:
-    """Return problems with their source lines, and the commands that show their fixes."""
+    """Return problems with their source lines, below the command that shows the fix of the first."""
     part: Part = []
-    lines = [EMPTY, *head]
-    for each in problems:
-        hint = hints.command(explain, each.number)
-        title = Line(Text.assemble(("✕ ", "red"), _title(each, width - 4)), 2, 2)
-        if len(short := hints.beside(title, hint, width)) == 1:
-            lines = [*lines, *short, snippet.inline(report, each.finding, width)]
-        else:
-            source = snippet.inline(report, each.finding, width - len(hint) - 2)
-            lines = [*lines, title, *hints.beside(source, hint, width)]
+    for count in range(1, len(problems) + 1):
+        shown = sorted(problems[:count], key=lambda each: each.number)
+        lines = [EMPTY, *hints.beside(head[0], hints.command(explain, shown[0].number), width), *head[1:]]
+        for each in shown:
+            sign = "✕ " + f"{each.number} " * (count > 1)
+            title = Text.assemble((sign, "red"), _title(each, width - 2 - len(sign)))
+            lines += [Line(title, 2, 2), snippet.inline(report, each.finding, width)]
         part.append((Need.OTHER_FINDINGS if part else need, lines))
     return part
 

@@ -13,6 +13,7 @@ from auditor.model.record import group_by
 from auditor.model.report import Report
 from auditor.reports.common import question_list, services, unverified, view
 from auditor.reports.common.question_list import Entry
+from auditor.reports.common.questions import ALWAYS_ASSUMED
 from auditor.reports.common.words import escape_controls, one_line
 from auditor.reports.text import hints, job_question, unread_settings
 from auditor.reports.text.fitting import SPACE, Need, Part, height
@@ -27,12 +28,14 @@ def parts(report: Report, width: int, explain: str) -> Iterator[Part]:
     """Yield the questions and assumptions that the answer on the first screen depends on."""
     entries, rows = question_list.list_entries(report), services.rows(report)
     basis = [each for each in entries if each.state != "open" and each.services and not each.is_entry]
-    basis = basis if rows and all(row.is_met for row in rows) else []
+    is_met = bool(rows) and all(row.is_met for row in rows)
+    basis = basis if is_met else []
     named = {each.label for each in basis}
     found = [
         _basis(basis, explain),
+        [(Need.DETAIL, [Line(Text(ALWAYS_ASSUMED, "dim"), 2, 2)])] if is_met else [],
         *_declarations(report, [each for each in entries if each.label not in named], rows, width),
-        *_open(report, entries, rows, width),
+        *_open(report, entries, rows, width, explain),
     ]
     if count := len(report.proposed_confirmations):
         text = f"For read-only tokens: {plural(count, 'confirmation')} to paste (print: -v)"
@@ -73,7 +76,7 @@ def _declarations(report: Report, entries: list[Entry], rows: list[services.Row]
             yield _versions(entry, width, Need.LIMITS)[:1]
 
 
-def _open(report: Report, entries: list[Entry], rows: list[services.Row], width: int) -> Iterator[Part]:
+def _open(report: Report, entries: list[Entry], rows: list[services.Row], width: int, explain: str) -> Iterator[Part]:
     """Yield the open questions that decide the answer or the exit code, and those that another token answers."""
     jobs = unverified.questions(report)
     about_job = job_question.find_entry(report, jobs[0], entries) if jobs else None
@@ -90,8 +93,10 @@ def _open(report: Report, entries: list[Entry], rows: list[services.Row], width:
 
     others = [each for each in entries if each is not about_job and each.instruction != printed]
     needed = sorted((each for each in others if weigh(each) != Need.EXTRA), key=weigh)
-    for entry in question_list.select_open(needed, _MOST_OPEN):
-        yield _versions(entry, width, weigh(entry))
+    shown = question_list.select_open(needed, _MOST_OPEN)
+    yield from (_versions(entry, width, weigh(entry)) for entry in shown)
+    if shown and shown[0].id and not printed and (unknown or report.exit_code == 3):
+        yield [(Need.CAUSE, [Line(Text(f"All answers: {hints.command(explain, shown[0].label)}", "dim"), 2, 2)])]
 
 
 def _proposals(report: Report) -> Iterator[Line]:
@@ -105,7 +110,7 @@ def _proposals(report: Report) -> Iterator[Line]:
 
 def _versions(entry: Entry, width: int, need: Need) -> Part:
     """Return an entry without and with its answer. A long version is shown only if there is room to spare."""
-    brief = replace(entry, results=(), others=(), location=entry.location * (entry.state == "open"))
+    brief = entry if entry.state == "open" else replace(entry, location="", results=())
     versions = [_head(brief, entry.title)], [_head(brief, entry.title, entry.instruction), *_example(entry)]
     return [(need if height(lines, width) <= _MOST_ROWS else max(need, Need.DETAIL), lines) for lines in versions]
 

@@ -9,6 +9,7 @@ from rich.text import Text
 from auditor.analysis.questions.commands import AUDIT
 from auditor.model.facts.services import UNREAD_FILES, ProductionPath, Service
 from auditor.model.report import Report, Result
+from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common import services, shared, unverified
 from auditor.reports.common.assumptions import name_jobs
 from auditor.reports.common.triggers import describe_triggers
@@ -18,6 +19,8 @@ from auditor.reports.text.lines import Line, elide
 from auditor.words import inflect, join_words, plural, shorten_list
 
 _LONGEST_NAME = 50
+_ENVIRONMENT = compile_lazily(r"[Ee]nvironment `([^`]+)`")
+"""Only for the wording of a question, which has a form without the name."""
 
 
 def decide(report: Report) -> bool:
@@ -92,8 +95,8 @@ def _ask(report: Report, service: Service, jobs: list[Result]) -> Iterator[str]:
     branches = sorted({name for path in service.paths if path.type == "job" for name in _name_branch(path)})
     subject = f"{inflect(len(branches), 'Does', 'Do')} {_quote(branches)}" if branches else "Does the deployed code"
     yield f"{subject} need a review that nobody can skip?"
-    names = sorted({result.subject.partition("#environments/")[2] for result in report.results} - {""})
-    if not (names or unverified.jobs(report)):
+    names = sorted({name for gap in report.gaps if gap.kind == "job.gates" for name in _ENVIRONMENT.findall(gap.reason)})
+    if not any(gap.kind == "job.gates" for gap in report.gaps):
         return
     where = f"the {inflect(len(names), 'environment')} {_quote(names)}" if names else "the production environment"
     has_gate = unverified.name_approval(report, jobs) == "an approval"
