@@ -1,4 +1,4 @@
-"""`auditor explain`: explain a numbered fix, a control, or the findings of a resource or a location."""
+"""`auditor explain`: explain a service, a numbered problem, a control, or the findings of a resource or a location."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from auditor.api.evaluation import run_policies
 from auditor.api.projects import load_policies, load_project, policy_folders
 from auditor.api.runtime import Runtime, current_folder
 from auditor.api.store import lookup
-from auditor.cli import common, explain_question, options, terminal
+from auditor.cli import common, explain_question, explain_service, options, terminal
 from auditor.config.baseline import quote
 from auditor.errors import UsageError
 from auditor.model.control import PEOPLE_CONTROL, Control
@@ -49,7 +49,7 @@ _LOCATION = re.compile(r"(.*?\S):(\d+)(?::\d+)?")
 
 
 @click.command("explain")
-@click.argument("control", metavar="NUMBER|QUESTION|CONTROL|FILE:LINE", default="")
+@click.argument("control", metavar="SERVICE|NUMBER|QUESTION|CONTROL|FILE:LINE", default="")
 @click.argument("subject", default="")
 @common.with_globals("config", "color", "no_progress", "offline", "replay", "record", "as_of", "engine")
 @common.option("--waiver", is_flag=True, help="Print a waiver for the finding, to add to auditor.yaml.")
@@ -76,10 +76,13 @@ def command(
     controls: tuple[str, ...],
     **_: bool,
 ) -> int:
-    """Explain a control, or a finding and its fix.
+    """Print the plan of a service, or explain a problem or control.
 
-    With NUMBER, such as 1, the output is this entry of "Fix first", with all findings that it resolves. Use the same
-    options as for the audit.
+    With SERVICE, such as pay or my-org/pay, the output is the steps that lead to the required number of people, in a
+    safe order, with the commands and the text to paste. auditor changes nothing itself. Use the same options as for the
+    audit.
+
+    With NUMBER, such as 1, the output is this problem, with its controls and locations.
 
     With QUESTION, such as Q1 or its ID, the output is this question, with the results that it affects and its answers.
 
@@ -90,7 +93,8 @@ def command(
 
     With duties.two_people_at_least and a service, such as pay, the output is every path to production.
 
-    With FILE:LINE, as printed in a report, the output is every finding at this location.
+    With FILE:LINE, as printed in a report, the output is every finding at this location. For a folder with the name
+    of a service, add a slash.
 
     With production and a part of a job's name, the output is why the job counts as production, or why it does not.
 
@@ -103,7 +107,7 @@ def command(
 
         return print_explanation(script, common.open_runtime())
     if not control:
-        raise click.UsageError("Missing argument 'NUMBER|QUESTION|CONTROL|FILE:LINE'.")
+        raise click.UsageError("Missing argument 'SERVICE|NUMBER|QUESTION|CONTROL|FILE:LINE'.")
     if control == "release-workflow":
         from auditor.cli.release_guide import read_guide
 
@@ -131,6 +135,17 @@ def command(
         audit = _audit("", runtime) if document is None else _read_report(document, store, "", runtime)
         if location is None or not _match_sources(audit.report, location.path, audit.root):
             return _explain_question(audit.report, control, waiver)
+    if not (subject or waiver) and _may_name_service(control, location, runtime):
+        audit = audit or (_audit("", runtime) if document is None else _read_report(document, store, "", runtime))
+        if service := explain_service.find_service(marked := mark_existing(audit.report), control):
+            explain_service.print_plan(marked, service)
+            return 0
+        if location is None and control not in marked.controls:
+            hint = did_you_mean(control, marked.controls) or "To list the controls, run `auditor controls`."
+            raise UsageError(
+                f"There is no control or service `{control}`.", f"{hint} {explain_service.describe_choices(marked)}"
+            )
+        audit = audit._replace(control="" if location else control)
     if location is not None and subject:
         raise UsageError(f"{control}: a location cannot be combined with SUBJECT.", f"Run `auditor explain {control}`.")
     if control == PEOPLE_CONTROL and not (subject or waiver):
@@ -175,6 +190,15 @@ class _Audit(NamedTuple):
     """The folder that paths in the report are relative to."""
     evidence: Evidence | None
     """None for a saved report."""
+
+
+def _may_name_service(name: str, location: _Location | None, runtime: Runtime) -> bool:
+    """Return whether an argument has no line, and is not in a control family: a misspelled control needs no audit."""
+    if location is not None:
+        return not location.line
+    family, dot, _ = name.partition(".")
+    controls = load_policies(policy_folders(runtime)).controls if dot else {}
+    return not any(identity.startswith(f"{family}.") for identity in (*controls, *aliases(controls)))
 
 
 def _find_evidence(document: Path | None, store: str | None, runtime: Runtime) -> Evidence:

@@ -39,7 +39,7 @@ def anonymize_service(
 
     def anonymize_fix(fix: ProvenFix) -> ProvenFix:
         settings = [each for each in fix.settings or () if each.type != "bypass"]  # its actor can be a person
-        return replace(fix, text=anonymize_text(fix.text), settings=settings or UNSET)
+        return replace(fix, text=anonymize_text(fix.text), settings=settings or UNSET, edits=UNSET, questions=UNSET)
 
     systems = [
         replace(system, name=replace_names(system.name), setting=replace_names(system.setting))

@@ -18,6 +18,7 @@ from auditor.analysis.people.staffing import list_staffing
 from auditor.model.facts.services import ProvenFix
 
 MOST_REMEDIES = 40
+MOST_QUESTIONS = 20
 
 
 class Stage(NamedTuple):
@@ -36,7 +37,7 @@ class _Step(Struct, frozen=True):
 
 def prove_fixes(permissions: Permissions, most: int, counter: Counter) -> list[ProvenFix]:
     """Return the fixes of `find_fixes`, each with the number of people after it."""
-    return [_prove(stage, counter) for stage in find_fixes(permissions, most, counter)]
+    return _prove_all(find_fixes(permissions, most, counter), counter)
 
 
 def prove_plan(permissions: Permissions, required: int, counter: Counter) -> list[ProvenFix]:
@@ -47,11 +48,21 @@ def prove_plan(permissions: Permissions, required: int, counter: Counter) -> lis
         other = find_fixes(replace(permissions, process="reviewed"), required - 1, counter)
         if other and other[-1].permissions.direct == stages[-1].permissions.direct:
             stages = min(stages, other, key=_count_steps)
-    return [_prove(stage, counter) for stage in stages]
+    return _prove_all(stages, counter)
 
 
 def _count_steps(stages: list[Stage]) -> int:
     return len({fix.target or fix.text for fix, _ in stages})
+
+
+def _prove_all(stages: list[Stage], counter: Counter) -> list[ProvenFix]:
+    """Return the fixes with their numbers. The last one has the questions that remain."""
+    fixes = [_prove(stage, counter) for stage in stages]
+    if fixes and fixes[-1].least < (after := stages[-1].permissions).required:
+        parts = (part for route in list_routes(after) for part in counter.decisive_unread(route, after.required))
+        remaining = {gap.topic.id if gap.topic else gap.reason: gap.reason for part in parts for gap in part}
+        fixes[-1] = replace(fixes[-1], questions=dict(sorted(remaining.items())[:MOST_QUESTIONS]) or UNSET)
+    return fixes
 
 
 def _prove(stage: Stage, counter: Counter) -> ProvenFix:
@@ -66,6 +77,7 @@ def _prove(stage: Stage, counter: Counter) -> ProvenFix:
         target=fix.target or UNSET,
         order=fix.order,
         settings=list(fix.settings) or UNSET,
+        edits=list(fix.edits) or UNSET,
     )
 
 

@@ -12,7 +12,7 @@ from typing import Literal
 from msgspec import UNSET, Struct, UnsetType
 
 from auditor.model.control import Process
-from auditor.model.facts.services import FixOrder, PathActor
+from auditor.model.facts.services import FileEdit, FixOrder, PathActor
 from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.plans import Feature
@@ -77,6 +77,7 @@ class Fix(Struct, frozen=True, kw_only=True):
     """Feature of GitHub's plan that the instruction uses. Missing if there is none."""
     settings: tuple[SettingChange, ...] = ()
     """The settings on GitHub that it changes."""
+    edits: tuple[FileEdit, ...] = ()
     target: str = ""
     """See `ProvenFix.target`."""
     order: FixOrder | UnsetType = UNSET

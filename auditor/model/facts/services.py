@@ -143,7 +143,9 @@ class ProvenFix(Record, frozen=True, kw_only=True):
     settings: list[SettingChange] | UnsetType = UNSET
     """The settings on GitHub that the fix changes. Missing if none is known."""
     edits: list[FileEdit] | UnsetType = UNSET
-    """For a fix that moves secrets, the changes of the jobs that use them. Missing if there are none."""
+    """The changes of files, such as of each job that uses a moved secret. Missing if `text` is all that is known."""
+    questions: dict[str, str] | UnsetType = UNSET
+    """For the last fix, ID -> text of the first questions that keep `least` below the required number afterward."""
 
 
 class Administrators(Record, frozen=True, kw_only=True):

@@ -5,11 +5,13 @@ from __future__ import annotations
 from msgspec import Struct
 
 from auditor.analysis.plan_limits import Limit, remove_limit, select_limit
-from auditor.model.facts.services import ProvenFix
+from auditor.model.facts.services import FileEdit, ProvenFix
 from auditor.model.record import group_by
 from auditor.model.report import Report
+from auditor.model.setting_change import SettingChange
 from auditor.reports.common.services import minimum
 from auditor.reports.common.words import one_line
+from auditor.words import join_quoted
 
 _ORDER = ("outsiders", "people", "", "rules")
 """Rules are last: by then, the people who approve have access, and the edits of files are merged."""
@@ -23,7 +25,39 @@ class Step(Struct, frozen=True):
     @property
     def instructions(self) -> list[str]:
         """Return what to change, without the limits of GitHub's plans."""
-        return list(dict.fromkeys(one_line(remove_limit(fix.text, fix.plan_limit)) for fix in self.fixes))
+        fixes = self.fixes[-1:] if self.adds_people else self.fixes  # the last one has the highest number
+        return list(dict.fromkeys(one_line(remove_limit(fix.text, fix.plan_limit)) for fix in fixes))
+
+    @property
+    def title(self) -> str:
+        """Return the step as one instruction."""
+        if moves := [each for each in self.settings if each.type == "secret"]:
+            names = join_quoted(sorted({name for move in moves for name in move.values}))
+            return one_line(f"Move {names} to environment `{moves[0].name}` of {moves[0].repository}.")
+        return one_line(f"Change {self.fixes[0].target}.") if self.details else self.instructions[0]
+
+    @property
+    def details(self) -> list[str]:
+        """Return the instructions that the title does not contain."""
+        moves_secrets = any(each.type == "secret" for each in self.settings)
+        return self.instructions if self.instructions[1:] and not moves_secrets else []
+
+    @property
+    def adds_people(self) -> bool:
+        """Return whether the later steps would block every change without this one."""
+        return self.fixes[0].order == "people"
+
+    @property
+    def settings(self) -> list[SettingChange]:
+        """Return the settings on GitHub to change."""
+        return list(dict.fromkeys(each for fix in self.fixes for each in fix.settings or ()))
+
+    @property
+    def edits(self) -> list[FileEdit]:
+        """Return the changes of files."""
+        return list(
+            {(each.at, each.example or each.text): each for fix in self.fixes for each in fix.edits or ()}.values()
+        )
 
     @property
     def plan_limit(self) -> Limit:
@@ -41,4 +75,7 @@ def list_fixes(report: Report, name: str) -> list[ProvenFix]:
 def list_steps(report: Report, name: str) -> list[Step]:
     """Return the steps that lead a service to the required number of people."""
     groups = group_by(list_fixes(report, name), lambda fix: fix.target or fix.text).values()
-    return sorted(map(Step, groups), key=lambda step: min(_ORDER.index(fix.order or "") for fix in step.fixes))
+    steps = sorted(map(Step, groups), key=lambda step: min(_ORDER.index(fix.order or "") for fix in step.fixes))
+    # Rules that stop outsiders also need their approvers first.
+    first = next((index for index, step in enumerate(steps) if step.fixes[0].target), 0)
+    return steps[:first] + sorted(steps[first:], key=lambda step: not step.adds_people)

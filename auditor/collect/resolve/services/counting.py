@@ -18,6 +18,7 @@ from auditor.collect.resolve.services.assumptions import list_assumptions
 from auditor.collect.resolve.services.audit import MAX_QUESTIONS, Audit, ask, doubt
 from auditor.collect.resolve.services.job_reviews import list_job_reviews
 from auditor.collect.resolve.services.paths import PathFinder
+from auditor.collect.resolve.services.secret_users import add_job_edits
 from auditor.collect.resolve.services.service_paths import WORKFLOWS, ServicePaths
 from auditor.model.facts.access import AccountGroup, ServiceAccess
 from auditor.model.facts.services import ProductionPath, ProvenFix, Service
@@ -142,8 +143,8 @@ def _count_service(audit: Audit, people: People, paths: ServicePaths, access: Ac
             most=count.most,
             exact=None if count.unread else True,
             paths=[_locate_steps(path, paths.at) for path in count.paths],
-            fixes=[_name_pushing_jobs(fix, audit, paths.repository) for fix in count.fixes],
-            plan=[_name_pushing_jobs(fix, audit, paths.repository) for fix in count.plan] or UNSET,
+            fixes=[_complete_fix(fix, audit, paths.repository) for fix in count.fixes],
+            plan=[_complete_fix(fix, audit, paths.repository) for fix in count.plan] or UNSET,
             not_evaluated=sorted(paths.not_evaluated.union(paths.gate_limits if count.least > 1 else ())),
             assumptions=list_assumptions(paths, count.most) or UNSET,
             administrators=paths.administrators,
@@ -154,6 +155,11 @@ def _count_service(audit: Audit, people: People, paths: ServicePaths, access: Ac
             bases=dict(sorted(paths.bases.items())) or UNSET,
         ),
     )
+
+
+def _complete_fix(fix: ProvenFix, audit: Audit, repository: str) -> ProvenFix:
+    """Return a fix with its effects on other jobs."""
+    return add_job_edits(_name_pushing_jobs(fix, audit, repository), audit, repository)
 
 
 def _name_pushing_jobs(fix: ProvenFix, audit: Audit, repository: str) -> ProvenFix:

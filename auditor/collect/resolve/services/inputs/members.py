@@ -12,6 +12,7 @@ from auditor.collect.resolve.services.audit import ask, doubt
 from auditor.collect.resolve.services.inputs.registries import list_publishers
 from auditor.collect.resolve.services.inputs.writes import Use, Write, ask_about_input, by_any_writer, describe, name_of
 from auditor.collect.resolve.services.triggers import MANUALLY, ON_DISPATCH, describe_trigger
+from auditor.model.facts.services import FileEdit
 
 _CHECK = "`[[ $VALUE =~ ^[A-Za-z0-9._/-]+$ ]] || exit 1`"
 VARIABLES = "who can change the variables that production jobs insert into commands"
@@ -152,4 +153,15 @@ def _write(use: Use, action: str, fix: str, unread: Unread = ()) -> Write:
                 topic=ask_about_input(use, "runner", hidden=True),
             ),
         )
-    return by_any_writer(use, use.repository, action, use.fix(fix), unread)
+    return by_any_writer(use, use.repository, action, replace(use.fix(fix), edits=_pass_in_env(use)), unread)
+
+
+def _pass_in_env(use: Use) -> tuple[FileEdit, ...]:
+    """Return the edit of a `run` step into which an expression inserts a field of the event."""
+    name, at = name_of(use), use.input.at
+    is_field = name.startswith("github.") and all(part.isidentifier() for part in name.split("."))
+    if use.input.type != "text" or use.input.used_as or not is_field or not at.pointer.endswith("/run"):
+        return ()
+    variable = f"EVENT_{name.rpartition('.')[2].upper()}"
+    text = f'In `run`, write `"${variable}"` instead of the expression and its quotes. Add this to the step:'
+    return (FileEdit(text=text, example=f"env:\n  {variable}: ${{{{ {name} }}}}", at=at),)

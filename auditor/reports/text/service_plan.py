@@ -1,0 +1,163 @@
+"""The plan of one service: its steps with the commands and the text to paste, and the number of people after them."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterable, Iterator
+
+from rich.text import Text
+
+from auditor.analysis.plan_limits import is_missing, select_limit
+from auditor.model.control import PEOPLE_CONTROL
+from auditor.model.facts.services import FileEdit, ProvenFix
+from auditor.model.place import At
+from auditor.model.report import Finding, Report
+from auditor.reports.common import questions, services, shared
+from auditor.reports.common.service_plan import Step, list_fixes, list_steps
+from auditor.reports.common.setting_commands import Instruction, build_instructions
+from auditor.reports.common.words import SIGNS, escape_controls, escape_line, one_line
+from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
+from auditor.words import plural
+
+_INDENT = 3
+
+
+def describe_plan(report: Report, row: services.Row, explain: str) -> Iterator[Line]:
+    """Yield the state of a service, its steps, and its questions. `explain`: the command, without its arguments."""
+    status, steps, required = row.result.status, list_steps(report, row.name), services.minimum(report)
+    title = (f"{SIGNS[status]} {one_line(row.name)}: {row.number}", f"bold {COLORS[status]}")
+    yield Line(Text.assemble(title, (f" (required: {services.describe_people(required)})", "dim")), 0, 2)
+    if not row.is_met and row.service.paths:
+        yield _sentence(row.service.paths[0].summary, 2)
+    if waiver := shared.describe_waiver(report, row.result):
+        yield _sentence(f"Waiver: {waiver}", 2)
+    yield from (line for text in _list_obstacles(steps, required) for line in (EMPTY, _sentence(text, 0, "yellow")))
+    if steps:
+        order = ", in this order" if steps[1:] else ""
+        yield from (EMPTY, _sentence(f"{plural(len(steps), 'step')}{order}. `auditor` changes nothing itself.", 0))
+    for number, step in enumerate(steps, 1):
+        yield EMPTY
+        yield from describe_step(report, step, number)
+    yield from (EMPTY, _sentence(_describe_outcome(report, row), 0, "bold"))
+    yield from _list_questions(report, row.name, explain)
+    yield EMPTY
+    yield unbroken(f"All paths: {explain} {PEOPLE_CONTROL} {shlex.quote(one_line(row.name))}", 0, "dim")
+
+
+def describe_step(report: Report, step: Step, number: int) -> Iterator[Line]:
+    """Yield a step. Settings are prepared before a file depends on them, and old secrets are deleted last."""
+    yield Line(Text(f"{number}. {step.title}", "bold"), 0, _INDENT, keeps_code=True)
+    yield from (Line(Text(f"- {text}"), _INDENT, 2, keeps_code=True) for text in step.details)
+    if step.plan_limit and not step.plan_limit.is_missing:
+        yield _sentence(step.plan_limit.text, _INDENT, "yellow")
+    for fix in {fix.at: fix for fix in step.fixes if not fix.settings and not fix.edits}.values():
+        yield from _locate(report, fix.at)
+        yield from _code(_find_example(report, fix))
+    instructions = build_instructions(step.settings, report.sources)
+    yield from _list_commands(each for each in instructions if not each.is_cleanup)
+    for edit in step.edits:
+        yield from _describe_edit(report, edit)
+    if cleanup := [each for each in instructions if each.is_cleanup]:
+        when = "After you have merged these edits" if step.edits else "Then"
+        yield from (EMPTY, _sentence(f"{when}, delete the old secret, and revoke its value:", _INDENT))
+        yield from _list_commands(cleanup)
+
+
+def _list_obstacles(steps: list[Step], required: int) -> Iterator[str]:
+    """Yield why settings and edits alone cannot give the required number."""
+    people = services.describe_people(required)
+    if (limit := select_limit(step.plan_limit for step in steps)) and limit.is_missing:
+        numbers = ", ".join(str(number) for number, step in enumerate(steps, 1) if is_missing(step.plan_limit))
+        yield f"You cannot require {people} on your GitHub plan. {limit.text} Steps that need an upgrade: {numbers}."
+    for number, step in enumerate(steps, 1):
+        if step.adds_people:
+            yield (
+                f"Too few people are known to have access to require {people}. If you cannot complete step {number}, "
+                "stop there: the later steps would block every change."
+            )
+            return
+
+
+def _describe_outcome(report: Report, row: services.Row) -> str:
+    """Return the number of people after all steps, or why there are none."""
+    required, fixes = services.minimum(report), list_fixes(report, row.name)
+    people = services.describe_people(required)
+    if row.is_met:
+        return f"No step is needed to require {people}."
+    if not fixes and (row.service.open_paths or 0 < row.service.most < required):
+        return f"No steps were found that require {people} and still allow a deployment. Close each path separately."
+    if not fixes:
+        return "No step is known to be needed. The number of people depends on open questions."
+    last = fixes[-1]
+    if 0 < last.most < required:
+        return (
+            f"Then {services.describe_people(last.most)} are still enough, but {required} are required. This report "
+            "has no further steps. Run the audit again afterward."
+        )
+    if last.least >= required:
+        number = ("" if last.least == last.most else "at least ") + services.describe_people(last.least)
+        return f"Then a change needs {number}. This was counted again with these changes."
+    return f"Then every proven path needs at least {people}. Whether there are others depends on open questions."
+
+
+def _list_questions(report: Report, name: str, explain: str) -> Iterator[Line]:
+    """Yield the questions and assumptions of a service. A path for too few people hides the questions about others."""
+    own = [each for each in questions.number(report) if name in each.question.services]
+    labels = []
+    for state, title in (("open", "Open questions:"), ("assumed", "The number assumes:")):
+        found = [each for each in own if each.question.state == state]
+        yield from (EMPTY, Line(Text(title))) if found else ()
+        for label, question in found:
+            labels.append(label)
+            yield Line(Text.assemble((f"{label} ", "yellow"), one_line(question.text)), 2, len(label) + 1)
+    if labels:
+        yield unbroken(f"To answer one: {explain} {labels[0]}", 2, "dim")
+    fixes, shown = list_fixes(report, name), {each.question.id for each in own}
+    later = fixes[-1].questions if fixes and fixes[-1].least < services.minimum(report) else None
+    if texts := [text for identity, text in (later or {}).items() if shown.isdisjoint({identity, name + identity})]:
+        yield from (EMPTY, _sentence("Open questions after these steps (the next audit lists their answers):", 0))
+        yield from (Line(Text(f"- {one_line(text)}"), 2, 2) for text in dict.fromkeys(texts))
+
+
+def _list_commands(instructions: Iterable[Instruction]) -> Iterator[Line]:
+    page = ""
+    for each in instructions:
+        yield from [unbroken(one_line(each.page), _INDENT, "cyan")] if each.page not in ("", page) else []
+        yield from _code(each.command)
+        page = each.page
+
+
+def _describe_edit(report: Report, edit: FileEdit) -> Iterator[Line]:
+    yield EMPTY
+    yield from _locate(report, edit.at)
+    yield _sentence(edit.text, _INDENT)
+    yield from _code(edit.example)
+
+
+def _locate(report: Report, at: At) -> Iterator[Line]:
+    """Yield a location, with its source line if a finding quotes it."""
+    yield unbroken(shared.evidence_location(report, at), _INDENT, "cyan")
+    for _, finding in () if shared.is_live(report, at) else _list_findings(report, at):
+        if 0 <= (index := at.line - finding.excerpt_start) < len(finding.excerpt):
+            yield unbroken(f"{at.line} │ {escape_line(finding.excerpt[index].strip())}", _INDENT, "dim")
+            return
+
+
+def _find_example(report: Report, fix: ProvenFix) -> str:
+    """Return the text to paste of the finding that requires a fix. That of a rule can have another number."""
+    findings = () if fix.target else _list_findings(report, fix.at)
+    return next((each.example for control, each in findings if (control, each.at) == (fix.control, fix.at)), "")
+
+
+def _list_findings(report: Report, at: At) -> Iterator[tuple[str, Finding]]:
+    return (
+        (result.control, each) for result in report.results for each in result.findings if each.at.source == at.source
+    )
+
+
+def _code(text: str) -> Iterator[Line]:
+    return (unbroken(line, _INDENT + 2, "green") for line in escape_controls(text).strip("\n").split("\n") if text)
+
+
+def _sentence(text: str, indent: int, style: str = "") -> Line:
+    return Line(Text(one_line(text), style), indent, keeps_code=True)
