@@ -1,0 +1,260 @@
+"""Turn changes of GitHub settings into links and `gh` commands for a POSIX shell. Nothing here sends a request.
+
+GitHub can reset the settings that a request omits. A command therefore reads the current settings, changes them with
+`--jq`, and writes them only if the read succeeded.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Iterator, Mapping
+from shlex import quote
+from typing import NamedTuple
+from urllib import parse
+
+from auditor.model.place import SourceLine
+from auditor.model.setting_change import SettingChange
+
+_PUBLIC_API = "https://api.github.com"
+_APPROVALS, _LAST_PUSH = "required_approving_review_count", "require_last_push_approval"
+_ACTOR_TYPES = {
+    "role": "RepositoryRole",
+    "team": "Team",
+    "user": "User",
+    "app": "Integration",
+    "organization owners": "OrganizationAdmin",
+    "enterprise owners": "EnterpriseOwner",
+    "deploy keys": "DeployKey",
+}
+_ROLE_IDS = {"read": "1", "maintain": "2", "triage": "3", "write": "4", "admin": "5"}
+_FORK_SETTINGS = {"secrets": "send_secrets_and_variables", "write tokens": "send_write_tokens_to_workflows"}
+_ENVIRONMENT_TYPES = frozenset({"self_review", "environment_bypass", "environment_branches"})
+_ENVIRONMENT_BODY = (
+    ". + (.protection_rules // [] | add)",
+    "{wait_timer, reviewers, prevent_self_review, can_admins_bypass, deployment_branch_policy}",
+    "del(.[] | nulls) | del(.can_admins_bypass | select(.))",
+    "(.reviewers | values)[] |= {type, id: .reviewer.id}",
+)
+"""Converts a response to a request. It omits defaults, because GitHub rejects the keys that the plan does not offer."""
+
+
+class Instruction(NamedTuple):
+    """How to change the settings on one page."""
+
+    page: str
+    command: str
+    """Its lines can be indented, but not wrapped. Empty if the change needs a decision, or the rule is unknown."""
+
+
+class _Repository(NamedTuple):
+    name: str
+    api: str
+    """Start of each endpoint. Empty for github.com."""
+    site: str
+
+    def endpoint(self, *parts: str | int) -> str:
+        return self.root_endpoint("repos", *self.name.split("/"), *parts)
+
+    def root_endpoint(self, *parts: str | int) -> str:
+        """Return a shell word. Encoding also prevents that `gh` replaces `{owner}` or `:repo` in a name."""
+        return quote(self.api + "/".join(parse.quote(str(part), safe="") for part in parts))
+
+    def page(self, path: str) -> str:
+        return f"{self.site}/{parse.quote(self.name)}/settings/{path}"
+
+
+def build_instructions(changes: Iterable[SettingChange], sources: Mapping[str, SourceLine]) -> list[Instruction]:
+    """Return one instruction for each rule, environment or other setting. A repository that was not read from GitHub
+    gets none, because its server is unknown."""
+    groups: dict[tuple[str, str, str, str, int], list[SettingChange]] = {}
+    for change in dict.fromkeys(changes):
+        subject = change.type if change.type in _BUILDERS else "branch"
+        subject = "environment" if change.type in _ENVIRONMENT_TYPES else subject
+        groups.setdefault((subject, change.repository, change.name, change.rule, change.ruleset), []).append(change)
+    return [
+        _BUILDERS[subject](repository, group)
+        for (subject, name, *_), group in groups.items()
+        if (repository := _find_repository(name, sources))
+    ]
+
+
+def _find_repository(name: str, sources: Mapping[str, SourceLine]) -> _Repository | None:
+    for source in sources.values():
+        api, found, _ = f"{source.uri}/".partition(f"/repos/{name}/")
+        if found and source.kind == "live" and source.collector == "github":
+            site = api.removesuffix("/api/v3") if api.endswith("/api/v3") else api.replace("://api.", "://", 1)
+            return _Repository(name, "" if api == _PUBLIC_API else f"{api}/", site)
+    return None
+
+
+def _chain(*commands: str) -> str:
+    return " &&\n".join(commands)
+
+
+def _read(variable: str, arguments: str, *filters: str) -> str:
+    program = "\n  " + "\n  | ".join(filters) if len(filters) > 1 else filters[0]
+    return f"{variable}=$(gh api {arguments} --jq {quote(program)})"
+
+
+def _write(method: str, endpoint: str, body: str = '"$body"') -> str:
+    return f"printf %s {body} | gh api -X {method} {endpoint} --silent --input -"
+
+
+def _update(endpoint: str, *filters: str) -> str:
+    return _chain(_read("body", endpoint, *filters), _write("PUT", endpoint))
+
+
+def _change_branch(repository: _Repository, changes: list[SettingChange]) -> Instruction:
+    first = changes[0]
+    if first.rule == "classic":
+        return Instruction(repository.page("branches"), _chain(*_change_classic_rule(repository, changes)))
+    if first.rule == "new ruleset":
+        types = {change.type for change in changes}
+        approvals = _count_approvals(changes) or 1
+        parameters = {
+            _APPROVALS: approvals,
+            "dismiss_stale_reviews_on_push": "dismisses_stale" in types,
+            _LAST_PUSH: "last_push" in types,
+            "require_code_owner_review": False,
+            "required_review_thread_resolution": False,
+        }
+        rule = {"type": "pull_request", "parameters": parameters}
+        return _create_ruleset(repository, f"Approvals of {first.name}: {approvals}", f"refs/heads/{first.name}", rule)
+    return _change_ruleset(repository, changes) if first.rule else Instruction(repository.page("rules"), "")
+
+
+def _count_approvals(changes: list[SettingChange]) -> int:
+    return max((int(change.values[0]) for change in changes if change.type == "approvals"), default=0)
+
+
+def _require_reviews(changes: list[SettingChange], stale_key: str) -> list[str]:
+    """Return the filters that add requirements. They never reduce the number of approvals."""
+    keys, approvals = {"dismisses_stale": stale_key, "last_push": _LAST_PUSH}, _count_approvals(changes)
+    filters = [f".{_APPROVALS} |= ([., {approvals}] | max)"] if approvals else []
+    return filters + [f".{keys[change.type]} = true" for change in changes if change.type in keys]
+
+
+def _list_actors(changes: list[SettingChange]) -> Iterator[tuple[str, str]]:
+    """Yield the type and name of each actor to remove. Types with only one actor have no name."""
+    for actor in (change.values[0] for change in changes if change.type == "bypass"):
+        actor_type, _, name = (actor, "", "") if actor in _ACTOR_TYPES else actor.partition(" ")
+        yield actor_type, name.rpartition("/")[2]
+
+
+def _change_classic_rule(repository: _Repository, changes: list[SettingChange]) -> Iterator[str]:
+    path, actors = ("branches", changes[0].name, "protection"), list(_list_actors(changes))
+    filters = _require_reviews(changes, "dismiss_stale_reviews")
+    listed = [(actor_type, name) for actor_type, name in actors if actor_type in {"user", "team", "app"}]
+    for actor_type, name in listed:
+        is_actor = f".id == {name}" if name.isdecimal() else f"(.login // .slug) == {json.dumps(name)}"
+        filters.append(f"del(.bypass_pull_request_allowances.{actor_type}s[]? | select({is_actor}))")
+    if filters:
+        yield _read(
+            "body",
+            repository.endpoint(*path),
+            ".required_pull_request_reviews // {} | del(.url)",
+            *filters,
+            "(.[] | objects) |= {users: [.users[]?.login], teams: [.teams[]?.slug], apps: [.apps[]?.slug]}",
+        )
+        yield _write("PATCH", repository.endpoint(*path, "required_pull_request_reviews"))
+    if len(listed) < len(actors):
+        yield f"gh api -X POST {repository.endpoint(*path, 'enforce_admins')} --silent"
+
+
+def _change_ruleset(repository: _Repository, changes: list[SettingChange]) -> Instruction:
+    number, owner = changes[0].ruleset, repository.name.partition("/")[0]
+    endpoint, page = repository.endpoint("rulesets", number), repository.page(f"rules/{number}")
+    if changes[0].rule == "organization ruleset":
+        endpoint = repository.root_endpoint("orgs", owner, "rulesets", number)
+        page = f"{repository.site}/organizations/{parse.quote(owner)}/settings/rules/{number}"
+    filters = [
+        "{name, target, enforcement, conditions, rules, bypass_actors}",
+        '.bypass_actors |= (. // error("This account cannot change the ruleset."))',
+    ]
+    if reviews := "\n    | ".join(_require_reviews(changes, "dismiss_stale_reviews_on_push")):
+        filters.append(f'(.rules[] | select(.type == "pull_request").parameters) |= (\n    {reviews})')
+    lookups: list[str] = []
+    folders = {"team": ("orgs", owner, "teams"), "user": ("users",), "app": ("apps",)}
+    for index, (actor_type, name) in enumerate(_list_actors(changes), 1):
+        identity = _ROLE_IDS.get(name, name) if actor_type == "role" else name
+        if actor_type in folders and not identity.isdecimal():
+            lookup = _read(f"actor{index}", repository.root_endpoint(*folders[actor_type], name), ".id")
+            lookups.append(f"{lookup} && export actor{index}")
+            identity = f"(env.actor{index} | tonumber)"
+        elif actor_type not in _ACTOR_TYPES or (identity and not identity.isdecimal()):
+            return Instruction(page, "")
+        has_id = f" and .actor_id == {identity}" if identity else ""
+        filters.append(f'del(.bypass_actors[] | select(.actor_type == "{_ACTOR_TYPES[actor_type]}"{has_id}))')
+    return Instruction(page, _chain(*lookups, _update(endpoint, *filters)))
+
+
+def _create_ruleset(repository: _Repository, name: str, ref: str, *rules: Mapping[str, object]) -> Instruction:
+    head = {"name": name, "target": "tag" if ref.startswith("refs/tags/") else "branch", "enforcement": "active"}
+    conditions = json.dumps({"ref_name": {"include": [ref], "exclude": []}})
+    entries = json.dumps(rules).replace('"require', '\n    "require').replace(" \n", "\n")
+    body = f'{json.dumps(head)[:-1]},\n  "conditions": {conditions},\n  "rules": {entries}\n}}'
+    return Instruction(repository.page("rules"), _write("POST", repository.endpoint("rulesets"), quote(body)))
+
+
+def _restrict_refs(repository: _Repository, changes: list[SettingChange]) -> Instruction:
+    ref, types = changes[0].name, sorted({value for change in changes for value in change.values})
+    if not types:
+        return Instruction(repository.page("rules"), "")
+    return _create_ruleset(repository, f"No {' or '.join(types)} of {ref}", ref, *({"type": each} for each in types))
+
+
+def _change_environment(repository: _Repository, changes: list[SettingChange]) -> Instruction:
+    name, page = changes[0].name, repository.page("environments")
+    switches = {"self_review": ".prevent_self_review = true", "environment_bypass": ".can_admins_bypass = false"}
+    filters = [*_ENVIRONMENT_BODY, *(switches[change.type] for change in changes if change.type in switches)]
+    endpoint = repository.endpoint("environments", name)
+    branches = list(dict.fromkeys(branch for change in changes for branch in change.values))
+    if not branches:
+        return Instruction(page, _update(endpoint, *filters))
+    selected = json.dumps({"deployment_branch_policy": {"protected_branches": False, "custom_branch_policies": True}})
+    # The list distinguishes an environment that does not exist yet from a failed request.
+    find = f".environments[] | select((.name | ascii_downcase) == ({json.dumps(name)} | ascii_downcase))"
+    policies = repository.endpoint("environments", name, "deployment-branch-policies")
+    others = f'select(.type == "tag" or ([.name] - {json.dumps(branches)} != [])).id'
+    command = _chain(
+        _read("body", f"--paginate {repository.endpoint('environments')}", find, *filters, f". + {selected}"),
+        f"body=${{body:-{quote(selected)}}}",
+        _write("PUT", endpoint),
+        *(f"gh api {policies} --silent -f {quote(f'name={branch}')}" for branch in branches),
+        _read("others", f"--paginate {policies}", ".branch_policies[]", others),
+        f'echo "$others" | xargs -I @ gh api -X DELETE {policies}/@',
+    )
+    return Instruction(page, command)
+
+
+def _stop_workflow_approvals(repository: _Repository, _: list[SettingChange]) -> Instruction:
+    endpoint = repository.endpoint("actions", "permissions", "workflow")
+    return Instruction(repository.page("actions"), _update(endpoint, ".can_approve_pull_request_reviews = false"))
+
+
+def _restrict_forks(repository: _Repository, changes: list[SettingChange]) -> Instruction:
+    endpoint = repository.endpoint("actions", "permissions", "fork-pr-workflows-private-repos")
+    filters = (f".{_FORK_SETTINGS[change.values[0]]} = false" for change in changes)
+    return Instruction(repository.page("actions"), _update(endpoint, *filters))
+
+
+def _move_secrets(repository: _Repository, changes: list[SettingChange]) -> Instruction:
+    """GitHub returns no secret's value, so `gh secret set` asks for one. The old secret is deleted after that."""
+    host = f"{parse.urlsplit(repository.site).netloc}/" if repository.api else ""
+    options = f"--repo {quote(host + repository.name)} --env {quote(changes[0].name)}"
+    names = dict.fromkeys(name for change in changes for name in change.values)
+    command = _chain(
+        *(f"gh secret set {quote(name)} {options}" for name in names),
+        *(f"gh api -X DELETE {repository.endpoint('actions', 'secrets', name)}" for name in names),
+    )
+    return Instruction(repository.page("secrets/actions"), command)
+
+
+_BUILDERS = {
+    "branch": _change_branch,
+    "environment": _change_environment,
+    "ref_rules": _restrict_refs,
+    "workflow_approvals": _stop_workflow_approvals,
+    "private_forks": _restrict_forks,
+    "secret": _move_secrets,
+}
