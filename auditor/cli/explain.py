@@ -135,16 +135,10 @@ def command(
         audit = _audit("", runtime) if document is None else _read_report(document, store, "", runtime)
         if location is None or not _match_sources(audit.report, location.path, audit.root):
             return _explain_question(audit.report, control, waiver)
-    if not (subject or waiver) and _may_name_service(control, location, runtime):
+    if not (subject or waiver) and _may_name_service(control, runtime, is_local=not (demo or document)):
         audit = audit or (_audit("", runtime) if document is None else _read_report(document, store, "", runtime))
-        if service := explain_service.find_service(marked := mark_existing(audit.report), control):
-            explain_service.print_plan(marked, service)
+        if explain_service.print_plan(mark_existing(audit.report), control, may_be_path=location is not None):
             return 0
-        if location is None and control not in marked.controls:
-            hint = did_you_mean(control, marked.controls) or "To list the controls, run `auditor controls`."
-            raise UsageError(
-                f"There is no control or service `{control}`.", f"{hint} {explain_service.describe_choices(marked)}"
-            )
         audit = audit._replace(control="" if location else control)
     if location is not None and subject:
         raise UsageError(f"{control}: a location cannot be combined with SUBJECT.", f"Run `auditor explain {control}`.")
@@ -154,9 +148,15 @@ def command(
         common.print_document([terminal.encode_for_stdout(_explain_control(control, runtime)).encode()])
         return 0
     identity = "" if location is not None else control
-    report, identity, root, evidence = audit or (
+    audit = audit or (
         _audit(identity, runtime) if document is None else _read_report(document, store, identity, runtime)
     )
+    return _explain_results(audit, location, subject, waiver)
+
+
+def _explain_results(audit: _Audit, location: _Location | None, subject: str, waiver: bool) -> int:
+    """Print the results at a location, or those of the requested control for a resource. Returns the exit code."""
+    report, identity, root, evidence = audit
     report = mark_existing(report)
     if location is not None:
         results = _results_at(report, location, root)
@@ -192,12 +192,12 @@ class _Audit(NamedTuple):
     """None for a saved report."""
 
 
-def _may_name_service(name: str, location: _Location | None, runtime: Runtime) -> bool:
+def _may_name_service(name: str, runtime: Runtime, *, is_local: bool) -> bool:
     """Return whether an argument has no line, and is not in a control family: a misspelled control needs no audit."""
-    if location is not None:
+    if location := _parse_location(name):
         return not location.line
     family, dot, _ = name.partition(".")
-    controls = load_policies(policy_folders(runtime)).controls if dot else {}
+    controls = load_policies(policy_folders(runtime) if is_local else []).controls if dot else {}
     return not any(identity.startswith(f"{family}.") for identity in (*controls, *aliases(controls)))
 
 
