@@ -44,6 +44,8 @@ class Instruction(NamedTuple):
     page: str
     command: str
     """Its lines can be indented, but not wrapped. Empty if the change needs a decision, or the rule is unknown."""
+    is_cleanup: bool = False
+    """Whether it must wait until the edits of files are merged."""
 
 
 class _Repository(NamedTuple):
@@ -72,9 +74,10 @@ def build_instructions(changes: Iterable[SettingChange], sources: Mapping[str, S
         subject = "environment" if change.type in _ENVIRONMENT_TYPES else subject
         groups.setdefault((subject, change.repository, change.name, change.rule, change.ruleset), []).append(change)
     return [
-        _BUILDERS[subject](repository, group)
+        build(repository, group)
         for (subject, name, *_), group in groups.items()
         if (repository := _find_repository(name, sources))
+        for build in (_BUILDERS[subject], *([_delete_secrets] if subject == "secret" and _list_values(group) else []))
     ]
 
 
@@ -197,7 +200,7 @@ def _create_ruleset(repository: _Repository, name: str, ref: str, *rules: Mappin
 
 
 def _restrict_refs(repository: _Repository, changes: list[SettingChange]) -> Instruction:
-    ref, types = changes[0].name, sorted({value for change in changes for value in change.values})
+    ref, types = changes[0].name, _list_values(changes)
     if not types:
         return Instruction(repository.page("rules"), "")
     return _create_ruleset(repository, f"No {' or '.join(types)} of {ref}", ref, *({"type": each} for each in types))
@@ -208,7 +211,7 @@ def _change_environment(repository: _Repository, changes: list[SettingChange]) -
     switches = {"self_review": ".prevent_self_review = true", "environment_bypass": ".can_admins_bypass = false"}
     filters = [*_ENVIRONMENT_BODY, *(switches[change.type] for change in changes if change.type in switches)]
     endpoint = repository.endpoint("environments", name)
-    branches = list(dict.fromkeys(branch for change in changes for branch in change.values))
+    branches = _list_values(changes)
     if not branches:
         return Instruction(page, _update(endpoint, *filters))
     selected = json.dumps({"deployment_branch_policy": {"protected_branches": False, "custom_branch_policies": True}})
@@ -238,16 +241,26 @@ def _restrict_forks(repository: _Repository, changes: list[SettingChange]) -> In
     return Instruction(repository.page("actions"), _update(endpoint, *filters))
 
 
-def _move_secrets(repository: _Repository, changes: list[SettingChange]) -> Instruction:
-    """GitHub returns no secret's value, so `gh secret set` asks for one. The old secret is deleted after that."""
+def _store_secrets(repository: _Repository, changes: list[SettingChange]) -> Instruction:
+    """GitHub returns no secret's value, so `gh secret set` asks for one."""
     host = f"{parse.urlsplit(repository.site).netloc}/" if repository.api else ""
     options = f"--repo {quote(host + repository.name)} --env {quote(changes[0].name)}"
-    names = dict.fromkeys(name for change in changes for name in change.values)
+    command = _chain(*(f"gh secret set {quote(name)} {options}" for name in _list_values(changes)))
+    return Instruction(repository.page("secrets/actions"), command)
+
+
+def _delete_secrets(repository: _Repository, changes: list[SettingChange]) -> Instruction:
+    """Return the deletion of the repository's secrets, which fails unless the environment has their replacements."""
+    environment, names = changes[0].name, _list_values(changes)
     command = _chain(
-        *(f"gh secret set {quote(name)} {options}" for name in names),
+        *(f"gh api {repository.endpoint('environments', environment, 'secrets', name)} --silent" for name in names),
         *(f"gh api -X DELETE {repository.endpoint('actions', 'secrets', name)}" for name in names),
     )
-    return Instruction(repository.page("secrets/actions"), command)
+    return Instruction(repository.page("secrets/actions"), command, is_cleanup=True)
+
+
+def _list_values(changes: list[SettingChange]) -> list[str]:
+    return sorted({value for change in changes for value in change.values})
 
 
 _BUILDERS = {
@@ -256,5 +269,5 @@ _BUILDERS = {
     "ref_rules": _restrict_refs,
     "workflow_approvals": _stop_workflow_approvals,
     "private_forks": _restrict_forks,
-    "secret": _move_secrets,
+    "secret": _store_secrets,
 }

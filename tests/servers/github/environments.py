@@ -26,6 +26,14 @@ class Environment:
     self_review: bool = False
     refs: list[str] | None = None
     administrators_bypass: bool = True
+    wait_timer: int = 0
+    is_custom: bool = field(default=False, compare=False)
+    """Whether empty `refs` are a list of patterns that has no entry yet."""
+    policy_ids: dict[str, int] = field(default_factory=dict, compare=False)
+
+    def policy_id(self, pattern: str) -> int:
+        """Return the ID of a pattern, which stays the same if another one is deleted."""
+        return self.policy_ids.setdefault(pattern, 81 + len(self.policy_ids))
 
 
 @route(f"GET {REPO}/environments")
@@ -34,11 +42,11 @@ def _environments(call: Call) -> Any:
     need(call, made, "actions")
     return {
         "total_count": len(made.environments),
-        "environments": [_shown(call.world, made, one) for one in call.page(made.environments)],
+        "environments": [show(call.world, made, one) for one in call.page(made.environments)],
     }
 
 
-def _shown(world: World, made: Repository, one: Environment) -> dict[str, Any]:
+def show(world: World, made: Repository, one: Environment) -> dict[str, Any]:
     """Return the response in GitHub's order. It contains `can_admins_bypass`, although GitHub's description does
     not."""
     teams = world.organizations[made.owner].teams
@@ -58,6 +66,9 @@ def _shown(world: World, made: Repository, one: Environment) -> dict[str, Any]:
                 "reviewers": reviewers,
             }
         )
+    if one.wait_timer:
+        rules.append({"id": one.id * 10 + 2, "type": "wait_timer", "wait_timer": one.wait_timer})
+    is_custom = bool(one.refs) or one.is_custom
     if one.refs is not None:
         rules.append({"id": one.id * 10 + 1, "type": "branch_policy"})
     return {
@@ -69,16 +80,27 @@ def _shown(world: World, made: Repository, one: Environment) -> dict[str, Any]:
         "protection_rules": rules,
         "deployment_branch_policy": None
         if one.refs is None
-        else {"protected_branches": not one.refs, "custom_branch_policies": bool(one.refs)},
+        else {"protected_branches": not is_custom, "custom_branch_policies": is_custom},
     }
 
 
-@route(f"GET {REPO}/environments/{{environment_name}}/deployment-branch-policies")
-def _refs(call: Call) -> Any:
+def find(call: Call) -> Environment:
+    """Return the environment in the path."""
     made = call.repository()
     need(call, made, "actions")
     found = next((one for one in made.environments if one.name.lower() == call.names["environment_name"].lower()), None)
     if found is None:
         raise Refused(404, "Not Found")
-    policies = [{"id": number, "name": name, "type": "branch"} for number, name in enumerate(found.refs or [], 81)]
+    return found
+
+
+@route(f"GET {REPO}/environments/{{environment_name}}")
+def _environment(call: Call) -> Any:
+    return show(call.world, call.repository(), find(call))
+
+
+@route(f"GET {REPO}/environments/{{environment_name}}/deployment-branch-policies")
+def _refs(call: Call) -> Any:
+    found = find(call)
+    policies = [{"id": found.policy_id(name), "name": name, "type": "branch"} for name in found.refs or []]
     return {"total_count": len(policies), "branch_policies": call.page(policies)}

@@ -152,6 +152,15 @@ def _organization_teams(call: Call) -> Any:
     return [views.team(one, "read") for one in call.page(held)]
 
 
+@route("GET /orgs/{org}/teams/{team_slug}")
+def _team(call: Call) -> Any:
+    organization = member(call, "members")
+    team = organization.teams.get(call.names["team_slug"])
+    if team is None or not sees_team(call, organization, team):
+        raise Refused(404, "Not Found")
+    return views.team(team, "read")
+
+
 @route("GET /orgs/{org}/teams/{team_slug}/members")
 def _team_members(call: Call) -> Any:
     organization = member(call, "members")

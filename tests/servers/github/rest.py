@@ -78,7 +78,7 @@ def _one_branch(call: Call) -> Any:
     return views.branch(call.world, made, _branch(call, made), whole=True)
 
 
-def _planned(call: Call, made: Repository) -> None:
+def need_plan(call: Call, made: Repository) -> None:
     if made.private and call.world.organizations[made.owner].plan == "free":
         raise Refused(403, PLAN)
 
@@ -87,7 +87,7 @@ def _planned(call: Call, made: Repository) -> None:
 def _protection(call: Call) -> Any:
     made = call.repository()
     need(call, made, "administration")
-    _planned(call, made)
+    need_plan(call, made)
     name = _branch(call, made)
     if made.classic_disabled:
         raise Refused(404, "Branch protection has been disabled on this repository.")
@@ -100,7 +100,7 @@ def _protection(call: Call) -> Any:
 @route(f"GET {REPO}/rules/branches/{{branch}}")
 def _rules(call: Call) -> Any:
     made = call.repository()
-    _planned(call, made)
+    need_plan(call, made)
     ref = f"refs/heads/{call.names['branch']}"
     out = []
     for source, one in call.world.rulesets(made):
@@ -115,7 +115,7 @@ def _rules(call: Call) -> Any:
 
 def _held(call: Call, made: Repository) -> list[tuple[str, str, Any]]:
     """Return source type, source and ruleset of the requested rulesets."""
-    _planned(call, made)
+    need_plan(call, made)
     parents = call.query.get("includes_parents", "true") == "true"
     targets = call.query.get("targets", "branch,tag,push").split(",")
     held = [(source, one) for source, one in call.world.rulesets(made) if parents or source == "Repository"]

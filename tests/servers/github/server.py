@@ -37,12 +37,13 @@ from tests.servers.github import (
     rulesets,
     settings,
     shapes,
+    writes,
 )
 from tests.servers.github.access import Call, Refused
 from tests.servers.github.wire import SECONDARY, Answer, Fault, Quota, Request, listen, spoiled
 from tests.servers.github.world import Token, World
 
-ADDED = (changes, checks, deployments, environments, owners, received, releases, rulesets, settings)
+ADDED = (changes, checks, deployments, environments, owners, received, releases, rulesets, settings, writes)
 """Modules that register their routes when they are imported."""
 
 
@@ -263,7 +264,11 @@ class GitHub:
         name, endpoint, names = found
         call.route = name
         call.names = {key: unquote(value) for key, value in names.items()}
+        if error := shapes.find_request_error(name, call.body):
+            raise Refused(422, f"Invalid request. {error}")
         body = endpoint(call)
+        if body is None and handler.command in {"PUT", "DELETE"}:
+            return 204, b""
         if not isinstance(body, bytes):
             body = self._checked(name, shapes.complete(name, body))
             if handler.headers.get("X-GitHub-Api-Version", "2022-11-28") >= "2026-03-10":

@@ -50,6 +50,13 @@ def check(route: str, body: Any, *, partial: bool = False) -> None:
         assert not wrong, f"{route}: {'/'.join(map(str, wrong[0].absolute_path))}: {wrong[0].message[:300]}"
 
 
+def find_request_error(route: str, body: Any) -> str:
+    """Return why GitHub's description does not allow the body of a request, "" if it does."""
+    if f"body of {route}" not in _description()["paths"]:
+        return ""
+    return next((error.message for error in _validator(f"body of {route}", False).iter_errors(body)), "")
+
+
 def _new(node: Any) -> bool:
     """Return whether this is a type of rule or bypass actor that GitHub does not have yet, or only in Enterprise
     Cloud."""

@@ -51,6 +51,19 @@ PATHS = """
 /repos/{owner}/{repo}/actions/runners /orgs/{org}/actions/runner-groups /orgs/{org}/actions/runner-groups/{runner_group_id}/runners
 /orgs/{org}/actions/runner-groups/{runner_group_id}/hosted-runners /orgs/{org}/actions/runner-groups/{runner_group_id}/repositories
 """
+ENVIRONMENT = "/repos/{owner}/{repo}/environments/{environment_name}"
+WRITES = (
+    "PATCH /repos/{owner}/{repo}/branches/{branch}/protection/required_pull_request_reviews",
+    "POST /repos/{owner}/{repo}/rulesets",
+    "PUT /repos/{owner}/{repo}/rulesets/{ruleset_id}",
+    "PUT /orgs/{org}/rulesets/{ruleset_id}",
+    "PUT /repos/{owner}/{repo}/actions/permissions/workflow",
+    "PUT /repos/{owner}/{repo}/actions/permissions/fork-pr-workflows-private-repos",
+    f"PUT {ENVIRONMENT}",
+    f"POST {ENVIRONMENT}/deployment-branch-policies",
+    f"PUT {ENVIRONMENT}/secrets/{{secret_name}}",
+)
+"""The requests whose bodies are validated."""
 SERVED = """
 Query Node Actor RateLimit PageInfo Repository RepositoryOwner RepositoryConnection RepositoryEdge RepositoryPlanFeatures Organization User Bot Mannequin
 Ref RefConnection GitObject Tag Commit CommitConnection CommitHistoryConnection GitActor GitActorConnection GitSignature GpgSignature Tree TreeEntry Blob
@@ -103,7 +116,7 @@ def plain(node: Any, *, names: bool = False) -> Any:
 
 
 def openapi(whole: dict[str, Any]) -> dict[str, Any]:
-    """Return the paths with the schemas of successful responses, and all schemas that they use."""
+    """Return the paths with the schemas of successful responses and of `WRITES`, and all schemas that they use."""
     account = whole["components"]["schemas"]["installation"]["properties"]["account"]
     account["anyOf"] = account.pop("allOf")  # an error in the description: no account is both a user and an enterprise
     paths = {}
@@ -116,6 +129,12 @@ def openapi(whole: dict[str, Any]) -> dict[str, Any]:
                 paths[f"{method.upper()} {path}"] = plain(
                     (content.get("application/json") or next(iter(content.values())))["schema"]
                 )
+    for request in WRITES:
+        method, path = request.split()
+        body = whole["paths"][path][method.lower()]["requestBody"]
+        paths[f"body of {request}"] = plain(body["content"]["application/json"]["schema"])
+    # The description lacks this key, which the client library go-github sends.
+    paths[f"body of PUT {ENVIRONMENT}"]["properties"]["can_admins_bypass"] = {"type": "boolean"}
     schemas: dict[str, Any] = {}
     waiting = [paths]
     while waiting:

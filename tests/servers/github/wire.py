@@ -104,7 +104,7 @@ def spoiled(fault: Fault, answer: Answer) -> Answer:
 
 
 def listen(answer: Callable[[BaseHTTPRequestHandler], Answer]) -> ThreadingHTTPServer:
-    """Start a server on a free loopback port that uses `answer` for all GET, POST and PATCH requests."""
+    """Start a server on a free loopback port that uses `answer` for all requests."""
 
     class Handler(BaseHTTPRequestHandler):
         protocol_version = "HTTP/1.1"
@@ -130,11 +130,7 @@ def listen(answer: Callable[[BaseHTTPRequestHandler], Answer]) -> ThreadingHTTPS
             else:
                 self.wfile.write(got.body)
 
-        def do_POST(self) -> None:
-            self.do_GET()
-
-        def do_PATCH(self) -> None:
-            self.do_GET()
+        do_POST = do_PATCH = do_PUT = do_DELETE = do_GET  # noqa: N815
 
     class Server(ThreadingHTTPServer):
         daemon_threads = True
