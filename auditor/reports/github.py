@@ -141,10 +141,8 @@ def _problem_command(report: Report, locator: FileLocator, kind: str, problem: P
     """Return the command with a problem, its first finding, its fix, and its other controls and locations."""
     result, finding = problem.result, problem.finding
     location = locator.locate(replace(result, findings=[finding, *result.findings]))
-    places = dict.fromkeys(
-        evidence_location(report, at)
-        for at in (location.at if location and not location.real_location else finding.at, *problem.places)
-    )
+    own = location.at if location and not location.real_location else finding.at
+    places = dict.fromkeys(evidence_location(report, at) for at in (own, *problem.places))
     lines = [
         sentences([f"{'' if problem.enforced else 'Advice: '}Problem {problem.number}: {problem.title}"]),
         f"{result.subject}: {finding.message}",

@@ -46,14 +46,17 @@ def test_every_annotation_has_a_location() -> None:
     assert all({"file", "line"} <= properties.keys() for _, properties, _ in commands(minimal.full())[:-1])
     _, properties, message = commands(minimal.make(minimal.FAILED[:1]))[0]
     assert (properties["file"], properties["line"]) == ("auditor.yaml", "11")
-    assert message.endswith(" Location: gh api repos/my-org/app/rules/branches/main")
+    assert message.endswith("%0ALocation: gh api repos/my-org/app/rules/branches/main")
 
 
-def test_one_annotation_for_each_result() -> None:
-    """It contains the risk, the resource, the first finding and the number of the others."""
+def test_one_annotation_for_each_problem() -> None:
+    """It contains the risk, the resource, the first finding, the fix and the other locations."""
     annotations = commands(minimal.make(minimal.FAILED[1:2]))
     assert [message for _, _, message in annotations[:-1]] == [
-        "What digests.plugins_pinned prevents can happen. my-org/app#prod/lint: by tag. And 1 more finding."
+        (
+            "Problem 1: What digests.plugins_pinned prevents can happen: `prod/lint`.%0Amy-org/app#prod/lint: by tag"
+            "%0AHow to fix it: Do what digests.plugins_pinned says.%0AAlso at: .gocdnext/prod.yaml:19"
+        )
     ]
 
 
@@ -66,7 +69,7 @@ def test_open_question_has_its_results_and_its_answer() -> None:
 
 def many(count: int) -> list:
     return [
-        minimal.result(name, "fail", f"{minimal.REPOSITORY}#{n:04}", findings=[minimal.finding()])
+        minimal.result(name, "fail", f"my-org/{n}#a", container=f"my-org/{n}", findings=[minimal.finding(line=n + 1)])
         for name in ("duties.gate_quorum", "digests.deploy_by_digest", "digests.plugins_pinned")
         for n in range(count)
     ]
@@ -77,7 +80,7 @@ def test_at_most_ten_annotations_of_a_type() -> None:
     annotations = commands(minimal.make(many(40)))
     kinds = [kind for kind, _, _ in annotations]
     assert {kind: kinds.count(kind) for kind in set(kinds)} == {"error": 10, "warning": 10, "notice": 10}
-    assert "91 more results not shown here" in annotations[-1][2]
+    assert "91 more annotations not shown here" in annotations[-1][2]
 
 
 def test_advice_is_a_notice() -> None:
@@ -119,5 +122,5 @@ def test_no_duplicate_annotations_for_manifests_and_cluster() -> None:
         for aspect in ("design", "implementation")
     ]
     first, last = commands(minimal.make(results))
-    assert first[2].endswith(" default/app: at once.")
+    assert "default/app: at once" in first[2]
     assert last[1]["title"] == "auditor"

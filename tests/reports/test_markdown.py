@@ -14,8 +14,8 @@ def test_order_of_sections() -> None:
     page = markdown.render(minimal.full())
     assert page.startswith("## auditor: 💥 ")
     order = [
-        "**Prerequisites:** ❌ signatures", "### Fix first", "<details><summary>Failed (3)</summary>",
-        "**Critical: What signatures.admission\\_policy prevents can happen** `signatures.admission_policy`",
+        "**Safe releases:** ❌ signatures", "### Fix first", "<details><summary>Problems (3)</summary>",
+        "`signatures.admission_policy` (critical)",
         "- `default/prod|ghcr.io/my-org/*`: prod is not covered `cluster/kyverno policy.yaml:7`", "<summary>Errors (1)", "<summary>Open questions (2)",
         "| 1 | Image signatures | ❌ failed |", "|  | Separation of duties | 💥 error |",
         "<details><summary>Waived (1)</summary>", "OPS-7", "<details><summary>Not evaluated (1)</summary>", "no server is read",
@@ -24,7 +24,7 @@ def test_order_of_sections() -> None:
     places = [page.index(text) for text in order]
     assert places == sorted(places)
     assert page.count("<details>") == page.count("</details>") == 8
-    assert page.count("How to fix it: Do what digests.plugins\\_pinned says.") == 1
+    assert page.count("Do what digests.plugins\\_pinned says.") == 1
 
 
 def test_unknown_family_is_not_passed() -> None:
@@ -118,7 +118,7 @@ def test_code_in_a_fix_is_a_code_block() -> None:
     page = markdown.render(
         minimal.make([minimal.result("duties.gate_quorum", "fail", findings=[minimal.finding()])], controls=controls)
     )
-    assert "How to fix it: Do this:\n\n````yaml\na:\n  b: ```\n````\n\nThen &lt;that&gt;.\n\n- " in page
+    assert "Do this:\n\n  ````yaml\n  a:\n    b: ```\n  ````\n\n  Then &lt;that&gt;.\n" in page
 
 
 def test_unknown_results_are_grouped_by_reason() -> None:
@@ -132,7 +132,7 @@ def test_unknown_results_are_grouped_by_reason() -> None:
             [*many, minimal.result("digests.plugins_pinned", "unknown", "my-org/app#prod/00", reasons=[Reason(gap=0)])]
         )
     )
-    assert page.partition("<summary>Open questions (1)")[2].count("the file is not valid YAML") == 1
+    assert page.count("the file is not valid YAML") == 1
     assert "1 open question affects 26 results" in page
     assert "`my-org/app#prod/19` and 5 more\n" in page
     assert "\n  - `digests.plugins_pinned` `my-org/app#prod/00`\n" in page
@@ -145,11 +145,8 @@ def test_result_is_one_entry() -> None:
         minimal.finding("by tag", "prod", 19, fix="Pin it:\n\n    image: a@sha256:1"),
     ]
     page = markdown.render(minimal.make([minimal.result("digests.plugins_pinned", "fail", "a", findings=findings)]))
-    assert (
-        "- `a`: by tag `.gocdnext/prod.yaml:12`\n  - `.gocdnext/prod.yaml:19`\n\n  How to fix it: Pin it:\n\n"
-        "  ```yaml\n  image: a@sha256:1\n  ```\n"
-    ) in page
-    assert page.count("How to fix") == 1
+    assert "- `a`: by tag `.gocdnext/prod.yaml:12`\n  - `.gocdnext/prod.yaml:19`\n" in page
+    assert (page.count("Pin it"), page.count("image: a@sha256:1"), page.count("Do what")) == (1, 1, 0)
     assert "<summary>Failed (1)" in page
 
 

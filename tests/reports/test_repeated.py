@@ -50,7 +50,7 @@ def words(page: str) -> str:
 @pytest.mark.parametrize("module", [text, markdown])
 def test_one_finding_with_count_examples_and_fix(module):
     page = words(module.render(organization([failed(name) for name in NAMES])))
-    assert (page.count("after 1 approval"), page.count("Add a gate to")) == (2, 2)  # as a fix, and in the details
+    assert (page.count("after 1 approval"), page.count("Add a gate to")) == (2 if module is markdown else 1, 1)
     assert "Add a gate to app-00 (here and in 11 more places). Do the same for my-org/app-01, " in page
     assert (
         "The same finding affects 11 other resources (12 repositories in total): my-org/app-01#deploy, "
@@ -71,7 +71,7 @@ def test_html_shows_each_distinct_finding_first_and_keeps_all_for_the_filters():
 def test_html_summary_states_how_many_resources_a_finding_affects():
     page = html.render(organization([failed(name) for name in NAMES]))
     summary = page.partition('<ol class="causes">')[2].partition("</ol>")[0]
-    assert re.findall(r"Resolves (\d+) finding", summary) == ["12"]
+    assert re.findall(r">(\d+) finding", summary) == ["12"]
 
 
 @pytest.mark.parametrize("name", ["csv", "json", "sarif"])
@@ -120,7 +120,7 @@ def test_unknown_reasons_that_name_their_repository():
     results = [failed(name, status="unknown", findings=[], reasons=[Reason(gap=NAMES.index(name))]) for name in NAMES]
     report = organization(results, gaps=gaps)
     short = "\n".join(line.plain for line in lines.lay_out(summary.lines(report, 100, "explain"), 100))
-    for page in map(words, (short, text.render(report), markdown.render(report).partition("<details>")[2])):
+    for page in map(words, (short, text.render(report), markdown.render(report))):
         assert (page.count("was not read"), page.count("Add app-00."), page.count("Add app-01.")) == (1, 1, 0)
         assert re.search("and [89] more", page)
 

@@ -65,11 +65,12 @@ def describe_size(problem: Problem) -> str:
     return " · ".join([problem.severity, *["advice"] * (not problem.enforced), plural(len(problem.results), "finding")])
 
 
-def list_further_fixes(report: Report, edit: Problem, result: Result) -> list[str]:
+def take_further_fixes(report: Report, edit: Problem, result: Result, seen: set[str]) -> list[str]:
     """Return the fixes of a result that add to the fix of its edit, such as the text to paste for another resource. The
-    edit itself resolves the results of other controls."""
+    edit itself resolves the results of other controls. Fixes in `seen` are skipped, and the others are added to it."""
     if result.control != edit.result.control or result.control == PEOPLE_CONTROL:
         return []
     shown = one_line(f"{without_count(edit.fix)} {edit.example}")
-    texts = shared.fixes(report, result)
+    texts = [fix for fix in shared.fixes(report, result) if fix not in seen]
+    seen.update(texts)
     return [fix for fix in texts if any(one_line(text).rstrip(".:") not in shown for _, text in split_code(fix))]

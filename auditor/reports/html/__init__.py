@@ -26,6 +26,7 @@ from auditor.reports.common import (
     services,
     shared,
     view,
+    who,
 )
 from auditor.reports.common.answer import answer, totals
 from auditor.reports.common.marks import list_marks
@@ -172,6 +173,7 @@ def _environment(report: Report) -> jinja2.Environment:
         outcome=view.explain_exit_code(report),
         looked_at=view.describe_containers(report),
         people=services,
+        who=who,
         ALWAYS_ASSUMED=ALWAYS_ASSUMED,
         assumptions=assumptions,
         ROWS=pages.ROWS,

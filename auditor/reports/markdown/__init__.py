@@ -145,8 +145,7 @@ def _problem_section(report: Report, title: str, problems: list[Problem], shown:
                     f"{code(name)} ({report.controls[name].severity})" + f": {text(risk)}" * (risk not in problem.title)
                 )
                 for same in groups:
-                    further = [fix for fix in outline.list_further_fixes(report, edit, same[0]) if fix not in seen]
-                    seen.update(further)
+                    further = outline.take_further_fixes(report, edit, same[0], seen)
                     blocks = [*above, _failure(report, same[0], risk) + _others(report, same)]
                     blocks += [indent(how_to_fix(fix), "  ") for fix in further]
                     entries.append("\n" * bool(above) + "\n\n".join(blocks))

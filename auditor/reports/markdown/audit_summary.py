@@ -5,7 +5,7 @@ from __future__ import annotations
 from itertools import product
 
 from auditor.model.report import Report
-from auditor.reports.common import assumptions, change_answer, changes, marks, no_production, services, view
+from auditor.reports.common import assumptions, change_answer, changes, marks, no_production, services, view, who
 from auditor.reports.common.answer import answer, totals
 from auditor.reports.common.priorities import FIRST, also_critical
 from auditor.reports.common.problems import Problem
@@ -80,9 +80,16 @@ def _no_production(report: Report) -> list[list[str]]:
 
 
 def _others(rows: list[services.Row]) -> list[str]:
-    """Return the cheapest paths of the next services, one on each line."""
+    """Return the cheapest paths of the services, one on each line. The first service has a picture, so its line only
+    names the people."""
     lines = []
-    for row in rows[1:_MOST_SERVICES]:
+    for row in rows[:_MOST_SERVICES]:
+        if row.service.paths and not row.is_met and (people := who.describe(row.service.paths[0])):
+            text = assumptions.add_condition(f"Can be changed by {people}.", row.result.assumed_jobs or ())
+            lines.append(f"- {SIGNS[row.result.status]} {quote(row.name)}: {prose(text)}")
+            continue
+        if row is rows[0]:
+            continue
         found = stages(row.service.paths[0], row.service) if row.service.paths else []
         path = " → ".join(quote(one.title) if one.type == "job" else prose(one.title) for one in found[:-1])
         lines.append(f"- {SIGNS[row.result.status]} {quote(row.name)}: {prose(row.number)}. {path}".rstrip())

@@ -64,7 +64,7 @@ def _list_item(report: Report, entry: Entry, shown: Shown) -> str:
         for control, same in group_by(results, lambda result: result.control).items()
     ]
     if is_above := (entry.label, entry.text) in shown:
-        entry = replace(entry, text="See above.", location="", effect="")
+        entry = replace(entry, text="See above.", location="")
     has_answer = not (is_above and (entry.label, entry.instruction) in shown)
     whole = replace(entry, text=f"{entry.text} {entry.detail}".strip())
     return "\n".join([f"- {_describe(whole, has_answer=has_answer)}", *lines])

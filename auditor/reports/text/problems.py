@@ -53,7 +53,7 @@ def _control(
     yield heading(report, [same[0] for same in groups], 2)
     title = shared.headline(report, first)
     yield from [] if title in problem.title else [Line(Text(title), 2, 2)]
-    fixes: dict[str, None] = {}
+    seen: set[str] = set()
     for number, equal in enumerate(group_by(groups, _identify).values()):
         alike = [same[0] for same in equal]
         yield from [EMPTY] if number else []
@@ -61,8 +61,8 @@ def _control(
             yield Line(Text(title := own), 2, 2)
         yield from finding.findings(report, alike[0], shown_excerpts, width, [one_line(r.subject) for r in alike])
         yield from repeats(report, equal[0])
-        fixes.update((fix, None) for each in alike for fix in outline.list_further_fixes(report, edit, each))
-    yield from finding.fix(list(fixes))
+        for each in alike:
+            yield from finding.fix(outline.take_further_fixes(report, edit, each, seen))
 
 
 def _identify(same: list[Result]) -> object:

@@ -89,7 +89,7 @@ def test_fix_has_source_lines_and_text_to_paste(lines: int, is_folded: bool) -> 
     finding = minimal.changed(finding, example="key: <value>\n" * lines)
     top = section(minimal.make([minimal.result("duties.gate_quorum", "fail", findings=[finding])]), "fixes")
     assert re.findall(r"<b>(\d)</b>(\w)", top) == [("2", "b"), ("3", "c"), ("4", "d")]
-    for text in ("<mark><b>3</b>", "Add this.", "key: &lt;value&gt;", "Resolves 1 finding<"):
+    for text in ("<mark><b>3</b>", "Add this.", "key: &lt;value&gt;", ">1 finding<"):
         assert text in top
     assert ("<summary>Text to paste" in top) == is_folded
 
@@ -106,7 +106,7 @@ def test_first_instruction_is_below_the_headline() -> None:
 
 def test_fixes_that_complete_an_effect_are_listed(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(fixes, "MOST_FIXES", 3)
-    listed = {fix.priority.number: fix.priority.effect for fix in fixes.first_fixes(regenerate.demo())[0]}
+    listed = {problem.number: problem.effect for problem in fixes.arrange(regenerate.demo()).shown}
     named = {int(number) for effect in listed.values() for number in re.findall(r"fix (\d+)", effect)}
     assert named - {1, 2, 3}
     assert named <= set(listed)

@@ -131,7 +131,7 @@ def test_finding_has_location_and_fix() -> None:
         "One person can approve",
         "shop/.gocdnext/prod.yaml:12",
         "▸ 12 │       required: 1",
-        "Fix: Raise the gate's quorum:",
+        "Fix: Raise the gate's quorum.",
     ):
         assert part in page
 
@@ -151,7 +151,7 @@ def test_no_repetition() -> None:
     results = [
         minimal.result("duties.gate_quorum", "fail", f"my-org/app#{job}", findings=[first]) for job in ("a", "b")
     ]
-    page = details(
+    page = text.render(
         minimal.make([*results, minimal.result("digests.plugins_pinned", "fail", "my-org/app#c", findings=[other])])
     )
     assert page.count("one vote") == 1
@@ -160,8 +160,8 @@ def test_no_repetition() -> None:
     assert page.count("Do what duties.gate_quorum says.") == 1
 
 
-def test_calls_of_one_workflow_are_a_group() -> None:
-    """The same line of a called workflow is shown once, although each call builds another image."""
+def test_calls_of_one_workflow_are_one_problem() -> None:
+    """The excerpt of a called workflow is shown once, with the message of each call."""
     results = [
         minimal.result(
             "duties.gate_quorum",
@@ -172,9 +172,7 @@ def test_calls_of_one_workflow_are_a_group() -> None:
         for image in ("api", "web")
     ]
     page = text.render(minimal.make(results))
-    assert "my-org/app#ci.yml/api/build\n  my-org/app#ci.yml/web/build\n  pushes api\n" in page
-    assert "The other jobs have similar findings." in page
-    assert "pushes web" not in page
+    assert [page.count(part) for part in ("\nProblem ", "line 11 of prod", "pushes api", "pushes web")] == [1] * 4
 
 
 def test_fixes_are_shown_with_their_findings() -> None:
@@ -189,8 +187,8 @@ def test_fixes_are_shown_with_their_findings() -> None:
         )
         for job in ("a", "b")
     ]
-    page = details(minimal.make(results))
-    assert page.index("my-org/app#a") < page.index("Mend a:") < page.index("my-org/app#b") < page.index("Mend b:")
+    page = text.render(minimal.make(results))
+    assert page.index("Mend a") < page.index("my-org/app#a") < page.index("my-org/app#b") < page.rindex("Mend b")
     assert page.count("x" * 150) == 2
 
 
@@ -238,7 +236,7 @@ def test_message_with_several_locations() -> None:
         "fail",
         findings=[minimal.finding("one vote", "prod", 12), minimal.finding("one vote", "prod", 19)],
     )
-    page = details(minimal.make([result]))
+    page = text.render(minimal.make([result]))
     assert page.count("one vote") == 1
     assert ".gocdnext/prod.yaml:12" in page
     assert ".gocdnext/prod.yaml:19" in page

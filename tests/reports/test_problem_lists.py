@@ -1,0 +1,76 @@
+"""All formats for people list the same problems, and mark the prerequisites alike."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from msgspec.structs import replace
+
+from auditor.compare import Sides, compare
+from auditor.reports import github, html, markdown, text
+from auditor.reports.common import marks, outline
+from auditor.reports.common.annotations import annotate
+from auditor.reports.common.problems import list_problems
+from tests import regenerate
+from tests.reports import minimal
+
+
+def test_each_problem_once_with_the_same_number() -> None:
+    report = regenerate.demo()
+    problems = list_problems(report)
+    expected = [(str(problem.number), problem.id) for problem in problems]
+    for module, start in ((text, r"\nProblem (\d+):"), (html, r'id="p-(\d+)"'), (markdown, r"\n#### (\d+)\.")):
+        found = re.findall(start + r".*?\b(P-[0-9a-f]+)", module.render(report), re.DOTALL)
+        assert sorted(found) == sorted(expected), module.__name__
+    annotated = re.findall(r"title=([\w.]+)::Problem (\d+):", github.render(report))
+    assert len(set(annotated)) == len(annotated) >= 10
+    assert all(problems[int(number) - 1].result.control == control for control, number in annotated)
+
+
+def test_no_finding_is_lost() -> None:
+    report = regenerate.demo()
+    edits = [controls for each in outline.outline(report, list_problems(report)) for _, controls in each.edits]
+    listed = [result for controls in edits for groups in controls.values() for same in groups for result in same]
+    assert {(r.control, r.subject, f.message, f.at) for r in listed for f in r.findings} == {
+        (r.control, r.subject, f.message, f.at) for r in report.results if r.status == "fail" for f in r.findings
+    }
+
+
+def test_regressions_with_one_fix_are_one_annotation() -> None:
+    report = regenerate.demo()
+    edit = max((p for p in list_problems(report) if not p.parts and not p.steps), key=lambda p: len(p.controls))
+    keys = {result.key for result in edit.results}
+    old = replace(
+        report, results=[replace(r, status="pass", findings=[]) if r.key in keys else r for r in report.results]
+    )
+    [annotation] = annotate(report, compare(Sides(old, report, "old.json")))
+    assert len(edit.controls) > 1
+    assert annotation.text.count("How to fix it") == 1
+    assert all(control in annotation.title + annotation.text for control in edit.controls)
+
+
+@pytest.mark.parametrize(
+    ("severity", "enforced", "sign"),
+    [("critical", True, "✕"), ("high", True, "✕"), ("medium", True, "!"), ("low", True, "!"), ("high", False, "!")],
+)
+def test_mark_of_a_finding_beside_a_passed_control(severity: str, enforced: bool, sign: str) -> None:
+    controls = {
+        "migrations.a": minimal.control("migrations.a", severity, prerequisite=3, enforced=enforced),
+        "migrations.b": minimal.control("migrations.b", prerequisite=3),
+    }
+    failed = minimal.result("migrations.a", "fail", enforced=enforced, findings=[minimal.finding()])
+    report = minimal.make([failed, minimal.result("migrations.b", "pass")], controls=controls)
+    assert f"{sign} migrations" in text.render(report)
+    assert f"{'❌' if sign == '✕' else '⚠️'} migrations" in markdown.render(report)
+    assert f'>{sign}</span> <a href="#findings" data-section="3"' in html.render(report)
+
+
+@pytest.mark.parametrize(("count", "expected"), [(1, "signatures (postponed)"), (5, marks.POSTPONED)])
+def test_postponed_prerequisites(count: int, expected: str) -> None:
+    controls = {f"a.b{n}": minimal.control(f"a.b{n}", prerequisite=n, enforced=n > count) for n in range(1, 6)}
+    failed = minimal.result("a.b1", "fail", enforced=False, findings=[minimal.finding()])
+    report = minimal.make([failed], controls=controls)
+    assert expected in text.render(report)
+    assert expected in markdown.render(report)
+    assert ">postponed<" in html.render(report)
