@@ -33,7 +33,7 @@ def plan(tmp_path, explain):
 
     def command(files, answers, minimum=2):
         evidence = collect(tmp_path, files, answers, controls={"parameters": {PEOPLE_CONTROL: {"minimum": minimum}}})
-        return explain(auditing.evaluate(evidence))
+        return explain(auditing.judge(evidence))
 
     return command
 

@@ -31,7 +31,7 @@ class Step(Struct, frozen=True):
     @property
     def title(self) -> str:
         """Return the step as one instruction."""
-        if moves := [each for each in self.settings if each.type == "secret"]:
+        if moves := self.moves:
             names = join_quoted(sorted({name for move in moves for name in move.values}))
             return one_line(f"Move {names} to environment `{moves[0].name}` of {moves[0].repository}.")
         return one_line(f"Change {self.fixes[0].target}.") if self.details else self.instructions[0]
@@ -39,8 +39,7 @@ class Step(Struct, frozen=True):
     @property
     def details(self) -> list[str]:
         """Return the instructions that the title does not contain."""
-        moves_secrets = any(each.type == "secret" for each in self.settings)
-        return self.instructions if self.instructions[1:] and not moves_secrets else []
+        return self.instructions if self.instructions[1:] and not self.moves else []
 
     @property
     def adds_people(self) -> bool:
@@ -51,6 +50,11 @@ class Step(Struct, frozen=True):
     def settings(self) -> list[SettingChange]:
         """Return the settings on GitHub to change."""
         return list(dict.fromkeys(each for fix in self.fixes for each in fix.settings or ()))
+
+    @property
+    def moves(self) -> list[SettingChange]:
+        """Return the moves of secrets to an environment."""
+        return [each for each in self.settings if each.type == "secret"]
 
     @property
     def edits(self) -> list[FileEdit]:

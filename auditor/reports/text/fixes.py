@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import islice
 
 from rich.cells import cell_len
 from rich.text import Text
@@ -28,7 +29,19 @@ def whole(report: Report, entry: Problem, width: int) -> Iterator[Line]:
     yield from _example(entry)
 
 
-def explanation(report: Report, entry: Problem, width: int) -> Iterator[Line]:
+def explanation(report: Report, problem: Problem, width: int) -> Iterator[Line]:
+    """Yield each edit of a problem with its controls and locations, and its steps in the plan of the service."""
+    from auditor.reports.text.service_plan import describe_steps
+
+    yield from [title(problem, one_line(problem.title))] if problem.parts else []
+    for number, edit in enumerate(problem.parts, 1):
+        yield from (EMPTY, Line(Text(f"Fix {number} of {len(problem.parts)}: {one_line(edit.title)}", "bold"), 0, 2))
+        yield from islice(_explain_edit(report, edit, width), 1, None)
+    yield from () if problem.parts else _explain_edit(report, problem, width)
+    yield from describe_steps(report, problem.service, problem.steps)
+
+
+def _explain_edit(report: Report, entry: Problem, width: int) -> Iterator[Line]:
     """Yield an entry with all findings that it resolves. Each has its locations, and a fix that the entry lacks."""
     yield from whole(report, entry, width)
     control = report.controls[entry.result.control]

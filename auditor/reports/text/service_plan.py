@@ -37,30 +37,44 @@ def describe_plan(report: Report, row: services.Row, explain: str) -> Iterator[L
         yield from (EMPTY, _sentence(f"{plural(len(steps), 'step')}{order}. `auditor` changes nothing itself.", 0))
     for number, step in enumerate(steps, 1):
         yield EMPTY
-        yield from describe_step(report, step, number)
+        yield from _describe_step(report, step, number)
     yield from (EMPTY, _sentence(_describe_outcome(report, row), 0, "bold"))
     yield from _list_questions(report, row.name, explain)
     yield EMPTY
     yield unbroken(f"All paths: {explain} {PEOPLE_CONTROL} {shlex.quote(one_line(row.name))}", 0, "dim")
 
 
-def describe_step(report: Report, step: Step, number: int) -> Iterator[Line]:
+def describe_steps(report: Report, name: str, numbers: list[int]) -> Iterator[Line]:
+    """Yield some steps of a plan, if they have commands or text to paste."""
+    steps = list_steps(report, name) if numbers and name in report.services else []
+    for number, step in enumerate(steps, 1):
+        if number in numbers and (step.settings or step.edits):
+            earlier = " Complete the earlier steps first." if number > 1 else ""
+            yield from (EMPTY, _sentence(f"This is step {number} of {len(steps)} in the plan of {name}.{earlier}", 0))
+            yield from [_sentence(step.plan_limit.text, 0)] if step.plan_limit and step.plan_limit.is_missing else []
+            yield from _describe_step(report, step, number)
+
+
+def _describe_step(report: Report, step: Step, number: int) -> Iterator[Line]:
     """Yield a step. Settings are prepared before a file depends on them, and old secrets are deleted last."""
     yield Line(Text(f"{number}. {step.title}", "bold"), 0, _INDENT, keeps_code=True)
     yield from (Line(Text(f"- {text}"), _INDENT, 2, keeps_code=True) for text in step.details)
     if step.plan_limit and not step.plan_limit.is_missing:
         yield _sentence(step.plan_limit.text, _INDENT, "yellow")
-    for fix in {fix.at: fix for fix in step.fixes if not fix.settings and not fix.edits}.values():
+    instructions = build_instructions(step.settings, report.sources)
+    for fix in {fix.at: fix for fix in step.fixes if not (instructions and fix.settings) and not fix.edits}.values():
         yield from _locate(report, fix.at)
         yield from _code(_find_example(report, fix))
-    instructions = build_instructions(step.settings, report.sources)
+    if step.moves:
+        text = "Create the environment if it is missing, allow only production branches, and store a new value there."
+        yield _sentence(text, _INDENT)
     yield from _list_commands(each for each in instructions if not each.is_cleanup)
     for edit in step.edits:
         yield from _describe_edit(report, edit)
-    if cleanup := [each for each in instructions if each.is_cleanup]:
+    if step.moves:
         when = "After you have merged these edits" if step.edits else "Then"
-        yield from (EMPTY, _sentence(f"{when}, delete the old secret, and revoke its value:", _INDENT))
-        yield from _list_commands(cleanup)
+        yield from (EMPTY, _sentence(f"{when}, delete the old secret, and revoke its value.", _INDENT))
+        yield from _list_commands(each for each in instructions if each.is_cleanup)
 
 
 def _list_obstacles(steps: list[Step], required: int) -> Iterator[str]:
