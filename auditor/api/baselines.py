@@ -12,18 +12,22 @@ from msgspec.structs import replace
 from auditor.api.collection import collect_project
 from auditor.api.evaluation import run_policies
 from auditor.api.files import write_file
+from auditor.api.problems import describe_accepted, find_problem
 from auditor.api.projects import load_project
 from auditor.api.runtime import Runtime
 from auditor.collect.repositories import repository_at, shorten_subject
+from auditor.collect.settings import existing_findings
 from auditor.config import baseline
+from auditor.config.editing import extend_list
 from auditor.errors import UsageError
 from auditor.evidence.context import RepositoryRoot
 from auditor.model.configuration import Known
 from auditor.model.report import Report
+from auditor.readers.text import files
 from auditor.words import plural
 
 
-def write_baseline(folder: Path | None, runtime: Runtime, *, update: bool) -> None:
+def write_baseline(folder: Path | None, runtime: Runtime, *, update: bool, probe: bool = False) -> None:
     """Create the baseline of a folder, or remove its fixed findings if `update` is set. Raises AuditorError."""
     project = load_project(folder, runtime)
     configuration = project.configuration
@@ -32,14 +36,15 @@ def write_baseline(folder: Path | None, runtime: Runtime, *, update: bool) -> No
     if exists and not update:
         raise UsageError(
             f"{file}: the baseline already exists",
-            "To remove fixed findings from it, run `auditor baseline --update`. To create a new one, delete the file first.",
+            "To remove fixed findings from it, run `auditor baseline --update`. To add a problem, use `--problem NUMBER`. "
+            "To create a new one, delete the file first.",
         )
     if update and not exists:
         raise UsageError(f"{file}: there is no baseline to update", "To create it, run `auditor baseline`.")
     if not exists:
         write_file(file, [baseline.render([]).encode()])  # some controls evaluate this file and its code owners
     try:
-        report = run_policies(collect_project(project, runtime), project.library, runtime)
+        report = run_policies(collect_project(project, runtime, probe=probe), project.library, runtime)
     except BaseException:
         if not exists:
             file.unlink(missing_ok=True)
@@ -52,6 +57,34 @@ def write_baseline(folder: Path | None, runtime: Runtime, *, update: bool) -> No
     gone = len(configuration.known) - len(entries)
     fixed = f" {plural(gone, 'fixed finding was', 'fixed findings were')} removed." if update else ""
     runtime.note(f"Wrote {file} with {plural(len(entries), 'finding')} of {plural(controls, 'control')}.{fixed}")
+
+
+def add_problem(folder: Path | None, name: str, runtime: Runtime, *, probe: bool) -> list[str]:
+    """Add the findings of a problem to the baseline. A finding that is worse than its entry replaces the entry. Return
+    the lines to print. Raises AuditorError."""
+    project = load_project(folder, runtime)
+    configuration, file = project.configuration, project.configuration.baseline
+    report = run_policies(collect_project(project, runtime, probe=probe), project.library, runtime)
+    problem = find_problem(report, name)
+    keys = {result.key for result in problem.results} - {line.key for line in report.known if line.state == "known"}
+    if not keys:
+        return [f"Problem {problem.id} is already in {file}: {problem.title}"]
+    results = [result for result in report.results if result.key in keys]
+    root = configuration.root.absolute()
+    place = repository_at(root, root, configuration.scope.organization, named=False)
+    entries = baseline.render_entries(_failures(replace(report, results=results), place))
+    lines = {line.line for line in report.known if line.key in keys}
+    existing = existing_findings(configuration)
+    current = {line.key for line in report.known}
+    replaced = [
+        index
+        for index, entry in enumerate(existing)
+        if entry.key in keys or (entry.key not in current and entry.line in lines)  # an entry with a former ID
+    ]
+    with baseline.located_errors(file, "Check the file."):
+        data = files.read(file) if file.exists() else baseline.render([]).encode()
+    write_file(file, [extend_list(file, data, "known", entries, replaced)])
+    return describe_accepted(problem, results, f"Added {plural(len(results), 'finding')} to {file}.")
 
 
 def _failures(report: Report, place: RepositoryRoot) -> Iterator[Known]:

@@ -12,6 +12,7 @@ COMMANDS = {
     "audit": "Evaluate a folder and report the findings.",
     "check": "Report the regressions of a change, such as a pull request.",
     "baseline": "Record existing findings, so that only new ones fail the audit.",
+    "waive": "Accept the findings of a problem until a date.",
     "collect": "Collect evidence without evaluating it.",
     "evaluate": "Evaluate collected evidence offline.",
     "report": "Convert a report to other formats.",

@@ -99,8 +99,13 @@ def is_date(text: str) -> bool:
 
 def render(entries: Iterable[Known]) -> str:
     """Return the text of a baseline with these findings."""
-    lines = [line for entry in entries for line in _render_entry(entry)]
-    return _HEAD + "\n".join(["known:", *lines] if lines else ["known: []"]) + "\n"
+    text = render_entries(entries)
+    return _HEAD + (f"known:\n{text}" if text else "known: []\n")
+
+
+def render_entries(entries: Iterable[Known]) -> str:
+    """Return these findings as entries of the list `known`."""
+    return "".join(f"{line}\n" for entry in entries for line in _render_entry(entry))
 
 
 def _render_entry(entry: Known) -> Iterator[str]:

@@ -5,6 +5,7 @@ from typing import Literal, get_args
 from msgspec import UNSET, UnsetType
 
 from auditor.model.cause import CauseKind, Commit
+from auditor.model.control import Aspect
 from auditor.model.record import Record
 
 Effect = Literal[
@@ -45,6 +46,26 @@ class ResultLine(Record, frozen=True, kw_only=True):
     """ID of the resource."""
     link: str = ""
     """URL of the resource or source line. Empty if there is none."""
+    aspect: Aspect | UnsetType = UNSET
+    """Evidence of the finding; `operation` for a past event. Missing in delayed messages of earlier releases."""
+
+
+class ProblemLine(Record, frozen=True, kw_only=True):
+    """A problem with new or worse findings."""
+
+    id: str
+    """ID of the problem, as in the report."""
+    change: Literal["new", "worse"]
+    """`worse` if the problem already had findings. A further past event is always `new`."""
+
+
+class QuestionLine(Record, frozen=True, kw_only=True):
+    """An open question that is new, or whose subject changed."""
+
+    id: str
+    """ID of the question, as in the report."""
+    text: str
+    """What is unknown."""
 
 
 class CauseLine(Record, frozen=True, kw_only=True):
@@ -58,8 +79,8 @@ class CauseLine(Record, frozen=True, kw_only=True):
     kind: CauseKind | None = None
     """Type of cause, as in the report. null if the line is about the audit itself, or if the cause is unknown."""
     text: str
-    """What happened, without a full stop. Names and values are in backticks. Empty if the cause of a finding is
-    unknown."""
+    """What happened, without a full stop. Names and values are in backticks. Empty if the cause of a problem or
+    question is unknown."""
     impact: str = ""
     """Changed results as text, such as `2 new findings`. Empty if there are none."""
     worst: ResultLine | None = None
@@ -77,6 +98,10 @@ class CauseLine(Record, frozen=True, kw_only=True):
     assumption: str | UnsetType = UNSET
     """What the number of people assumes about other systems that deploy. Missing if the line is not about such a
     number."""
+    problem: ProblemLine | UnsetType = UNSET
+    """The problem of a line with the effect `findings`. Each problem has one line."""
+    question: QuestionLine | UnsetType = UNSET
+    """The question of a line with the effect `evidence lost`. Missing if the line is not about one new question."""
 
 
 class Notification(Record, frozen=True, kw_only=True):
@@ -85,7 +110,7 @@ class Notification(Record, frozen=True, kw_only=True):
     version: int = 1
     """Version of this format. It changes if a field is removed or changes its meaning."""
     text: str
-    """Organization and headline, such as `my-org: 1 new finding`."""
+    """Organization and headline, such as `my-org: 1 new problem`."""
     organization: str
     """Name of the organization."""
     as_of: str

@@ -1,23 +1,27 @@
-"""Decide which changes since the previous run need a notification, and describe each cause in one line."""
+"""Decide which changes since the previous run need a notification, and describe them: one line for each problem,
+each new question, and each cause of other changes."""
 
 from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import cached_property
 from typing import Literal
 
 from msgspec import UNSET, Struct, UnsetType
+from msgspec.structs import replace
 
 from auditor.api.notify.cleaning import MAX_SENTENCE, clean_text, valid_link
 from auditor.compare.causes.waivers import REMOVED
 from auditor.model.cause import RULE_KINDS, Cause
 from auditor.model.comparison import FAILING, Difference
 from auditor.model.control import PEOPLE_CONTROL, SCHEDULE_CONTROL, SEVERITIES, Key
-from auditor.model.notification import CauseLine, Effect, ResultLine
+from auditor.model.notification import CauseLine, Effect, ProblemLine, QuestionLine, ResultLine
 from auditor.model.report import Report, Result, needs_unconfigured_source
 from auditor.reports.common import assumptions, changes, questions, shared
+from auditor.reports.common.baseline import mark_existing
+from auditor.reports.common.problems import list_problems
 from auditor.words import and_more, plural
 
 UNDETERMINED = frozenset({"unknown", "error"})
@@ -48,6 +52,13 @@ class Earlier(Struct, frozen=True):
     """Changes that weakened the rules."""
     findings: Collection[Key] = ()
     """Current findings that already existed before their evidence was lost."""
+
+
+class _Topic(Struct, frozen=True):
+    """A problem or a question with its changed results, the most severe first."""
+
+    subject: ProblemLine | questions.Numbered
+    differences: list[Difference]
 
 
 class Changes(Struct, frozen=True, dict=True):
@@ -86,13 +97,20 @@ class Changes(Struct, frozen=True, dict=True):
         return {difference.control for difference in self.differences if difference.change == "newly unknown"}
 
     @cached_property
+    def _cause_of(self) -> dict[Key, Cause]:
+        return {key: cause for cause in self._causes for key in cause.results}
+
+    @cached_property
+    def _ranks(self) -> dict[Key, int]:
+        return {difference.key: rank for rank, difference in enumerate(self.differences)}
+
+    @cached_property
     def _outcomes(self) -> dict[Key, Outcome]:
-        causes = {key: cause for cause in self._causes for key in cause.results}
         return {
             difference.key: outcome
             for difference in self.differences
             if difference.control != SCHEDULE_CONTROL  # its findings repeat another notification
-            and (outcome := self._classify(difference, causes.get(difference.key))) is not None
+            and (outcome := self._classify(difference, self._cause_of.get(difference.key))) is not None
         }
 
     def _classify(self, difference: Difference, cause: Cause | None) -> Outcome | None:
@@ -128,26 +146,78 @@ class Changes(Struct, frozen=True, dict=True):
             return None
         return "known" if difference.before in UNDETERMINED else "fixed"
 
-    def lines(self) -> Iterator[CauseLine]:
-        """Yield a line for each cause that needs a notification, those with the most severe results first."""
-        ranks = {difference.key: rank for rank, difference in enumerate(self.differences)}
-        unexplained = dict(self._outcomes)
-        lines: list[tuple[int, CauseLine | None]] = []
-        for cause in self._causes:
-            numbers = sorted(ranks[key] for key in cause.results if unexplained.pop(key, None))
-            line = self._line(cause, [self.differences[number] for number in numbers])
-            lines.append((min(numbers, default=len(ranks)), line))
-        for effect, outcomes in _EFFECTS.items():
-            rest = [self.differences[ranks[key]] for key, outcome in unexplained.items() if outcome in outcomes]
-            groups = [[difference] for difference in rest] if effect == "findings" else [rest]
-            lines += [(ranks[group[0].key], self._line(None, group)) for group in groups if group]
-        yield from (line for _, line in sorted(lines, key=lambda entry: entry[0]) if line is not None)
+    def _take(self, keys: Iterable[Key], remaining: set[Key]) -> list[Difference]:
+        """Remove keys from `remaining`, and return their differences, the most severe first."""
+        taken = remaining.intersection(keys)
+        remaining -= taken
+        return [self.differences[rank] for rank in sorted(self._ranks[key] for key in taken)]
 
-    def _line(self, cause: Cause | None, differences: list[Difference]) -> CauseLine | None:
+    def _select(self, outcomes: Collection[Outcome]) -> set[Key]:
+        return {key for key, outcome in self._outcomes.items() if outcome in outcomes}
+
+    @cached_property
+    def _problems(self) -> list[_Topic]:
+        """The problems with new or worse findings, the most severe first."""
+        remaining, topics = self._select(_EFFECTS["findings"]), []
+        for report in (mark_existing(self.report), self.report):  # a finding of the baseline can also return
+            for problem in list_problems(report) if remaining else ():
+                if not (own := self._take((result.key for result in problem.results), remaining)):
+                    continue
+                states = [each for each in problem.results if each.control != PEOPLE_CONTROL] or problem.results
+                is_new = all(self._outcomes.get(each.key) == "new" for each in states if each.aspect != "operation")
+                topics.append(_Topic(ProblemLine(id=problem.id, change="new" if is_new else "worse"), own))
+        return sorted(topics, key=lambda topic: self._ranks[topic.differences[0].key])
+
+    @cached_property
+    def _new_questions(self) -> list[_Topic]:
+        """The new open questions, except those of a lost source, which has one line for all."""
+        lost = {key for key, cause in self._cause_of.items() if cause.kind in {"source", "move"}}
+        lost &= self._select(_EFFECTS["evidence lost"])
+        keys = {name: each.key for each in self.differences if each.key not in lost for name in each.questions or ()}
+        remaining, topics = self._select({"unknown"}) - lost, []
+        for each in questions.number(self.report) if keys else ():
+            if each.question.id in keys:
+                own = [keys[each.question.id], *(self.report.results[index].key for index in each.question.results)]
+                topics.append(_Topic(each, self._take(own, remaining)))
+        return topics
+
+    def lines(self) -> Iterator[CauseLine]:
+        """Yield a line for each problem, each new question, and each cause of other changes, in this order."""
+        topics = [*self._problems, *self._new_questions]
+        remaining = self._outcomes.keys() - {each.key for topic in topics for each in topic.differences}
+        named: set[int] = set()
+        for topic in topics:
+            causes = {id(cause): cause for each in topic.differences if (cause := self._cause_of.get(each.key))}
+            cause, others = next(iter(causes.values()), None), []
+            if cause is not None and not cause.weakens:
+                named.add(id(cause))
+                others = self._take(cause.results, remaining)
+            yield self._topic_line(topic, cause, others, len(causes) - 1)
+        groups: list[tuple[Cause | None, list[Difference]]] = [
+            (cause, self._take(cause.results, remaining)) for cause in self._causes if id(cause) not in named
+        ]
+        groups += [(None, self._take(self._select(outcomes), remaining)) for outcomes in _EFFECTS.values()]
+        groups.sort(key=lambda group: self._ranks[group[1][0].key] if group[1] else len(self._ranks))
+        for cause, differences in groups:
+            if effect := self._effect(cause, self._count(differences)):
+                yield self._line(effect, cause, differences)
+
+    def _topic_line(self, topic: _Topic, cause: Cause | None, others: list[Difference], further: int) -> CauseLine:
+        """`others`: the remaining results of the cause. `further`: the number of the topic's other causes."""
+        subject, differences = topic.subject, [*topic.differences, *others]
+        if isinstance(subject, ProblemLine):
+            line = self._line("findings", cause, differences)
+            more = f", from this and {plural(further, 'other change')}" if further > 0 else ""
+            return replace(line, problem=subject, impact=line.impact + more)
+        question = QuestionLine(
+            id=clean_text(subject.question.id, MAX_SENTENCE), text=clean_text(subject.question.text, MAX_SENTENCE)
+        )
+        line = self._line("evidence lost", cause, differences)
+        fix = (cause.fix if cause else "") or _describe_answer(subject)
+        return replace(line, question=question, text=line.text if cause else "", fix=fix)
+
+    def _line(self, effect: Effect, cause: Cause | None, differences: list[Difference]) -> CauseLine:
         counts = self._count(differences)
-        effect = self._effect(cause, counts)
-        if effect is None:
-            return None
         findings = (entry for entry in differences if self._outcomes[entry.key] in {"new", "worse", "hidden"})
         worst = next(map(self.result_line, findings), None)
         assumption = describe_systems(
@@ -155,7 +225,8 @@ class Changes(Struct, frozen=True, dict=True):
         )
         answer = self._describe_question(differences)
         if cause is None:
-            text, impact = ("", "") if worst else (self._describe_results(differences), _describe(counts))
+            text = self._describe_results(differences) if differences and not worst else ""
+            impact = "" if worst and len(differences) == 1 else _describe(counts)
             return CauseLine(effect=effect, text=text, impact=impact, worst=worst, fix=answer, assumption=assumption)
         is_about_file = bool(cause.file) and any(entry.subject.endswith(cause.file) for entry in differences)
         is_recovery = is_about_file and effect == "resolved" and "fixed" not in counts
@@ -177,9 +248,7 @@ class Changes(Struct, frozen=True, dict=True):
         """Return the first open question of the results that became unknown, with its best answer. Empty without one."""
         keys = (each.key for each in differences if self._outcomes[each.key] == "unknown")
         numbered = (each for key in keys for each in self._questions.get(key, ()) if each.question.state == "open")
-        if (first := next(numbered, None)) is None:
-            return ""
-        return " ".join([f"Open question {first.label}.", *(each.text for each in first.question.answers[:1])])
+        return next(map(_describe_answer, numbered), "")
 
     def _effect(self, cause: Cause | None, counts: Counter[Outcome]) -> Effect | None:
         if cause is not None and cause.weakens:
@@ -213,10 +282,15 @@ class Changes(Struct, frozen=True, dict=True):
         return counts
 
     def describe_totals(self) -> str:
-        """Return the numbers of all changed results, such as `2 new findings, 3 fixed findings`."""
-        counts = self._count([difference for difference in self.differences if difference.key in self._outcomes])
+        """Return the numbers of problems, questions and other changed results, such as `1 new problem, 3 fixed findings`."""
+        covered = {each.key for topic in (*self._problems, *self._new_questions) for each in topic.differences}
+        counts = self._count(self._take(self._outcomes, self._outcomes.keys() - covered))
         del counts["continues"], counts["accepted"]
-        return _describe(counts)
+        topics = Counter(
+            f"{topic.subject.change} problem" if isinstance(topic.subject, ProblemLine) else "new question"
+            for topic in (*self._problems, *self._new_questions)
+        )
+        return ", ".join(filter(None, [*(plural(topics[name], name) for name in sorted(topics)), _describe(counts)]))
 
     def result_line(self, difference: Difference) -> ResultLine:
         """Return a new or worse finding."""
@@ -232,6 +306,7 @@ class Changes(Struct, frozen=True, dict=True):
             risk=clean_text(shared.headline(report, result) if result is not None else control.risk or control.title),
             subject=clean_text(difference.subject),
             link=valid_link(next(filter(None, links), "")),
+            aspect=difference.aspect,
         )
 
 
@@ -239,6 +314,10 @@ def describe_systems(report: Report, names: Sequence[str]) -> str | UnsetType:
     """Return what the numbers of people of these services assume about other systems."""
     text = assumptions.describe_systems(report.services[name] for name in names if name in report.services)
     return clean_text(text, 2 * MAX_SENTENCE) or UNSET
+
+
+def _describe_answer(numbered: questions.Numbered) -> str:
+    return " ".join([f"Open question {numbered.label}.", *(each.text for each in numbered.question.answers[:1])])
 
 
 def _setting(cause: Cause) -> list[str]:

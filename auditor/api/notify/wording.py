@@ -39,8 +39,11 @@ def lines(notification: Notification) -> Iterator[list[Span]]:
     """Yield the headline and one line for each cause."""
     delay = f" (delayed message of {notification.as_of[:10]})" if notification.delayed else ""
     yield [Span(notification.organization, "bold"), Span(f": {notification.headline}{delay}")]
+    previous = None
     for cause in notification.causes:
-        yield [Span("• "), Span(_label(cause), "bold"), Span(":"), *_cause(cause)]
+        origin = (cause.text, cause.file, cause.line, cause.commit, cause.link)
+        yield [Span("• "), Span(_label(cause), "bold"), Span(":"), *_cause(cause, is_repeated=origin == previous)]
+        previous = origin
     yield from ([Span(line)] for line in more_lines(notification.omitted))
 
 
@@ -50,18 +53,32 @@ def may_weaken(cause: CauseLine) -> bool:
 
 
 def _label(cause: CauseLine) -> str:
+    if cause.question:
+        return "New question"
+    if (
+        cause.effect == "findings"
+        and cause.worst
+        and (cause.worst.severity, cause.worst.aspect) == ("low", "operation")
+    ):
+        return "Note"
     return "Rules may be weaker" if may_weaken(cause) else LABELS[cause.effect]
 
 
-def _cause(cause: CauseLine) -> Iterator[Span]:
-    if cause.text:
+def _cause(cause: CauseLine, *, is_repeated: bool) -> Iterator[Span]:
+    if cause.text and is_repeated:
+        yield Span(" Same change.")
+    elif cause.text:
         yield from _with_code(f" {cause.text}")
         yield from _origin(cause)
         yield Span(".")
+    if cause.question:
+        yield from _with_code(f" {cause.question.text}")
     if cause.impact:
         yield Span(f" {cause.impact}.")
     if cause.worst is not None:
         yield from _finding(cause.worst)
+    if cause.problem:
+        yield from _with_code(f" {'New' if cause.problem.change == 'new' else 'Known'} problem `{cause.problem.id}`.")
     if cause.assumption:
         yield from _with_code(f" {cause.assumption}")
     if cause.fix:

@@ -1,0 +1,113 @@
+"""Add the waivers for a problem to `auditor.yaml`."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterable
+from datetime import date, timedelta
+from pathlib import Path
+
+from msgspec.structs import replace
+
+from auditor import config
+from auditor.api.collection import collect_project
+from auditor.api.evaluation import run_policies
+from auditor.api.files import write_file
+from auditor.api.problems import describe_accepted, find_problem
+from auditor.api.projects import load_project
+from auditor.api.runtime import Runtime
+from auditor.config.baseline import is_date, located_errors, quote
+from auditor.config.editing import extend_list
+from auditor.errors import UsageError
+from auditor.model.configuration import WaiverSpec
+from auditor.model.report import Report, Result
+from auditor.policy.run_controls import DEFAULT_MAXIMUM_DAYS, WAIVER_CONTROL
+from auditor.policy.waivers import find_fault
+from auditor.readers.text import files
+from auditor.readers.text.yaml import decode
+from auditor.reports.common.words import one_line
+from auditor.words import plural
+
+WAIVER_DAYS = 90
+"""Number of days until a new waiver expires."""
+_NEW_FILE = b"""\
+# With `services` and without `sources`, auditor detects the sources, and reads GitHub if a token is set.
+services: {}
+"""
+
+
+def waive_problem(folder: Path | None, name: str, approval: WaiverSpec, runtime: Runtime, *, probe: bool) -> list[str]:
+    """Waive the findings of a problem with the reason, people and date of `approval`. Return the lines to print.
+
+    The file is written only after an evaluation has shown that the waivers apply. Raises AuditorError.
+    """
+    project = load_project(folder, runtime)
+    configuration = project.configuration
+    parameters = configuration.resolved.controls.parameters.get(WAIVER_CONTROL, {})
+    days = int(parameters.get("maximum_days", DEFAULT_MAXIMUM_DAYS))
+    approval = _check_approval(approval, date.fromisoformat(runtime.time()[:10]), days)
+    evidence = collect_project(project, runtime, probe=probe)
+    report = run_policies(evidence, project.library, runtime)
+    problem = find_problem(report, name)
+    entries = render_waivers(problem.results, approval)
+    path = configuration.path or Path(os.path.relpath(configuration.root / config.NAME))
+    with located_errors(path, "Check the file."):
+        data = extend_list(path, files.read(path) if path.exists() else _NEW_FILE, "waivers", "".join(entries))
+    added = [replace(each, at=None) for each in config.load_text(path, decode(data)).resolved.waivers[-len(entries) :]]
+    settings = replace(evidence.configuration, waivers=[*evidence.configuration.waivers, *added])
+    after = run_policies(replace(evidence, configuration=settings), project.library, runtime)
+    _check_coverage(problem.id, problem.results, report, after)
+    write_file(path, [data])
+    outcome = f"Added {plural(len(added), 'waiver')} to {path}, valid until {approval.expires}."
+    if configuration.path is None:
+        outcome += " The file is new: give it a code owner who does not own the pipelines."
+    return describe_accepted(problem, problem.results, outcome)
+
+
+def render_waivers(results: Iterable[Result], approval: WaiverSpec) -> list[str]:
+    """Return an entry of `waivers` for each control and resource."""
+    values = {"reason": approval.reason, "requested_by": approval.requested_by, "approved_by": approval.approved_by}
+    shared = "".join(f"    {key}: {quote(value) if value else 'TODO'}\n" for key, value in values.items())
+    return [
+        f"  - control: {control}\n    subject: {quote(subject)}\n{shared}    expires: {approval.expires}\n"
+        for control, subject in dict.fromkeys((result.control, result.subject) for result in results)
+    ]
+
+
+def _check_approval(approval: WaiverSpec, today: date, days: int) -> WaiverSpec:
+    """Return the approval with an expiry date. Raises UsageError if a waiver with it would be invalid."""
+    approval = replace(approval, expires=approval.expires or str(today + timedelta(days=min(WAIVER_DAYS, days))))
+    fault = find_fault(approval, today, days) if is_date(approval.expires) else "no date"
+    if fault == "incomplete":
+        raise UsageError(
+            "--reason, --requested-by or --approved-by is empty or a placeholder.", "Enter the reason and both names."
+        )
+    if fault == "approved by its requester":
+        raise UsageError(
+            "--requested-by and --approved-by name the same person.", "Another person must approve the waiver."
+        )
+    if fault:
+        raise UsageError(
+            f"--expires: a waiver cannot expire on `{one_line(approval.expires)}`.",
+            f"Use a date from {today} to {today + timedelta(days=days)}.",
+        )
+    return approval
+
+
+def _check_coverage(identity: str, results: list[Result], before: Report, after: Report) -> None:
+    """Raise UsageError unless the new waivers cover exactly these findings."""
+    own = {result.key for result in results}
+    failed = {result.key for result in before.results if result.status == "fail"}
+    waived = failed & {result.key for result in after.results if result.status == "waived"}
+    baseline = f"`auditor baseline --problem {identity}`"
+    for control, _, subject in sorted(own - waived):
+        raise UsageError(
+            f"A waiver does not apply to {control} for {one_line(subject)}, so none was added.",
+            f"Fix the finding, or run {baseline}.",
+        )
+    for control, aspect, subject in sorted(waived - own):
+        raise UsageError(
+            f"No waiver was added, because it would also cover another problem: {control} ({aspect}) for "
+            f"{one_line(subject)}.",
+            f"To accept only this problem, run {baseline}. To accept both, run `auditor explain {identity} --waiver`.",
+        )

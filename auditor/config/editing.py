@@ -1,0 +1,113 @@
+"""Add entries to a list in a YAML file, and keep its comments, layout, line endings and encoding."""
+
+from __future__ import annotations
+
+import codecs
+import contextlib
+import json
+import textwrap
+from collections.abc import Collection
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from auditor.errors import ConfigurationError
+
+_ENCODINGS = {
+    codecs.BOM_UTF8: "utf-8",
+    codecs.BOM_UTF16_LE: "utf-16-le",
+    codecs.BOM_UTF16_BE: "utf-16-be",
+    b"": "utf-8",
+}
+
+
+def extend_list(path: Path, data: bytes, key: str, entries: str, replaced: Collection[int] = ()) -> bytes:
+    """Return the content `data` of a file with further entries in the top-level list `key`.
+
+    `entries`: a list in block style. `replaced`: indexes of the entries to remove. Raises ConfigurationError unless
+    all other values stay the same.
+    """
+    mark = next(mark for mark in _ENCODINGS if data.startswith(mark))
+    with contextlib.suppress(yaml.YAMLError, ValueError):
+        text = data.removeprefix(mark).decode(_ENCODINGS[mark])
+        before = _load(text) or {}
+        kept = [entry for index, entry in enumerate(before.get(key) or ()) if index not in replaced]
+        text = _Document(text, key).append(textwrap.dedent(entries))
+        text = _Document(text, key).remove(replaced) if replaced else text
+        if _load(text) == before | {key: [*kept, *_load(entries)]}:
+            return mark + text.encode(_ENCODINGS[mark])
+    raise ConfigurationError(
+        f"{path}: cannot add entries to `{key}` in this layout, so the file was not changed",
+        f"Write `{key}` as a list with one `-` for each entry, without anchors and tabs.",
+    )
+
+
+def _load(text: str) -> Any:
+    return yaml.load(text, yaml.BaseLoader)  # noqa: S506 - this loader creates only texts, lists and mappings
+
+
+class _Document:
+    """A YAML text with the position of one top-level list."""
+
+    def __init__(self, text: str, key: str) -> None:
+        self._text, self._key = text, key
+        self._newline = "\r\n" if "\r\n" in text else "\n"
+        self._root = yaml.compose(text, yaml.BaseLoader)
+        self._pairs = self._root.value if isinstance(self._root, yaml.MappingNode) else []
+        self._list: Any = next((value for name, value in self._pairs if name.value == key), None)
+        spans = ((token.start_mark.index, token.end_mark.index) for token in yaml.scan(text, yaml.BaseLoader))
+        self._tokens: list[tuple[int, int]] = [(start, end) for start, end in spans if start < end]
+
+    def append(self, entries: str) -> str:
+        """Return the text with the entries at the end of the list."""
+        text, root, node = self._text, self._root, self._list
+        is_flow = bool(getattr(root, "flow_style", False))
+        column = self._pairs[0][0].start_mark.column if self._pairs else 0
+        inline = json.dumps(yaml.safe_load(entries), default=str, ensure_ascii=False)
+        if node is None and is_flow:
+            return self._append_inline(root, f'"{self._key}": {inline}')
+        if node is None:
+            end = root.end_mark.index if self._pairs else len(text)
+            return self._insert_lines(end, f"{self._key}:\n{textwrap.indent(entries, '  ')}", column)
+        start, end = node.start_mark.index, node.end_mark.index
+        if isinstance(node, yaml.SequenceNode) and not node.flow_style:
+            dash = self._find_token_end(node.value[0].start_mark.index) - 1
+            return self._insert_lines(self._find_next_line(end), entries, dash - text.rfind("\n", 0, dash) - 1)
+        if isinstance(node, yaml.SequenceNode) and (node.value or is_flow or "#" in text[start:end]):
+            return self._append_inline(node, inline[1:-1])
+        return text[:start].rstrip(" ") + self._insert_lines(self._find_next_line(end), entries, column + 2)[end:]
+
+    def remove(self, indexes: Collection[int]) -> str:
+        """Return the text without these entries, none of which is the last. Comments in a block list stay."""
+        text, items = self._text, self._list.value
+        for index in sorted(indexes, reverse=True):
+            start = items[index].start_mark.index
+            if self._list.flow_style:
+                text = text[:start] + text[items[index + 1].start_mark.index :]
+                continue
+            start = text.rfind("\n", 0, self._find_token_end(start)) + 1
+            end = self._find_next_line(items[index].end_mark.index)
+            rest = text[start:end]
+            for first, last in reversed([span for span in self._tokens if start <= span[0] < end]):
+                rest = rest[: first - start] + rest[last - start :]
+            text = text[:start] + "".join(line for line in rest.splitlines(keepends=True) if line.strip()) + text[end:]
+        return text
+
+    def _find_token_end(self, position: int) -> int:
+        """Return the end of the last token before a position."""
+        return max(end for _, end in self._tokens if end <= position)
+
+    def _find_next_line(self, position: int) -> int:
+        """Return the start of the line that follows the last token before a position."""
+        return self._text.find("\n", self._find_token_end(position) - 1) + 1 or len(self._text)
+
+    def _append_inline(self, node: yaml.Node, addition: str) -> str:
+        end = self._find_token_end(node.end_mark.index - 1)
+        separator = {"[": "", "{": "", ",": " "}.get(self._text[end - 1], ", ")
+        return self._text[:end] + separator + addition + self._text[end:]
+
+    def _insert_lines(self, position: int, lines: str, column: int) -> str:
+        head = self._text[:position]
+        lines = ("\n" if head and not head.endswith("\n") else "") + textwrap.indent(lines, " " * column)
+        return head + lines.replace("\n", self._newline) + self._text[position:]
