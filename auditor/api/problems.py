@@ -19,13 +19,21 @@ def find_problem(report: Report, name: str) -> Problem:
     problems = list_problems(mark_existing(report))
     by_name = {each.id.lower(): each for each in (*(list_problems(report) if report.known else ()), *problems)}
     by_name |= {str(each.number): each for each in problems}
-    if name.lower() not in by_name:
-        choice = f"Use a number up to {len(problems)} or an ID" if problems else "The audit has no new findings"
+    if problem := by_name.get(name.lower().lstrip("0")):
+        return problem
+    missing = f"There is no problem {one_line(name)}"
+    if not problems and report.exit_code == 4:
         raise UsageError(
-            f"There is no problem `{one_line(name)}`. It may already be fixed or waived.",
-            f"{choice}. To list the problems, run `auditor audit -v` with the same options.",
+            f"{missing}, because the audit found nothing to evaluate, or no production environment.",
+            "Use the folder and the options of your audit. For the example, run `auditor explain --demo 1`.",
         )
-    return by_name[name.lower()]
+    if not problems:
+        raise UsageError(
+            f"{missing}, because no new finding affects the audit.", "To list all results, run the audit with -v."
+        )
+    allowed = "Use the number 1" if len(problems) == 1 else f"Use a number from 1 to {len(problems)}"
+    reason = "" if name.isdigit() else " It may be fixed or waived."
+    raise UsageError(f"{missing}.{reason}", f"{allowed}. To list the problems, run the audit with -v.")
 
 
 def describe_accepted(problem: Problem, results: Sequence[Result], outcome: str) -> list[str]:

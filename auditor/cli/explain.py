@@ -16,12 +16,14 @@ from msgspec.structs import replace
 
 from auditor.api.collection import collect_project
 from auditor.api.evaluation import run_policies
+from auditor.api.problems import find_problem
 from auditor.api.projects import load_policies, load_project, policy_folders
 from auditor.api.runtime import Runtime, current_folder
 from auditor.api.store import lookup
+from auditor.api.waivers import WAIVER_DAYS, render_waivers
 from auditor.cli import common, explain_question, options, terminal
-from auditor.config.baseline import quote
 from auditor.errors import UsageError
+from auditor.model.configuration import WaiverSpec
 from auditor.model.control import PEOPLE_CONTROL, Control
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report, Result
@@ -33,18 +35,16 @@ from auditor.readers.text.files import git_root
 from auditor.reports import text
 from auditor.reports.common import services, shared
 from auditor.reports.common.baseline import mark_existing
-from auditor.reports.common.priorities import rank
 from auditor.reports.common.words import KNOWN, STATUS_NAMES, one_line
 from auditor.reports.text.summary import command_for
 from auditor.words import more_lines, plural
 
 MOST_SUGGESTIONS = 10
 """Maximum number of suggestions."""
-WAIVER_DAYS = 90
-"""Number of days until a new waiver expires."""
 _CI_FOLDERS = {".gocdnext": "gocdnext", ".github/workflows": "GitHub Actions"}
 """Folder with pipelines -> CI system."""
-_NUMBER = re.compile(r"[0-9]{1,9}")
+_NUMBER = re.compile(r"[0-9]{1,9}|P-[0-9a-f]{8,}(?:-[0-9]+)?")
+"""Matches the number or the ID of a problem."""
 _LOCATION = re.compile(r"(.*?\S):(\d+)(?::\d+)?")
 
 
@@ -78,8 +78,8 @@ def command(
 ) -> int:
     """Explain a control, or a finding and its fix.
 
-    With NUMBER, such as 1, the output is this entry of "Fix first", with all findings that it resolves. Use the same
-    options as for the audit.
+    With NUMBER, such as 1, or the ID of a problem, the output is this problem, with its findings and its fix. Use the
+    same options as for the audit.
 
     With QUESTION, such as Q1 or its ID, the output is this question, with the results that it affects and its answers.
 
@@ -124,7 +124,7 @@ def command(
                 f"{control}: a number cannot be combined with SUBJECT.", f"Run `auditor explain {control}`."
             )
         audit = _audit("", runtime) if document is None else _read_report(document, store, "", runtime)
-        return _explain_entry(mark_existing(audit.report), int(control), waiver, audit.evidence)
+        return _explain_entry(audit.report, control, waiver, audit.evidence)
     if explain_question.may_name_question(control):
         if subject:
             raise UsageError(f"{control}: a question cannot be combined with SUBJECT.", "Remove the second argument.")
@@ -201,28 +201,33 @@ def _explain_question(report: Report, name: str, waiver: bool) -> int:
     return 0
 
 
-def _explain_entry(report: Report, number: int, waiver: bool, evidence: Evidence | None) -> int:
-    """Print an entry of "Fix first", or the waivers for its findings. Raises UsageError if there is no such entry."""
-    entries = rank(report)
-    if not entries and report.exit_code == 4:
-        raise UsageError(
-            f"There is no fix {number}, because the audit found nothing to evaluate, or no production environment.",
-            f"Use the folder and the options of your audit. For the example, run `auditor explain --demo {number}`.",
-        )
-    if not entries:
-        raise UsageError(
-            f"There is no fix {number}, because no new finding affects the audit.",
-            "To list all results, run the audit with -v.",
-        )
-    if not 1 <= number <= len(entries):
-        allowed = "Use the number 1" if len(entries) == 1 else f"Use a number from 1 to {len(entries)}"
-        raise UsageError(f"There is no fix {number}.", f"{allowed}. To list the fixes, run the audit with -v.")
+def _explain_entry(report: Report, name: str, waiver: bool, evidence: Evidence | None) -> int:
+    """Print a problem, or the waivers for its findings. Raises UsageError if there is no such problem."""
+    problem, report = find_problem(report, name), mark_existing(report)
     if waiver:
-        return _print_waivers(report, entries[number - 1].results)
+        return _print_waivers(report, problem.results)
     with terminal.console() as console:
-        text.show_entry(report, entries[number - 1], console)
-    _explain_production(evidence, entries[number - 1].results)
+        text.show_entry(report, problem, console)
+    _explain_production(evidence, problem.results)
+    _print_acceptance(problem.id)
     return 0
+
+
+def _print_acceptance(identity: str) -> None:
+    """Print the commands that accept a problem. They contain its ID, because numbers change."""
+    arguments = click.get_current_context().params
+    if arguments["demo"]:
+        where, target = "a problem of your own audit", "NUMBER"
+    elif arguments["document"]:
+        where, target = "this problem, in the folder of the audit", identity
+    else:
+        where, target = "this problem", identity + terminal.explain_command().removeprefix("auditor explain")
+    lines = (
+        f"\nTo accept {where}, run one of these commands:\n"
+        f"  auditor baseline --problem {target}\n"
+        f"  auditor waive {target} --reason TODO --requested-by TODO --approved-by TODO\n"
+    )
+    common.print_document([terminal.encode_for_stdout(lines).encode()])
 
 
 def _list_services(document: Path | None, store: str | None, runtime: Runtime) -> int:
@@ -368,7 +373,7 @@ def _match_sources(report: Report, path: str, root: Path) -> set[str]:
 def _print_waivers(report: Report, results: list[Result]) -> int:
     """Print an entry for `waivers` in auditor.yaml for each failed resource. The placeholders count as missing, so that
     the waiver has no effect before it is completed."""
-    failed = dict.fromkeys((result.control, result.subject) for result in results if result.status in {"fail", KNOWN})
+    failed = [result for result in results if result.status in {"fail", KNOWN}]
     if not failed:
         result = results[0]
         hint = "A waiver applies only to findings."
@@ -381,17 +386,7 @@ def _print_waivers(report: Report, results: list[Result]) -> int:
     expires = date.fromisoformat(report.as_of[:10]) + timedelta(
         days=min(WAIVER_DAYS, most.get("maximum_days", WAIVER_DAYS))
     )
-    entries = [
-        f"""\
-  - control: {control}
-    subject: {quote(subject)}
-    reason: TODO
-    requested_by: TODO
-    approved_by: TODO
-    expires: {expires.isoformat()}
-"""
-        for control, subject in failed
-    ]
+    entries = render_waivers(failed, WaiverSpec(control="", expires=expires.isoformat()))
     common.print_document(entry.encode() for entry in entries)
     common.print_note(
         "Add this below the line `waivers:` in auditor.yaml (not `waivers: []`), and replace each TODO. Another person "

@@ -42,7 +42,7 @@ def find_secrets(said):
 @pytest.mark.parametrize("form", ["slack", "teams", "json"])
 @pytest.mark.parametrize("count", [1, 30])
 def test_new_findings_are_sent(receiver, monkeypatch, form, count):
-    """The message contains their number, the ten worst findings and a link to the report."""
+    """The message contains their problem and a link to the report. JSON also lists the ten worst findings."""
     for name, value in RUN.items():
         monkeypatch.setenv(name, value)
     there = receiver(form)
@@ -51,9 +51,10 @@ def test_new_findings_are_sent(receiver, monkeypatch, form, count):
     assert not find_secrets(output)
     (result,) = there.got
     text = json.dumps(result)
-    assert f"{count} new finding" in text
+    assert ": 1 new problem" in text
+    assert (f"{count} new findings" in text) == (count > 1)
     assert "#prod/000" in text
-    assert ("#prod/009" in text) == (count > 1)
+    assert ("#prod/009" in text) == (count > 1 and form == "json")
     assert "#prod/010" not in text
     assert "https://github.com/my-org/rules/actions/runs/7" in text
     assert "wrong 0" not in text  # the finding's own words may quote a source
@@ -225,7 +226,7 @@ def test_many_weakened_rules_do_not_hide_a_finding():
     causes = [Cause(kind="parameter", text=f"limit {number}", weakens=True) for number in range(12)]
     found = summarize(minimal.changed(report, comparison=minimal.changed(report.comparison, causes=causes)))
     assert [cause.effect for cause in found.causes] == ["rules weakened"] * 9 + ["findings"]
-    assert (found.headline, found.omitted) == ("12 changes weaken the rules, 1 new finding", 3)
+    assert (found.headline, found.omitted) == ("12 changes weaken the rules, 1 new problem", 3)
 
 
 def test_stricter_rule_is_sent_only_if_it_was_weakened():
