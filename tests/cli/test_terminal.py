@@ -50,9 +50,9 @@ def test_narrow_terminal():
     page = on_terminal(40)
     assert COLOR.search(page)
     lines = SIGNS.sub("", page).replace("\r", "").splitlines()
-    head = lines[: next(number for number, line in enumerate(lines) if "Fix first" in line)]
+    head = lines[: next(number for number, line in enumerate(lines) if "explain" in line)]
     assert max(map(len, head)) <= 40
-    assert all(part in " ".join(head) for part in ("can change", "prod", "SBOM"))
+    assert all(part in " ".join(head) for part in ("services can be changed", "anyone on GitHub"))
 
 
 def test_no_color():

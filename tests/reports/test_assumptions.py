@@ -112,8 +112,8 @@ def test_a_system_replaces_the_job_and_lacks_no_approval(audit_platform):
     report = audit_platform("Netlify", "pass")
     page = flat(screen(report))
     assert "A change to production through Git needs 2 people, if " in page
-    assert re.search(r"1 person ─+ Netlify ─+ not read ─+▶ prod", page)
-    assert re.search(r"Not evaluated: \d+ controls about jobs for Netlify", page)
+    assert re.search(r"Q\d Netlify deploys only", page)
+    assert re.search(r"Not evaluated: \d+ controls about jobs for Netlify", flat(screen(report, verbose=True)))
 
 
 @pytest.fixture(scope="module")

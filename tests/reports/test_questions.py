@@ -74,7 +74,7 @@ def test_a_pass_names_its_assumptions_and_claims_no_more(name):
 def test_each_passed_service_has_its_own_count():
     services = {"my-org/pay": passing(3).services["my-org/pay"], "my-org/site": passing(1).services["my-org/pay"]}
     report = people.report(services | {"my-org/shop": people.service(1, 1)})
-    assert "3 for pay, 1 for site" in page(report, "terminal")
+    assert "pay needs 2 people, if 3 assumptions hold ✓ site needs 2 people, if 1 " in page(report, "terminal")
 
 
 @pytest.mark.parametrize("name", ["terminal", "text", "github"])
@@ -85,7 +85,7 @@ def test_one_cause_is_shown_once(name):
 
 
 def test_an_open_question_is_the_next_step_without_findings():
-    assert "Next: auditor explain Q1" in page(unknown(), "terminal")
+    assert "All answers: auditor explain Q1" in page(unknown(), "terminal")
 
 
 @pytest.mark.parametrize("name", ["sarif", "sarif-github", "csv", "xlsx", "junit", "ocsf", "oscal"])

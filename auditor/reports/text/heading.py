@@ -23,8 +23,8 @@ TABLE_TITLE = "Control family (1 to 5: prerequisites)"
 def title(report: Report, *, has_time: bool = True) -> Line:
     """Return what was audited, and when."""
     name, rows = view.audited_name(report), services.rows(report)
-    containers = [each for each, kind in report.containers.items() if kind != "organization"]
-    if len(containers) == 1 and report.containers[containers[0]] == "repository":
+    containers = [each for each, kind in report.containers.items() if kind == "repository"]
+    if len(containers) == 1 and (rows or "cluster" not in report.containers.values()):
         name, details = one_line(containers[0]), []
     else:
         details = [plural(len(rows), "service") if rows[1:] else view.describe_containers(report)]

@@ -22,6 +22,7 @@ from auditor.words import plural
 
 _MOST_PLANS, _MOST_STEPS, _MOST_OTHERS, _MOST_ROWS = 3, 6, 3, 6
 """Maximum number of plans, of problems in a plan, of other problems, and of rows of a short fix."""
+_PROCESS = "`process: reviewed`"
 _SENTENCE = compile_lazily(r"(?<=\.)\s+(?=[A-Z])")
 
 
@@ -74,6 +75,7 @@ def _plan(report: Report, row: services.Row, name: str, steps: list[Problem], wi
             for step in (proven[position - 1] for position in each.steps):
                 text = " ".join(step.details) if step.details and is_whole else step.title
                 lines += _fix(each, add_limit(text, step.plan_limit), step.plan_limit, width, is_whole=is_whole)
+            lines += _alternative(each, lines) if quoted else []
         return lines
 
     most = min(len(steps), _MOST_STEPS)
@@ -86,6 +88,13 @@ def _plan(report: Report, row: services.Row, name: str, steps: list[Problem], wi
     ]
 
 
+def _alternative(problem: Problem, shown: list[Line]) -> list[Line]:
+    """Return the advice to change the process, unless it is shown. An approval gate can need GitHub Enterprise."""
+    last = _SENTENCE.split(remove_limit(problem.fix, problem.plan_limit))[-1]
+    is_needed = _PROCESS in last and not any(_PROCESS in line.text for line in shown)
+    return [Line(Text(one_line(last)), snippet.gutter(problem.finding) + 3, keeps_code=True)] * is_needed
+
+
 def _with_fixes(report: Report, problems: Sequence[Problem], width: int, explain: str) -> Part:
     """Return problems with their source lines and fixes."""
     first = problems[0]
@@ -94,7 +103,7 @@ def _with_fixes(report: Report, problems: Sequence[Problem], width: int, explain
     def show(each: Problem, *, has_source: bool = True, is_whole: bool = False) -> list[Line]:
         source = _source(report, each, width, fixes.message(each) * is_whole) if has_source else []
         fix = _fix(each, each.fix, each.plan_limit, width, is_whole=is_whole)
-        return [fixes.title(each, _title(each, width - 3)), *source, *fix]
+        return [fixes.title(each, _title(each, width - 3)), *source, *fix, *_alternative(each, fix)]
 
     part = [(Need.FIXES, head + show(first, has_source=False)), (Need.SOURCE, head + show(first))]
     for each in problems:

@@ -108,6 +108,7 @@ def _closing(report: Report, problems: list[Problem], width: int, explain: str) 
         (numbers.errors, plural(numbers.errors, "error")),
         (numbers.existing, plural(numbers.existing, "existing finding")),
         (numbers.waived, f"{numbers.waived:,} waived"),
+        (numbers.confirmed, f"{numbers.confirmed:,} confirmed"),
         (asked, plural(asked, "open question")),
     ]
     others = [text for count, text in counts if count]

@@ -58,7 +58,10 @@ def without_outsiders(report: Report) -> list[Line]:
 
 
 def _list_jobs(report: Report) -> list[Result]:
-    return [job for job in unverified.deployments(report) if not unverified.has_unknown_target(report, job)]
+    """Return the production jobs. Those that only maintain production are last."""
+    releases = {result.subject for result in report.results if result.control == "rollouts.smoke_and_rollback"}
+    jobs = (job for job in unverified.deployments(report) if not unverified.has_unknown_target(report, job))
+    return sorted(jobs, key=lambda job: (job.status != "fail", job.subject not in releases))
 
 
 def _quote(names: Sequence[str]) -> str:
@@ -95,7 +98,9 @@ def _ask(report: Report, service: Service, jobs: list[Result]) -> Iterator[str]:
     branches = sorted({name for path in service.paths if path.type == "job" for name in _name_branch(path)})
     subject = f"{inflect(len(branches), 'Does', 'Do')} {_quote(branches)}" if branches else "Does the deployed code"
     yield f"{subject} need a review that nobody can skip?"
-    names = sorted({name for gap in report.gaps if gap.kind == "job.gates" for name in _ENVIRONMENT.findall(gap.reason)})
+    names = sorted(
+        {name for gap in report.gaps if gap.kind == "job.gates" for name in _ENVIRONMENT.findall(gap.reason)}
+    )
     if not any(gap.kind == "job.gates" for gap in report.gaps):
         return
     where = f"the {inflect(len(names), 'environment')} {_quote(names)}" if names else "the production environment"

@@ -25,7 +25,7 @@ GATED = "duties.production_gated"
 TOKEN = "Run `GITHUB_TOKEN=$(gh auth token) auditor audit`."
 
 
-def assert_fits(page: str, rows: int = 45) -> None:
+def assert_fits(page: str, rows: int = 35) -> None:
     assert len(page.splitlines()) <= rows, page
     assert [line for line in page.splitlines() if cell_len(line) > 80] == []
     assert "…" not in page
@@ -131,19 +131,18 @@ def random_report(seed: int) -> Report:
 
 @pytest.mark.parametrize("seeds", [range(start, start + 20) for start in range(0, 100, 20)], ids=str)
 def test_every_report_fits_and_states_its_limits(seeds: range) -> None:
-    """The screen has at most 45 rows and 80 columns, also if notes fill some rows."""
+    """The screen has at most 35 rows and 80 columns, and 45 rows with the notes."""
     for seed in seeds:
-        report, used_rows = random_report(seed), seed % 3 * 4
+        report, used_rows = random_report(seed), seed % 3 * 6
         page = screen(report, used_rows=used_rows)
-        assert_fits(page, 45 - used_rows)
+        assert_fits(page, min(35, 45 - used_rows))
         expected = {
-            "Not evaluated:": True,
+            "Not evaluated:": not report.services,
             "support": report.unsupported,
-            " assumption": report.assumed,
             "No production": report.no_production,
             "Imported:": report.imported,
             f"exit code {report.exit_code}": True,
-            "Next: auditor explain 1": rank(mark_existing(report)),
+            "All of them: auditor audit -v": rank(mark_existing(report)),
         }
         assert [part for part, applies in expected.items() if applies and part not in flat(page)] == [], seed
 
@@ -159,18 +158,17 @@ def test_the_worst_five_of_a_thousand_services_have_a_path() -> None:
     numbers = [(2, 2), (1, 1), (1, 0), (3, 3)]
     page = screen(people.report({f"my-org/app-{n:04}": people.service(*numbers[n % 4]) for n in range(1000)}))
     assert_fits(page)
-    assert "✕ One person can change production in 250 of 1,000 services. You require 2." in page
-    assert page.count("▶ prod") == 5
-    assert "✕ app-0001  1       " in page
+    assert "✕ 250 of 1,000 services can be changed without a second person." in page
+    assert page.count("  ✕ app-") == 5
+    assert "✕ app-0001  one person alone" in page
     assert "and 995 more services (245 failed, 250 unknown)" in page
-    assert "1,001 assumptions" in page
 
 
 def test_an_outsider_is_not_shown_as_a_number() -> None:
     opened = people.service(1, 1, actor="outsider", outsider="Anyone on GitHub")
     page = screen(people.report({"my-org/a": opened, "my-org/b": people.service(1, 1)}))
-    assert "in 1 of 2 services.\n  One person can change 1 other service. You require 2 people.\n" in page
-    assert "✕ a  outsider  anyone ─" in page
+    assert "2 of 2 services can be changed without a second person." in page
+    assert "✕ a  anyone on GitHub" in page
 
 
 def test_without_a_token_the_deployments_and_the_command_are_shown() -> None:
@@ -182,8 +180,8 @@ def test_without_a_token_the_deployments_and_the_command_are_shown() -> None:
     ]
     controls = base.controls | {GATED: minimal.control(GATED)}
     page = flat(screen(minimal.changed(base, results=base.results + jobs, gaps=[*base.gaps, gap], controls=controls)))
-    assert "✕ main/migrate without an approval ? main/deploy on a push, approval not verified" in page
-    assert ": 1 job may run without an approval, because the settings on GitHub were not read." in page
+    assert "? 2 jobs deploy to production: `main/migrate`, `main/deploy`." in page
+    assert "depends on 3 settings on GitHub:" in page
     assert page.count("GITHUB_TOKEN=$(gh auth token) auditor audit") == 1
 
 
@@ -228,27 +226,25 @@ def test_an_entry_has_risk_location_message_and_fix() -> None:
         "= Set it. Then wait.",
     ):
         assert part in page
-    assert "       required: 2\n" in page
     assert minimal.CONTROLS["duties.gate_quorum"].title not in page
 
 
 def test_a_long_fix_loses_whole_sentences_and_names_the_rest() -> None:
     page = flat(screen(failing(fix="Set it. Then " + "wait " * 900 + "more.")))
     assert "= Set it." in page
-    assert "whole fix: `auditor explain NUMBER`" in page
+    assert "Fix first auditor explain 1" in page
     assert "wait" not in page
 
 
-def test_critical_entries_without_a_row_are_counted() -> None:
+def test_problems_without_a_row_are_counted() -> None:
     controls = {f"duties.c{n}": minimal.control(f"duties.c{n}", "critical" if n < 20 else "low") for n in range(25)}
     results = [
         minimal.result(name, "fail", f"my-org/app#{n}", findings=[minimal.finding(name, "prod", 10 * n + 2)])
         for n, name in enumerate(controls)
     ]
     page = screen(minimal.make(results, controls=controls))
-    title, *rows = page.partition("Also critical")[2].partition("\n\n")[0].splitlines()
-    assert title == f" ({len(rows)} of 17)"
-    assert all(".gocdnext/prod.yaml:" in row for row in rows)
+    assert_fits(page, 25)
+    assert "25 problems (25 findings)" in page
 
 
 def test_the_most_frequent_cause_of_unknown_results_has_its_fix() -> None:
@@ -268,14 +264,14 @@ def test_signs_have_replacements_in_ascii() -> None:
     raw = io.BytesIO()
     out = io.TextIOWrapper(raw, encoding="ascii")
     text.show(people.report({"my-org/shop": people.service(1, 1)}), Console(file=out, width=80))
-    assert b"-> prod" in raw.getvalue()
+    assert b"One person can change" in raw.getvalue()
     assert b"\\" not in raw.getvalue()
 
 
 def test_a_file_begins_with_the_same_answer_and_fixes() -> None:
     report = people.report({"my-org/shop": people.service(1, 1)})
     beginning = text.render(report).partition("Scope: ")[0]
-    for part in ("✕ One person can change production", "▶ prod", "Prerequisites", rank(report)[0].title):
+    for part in ("✕ One person can change production", "Who: one person alone", "Safe releases", rank(report)[0].title):
         assert part in beginning
         assert part in screen(report)
 
@@ -318,8 +314,8 @@ def test_a_finding_in_the_baseline_is_not_denied() -> None:
         for r in report.results
     ]
     page = flat(screen(minimal.changed(report, known=known, exit_code=0)))
-    assert "You require 2. This finding is in the baseline." in page
-    assert "Exit code 0: no new finding with severity" in page
+    assert "production. This finding is in the baseline." in page
+    assert "No new problems · 1 existing finding" in page
 
 
 def test_a_report_without_deployments_states_this() -> None:
@@ -329,19 +325,31 @@ def test_a_report_without_deployments_states_this() -> None:
     assert limit in flat(screen(minimal.changed(report, results=[], services={})))
 
 
-@pytest.mark.parametrize("used_rows", range(0, 20, 2))
-def test_a_later_critical_entry_is_named_as_critical(used_rows: int) -> None:
-    controls = {f"duties.c{n}": minimal.control(f"duties.c{n}", "critical" if n < 4 else "high") for n in range(6)}
+def test_room_after_the_plan_goes_to_the_most_severe_problem() -> None:
+    base = people.report({"my-org/shop": people.service(1, 1)})
+    controls = {
+        "credentials.a": minimal.control("credentials.a", "high", risk="A key leaks"),
+        "digests.b": minimal.control("digests.b", "critical", risk="A tag moves"),
+    }
     results = [
-        minimal.result(name, "fail", f"my-org/app#{n}", findings=[minimal.finding(name, "prod", 10 * n + 2)])
-        for n, name in enumerate(controls)
+        minimal.result(name, "fail", f"my-org/shop#{name}", findings=[minimal.finding(name, "prod", line)])
+        for line, name in enumerate(controls, 70)
     ]
-    page = screen(minimal.make(results, controls=controls), used_rows=used_rows)
-    assert "\nAlso critical\n" in page or "1 critical)\n" in page
+    page = screen(minimal.changed(base, results=base.results + results, controls=base.controls | controls))
+    assert_fits(page, 25)
+    assert re.search(r"shop needs .*Also critical: .* A tag moves.* prod.yaml:71 line 71", flat(page))
+    assert "A key leaks" not in page
 
 
-def test_a_narrow_terminal_names_each_stage_of_a_path() -> None:
+@pytest.mark.parametrize("message", ["It sets `web`.", "It fails."])
+def test_a_shortened_line_keeps_the_tag_of_a_long_image(message: str) -> None:
+    source = f"  - run: kubectl set image deployment/shop web=registry.example/{'team/' * 20}shop:latest"
+    page = screen(failing(message, excerpt=[source], excerpt_start=12))
+    assert_fits(page, 25)
+    assert "/shop:latest\n" in page
+
+
+def test_a_narrow_terminal_names_who_can_act() -> None:
     out = io.StringIO()
     text.show(people.report({"my-org/shop": people.service(1, 1)}), Console(file=out, width=40))
-    assert "✕ shop, people: 1, change: " in flat(out.getvalue())
-    assert "job: deploy, approval: " in flat(out.getvalue())
+    assert "Who: one person alone" in flat(out.getvalue())

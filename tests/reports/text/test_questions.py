@@ -20,7 +20,11 @@ def test_the_printed_line_answers_an_open_question(tmp_path):
 
 def test_an_unread_environment_shows_what_it_needs(tmp_path):
     write(tmp_path, {"deploy": job(step("flyctl deploy"), environment="production")})
-    assert "needs required reviewers, a branch rule and its own secrets" in screen(auditing.audit(tmp_path))
+    page = screen(auditing.audit(tmp_path))
+    assert len(page.splitlines()) <= 25
+    assert "? A push to `main` deploys to production (main.yml:" in page
+    assert "Which branches can use the environment `production`, and who approves?" in page
+    assert not re.search("Fix first|or more people", page)
 
 
 def test_workflows_that_the_sources_omit_are_not_called_unsupported(tmp_path):
@@ -32,7 +36,7 @@ def test_workflows_that_the_sources_omit_are_not_called_unsupported(tmp_path):
 def test_the_reviewed_process_needs_no_required_reviewers(tmp_path):
     write(tmp_path, {"deploy": job(step("flyctl deploy"), environment="production")})
     (tmp_path / "auditor.yaml").write_text("process: reviewed")
-    opening = screen(auditing.audit(tmp_path)).partition("Prerequisites")[0]
-    assert "1 job may run without a review" in opening
-    assert "approval" not in opening
+    opening = screen(auditing.audit(tmp_path)).partition("To read them")[0]
+    assert "Does `main` need a review that nobody can skip?" in opening
+    assert "approv" not in opening
     assert "required reviewers" not in opening

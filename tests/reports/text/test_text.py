@@ -275,14 +275,15 @@ def test_passed_in_manifest_and_cluster() -> None:
 
 
 def test_summary_of_the_example_organization() -> None:
-    """It fits on one screen, with a path for each service, three fixes, the totals and the next command."""
+    """It fits on one screen, with a sentence for each service, the plans, the totals and the next command."""
     report = json_format.decode(DEMO.read_bytes())
     page = shown(report, 80)
-    assert len(rows := page.splitlines()) <= 45
-    assert (page.count("▶ prod"), page.count("┌─")) == (len(report.services), 3)
-    assert "Also critical" in page
+    assert len(rows := page.splitlines()) <= 35
+    assert all(f" {name.partition('/')[2]}  " in page for name in report.services)
+    assert all(part in page for part in ("mail needs 1 fix", "auditor explain shop", "^^^", "Safe releases"))
+    assert not any(word in page for word in ("SELF", "removable", "or more people", "With fix"))
     assert rows[-2].endswith(" · exit code 1")
-    assert rows[-1].startswith("Next: auditor explain 1")
+    assert rows[-1] == "All of them: auditor audit -v"
 
 
 def test_controls_and_findings_are_counted_separately() -> None:
