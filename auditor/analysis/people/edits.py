@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Branch, Fix, Gate, Group, Job, Permissions
 from auditor.analysis.people.words import quote
+from auditor.model.setting_change import SettingChange, SettingType
+
+_REVIEW_SETTINGS: tuple[SettingType, ...] = ("pull_request", "approvals", "dismisses_stale", "last_push")
+_GATE_SETTINGS: dict[str, SettingType] = {"bypass": "environment_bypass", "excludes": "self_review"}
 
 
 class Edit(NamedTuple):
@@ -60,12 +64,29 @@ def name_rules(holder: Branch | Gate) -> str:
 def set_rules(branch: Branch, control: str, text: str, **rules: Any) -> Edit:
     """Return an edit that sets fields of one branch."""
     fix = Fix(control=control, text=text, at=branch.at, needs="rules", target=name_rules(branch), order="rules")
+    fix = replace(fix, settings=tuple(_list_changes(branch, rules)))
     return edit_branches(fix, lambda other: replace(other, **rules) if is_same(other, branch) else other)
+
+
+def _list_changes(branch: Branch, rules: dict[str, Any]) -> Iterator[SettingChange]:
+    """Yield the settings for new values of a branch's fields. The ways around reviews are read only if reviews are
+    required, so the first requirement also closes them."""
+    if (rule := branch.setting) is None:
+        return
+    for name in (name for name in _REVIEW_SETTINGS if name in rules):
+        yield replace(rule, type=name, values=(str(rules[name]),) if name == "approvals" else ())
+    if "pull_request" in rules and rule.rule == "classic":
+        yield replace(rule, type="bypass", values=("role admin",), is_implied=True)
+    if "approvals" in rules and not branch.approvals:
+        yield SettingChange(type="workflow_approvals", repository=rule.repository, is_implied=True)
 
 
 def set_gate(gate: Gate, control: str, text: str, **settings: Any) -> Edit:
     """Return an edit that sets fields of one gate."""
     fix = Fix(control=control, text=text, at=gate.at, target=name_rules(gate), order="rules")
+    types = [_GATE_SETTINGS[name] for name in settings if gate.repository and name in _GATE_SETTINGS]
+    changes = (SettingChange(type=each, repository=gate.repository, name=gate.name) for each in types)
+    fix = replace(fix, settings=tuple(changes))
     return edit_gates(fix, lambda other: replace(other, **settings) if is_same(other, gate) else other)
 
 

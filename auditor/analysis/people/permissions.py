@@ -112,6 +112,8 @@ class Bypass(Struct, frozen=True, kw_only=True):
     """Approvals that the remaining rules require of the group. None for those of the branch."""
     unread: Unread = ()
     """If not empty, the group has the permission only in the open run."""
+    settings: tuple[SettingChange, ...] = ()
+    """The changes that remove it."""
     at: At
 
 
@@ -145,6 +147,8 @@ class Branch(Struct, frozen=True, kw_only=True, cache_hash=True):
     """For references other than a production branch: how to limit the job to `Job.protected`."""
     restriction: Fix | None = None
     """For a reference that is created or moved without a review: the rule that prevents this."""
+    setting: SettingChange | None = None
+    """The rule on GitHub to which fixes add reviews. None if the rules were not read."""
     at: At
     """Location of the rule that requires reviews. Without such a rule, the location of the branch."""
 
@@ -167,6 +171,8 @@ class Gate(Struct, frozen=True, kw_only=True, cache_hash=True):
     """Accounts that can start the job without the approvals."""
     unread: Unread = ()
     """If not empty, the gate is absent in the open run, and blocks the job in the closed run."""
+    repository: str = ""
+    """For an environment on GitHub, its repository."""
     at: At
 
 

@@ -28,6 +28,10 @@ _ACTOR_TYPES = {
 }
 _ROLE_IDS = {"read": "1", "maintain": "2", "triage": "3", "write": "4", "admin": "5"}
 _FORK_SETTINGS = {"secrets": "send_secrets_and_variables", "write tokens": "send_write_tokens_to_workflows"}
+_NOTES = {
+    "bypass": 'Also turn on "Do not allow bypassing the above settings".',
+    "workflow_approvals": 'Also turn off "Allow GitHub Actions to create and approve pull requests", if it is on.',
+}
 _ENVIRONMENT_TYPES = frozenset({"self_review", "environment_bypass", "environment_branches"})
 _ENVIRONMENT_BODY = (
     ". + (.protection_rules // [] | add)",
@@ -46,6 +50,8 @@ class Instruction(NamedTuple):
     """Its lines can be indented, but not wrapped. Empty if the change needs a decision, or the rule is unknown."""
     is_cleanup: bool = False
     """Whether it must wait until the edits of files are merged."""
+    note: str = ""
+    """What the command changes in addition to what the fix says."""
 
 
 class _Repository(NamedTuple):
@@ -74,7 +80,7 @@ def build_instructions(changes: Iterable[SettingChange], sources: Mapping[str, S
         subject = "environment" if change.type in _ENVIRONMENT_TYPES else subject
         groups.setdefault((subject, change.repository, change.name, change.rule, change.ruleset), []).append(change)
     return [
-        build(repository, group)
+        build(repository, group)._replace(note=" ".join(_NOTES[each.type] for each in group if each.is_implied))
         for (subject, name, *_), group in groups.items()
         if (repository := _find_repository(name, sources))
         for build in (_BUILDERS[subject], *([_delete_secrets] if subject == "secret" and _list_values(group) else []))

@@ -136,6 +136,7 @@ def _list_questions(report: Report, name: str, explain: str) -> Iterator[Line]:
 def _list_commands(instructions: Iterable[Instruction]) -> Iterator[Line]:
     page = ""
     for each in instructions:
+        yield from [_sentence(each.note, _INDENT)] if each.note else []
         yield from [unbroken(one_line(each.page), _INDENT, "cyan")] if each.page not in ("", page) else []
         yield from _code(each.command)
         page = each.page

@@ -12,6 +12,7 @@ from auditor.collect.resolve.services.accounts import GITHUB, Accounts
 from auditor.collect.resolve.services.audit import Audit, ask, doubt
 from auditor.collect.resolve.services.ref_rules import REQUIREMENTS, Refs
 from auditor.collect.resolve.services.refs import ANY_REF, is_accepted, is_pattern
+from auditor.collect.resolve.services.rule_changes import choose_review_rule, remove_actor
 from auditor.model.facts import hosting
 from auditor.model.place import At
 
@@ -86,7 +87,8 @@ class Branches:
                 )
             )
             return Branch(name=description, writers=self.writers, unread=unread, at=self._at)
-        rules: list[hosting.BranchRule] = [rule for _, rule in audit.select("branch_rule", f"{identity}#")]
+        by_id: dict[str, hosting.BranchRule] = dict(audit.select("branch_rule", f"{identity}#"))
+        rules = list(by_id.values())
         reviews = [review for rule in rules for review in rule.reviews]
         strictest = max(reviews, key=lambda review: review.approvals, default=None)
         approvals = strictest.approvals if strictest is not None else 0
@@ -101,11 +103,12 @@ class Branches:
             last_push=bool(approvals) and any(review.last_push for review in reviews),  # otherwise there is a gap
             code_owner_review=has_owners and any(review.code_owners for review in reviews),
             unread=audit.gaps(identity, *_RULE_GAPS),
+            setting=choose_review_rule(self.repository, name, by_id),
             at=strictest.at if strictest is not None else fact.at,
         )
         if not reviews:
             return branch
-        branch = self._with_bypasses(_with_required_teams(branch, rules), identity, reviews)
+        branch = self._with_bypasses(_with_required_teams(branch, rules), name, by_id)
         branch = self._with_hidden_rule(branch, identity, rules)
         return replace(branch, bypasses=(*branch.bypasses, *self._list_possible_bypasses(branch, fact)))
 
@@ -140,24 +143,28 @@ class Branches:
             groups.append(self._accounts.union(actors or [unnamed]))
         return reduce(self._accounts.intersection, groups) if groups else None
 
-    def _with_bypasses(self, branch: Branch, identity: str, reviews: list[hosting.Reviews]) -> Branch:
-        bypasses = list[Bypass]()
+    def _with_bypasses(self, branch: Branch, name: str, rules: dict[str, hosting.BranchRule]) -> Branch:
+        identity, bypasses = f"{self.repository}@{name}", list[Bypass]()
+        reviews = [review for rule in rules.values() for review in rule.reviews]
         for _, fact in self._audit.select("bypass", f"{identity}#"):
             if fact.actor == "workflows":
                 branch = replace(branch, workflows_approve=fact.at)
                 continue
             group = self._accounts.pushing_actor(self.repository, fact.actor, fact.at)
-            if requirements := REQUIREMENTS.intersection(fact.lets_off):
-                bypasses.append(Bypass(group=group, requirements=requirements, at=fact.at))
+            requirements = REQUIREMENTS.intersection(fact.lets_off)
+            settings = remove_actor(self.repository, name, rules, fact.actor)
+            bypass = Bypass(group=group, requirements=requirements, settings=settings, at=fact.at)
+            if requirements:
+                bypasses.append(bypass)
             if "further approvals" in fact.lets_off and "approvals" not in fact.lets_off:
                 remaining = min((r for r in reviews if r.approvals), key=lambda r: r.approvals, default=reviews[0])
                 approvals = 1 if branch.unread else remaining.approvals
                 if self._accounts.list_people(group):  # one of them merges with the approvals of the remaining rule
                     branch = replace(branch, approvals=approvals, at=remaining.at)
                 elif group.unread:
-                    bypasses.append(Bypass(group=group, requirements=requirements | {"approvals"}, at=fact.at))
+                    bypasses.append(replace(bypass, requirements=requirements | {"approvals"}))
                 elif group.accounts:  # only the holders of a machine's key can use it
-                    bypasses.append(Bypass(group=group, requirements=requirements, approvals=approvals, at=fact.at))
+                    bypasses.append(replace(bypass, approvals=approvals))
         gaps = self._audit.gaps(identity, "bypass")
         of_workflows = tuple(gap for gap in gaps if _WORKFLOW_PERMISSIONS in self._audit.repositories.uri(gap.source))
         if unread := tuple(gap for gap in gaps if gap not in of_workflows):

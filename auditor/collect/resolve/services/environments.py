@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from functools import cache
+from itertools import filterfalse
 
 from msgspec import UNSET, Struct
 from msgspec.structs import replace
@@ -13,11 +14,12 @@ from auditor.collect.resolve.hosting import ENVIRONMENTS
 from auditor.collect.resolve.services.accounts import GITHUB, Accounts
 from auditor.collect.resolve.services.audit import Audit, ask, doubt
 from auditor.collect.resolve.services.branches import Branches
-from auditor.collect.resolve.services.refs import ANY_REF, of_environment
+from auditor.collect.resolve.services.refs import ANY_REF, is_pattern, of_environment
 from auditor.model.facts.hosting import Environment
 from auditor.model.facts.refs import EnvironmentRefs
 from auditor.model.place import At
 from auditor.model.question import Topic
+from auditor.model.setting_change import SettingChange
 from auditor.readers.text.ref_patterns import matches
 
 PROTECTED_BRANCHES = "protected branches"
@@ -54,6 +56,19 @@ class Environments:
         """Return a gate that may exist."""
         reviewers = self._accounts.unknown("a reviewer", GITHUB, unread, at)
         return Gate(name=name, required=1, approvers=reviewers, kept_by_server=kept_by_server, unread=unread, at=at)
+
+    def restrict(self, name: str) -> tuple[SettingChange, ...]:
+        """Return the change after which only production branches can use an environment."""
+        names = tuple(ref.removeprefix("branch ") for ref in self._branches.production_refs)
+        return (
+            SettingChange(type="environment_branches", repository=self._branches.repository, name=name, values=names),
+        )
+
+    def choose_production(self) -> str:
+        """Return the environment for a production job that has none, preferably an existing one."""
+        patterns = self._audit.scope.production.environments
+        names = (*(fact.name for fact in self._facts.values()), "production", *filterfalse(is_pattern, patterns))
+        return next((name for name in names if matches_any(map(str.lower, patterns), name.lower())), "production")
 
     def _read(self, name: str) -> Protection:
         """Return the rules of an environment. GitHub creates a missing environment without rules."""
@@ -154,6 +169,7 @@ class Environments:
                 kept_by_server=True,
                 excludes="" if review.self_review else "starter",
                 bypass=bypass and replace(bypass, at=fact.at),
+                repository=repository,
                 at=review.at,
             )
             for review in fact.reviews

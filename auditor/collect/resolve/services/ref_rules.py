@@ -19,6 +19,7 @@ from auditor.collect.resolve.services.audit import Audit, ask, doubt
 from auditor.collect.resolve.services.refs import is_accepted, list_examples
 from auditor.model.facts.refs import RefAction, RefRule, RefRules
 from auditor.model.place import At
+from auditor.model.setting_change import SettingChange
 from auditor.readers.text.ref_patterns import matches
 
 REQUIREMENTS: frozenset[Requirement] = frozenset(get_args(Requirement))
@@ -119,7 +120,7 @@ class Refs:
         control = controls.DELETION if ref.type == "branch" else controls.TAGS
         if ref.exists is not False and not _is_empty(actors):
             text = f'Turn on "Restrict deletions" in a ruleset for {name} that has no bypass list.'
-            yield self._create(ref, f"a deleted and recreated {name}", actors, text, control)
+            yield self._create(ref, f"a deleted and recreated {name}", actors, text, control, forbidden=("deletion",))
         if not ref.exists and not _is_empty(creators):
             unread = (
                 () if ref.exists is False else ref.unread or self._doubt(f"whether {name} exists", ref.name, "exists")
@@ -179,8 +180,13 @@ class Refs:
         branch = replace(branch, at=ref.rules[0].at) if ref.rules else branch
         if ref.type == "tag":
             text = f'Turn on "Restrict updates" and "Restrict deletions" in a ruleset for the tag {name}.'
-            fix = Fix(control=controls.TAGS, text=text, at=branch.at, needs="rules") if branch.pushers is None else None
-            return replace(branch, name=f"the existing tag {name}", type="tags", restriction=fix)
+            settings = self._forbid(ref, "update", "deletion")
+            fix = Fix(control=controls.TAGS, text=text, at=branch.at, needs="rules", settings=settings)
+            return replace(
+                branch, name=f"the existing tag {name}", type="tags", restriction=None if branch.pushers else fix
+            )
+        rule = SettingChange(type="pull_request", repository=self._repository, name=ref.name, rule="new ruleset")
+        branch = replace(branch, setting=rule if ref.exists else None)
         if not reviews:
             return branch
         strictest, default = max(reviews, key=lambda review: review.approvals), self._default()
@@ -229,18 +235,34 @@ class Refs:
                 yield Bypass(group=possible, requirements=REQUIREMENTS, at=group.at)
 
     def _create(
-        self, ref: Ref, name: str, actors: Group | None, fix: str = "", control: str = "", fix_at: At | None = None
+        self,
+        ref: Ref,
+        name: str,
+        actors: Group | None,
+        fix: str = "",
+        control: str = "",
+        fix_at: At | None = None,
+        *,
+        forbidden: tuple[RefAction, ...] = (),
     ) -> Branch:
         at = actors.at if actors else ref.rules[0].at if ref.rules else self._template.at
+        settings = self._forbid(ref, *forbidden)
         return replace(
             self._template,
             name=name,
             type="tags" if ref.type == "tag" else "branches",
             pushers=actors,
             unread=ref.unread,
-            restriction=Fix(control=control, text=fix, at=fix_at or at, needs="rules") if fix else None,
+            restriction=Fix(control=control, text=fix, at=fix_at or at, needs="rules", settings=settings)
+            if fix
+            else None,
             at=at,
         )
+
+    def _forbid(self, ref: Ref, *actions: RefAction) -> tuple[SettingChange, ...]:
+        """Return a new ruleset that forbids these actions for everyone. Without actions, it gives only a link."""
+        name = f"{_FOLDERS[ref.type]}/{ref.name}" if actions else ""
+        return (SettingChange(type="ref_rules", repository=self._repository, name=name, values=actions),)
 
     def _find_actors(self, ref: Ref, action: RefAction) -> Group | None:
         """Return the accounts that all rules exempt. None if no rule restricts the action."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from functools import cached_property
 
 from msgspec.structs import replace
@@ -15,9 +15,11 @@ from auditor.collect.resolve.services import environments as hosted_environments
 from auditor.collect.resolve.services.accounts import Accounts
 from auditor.collect.resolve.services.audit import Audit
 from auditor.collect.resolve.services.branches import Branches
+from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.settings import Settings
 from auditor.model.facts import pipelines as facts
 from auditor.model.place import At
+from auditor.model.setting_change import SettingChange
 
 
 class Repository:
@@ -53,6 +55,17 @@ class Repository:
     @cached_property
     def pipelines(self) -> dict[str, facts.Pipeline]:
         return self.audit.pipelines_of(self.name)
+
+    def move_secrets(self, names: Iterable[str], environment: str = "") -> tuple[SettingChange, ...]:
+        """Return the changes that move secrets of the repository to an environment, by default that of production. They
+        restrict it if any branch can use it. Other repositories may need the secrets of the organization."""
+        secrets, environment = tuple(names), environment or self.environments.choose_production()
+        places = {self.settings.find_secret(name, "").place if name.isidentifier() else "" for name in secrets}
+        if places != {"repository"}:
+            return ()
+        move = SettingChange(type="secret", repository=self.branches.repository, name=environment, values=secrets)
+        is_open = ANY_REF in self.environments.find(environment).refs
+        return (*(self.environments.restrict(environment) if is_open else ()), move)
 
     def list_starts(self, job: facts.Job) -> list[facts.Start]:
         """Return the known triggers of a job."""

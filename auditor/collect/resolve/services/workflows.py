@@ -171,7 +171,10 @@ def _restrict(
                 " If you keep the tags, the environment must allow only tags that a tag ruleset protects, "
                 'and require reviewers with "Prevent self-review".'
             )
-    return Fix(control="duties.environments_guarded", text=text, at=protection.at or item.job.at, needs="environments")
+    at = protection.at or item.job.at
+    # A command would stop the deployments from tags before the workflow is changed.
+    settings = () if any(run.ref.startswith("tag ") for run in runs) else repository.environments.restrict(environment)
+    return Fix(control="duties.environments_guarded", text=text, at=at, needs="environments", settings=settings)
 
 
 def _build_jobs(

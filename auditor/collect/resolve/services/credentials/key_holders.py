@@ -18,6 +18,7 @@ from auditor.model.facts import pipelines
 from auditor.model.facts.machines import AccountUse
 from auditor.model.place import At
 from auditor.model.plans import Feature
+from auditor.model.setting_change import SettingChange
 from auditor.words import capitalize
 
 NOT_RECORDED = "keys of machine accounts that are stored outside of the environment of their job"
@@ -37,6 +38,7 @@ class Holding(NamedTuple):
     limit: frozenset[Right] | None = None
     """The rights that a workflow uses for them. None if they have the key."""
     needs: Feature | UnsetType = UNSET
+    settings: tuple[SettingChange, ...] = ()
 
 
 def list_holdings(
@@ -58,7 +60,9 @@ def list_holdings(
     action = f"can read {secret} and act as {{}}"
     fix = f"Move {secret} to an environment that only production branches can use. Set `environment` in the jobs that need it."
     if stored.place in {"repository", "organization"} or (job and not environment and not job.unknown_environment):
-        yield Holding(writers, action, fix, use.at, needs="environments")
+        # In the environment of production, the job would also get the credentials of production.
+        settings = repository.move_secrets([use.secret], environment or use.secret.lower().replace("_", "-"))
+        yield Holding(writers, action, fix, use.at, needs="environments", settings=settings)
     elif job is not None:
         limits.update([NOT_RECORDED] if stored.place == "not recorded" else [])
         unread = stored.unread or (

@@ -149,7 +149,7 @@ class Machines:
             rights=rights,
             action=holding.action.replace("{}", name),
             unread=(*unread, *holding.unread),
-            fix=Fix(control="", text=holding.fix, at=holding.at, needs=holding.needs),
+            fix=Fix(control="", text=holding.fix, at=holding.at, needs=holding.needs, settings=holding.settings),
             at=holding.at,
         )
 

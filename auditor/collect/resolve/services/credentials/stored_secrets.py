@@ -37,13 +37,13 @@ def add_shared_secrets(paths: ServicePaths, item: SelectedJob, repository: Repos
             reason = f"Job `{item.name}` may change production with {_describe([name])}, which every writer can read."
             unread += doubt(
                 reason,
-                _move({name: place}, item).text,
+                _move({name: place}, item, repository).text,
                 place.at,
                 topic=ask("secret", name, of=repository.name, known=f"{place.place} {place.updated}"),
             )
         paths.not_evaluated.update(ENVIRONMENT_SECRETS for place in stored.values() if place.place == "not recorded")
     if secrets := proven or shared or {name: place for name, place in stored.items() if place.unread}:
-        fix, name = _move(secrets, item), _describe(secrets)
+        fix, name = _move(secrets, item, repository), _describe(secrets)
         action = f"read{{s}} the secrets of the {_name_places(secrets)} with a workflow on a new branch"
         at = next((secret.at for secret in job.secrets if secret.name in secrets), job.at)
         named = JobInput(name=name, action=action, fix=fix, entered=fix.at, at=at)
@@ -80,7 +80,9 @@ def _name_places(secrets: dict[str, Stored]) -> str:
     return " and the ".join(sorted(_SHARED & {stored.place for stored in secrets.values()})) or "repository"
 
 
-def _move(secrets: dict[str, Stored], item: SelectedJob) -> Fix:
+def _move(secrets: dict[str, Stored], item: SelectedJob, repository: Repository) -> Fix:
     target = f"environment `{item.job.environment}`" if item.job.environment else "the production environment"
     text = f"Remove {_describe(secrets)} from the secrets of the {_name_places(secrets)}, and store a new value only in {target}."
-    return Fix(control="", text=text, at=next(iter(secrets.values())).at or item.job.at, needs="environments")
+    at = next(iter(secrets.values())).at or item.job.at
+    settings = repository.move_secrets(secrets, item.job.environment) if item.job.environment else ()
+    return Fix(control="", text=text, at=at, needs="environments", settings=settings)

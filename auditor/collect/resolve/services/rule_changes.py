@@ -1,0 +1,44 @@
+"""Choose the rules on GitHub that a fix of a branch changes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from msgspec.structs import replace
+
+from auditor.model.facts.hosting import BranchRule
+from auditor.model.setting_change import SettingChange
+
+
+def choose_review_rule(repository: str, branch: str, rules: Mapping[str, BranchRule]) -> SettingChange:
+    """Return the rule to add reviews to. `rules`: those of the branch, by ID.
+
+    The count assumes that no further actor can bypass a new requirement. This holds for the only rule with reviews.
+    Otherwise, it takes a new ruleset, which also leaves the other repositories of an organization's ruleset unchanged.
+    """
+    new = SettingChange(type="pull_request", repository=repository, name=branch, rule="new ruleset")
+    candidates = {identity: rule for identity, rule in rules.items() if rule.reviews} or rules
+    if len(candidates) != 1:
+        return new
+    [(identity, rule)] = candidates.items()
+    existing = _locate(new, identity, rule)
+    has_reviews = len(rule.reviews) > bool(rule.merge_queue)
+    return existing if existing.rule == "classic" or (existing.rule == "ruleset" and has_reviews) else new
+
+
+def remove_actor(
+    repository: str, branch: str, rules: Mapping[str, BranchRule], actor: str
+) -> tuple[SettingChange, ...]:
+    """Return the changes that remove an actor from all rules with reviews."""
+    change = SettingChange(type="bypass", repository=repository, name=branch, values=(actor,))
+    if len(rules) > 1 and actor.startswith("user "):  # the user may only be a member of the listed teams and roles
+        return (change,)
+    return tuple(_locate(change, identity, rule) for identity, rule in rules.items() if rule.reviews)
+
+
+def _locate(change: SettingChange, identity: str, rule: BranchRule) -> SettingChange:
+    _, is_ruleset, number = identity.rpartition("#ruleset ")
+    if not is_ruleset:
+        return replace(change, rule="classic")
+    is_inherited = rule.name.endswith(f" of {change.repository.partition('/')[0]}")
+    return replace(change, rule="organization ruleset" if is_inherited else "ruleset", ruleset=int(number))
