@@ -129,8 +129,7 @@ def test_job_with_two_triggers_counts_once(audit, auditor, name):
     (audit.folder / ".github/workflows/deploy.yml").write_text(workflow + check)
     (report := audit.folder.parent / "report.json").write_text((got := audit()).out)
     assert sum(result["control"] == "duties.production_gated" for result in got.report["results"]) == 2
-    expected = "`deploy.yml/deploy` deploys to production" if name == "text" else "1 job may run without an approval"
-    assert expected in auditor("report", report, "--format", name).out
+    assert "1 job may run without an approval" in auditor("report", report, "--format", name).out
 
 
 def test_environment_alone_does_not_fix_the_finding(audit, auditor, github):
@@ -144,7 +143,7 @@ def test_environment_alone_does_not_fix_the_finding(audit, auditor, github):
     after.write_text((got := audit()).out)
     assert (status(got), got.code) == ("unknown", 0)
     screen, text = (" ".join(auditor("report", after, *options).out.split()) for options in ((), ("-v",)))
-    assert all(part in screen for part in ("? `deploy.yml/deploy` deploys", "who approves?", COMMAND.strip("`")))
+    assert all(part in screen for part in ("1 job may run without an approval", COMMAND))
     assert ": 1 job may run without an approval, because the settings on GitHub were not read." in text
     details = " ".join(auditor("explain", "duties.production_gated", "deploy", "--report", after).out.split())
     assert all(part in details for part in ("only production branches", "gh secret list", COMMAND))

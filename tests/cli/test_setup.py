@@ -113,7 +113,7 @@ def test_choice_only_reports_the_prerequisites(auditor, shop, is_chosen, code):
     edit(FILE, "# images: [ghcr.io/my-org/*]", "images: [ghcr.io/acme/*]")
     if is_chosen:
         edit(FILE, "# controls:\n#   advise", "controls:\n  advise")
-    assert "✕ digests" in auditor("audit").out
+    assert ("postponed in auditor.yaml (" if is_chosen else "✕ digests") in auditor("audit").out
     auditor("baseline")
     git(shop, "add", "-A")
     git(shop, "commit", "-q", "-m", "Start")

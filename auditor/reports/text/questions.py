@@ -37,12 +37,19 @@ def parts(report: Report, width: int, explain: str) -> Iterator[Part]:
         *_declarations(report, [each for each in entries if each.label not in named], rows, width),
         *_open(report, entries, rows, width, explain),
     ]
-    if count := len(report.proposed_confirmations):
+    if (count := len(report.proposed_confirmations)) and not appendix(report):
         text = f"For read-only tokens: {plural(count, 'confirmation')} to paste (print: -v)"
-        whole = [] if any(row.result.status == "fail" for row in rows) else [(Need.PATHS, list(_proposals(report)))]
-        found.append([(Need.ANSWER, [Line(Text(text), 2, 2)]), *whole])
+        found.append([(Need.LIMITS, [Line(Text(text), 2, 2)])])
     if any(found):
         yield from (SPACE, *found)
+
+
+def appendix(report: Report) -> list[Line]:
+    """Return a few proposed confirmations, if no service fails. They follow the screen, so that they displace no
+    assumption."""
+    is_due = 0 < len(report.proposed_confirmations) <= _MOST_OPEN
+    is_due = is_due and not any(row.result.status == "fail" for row in services.rows(report))
+    return [EMPTY, *_proposals(report)] if is_due else []
 
 
 def _basis(entries: Sequence[Entry], explain: str) -> Part:
@@ -87,12 +94,14 @@ def _open(report: Report, entries: list[Entry], rows: list[services.Row], width:
     def weigh(entry: Entry) -> Need:
         if entry.is_essential or AUDIT in entry.instruction:
             return Need.ANSWER
+        if report.exit_code == 3 and entry.results:
+            return Need.PATHS
         if not unknown.isdisjoint(entry.services):
             return Need.CAUSE if printed else Need.PATHS
         return Need.CAUSE if report.exit_code > 1 or not rows else Need.EXTRA
 
     others = [each for each in entries if each is not about_job and each.instruction != printed]
-    needed = sorted((each for each in others if weigh(each) != Need.EXTRA), key=weigh)
+    needed = sorted((each for each in others if weigh(each) != Need.EXTRA), key=lambda each: weigh(each) != Need.ANSWER)
     shown = question_list.select_open(needed, _MOST_OPEN)
     yield from (_versions(entry, width, weigh(entry)) for entry in shown)
     if shown and shown[0].id and not printed and (unknown or report.exit_code == 3):

@@ -44,7 +44,8 @@ def lines(report: Report, width: int, explain: str, used_rows: int = 0) -> Itera
     ]
     is_one = sum(kind == "repository" for kind in report.containers.values()) <= 1 and len(report.services) <= 1
     rows = min(ROWS_FOR_ONE if is_one else ROWS, _ROWS_WITH_NOTES - used_rows)
-    return fit(parts, width, rows * max(COLUMNS, width) // width)
+    yield from fit(parts, width, rows * max(COLUMNS, width) // width)
+    yield from questions.appendix(report)
 
 
 def _opening(report: Report, width: int) -> Iterator[Part]:

@@ -163,15 +163,15 @@ def test_documentation_needs_no_production(tmp_path):
 @pytest.mark.parametrize(
     ("on", "expected"),
     [
-        (MAIN, "on a push"),
-        ({"repository_dispatch": None, "workflow_dispatch": None, **MAIN}, "on a push or dispatch"),
-        ({"schedule": [{"cron": "0 1 * * *"}], "release": None, **MAIN}, "on a push, release or schedule"),
+        (MAIN, "A push to `main` deploys"),
+        ({"repository_dispatch": None, "workflow_dispatch": None}, "production on a dispatch"),
+        ({"schedule": [{"cron": "0 1 * * *"}], "release": None}, "production on a release or schedule"),
         ("workflow_dispatch", "manually"),
     ],
 )
-def test_each_deployment_shows_all_its_automatic_triggers(tmp_path, on, expected):
-    write(tmp_path, {"api": SHIP, "web": job(step("wrangler deploy"), needs="api")}, on)
-    assert screen(auditing.audit(tmp_path)).count(f"  {expected}, without an approval") == 2
+def test_the_only_deployment_is_shown_with_its_triggers(tmp_path, on, expected):
+    write(tmp_path, {"web": job(step("wrangler deploy"), environment="production")}, on)
+    assert expected in flat(screen(auditing.audit(tmp_path)))
 
 
 def test_a_host_is_no_name_for_an_environment(tmp_path):
