@@ -409,7 +409,7 @@ class ProblemLine(Record, frozen=True, kw_only=True):
     id: str
     """Identifier that does not depend on wording, line numbers or ranking."""
     service: str
-    """Repository, cluster or `organization` of the first result."""
+    """Repository, cluster or `organization` that has the problem. For shared lines, the first repository."""
     severity: Severity
     """Highest severity of the controls."""
     enforced: bool
@@ -418,6 +418,8 @@ class ProblemLine(Record, frozen=True, kw_only=True):
     """The risk and its resource."""
     fix: str
     """What to change, or to change first."""
+    effect: str = ""
+    """What the fix means for the number of people, and which other problems this needs. Empty if nothing is proven."""
     edits: list[ProblemEdit] = []
     """All instructions. Empty if `fix` is the only one."""
     steps: list[int] = []

@@ -60,7 +60,7 @@ class Problem(Struct):
     id: str = ""
     """Identifier that does not depend on wording, line numbers or ranking, such as `P-3fa91c07b2`."""
     service: str = ""
-    """Repository, cluster or `organization` of `result`."""
+    """Repository, cluster or `organization` that has the problem."""
     steps: list[int] = []
     """Numbers, from 1, of the steps of the service's plan that belong to the problem."""
     prerequisite: int | None = None
@@ -130,7 +130,7 @@ def list_parts(report: Report, tiers: Tiers, names: Names, group: same_fix.Group
         repeats = same if setting_of(report, same[0]) else [results[0] for results in edits.values()]
         resolved = [other for result in same for other in group.resolved.get(result.key, ())]
         part = _describe(report, tiers, names, _Part([*same, *resolved], repeats[1:]))
-        parts.append(replace(part, id=group.id, service=part.result.container))
+        parts.append(replace(part, id=group.id, service=group.service))
     return parts
 
 

@@ -84,6 +84,7 @@ def list_lines(report: Report) -> list[ProblemLine]:
             enforced=problem.enforced,
             title=problem.title,
             fix=problem.fix,
+            effect=problem.effect,
             steps=problem.steps,
             controls=problem.controls,
             places=problem.places,
@@ -96,7 +97,7 @@ def list_lines(report: Report) -> list[ProblemLine]:
 
 class _Plan:
     """The entries that contain the proven fixes of a service. The entry of the service keeps the fixes that no other
-    finding requires. If there are none, its finding moves to the entry of the last fix."""
+    finding requires. If there are none, its finding moves to the first entry, whose `effect` names the others."""
 
     def __init__(self, report: Report, names: Names, own: Problem, service: Service, others: list[Problem]) -> None:
         self.own, self._service = own, service
@@ -122,9 +123,9 @@ class _Plan:
             limit = tier if is_outsider or is_first else "one_person"
             step.tier = limit if step is own else min(step.tier, limit, key=TIERS.index)
         if self._proof and not fixes:
-            last = self.steps[-1]
-            last.severity = max(last.severity, own.severity, key=SEVERITIES.index)
-            last.results, own.results = [*last.results, own.result], []
+            first = self.steps[0]
+            first.severity = max(first.severity, own.severity, key=SEVERITIES.index)
+            first.results, own.results = [*first.results, own.result], []
         elif service.paths:
             self._describe_own(names, fixes)
 

@@ -50,6 +50,8 @@ _PER_RESOURCE = frozenset(
     }
 )
 """Controls whose resources are separate settings."""
+_FOLLOWS = {_SCOPED: UNREVIEWED_CODE, "pipelines.pr_validates": "pipelines.scan_blocks"}
+"""Control -> the control whose finding at the same location has the same cause."""
 _BRANCHES = {"branch.production", "hosted_repository.named"}
 """The population of the controls about the rules of a branch."""
 
@@ -65,6 +67,7 @@ class Group(Struct):
     """The findings of a problem."""
 
     id: str
+    service: str
     cause: Cause
     results: list[Result]
     """Findings with their own fixes."""
@@ -76,12 +79,12 @@ def group(report: Report, results: list[Result]) -> list[Group]:
     """Return failed results by cause. Enforced and advised ones are never in one group."""
     causes = _Causes(report)
     groups: dict[object, Group] = {}
-    by_cause = group_by(results, lambda result: (result.container, result.enforced, causes.of(result)))
+    by_cause = group_by(results, lambda result: (causes.service_of(result), result.enforced, causes.of(result)))
     for (container, enforced, cause), same in sorted(by_cause.items(), key=lambda item: item[0][0]):
         text = f"{container}\n{enforced}\n{cause.kind}\n{cause.name}"
         identity = "P-" + hashlib.sha256(text.encode("utf-8", "replace")).hexdigest()[:10]
         lines = cause.kind == "control" and _list_lines(report, same)  # repositories can share a workflow
-        found = groups.setdefault((lines or container, enforced, cause), Group(identity, cause, [], {}))
+        found = groups.setdefault((lines or container, enforced, cause), Group(identity, container, cause, [], {}))
         jobs = {result.subject: result for result in same if result.control == GATED}
         for result in same:
             names = causes.list_resolving_jobs(result)
@@ -111,6 +114,8 @@ class _Causes:
         unsettled = (result.subject for result in report.results if result.control == GATED and result.status != "pass")
         self._jobs = group_by(unsettled, pipeline_of)
         self._by_place = {(r.container, r.control, finding.at): r for r in failed for finding in r.findings}
+        self._unordered = {pipeline_of(r.subject) for r in failed if r.control == "attestations.promotion_waits"}
+        self._repositories = [name for name, kind in report.containers.items() if kind == "repository"]
         self._settings: dict[tuple[str, At], Result] = {}
         """For the process `reviewed`: a job and the location of its fix -> the finding about this setting."""
         self._reviews: dict[tuple[str, str, At], str] = {}
@@ -121,6 +126,11 @@ class _Causes:
                     if place in self._by_place and (job := f"{name}#{review.job}") in self._ungated:
                         self._settings.setdefault((job, review.at), self._by_place[place])
                         self._reviews.setdefault(place, job)
+
+    def service_of(self, result: Result) -> str:
+        """Return the container of a finding. For the prerequisites, manifests belong to the only repository."""
+        is_of_files = result.aspect == "design" and self._report.controls[result.control].prerequisite
+        return self._repositories[0] if is_of_files and len(self._repositories) == 1 else result.container
 
     def of(self, result: Result) -> Cause:
         """Return the cause of a finding."""
@@ -138,6 +148,8 @@ class _Causes:
             return Cause("process")
         if control.prerequisite:
             return Cause("prerequisite", str(control.prerequisite))
+        if result.control == "pipelines.scan_before_publish" and result.subject in self._unordered:
+            return Cause("prerequisite", "5")  # both require that the release tag is published last
         if _is_branch_rule(self._report, result):
             return Cause("branch", name)
         if result.control in _PER_RESOURCE or is_open_to_outsiders(result):
@@ -148,9 +160,13 @@ class _Causes:
             return edit
         if result.control == _GUARDED:
             return Cause("environment", name.removeprefix("#environments/"))
+        others = (
+            self._by_place.get((result.container, _FOLLOWS.get(result.control, ""), f.at)) for f in result.findings
+        )
+        if shared := _only(other and self._own(other) for other in others):
+            return shared
         if result.control == _SCOPED:
-            jobs = (self._by_place.get((result.container, UNREVIEWED_CODE, each.at)) for each in result.findings)
-            return _only(job and self._own(job) for job in jobs) or Cause("secret", name.rpartition("#")[2])
+            return Cause("secret", name.rpartition("#")[2])
         if result.control in (UNREVIEWED_CODE, _MIXED, *_OF_PIPELINES):
             return Cause("triggers", pipeline_of(name).partition(" (")[0])
         return Cause("control", result.control)

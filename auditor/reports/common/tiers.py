@@ -87,6 +87,7 @@ class Tiers:
         return (
             result.subject.startswith(f"{result.container}#")
             and result.control not in _CREDENTIAL_CONTROLS
+            and self._report.controls[result.control].family not in ("signatures", "attestations")  # of releases
             and same_fix.pipeline_of(result.subject) not in self._production_pipelines
             and stages_of_title(result.subject.partition("#")[2]) == {"other"}
         )

@@ -65,7 +65,7 @@ def test_free_has_no_protection_and_no_bypasses(audit):
     assert find(report, "duties.bypasses_explained").status in {"pass", "not_applicable"}
     assert {fix.plan_limit.is_missing for fix in report.services[REPOSITORY].fixes} == {True}
     first, second = rank(report)[:2]
-    assert (first.plan_limit, second.plan_limit.feature) == (UNSET, "rules")
+    assert (first.plan_limit, second.plan_limit.is_missing, second.steps[0]) == (UNSET, True, 1)
     assert second.effect.startswith("With an upgrade")
 
     move, delete = Answer(type="edit", text="Move it.", needs="environments"), Answer(type="edit", text="Delete it.")

@@ -10,6 +10,7 @@ import yaml
 from auditor.config import answers
 from auditor.model.report import Report
 from auditor.reports.common import priorities, unverified, view
+from auditor.reports.common.problems import Problem
 from tests import auditing
 from tests.collect.resolve.services.cases import ON_TAG, guarded
 from tests.collect.resolve.services.organization import PAY, collect, workflow
@@ -19,7 +20,7 @@ GATED, KEYS = "duties.production_gated", "credentials.workload_identity"
 SHIP = job(step("flyctl deploy", "FLY_API_TOKEN"))
 
 
-def entry(report: Report, control: str) -> priorities.Priority:
+def entry(report: Report, control: str) -> Problem:
     return next(each for each in priorities.rank(report) if each.result.control == control)
 
 

@@ -85,17 +85,9 @@ def test_a_critical_custom_control_comes_before_less_severe_prerequisites() -> N
     assert [entry.result.control for entry in entries] == ["team.critical", SIGNED, "team.other"]
 
 
-def test_the_first_three_are_different_problems() -> None:
-    """Repositories with the same problem take no more than one place, unless only minor findings remain."""
-    same = [failure(GATED, line=number, container=f"my-org/{number}") for number in range(2, 6)]
-    others = [failure(KEY, line=20), failure("digests.plugins_pinned", line=21)]
-    controls = [entry.result.control for entry in rank(report_of(*same, *others))]
-    assert controls == [GATED, KEY, GATED, GATED, GATED, "digests.plugins_pinned"]
-
-
 def test_the_same_fix_in_several_jobs_names_them() -> None:
     jobs = [failure(KEY, job, line, fix=f"Use OIDC in `{job}`. Revoke the key.") for line, job in enumerate("abc", 2)]
-    first, other = rank(report_of(*jobs, failure(KEY, "d", 9, fix="Use a token that expires.")))
+    first, other = rank(report_of(*jobs, failure(KEY, "d", 9, fix="Use a token that expires.")))[0].parts
     assert first.fix == "Use OIDC in `a` (here and in 2 more places). Revoke the key. Do the same for `b` and `c`."
     assert (first.results, len(other.results)) == (jobs, 1)
 
@@ -120,8 +112,8 @@ def test_one_of_two_proven_fixes_does_not_resolve_it() -> None:
         ProvenFix(control=BYPASS, text="Remove the bypass.", least=2, most=2, at=people.RULE),
     ]
     first, second = rank(with_service(bypass, fixes=fixes))
-    assert (first.results, first.effect) == ([bypass], "With fix 2, a change needs 2 people.")
-    assert (second.fix, second.finding.at, second.finding.excerpt) == ("Remove the key.", fixes[0].at, [])
+    assert (second.results, second.effect) == ([bypass], "With fix 1, a change needs 2 people.")
+    assert (first.fix, first.finding.at, first.finding.excerpt) == ("Remove the key.", fixes[0].at, [])
 
 
 def test_a_path_of_outsiders_and_the_finding_on_its_line_are_one_entry() -> None:
