@@ -48,10 +48,10 @@ def count_people(permissions: Permissions) -> Count:
     further = [gap for route in routes if most == 1 for part in counter.decisive_unread(route, 2) for gap in part]
     fixes, plan = list[ProvenFix](), list[ProvenFix]()
     if most:
-        from auditor.analysis.people.fixes import prove_fixes, prove_plan
+        from auditor.analysis.people.fixes import find_fixes, find_plan, prove_fixes
 
-        fixes = prove_fixes(permissions, most, counter)
-        plan = prove_plan(permissions, permissions.required, counter) if permissions.required > max(most, 2) else []
+        fixes = prove_fixes(find_fixes(permissions, most, counter), counter)
+        plan = prove_fixes(find_plan(permissions, counter), counter) if permissions.required > max(most, 2) else []
     return Count(
         least=least,
         most=most,

@@ -35,27 +35,22 @@ class _Step(Struct, frozen=True):
     permissions: Permissions
 
 
-def prove_fixes(permissions: Permissions, most: int, counter: Counter) -> list[ProvenFix]:
-    """Return the fixes of `find_fixes`, each with the number of people after it."""
-    return _prove_all(find_fixes(permissions, most, counter), counter)
-
-
-def prove_plan(permissions: Permissions, required: int, counter: Counter) -> list[ProvenFix]:
+def find_plan(permissions: Permissions, counter: Counter) -> list[Stage]:
     """Return fixes that lead to the required number of people. Reviews replace changes of approval gates if that takes
     fewer steps, and removes no further direct access."""
-    stages = find_fixes(permissions, required - 1, counter)
+    stages = find_fixes(permissions, permissions.required - 1, counter)
     if permissions.process == "gated" and _count_steps(stages) > 1:
-        other = find_fixes(replace(permissions, process="reviewed"), required - 1, counter)
+        other = find_fixes(replace(permissions, process="reviewed"), permissions.required - 1, counter)
         if other and other[-1].permissions.direct == stages[-1].permissions.direct:
             stages = min(stages, other, key=_count_steps)
-    return _prove_all(stages, counter)
+    return stages
 
 
 def _count_steps(stages: list[Stage]) -> int:
     return len({fix.target or fix.text for fix, _ in stages})
 
 
-def _prove_all(stages: list[Stage], counter: Counter) -> list[ProvenFix]:
+def prove_fixes(stages: list[Stage], counter: Counter) -> list[ProvenFix]:
     """Return the fixes with their numbers. The last one has the questions that remain."""
     fixes = [_prove(stage, counter) for stage in stages]
     if fixes and fixes[-1].least < (after := stages[-1].permissions).required:

@@ -5,7 +5,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.people import count_people
 from auditor.analysis.people.counter import TOO_MANY, Counter
-from auditor.analysis.people.fixes import find_fixes
+from auditor.analysis.people.fixes import find_fixes, find_plan
 from auditor.analysis.people.routes import list_routes
 from tests.analysis.people import worlds
 from tests.analysis.people.generated import each_world
@@ -104,6 +104,17 @@ def test_the_numbers_after_fixes_are_true_and_deployment_remains_possible():
         assert count.most < count.fixes[-1].most < TOO_MANY, seed
         fixed += 1
     assert fixed > len(seeds) / 2
+
+
+def test_a_plan_reaches_three_people_and_deployment_remains_possible():
+    seeds = range(20)
+    planned = 0
+    for seed, world, _ in each_world(seeds):
+        if stages := find_plan(replace(world, required=3), Counter(world.people)):
+            assert fewest_people(stages[-1].permissions, 3) >= 3, seed
+            assert count_people(stages[-1].permissions).has_path, seed
+            planned += 1
+    assert planned > len(seeds) / 2
 
 
 def test_paths_show_their_number_and_gaps_explain_the_interval():
