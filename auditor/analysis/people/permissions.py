@@ -12,7 +12,7 @@ from typing import Literal
 from msgspec import UNSET, Struct, UnsetType
 
 from auditor.model.control import Process
-from auditor.model.facts.services import FixOrder, PathActor
+from auditor.model.facts.services import FileEdit, FixOrder, PathActor
 from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.plans import Feature
@@ -77,6 +77,7 @@ class Fix(Struct, frozen=True, kw_only=True):
     """Feature of GitHub's plan that the instruction uses. Missing if there is none."""
     settings: tuple[SettingChange, ...] = ()
     """The settings on GitHub that it changes."""
+    edits: tuple[FileEdit, ...] = ()
     target: str = ""
     """See `ProvenFix.target`."""
     order: FixOrder | UnsetType = UNSET
@@ -111,6 +112,8 @@ class Bypass(Struct, frozen=True, kw_only=True):
     """Approvals that the remaining rules require of the group. None for those of the branch."""
     unread: Unread = ()
     """If not empty, the group has the permission only in the open run."""
+    settings: tuple[SettingChange, ...] = ()
+    """The changes that remove it."""
     at: At
 
 
@@ -144,6 +147,8 @@ class Branch(Struct, frozen=True, kw_only=True, cache_hash=True):
     """For references other than a production branch: how to limit the job to `Job.protected`."""
     restriction: Fix | None = None
     """For a reference that is created or moved without a review: the rule that prevents this."""
+    setting: SettingChange | None = None
+    """The rule on GitHub to which fixes add reviews. None if the rules were not read."""
     at: At
     """Location of the rule that requires reviews. Without such a rule, the location of the branch."""
 
@@ -166,6 +171,8 @@ class Gate(Struct, frozen=True, kw_only=True, cache_hash=True):
     """Accounts that can start the job without the approvals."""
     unread: Unread = ()
     """If not empty, the gate is absent in the open run, and blocks the job in the closed run."""
+    repository: str = ""
+    """For an environment on GitHub, its repository."""
     at: At
 
 
