@@ -10,9 +10,12 @@ from auditor.model.place import At
 from auditor.model.plans import Feature, PlanLimit
 from auditor.model.question import Assumption
 from auditor.model.record import Fact, Record
+from auditor.model.setting_change import SettingChange
 
 MOST_PEOPLE = 6
 """Largest number of people that is searched for. `least` is one more if that many are not enough."""
+MOST_NAMES = 3
+"""Number of people that a path names, so that reports do not grow with the pairs of people and paths."""
 SERVICE_SOURCES = frozenset({"job", "deployed_branch"})
 """Fact types that show whether a repository changes production."""
 DERIVED_KINDS = frozenset(
@@ -28,6 +31,7 @@ UNKNOWN_PATH = "(unknown path)"
 PathType = Literal["job", "job file", "input", "CI server", "cluster"]
 PathActor = Literal["person", "machine", "third_party", "outsider"]
 Entry = Literal["review", "bypass", "push", ""]
+FixOrder = Literal["outsiders", "people", "rules"]
 StepType = Literal["earlier", "edit", "review", "merge", "start", "gate", "apply"]
 
 
@@ -42,6 +46,21 @@ class PathStep(Record, frozen=True, kw_only=True):
     """Examples of people who can take this action. Empty if no person is needed."""
     at: At
     """Location of the line or setting that allows or requires the action."""
+
+
+class PathPeople(Record, frozen=True, kw_only=True):
+    """The people of whom each is proven to need no other person on a path. `service_access` lists all of them."""
+
+    count: int
+    """Number of those whose names were read."""
+    names: list[str]
+    """The first three names."""
+    any_writer: bool = False
+    """Whether write access is enough."""
+    incomplete: bool = False
+    """Whether there can be more people, whose names were not read."""
+    others: int = 0
+    """Number of further people who can change the service alone, but only in another way."""
 
 
 class ProductionPath(Record, frozen=True, kw_only=True):
@@ -73,6 +92,10 @@ class ProductionPath(Record, frozen=True, kw_only=True):
     """`true` if the job has or may have an approval gate that does not cover the changed input. Missing otherwise."""
     summary: str
     """The path in one or two sentences."""
+    method: str | UnsetType = UNSET
+    """What the people do, such as "writing a comment". Missing if the path is not proven."""
+    alone: PathPeople | UnsetType = UNSET
+    """Who can take the path alone. Missing for outsiders and third parties, and unless `most` is 1."""
     least: int
     """Number of people that the path needs at least."""
     most: int
@@ -83,6 +106,16 @@ class ProductionPath(Record, frozen=True, kw_only=True):
     """IDs of the controls whose fixes close the path, or make it need more people."""
     at: At
     """Location of the job, or of the permission."""
+
+
+class FileEdit(Record, frozen=True, kw_only=True):
+    """A change of a file that belongs to a fix."""
+
+    text: str
+    """What to change, as an instruction."""
+    example: str = ""
+    """Text to paste."""
+    at: At
 
 
 class ProvenFix(Record, frozen=True, kw_only=True):
@@ -102,6 +135,15 @@ class ProvenFix(Record, frozen=True, kw_only=True):
     """Feature of GitHub's plan that the instruction uses. Missing if there is none."""
     plan_limit: PlanLimit | UnsetType = UNSET
     """Present in a report if the GitHub plan does not offer the instruction, or may not offer it."""
+    target: str | UnsetType = UNSET
+    """What the fix changes, such as "the rules of `main`". Fixes with the same target are one step of a plan."""
+    order: FixOrder | UnsetType = UNSET
+    """`outsiders`: it closes a path that needs no write access; `people`: it adds people that later fixes need;
+    `rules`: it makes later changes need more approvals. Missing for other fixes."""
+    settings: list[SettingChange] | UnsetType = UNSET
+    """The settings on GitHub that the fix changes. Missing if none is known."""
+    edits: list[FileEdit] | UnsetType = UNSET
+    """For a fix that moves secrets, the changes of the jobs that use them. Missing if there are none."""
 
 
 class Administrators(Record, frozen=True, kw_only=True):
@@ -166,9 +208,12 @@ class Service(Fact, frozen=True, kw_only=True):
     exact: bool | None = True
     """`true` if `least` and `most` do not depend on evidence that could not be read, otherwise `null`."""
     paths: list[ProductionPath]
-    """All paths: the proven ones by `most`, then the others by `least`. Among equals, those of outsiders are first."""
+    """All paths: the proven ones by `most`, then the others by `least`. Among equals, those of outsiders are first,
+    then those that most people can take alone."""
     fixes: list[ProvenFix] = []
     """Fixes that together make a change need more people. Empty if none is known."""
+    plan: list[ProvenFix] | UnsetType = UNSET
+    """Fixes that lead to the required number of people. Missing if they are `fixes`, or if none are known."""
     not_evaluated: list[str] = []
     """Paths that no configured source covers, such as `permissions in the cluster`."""
     assumptions: list[Assumption] | UnsetType = UNSET
