@@ -28,7 +28,8 @@ _MOST_NAMED = 3
 
 def list_problems(report: Report, results: Iterable[Result] | None = None) -> list[Problem]:
     """Return all problems, the most important first and advised ones last. A fix that the GitHub plan does not offer is
-    first only if there is no other. `results` replaces those of the report."""
+    first only if there is no other. Problems that the baseline contains follow all others. `results` replaces those of
+    the report."""
     failed = [result for result in (report.results if results is None else results) if result.status == "fail"]
     if not failed:
         return []
@@ -59,6 +60,10 @@ def list_problems(report: Report, results: Iterable[Result] | None = None) -> li
     problems.sort(key=lambda problem: min(map(order, problem.parts or [problem])))
     offered = (i for i, p in enumerate(problems) if p.enforced == problems[0].enforced and not is_missing(p.plan_limit))
     problems.insert(0, problems.pop(next(offered, 0)))
+    existing = {entry.key for entry in report.known if entry.state == "known"} if results is None else set()
+    if len(new := [result for result in failed if result.key not in existing]) < len(failed):
+        numbers = {each.id: each.number for each in list_problems(report, new)}  # as in formats that omit the baseline
+        problems.sort(key=lambda problem: numbers.get(problem.id, len(numbers) + 1))
     for number, problem in enumerate(problems, 1):
         for entry in (problem, *problem.parts):
             entry.number = number

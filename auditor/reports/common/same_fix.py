@@ -17,6 +17,7 @@ from auditor.model.facts.services import ProvenFix
 from auditor.model.place import At
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
+from auditor.reports.common.shared import KNOWN
 
 GATED = "duties.production_gated"
 UNREVIEWED_CODE = "pipelines.pr_never_publishes"
@@ -109,7 +110,7 @@ class _Causes:
 
     def __init__(self, report: Report) -> None:
         self._report = report
-        failed = [result for result in report.results if result.status == "fail"]
+        failed = [result for result in report.results if result.status in ("fail", KNOWN)]
         self._ungated = {result.subject: result for result in failed if result.control == GATED and result.findings}
         unsettled = (result.subject for result in report.results if result.control == GATED and result.status != "pass")
         self._jobs = group_by(unsettled, pipeline_of)

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from auditor.model.facts.services import ProvenFix
 from auditor.model.place import At
+from auditor.model.report import KnownLine
 from auditor.reports import json as json_format
 from auditor.reports.common.problems import list_problems
 from tests.reports import minimal, people, sample
@@ -43,7 +44,8 @@ def test_the_rules_of_a_branch_are_one_problem_with_all_fixes() -> None:
             for name, branch, fix in rules
         )
     )
-    controls = {name: sample.report().controls[name] for name in report.controls}
+    reads = {"population": ["branch.production", "hosted_repository.named"]}
+    controls = {name: changed(control, reads=reads) for name, control in report.controls.items()}
     main, _ = list_problems(changed(report, controls=controls))
     assert main.fix == "Remove it. Block deletions."
 
@@ -68,11 +70,16 @@ def test_a_prerequisite_is_one_problem(tmp_path: Path) -> None:
 
 def test_other_stages_are_last_unless_they_change_production() -> None:
     job = f"{minimal.REPOSITORY}#staging.yml/deploy"
-    staging, minor = changed(failure(DIGEST), subject=job), failure("digests.plugins_pinned")
+    staging, minor = changed(failure(DIGEST), subject=job), failure("team.other")
     report = report_of(staging, minor, changed(failure(GATED), subject=job, status="pass", findings=[]))
-    report = changed(report, controls={name: sample.report().controls[name] for name in report.controls})
     assert [each.result for each in list_problems(report)] == [staging, minor]
     assert [each.result for each in list_problems(changed(report, results=[staging, minor]))] == [minor, staging]
+
+
+def test_problems_of_the_baseline_are_numbered_last() -> None:
+    old, new = failure(GATED), failure(KEY)
+    entry = KnownLine(control=old.control, aspect=old.aspect, subject=old.subject, since="2026-01-01", state="known")
+    assert [each.result for each in list_problems(changed(report_of(old, new), known=[entry]))] == [new, old]
 
 
 def test_json_has_each_finding_once_and_derives_a_missing_list() -> None:
