@@ -38,5 +38,7 @@ class SettingChange(Record, frozen=True, kw_only=True, omit_defaults=True):
     """ID of the existing ruleset."""
     values: tuple[str, ...] = ()
     """The number of approvals, the actor, the types of rules, the branches, or the names of the secrets."""
+    is_shared: bool = False
+    """Whether the organization stores a secret. No command deletes it, because other repositories may need it."""
     is_implied: bool = False
     """Whether the fix does not name this change, but works only with it."""

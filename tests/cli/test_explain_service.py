@@ -6,7 +6,7 @@ from auditor.cli import run
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.reports import json
 from tests import auditing
-from tests.collect.resolve.services.organization import PAY, REVIEWED, collect, environment, github, workflow
+from tests.collect.resolve.services.organization import REVIEWED, WITH_SECRET, collect, environment, github, workflow
 from tests.reports import people
 from tests.servers.github.rest import PLAN
 
@@ -84,6 +84,13 @@ def test_a_secret_is_deleted_after_the_jobs_use_its_protected_environment(plan):
     )
 
 
+def test_all_keys_of_a_job_move_and_an_unknown_plan_needs_no_reviewers(plan):
+    second = WITH_SECRET[0] | {"env": {"CONFIG": "${{ secrets.EU_KUBECONFIG }}"}}
+    output = plan(workflow([*WITH_SECRET, second]), None)
+    assert_order(output, "1. Move `EU_KUBECONFIG` and `PROD_KUBECONFIG`", "environment: production", "delete the old")
+    assert "reviewers" not in output
+
+
 def test_outsiders_are_stopped_first(plan):
     steps = [{"run": 'echo "${{ github.event.issue.title }}"', "env": {"KEY": "${{ secrets.PROD_KUBECONFIG }}"}}]
     files = DEPLOY | workflow(steps, on="issues", name="triage.yml", environment="production")
@@ -100,7 +107,8 @@ def test_the_free_plan_cannot_require_a_review(plan):
     answers = github(None)
     upgrade = {"status": 403, "body": {"message": PLAN}}
     answers |= {key: upgrade for key in answers if "/rules" in key or "/protection" in key}
-    answers[f"GET /repos/{PAY}"] |= {"private": True, "visibility": "private"}
+    overview = next(body for key, body in answers.items() if "#overview" in key)
+    overview["data"]["repository"]["planFeatures"]["codeowners"] = False
     output = plan(workflow(), answers)
     assert "You cannot require 2 people on your GitHub plan." in output
     assert output.count("GitHub Team or Pro") == 1

@@ -133,12 +133,15 @@ def _remove_access(fix: Fix) -> Edit:
 def _remove_input(fix: Fix) -> Edit:
     """Return an edit that removes the inputs and machine accounts that a fix takes away. One fix can do both."""
 
+    def is_kept(other: Fix) -> bool:
+        return (other.control, other.text, other.at) != (fix.control, fix.text, fix.at)
+
     def change(job: Job) -> Job:
-        machines = [each for each in job.machines if each.fix != fix]
+        machines = [each for each in job.machines if is_kept(each.fix)]
         return job if len(machines) == len(job.machines) else replace(job, machines=tuple(machines))
 
     def apply(permissions: Permissions) -> Permissions:
-        kept = [job for job in permissions.jobs if not job.input or job.input.fix != fix]
+        kept = [job for job in permissions.jobs if not job.input or is_kept(job.input.fix)]
         return replace(permissions, jobs=tuple(change(job) if job.machines else job for job in kept))
 
     return Edit(fix, apply)

@@ -257,6 +257,8 @@ def _store_secrets(repository: _Repository, changes: list[SettingChange]) -> Ins
 
 def _delete_secrets(repository: _Repository, changes: list[SettingChange]) -> Instruction:
     """Return the deletion of the repository's secrets, which fails unless the environment has their replacements."""
+    if any(change.is_shared for change in changes):
+        return Instruction(repository.page("secrets/actions"), "", is_cleanup=True)
     environment, names = changes[0].name, _list_values(changes)
     command = _chain(
         *(f"gh api {repository.endpoint('environments', environment, 'secrets', name)} --silent" for name in names),

@@ -74,6 +74,8 @@ def _describe_step(report: Report, step: Step, number: int) -> Iterator[Line]:
     if step.moves:
         when = "After you have merged these edits" if step.edits else "Then"
         yield from (EMPTY, _sentence(f"{when}, delete the old secret, and revoke its value.", _INDENT))
+        if any(move.is_shared for move in step.moves):
+            yield _sentence("The organization stores it, so first move it in each repository that uses it.", _INDENT)
         yield from _list_commands(each for each in instructions if each.is_cleanup)
 
 

@@ -57,14 +57,15 @@ class Repository:
         return self.audit.pipelines_of(self.name)
 
     def move_secrets(self, names: Iterable[str], environment: str = "") -> tuple[SettingChange, ...]:
-        """Return the changes that move secrets of the repository to an environment, by default that of production. They
-        restrict it if any branch can use it. Other repositories may need the secrets of the organization."""
+        """Return the changes that move secrets to an environment, by default that of production. They
+        restrict it if any branch may use it."""
         secrets, environment = tuple(names), environment or self.environments.choose_production()
         places = {self.settings.find_secret(name, "").place if name.isidentifier() else "" for name in secrets}
-        if places != {"repository"}:
+        if not places or not places.isdisjoint({"", "nowhere"}):
             return ()
         move = SettingChange(type="secret", repository=self.branches.repository, name=environment, values=secrets)
-        is_open = ANY_REF in self.environments.find(environment).refs
+        move, protection = replace(move, is_shared="organization" in places), self.environments.find(environment)
+        is_open = ANY_REF in protection.refs or bool(protection.unread)
         return (*(self.environments.restrict(environment) if is_open else ()), move)
 
     def list_starts(self, job: facts.Job) -> list[facts.Start]:

@@ -29,6 +29,8 @@ def add_job_edits(fix: ProvenFix, audit: Audit, service: str) -> ProvenFix:
 
 def _list_edits(move: SettingChange, branches: set[str], audit: Audit, service: str) -> Iterator[FileEdit]:
     repository = audit.repositories.find(move.repository, service)
+    if hosted := audit.facts["hosted_repository"].get(move.repository):
+        branches = branches or {hosted.default_branch}
     moved = {name.upper() for name in move.values}
     jobs: dict[str, Job] = audit.read_repository("job", repository)
     for job in jobs.values():

@@ -83,7 +83,7 @@ class Credentials:
                 control="credentials.scoped",
                 text=_describe_move(name, item, repository),
                 at=(secret or job).at,
-                settings=repository.move_secrets(each.name for each in ([secret] if secret else job.secrets)),
+                settings=repository.move_secrets(each.name for each in job.secrets if each.name in keys or not secret),
                 needs="environments",
             )
             fix = self._withhold(item.secret, item) if item.secret else move
