@@ -133,9 +133,11 @@ def _problem_section(report: Report, title: str, problems: list[Problem], shown:
             f"#### {problem.number}. {prose(problem.title)}",
             f"{outline.describe_size(problem)} · {code(problem.id)}",
         ]
+        is_above = (problem.number, problem.fix) in shown
+        above += [text(problem.effect)] if problem.effect and not is_above else []
         for edit, controls in edits:
-            if (problem.number, edit.fix) not in shown:
-                above.append(f"**Fix:** {text(shorten(f'{edit.fix} {edit.effect}'.strip(), 2 * LONGEST))}")
+            if not (is_above and edit.fix in problem.fix):
+                above.append(f"**Fix:** {text(shorten(edit.fix, 2 * LONGEST))}")
             if edit.example and (problem.number, edit.example) not in shown:
                 above.append(code_block(shorten(edit.example.strip("\n"), 2 * LONGEST)))
             seen: set[str] = set()
