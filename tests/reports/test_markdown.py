@@ -147,7 +147,7 @@ def test_result_is_one_entry() -> None:
     page = markdown.render(minimal.make([minimal.result("digests.plugins_pinned", "fail", "a", findings=findings)]))
     assert "- `a`: by tag `.gocdnext/prod.yaml:12`\n  - `.gocdnext/prod.yaml:19`\n" in page
     assert (page.count("Pin it"), page.count("image: a@sha256:1"), page.count("Do what")) == (1, 1, 0)
-    assert "<summary>Failed (1)" in page
+    assert "<summary>Problems (1)" in page
 
 
 def test_the_scope_is_listed() -> None:

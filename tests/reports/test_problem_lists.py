@@ -8,12 +8,17 @@ import pytest
 from msgspec.structs import replace
 
 from auditor.compare import Sides, compare
+from auditor.policy import verdict
 from auditor.reports import github, html, markdown, text
 from auditor.reports.common import marks, outline
 from auditor.reports.common.annotations import annotate
 from auditor.reports.common.problems import list_problems
 from tests import regenerate
 from tests.reports import minimal
+
+
+def make(results, controls):
+    return minimal.make(results, controls=controls, prerequisites=verdict.prerequisites(results, controls))
 
 
 def test_each_problem_once_with_the_same_number() -> None:
@@ -60,7 +65,7 @@ def test_mark_of_a_finding_beside_a_passed_control(severity: str, enforced: bool
         "migrations.b": minimal.control("migrations.b", prerequisite=3),
     }
     failed = minimal.result("migrations.a", "fail", enforced=enforced, findings=[minimal.finding()])
-    report = minimal.make([failed, minimal.result("migrations.b", "pass")], controls=controls)
+    report = make([failed, minimal.result("migrations.b", "pass")], controls=controls)
     assert f"{sign} migrations" in text.render(report)
     assert f"{'❌' if sign == '✕' else '⚠️'} migrations" in markdown.render(report)
     assert f'>{sign}</span> <a href="#findings" data-section="3"' in html.render(report)
@@ -70,7 +75,7 @@ def test_mark_of_a_finding_beside_a_passed_control(severity: str, enforced: bool
 def test_postponed_prerequisites(count: int, expected: str) -> None:
     controls = {f"a.b{n}": minimal.control(f"a.b{n}", prerequisite=n, enforced=n > count) for n in range(1, 6)}
     failed = minimal.result("a.b1", "fail", enforced=False, findings=[minimal.finding()])
-    report = minimal.make([failed], controls=controls)
+    report = make([failed], controls=controls)
     assert expected in text.render(report)
     assert expected in markdown.render(report)
     assert ">postponed<" in html.render(report)

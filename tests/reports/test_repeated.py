@@ -50,8 +50,8 @@ def words(page: str) -> str:
 @pytest.mark.parametrize("module", [text, markdown])
 def test_one_finding_with_count_examples_and_fix(module):
     page = words(module.render(organization([failed(name) for name in NAMES])))
-    assert (page.count("after 1 approval"), page.count("Add a gate to")) == (2 if module is markdown else 1, 1)
-    assert "Add a gate to app-00 (here and in 11 more places). Do the same for my-org/app-01, " in page
+    assert (page.count("after 1 approval"), page.count("Add a gate to")) == ((4, 3) if module is markdown else (1, 1))
+    assert "11 other problems repeat these findings" in page
     assert (
         "The same finding affects 11 other resources (12 repositories in total): my-org/app-01#deploy, "
         "my-org/app-02#deploy, my-org/app-03#deploy and 8 more. To list all results, use --format csv."
@@ -70,8 +70,8 @@ def test_html_shows_each_distinct_finding_first_and_keeps_all_for_the_filters():
 
 def test_html_summary_states_how_many_resources_a_finding_affects():
     page = html.render(organization([failed(name) for name in NAMES]))
-    summary = page.partition('<ol class="causes">')[2].partition("</ol>")[0]
-    assert re.findall(r">(\d+) finding", summary) == ["12"]
+    summary = page.partition('<ol class="causes" data-items>')[2].partition("</ol>")[0]
+    assert re.findall(r"affects (\d+) other", summary) == ["11"]
 
 
 @pytest.mark.parametrize("name", ["csv", "json", "sarif"])

@@ -95,7 +95,7 @@ def find(report: Report, comparison: Comparison) -> list[Entry]:
         groups += [2] if entry.cause is not None and entry.cause.cause.weakens else []
         return min(groups), *(first[1:] if first[0] < 4 else (len(ranked) + len(SEVERITIES) + first[1], False))
 
-    problems = {result.key: one.number for one in ranked for result in one.results}
+    problems = {result.key: one.result.control for one in ranked for result in one.results}
     entries = _group(report, comparison, sorted(regressions.values(), key=weigh), results, problems)
     leading = {result.key: edit.result.key for one in ranked for edit in one.parts or [one] for result in edit.results}
     for entry in entries:
@@ -126,9 +126,10 @@ def _group(
     comparison: Comparison,
     regressions: list[Difference],
     results: Mapping[Key, Result],
-    problems: Mapping[Key, int],
+    problems: Mapping[Key, str],
 ) -> list[Entry]:
-    """Group by the known cause or edit, or else by the number in `problems`."""
+    """Group by the known cause or edit, or else by the first control of the problem, which `problems` contains. A
+    problem that repeats in many repositories is thus one entry."""
     explained, _ = causes.split(comparison)
     entries: dict[Hashable, Entry] = {
         number: Entry(one) for number, one in enumerate(explained) if one.cause.weakens or one.cause.fix
@@ -146,7 +147,7 @@ def _group(
         elif difference.change != "newly unknown" and (in_file := in_files.get(difference.key)):
             key, cause = in_file.file, causes.Explained(in_file, [])
         elif difference.change in FAILING:
-            key = "problem", problems.get(difference.key, difference.control)
+            key = problems.get(difference.key, difference.control)
         else:
             result = results.get(difference.key)
             key = difference.why or (result and tuple(shared.short_reasons(report, result)))
@@ -227,6 +228,7 @@ def _edit(located: Difference | OpenedPath) -> Edit | None:
 
 
 def _summarize_findings(report: Report, ranked: list[Problem], difference: Difference) -> Summary:
+    ranked = [edit for problem in ranked for edit in problem.parts or [problem]]
     first = ranked[0]
     is_advice = not any(report.controls[one.result.control].enforced for one in ranked)
     return Summary(

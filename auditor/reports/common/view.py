@@ -108,16 +108,6 @@ def _by_status(counts: Iterable[tuple[tuple[Status, bool], int]]) -> dict[str, i
     return {status: totals[status] for status in ALL_STATUSES if totals[status]}
 
 
-def prerequisite_status(report: Report, number: str) -> Status:
-    """Return the status to show for a prerequisite. Findings that are only advice are shown as well."""
-    prerequisite = report.prerequisites.get(number)
-    if prerequisite is None:
-        return "not_applicable"
-    if prerequisite.status is not None:
-        return prerequisite.status
-    return "fail" if prerequisite.counts.get("fail") else KNOWN if prerequisite.counts.get(KNOWN) else "not_applicable"
-
-
 def sections(report: Report) -> list[Section]:
     """Return the sections in their order: the prerequisites, the other built-in families, and the user's families by
     name."""

@@ -10,7 +10,7 @@ from auditor.model.control import Key
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
 from auditor.readers.text.regex import compile_lazily
-from auditor.reports.common import outline, priorities, shared
+from auditor.reports.common import outline, priorities, repeated, shared
 from auditor.reports.common.problems import Problem, list_problems
 from auditor.reports.html import pages
 
@@ -45,13 +45,16 @@ class Problems(NamedTuple):
     """Sentence about the problems that only repeat others."""
     numbers: dict[Key, int]
     """Result -> number of its problem, if the page lists it."""
+    repeats: dict[int, str]
+    """Number of a problem -> sentence about the other repositories that have its first finding."""
 
 
 def arrange(report: Report) -> Problems:
     """Return the problems. Critical ones are shown before the rest, and so are those that complete the effect of the
     first three. Advice is loaded on demand."""
     problems = list_problems(report)
-    listed = [each.problem for each in outline.outline(report, problems)]
+    outlines = outline.outline(report, problems)
+    listed = [each.problem for each in outlines]
     entries = [problem for problem in listed if problem.enforced]
     candidates = [*entries[: priorities.FIRST], *priorities.also_critical(entries), *entries]
     numbers = set(list(dict.fromkeys(entry.number for entry in candidates))[:MOST_FIXES])
@@ -60,10 +63,17 @@ def arrange(report: Report) -> Problems:
     return Problems(
         shown=[problem for problem in listed if problem.number in numbers],
         more=[problem for problem in listed if problem.number not in numbers],
+        repeats={each.problem.number: _describe_repeats(report, each) for each in outlines},
         total=len(problems),
         omitted=outline.describe_omitted(count) if (count := len(problems) - len(listed)) else "",
         numbers={result.key: problem.number for problem in listed for result in problem.results},
     )
+
+
+def _describe_repeats(report: Report, listed: outline.Outline) -> str:
+    edit, controls = listed.edits[0]
+    same = controls[edit.result.control][0]
+    return repeated.describe(report, same) if repeated.is_widespread(report, same) else ""
 
 
 def first_sentence(fix: str) -> str:

@@ -7,6 +7,7 @@ section shows how many entries are left out.
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from textwrap import indent
 
 from auditor.model.record import group_by
@@ -125,36 +126,44 @@ def _family_row(section: view.Section, mark: marks.Mark | None) -> list[str]:
 
 
 def _problem_section(report: Report, title: str, problems: list[Problem], shown: Shown) -> Section:
-    """Return problems with their fixes, controls and findings. Each finding is an entry, which starts with the headings
-    above it."""
-    listed, entries = outline.outline(report, problems), []
-    for problem, edits in listed:
-        above = [
-            f"#### {problem.number}. {prose(problem.title)}",
-            f"{outline.describe_size(problem)} · {code(problem.id)}",
-        ]
-        is_above = (problem.number, problem.fix) in shown
-        above += [text(problem.effect)] if problem.effect and not is_above else []
-        for edit, controls in edits:
-            if not (is_above and edit.fix in problem.fix):
-                above.append(f"**Fix:** {text(shorten(edit.fix, 2 * LONGEST))}")
-            if edit.example and (problem.number, edit.example) not in shown:
-                above.append(code_block(shorten(edit.example.strip("\n"), 2 * LONGEST)))
-            seen: set[str] = set()
-            for name, groups in controls.items():
-                risk = view.headline(report, [same[0] for same in groups])
-                above.append(
-                    f"{code(name)} ({report.controls[name].severity})" + f": {text(risk)}" * (risk not in problem.title)
-                )
-                for same in groups:
-                    further = outline.take_further_fixes(report, edit, same[0], seen)
-                    blocks = [*above, _failure(report, same[0], risk) + _others(report, same)]
-                    blocks += [indent(how_to_fix(fix), "  ") for fix in further]
-                    entries.append("\n" * bool(above) + "\n\n".join(blocks))
-                    above = []
-    if omitted := len(problems) - len(listed):
-        entries.append(f"\n{outline.describe_omitted(omitted)}")
-    return Section(title, entries, count=len(problems))
+    listed = outline.outline(report, problems)
+    omitted = [outline.describe_omitted(count)] if (count := len(problems) - len(listed)) else []
+    whole, brief = (
+        [*omitted, *(entry for each in listed for entry in _problem(report, each, shown, is_brief=is_brief))]
+        for is_brief in (False, True)
+    )
+    note = "Shortened because of the size limit. For all messages and the text to paste, run `auditor explain NUMBER`."
+    return Section(title, whole, count=len(problems), shorter=[note, *brief])
+
+
+def _problem(report: Report, listed: outline.Outline, shown: Shown, *, is_brief: bool) -> Iterator[str]:
+    """Yield an entry for each finding of a problem. It starts with the title, fix and control that are above it."""
+    problem = listed.problem
+    is_above = (problem.number, problem.fix) in shown
+    above = [f"#### {problem.number}. {prose(problem.title)}", f"{outline.describe_size(problem)} · {code(problem.id)}"]
+    above += [text(problem.effect)] if problem.effect and not is_above else []
+    for edit, controls in listed.edits:
+        if not (is_above and edit.fix in problem.fix):
+            above.append(f"**Fix:** {text(shorten(edit.fix, 2 * LONGEST))}")
+        if edit.example and not is_brief and (problem.number, edit.example) not in shown:
+            above.append(code_block(shorten(edit.example.strip("\n"), 2 * LONGEST)))
+        seen: set[str] = set()
+        for name, groups in controls.items():
+            risk = view.headline(report, [same[0] for same in groups])
+            control = f"{code(name)} ({report.controls[name].severity})"
+            above.append(control if risk in problem.title else f"{control}: {text(risk)}")
+            for same in groups:
+                further = [] if is_brief else outline.take_further_fixes(report, edit, same[0], seen)
+                failure = _brief_failure(report, same[0]) if is_brief else _failure(report, same[0], risk)
+                blocks = [*above, failure + _others(report, same), *(indent(how_to_fix(fix), "  ") for fix in further)]
+                yield "\n" * bool(above) + "\n\n".join(blocks)
+                above = []
+
+
+def _brief_failure(report: Report, result: Result) -> str:
+    """Return a resource with its first location."""
+    places = [linked_location(report, finding.at, finding.object_id) for finding in result.findings[:1]]
+    return " ".join([f"- {code(result.subject)}", *places])
 
 
 def _others(report: Report, same: list[Result]) -> str:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from auditor.model.control import Status
 from auditor.model.place import At
@@ -53,6 +53,8 @@ class Section:
     """Markdown with one or more lines each."""
     count: int = 0
     """Number of results, if it differs from the number of entries."""
+    shorter: list[str] = field(default_factory=list)
+    """Entries with fewer details, which replace `entries` if these do not fit."""
 
 
 def fit_sections(head: str, sections: list[Section]) -> str:
@@ -65,8 +67,10 @@ def fit_sections(head: str, sections: list[Section]) -> str:
     for number, section in enumerate(sections):
         following = len(sections) - number - 1
         share = max(room * 2 // 3, room - sum(sizes[number + 1 :]))
-        block, shown = _section(section, min(room - following * _SPARE, share))
-        missing += len(section.entries) - shown
+        share = min(room - following * _SPARE, share)
+        chosen = replace(section, entries=section.shorter) if section.shorter and sizes[number] > share else section
+        block, shown = _section(chosen, share)
+        missing += len(chosen.entries) - shown
         blocks.append(block)
         room -= _count_bytes(block) + 2
     if missing:

@@ -58,7 +58,8 @@ def _control(
         alike = [same[0] for same in equal]
         yield from [EMPTY] if number else []
         if (own := shared.headline(report, alike[0])) != title:
-            yield Line(Text(title := own), 2, 2)
+            yield Line(Text(f"{own}:"), 2, 2)
+            title = own
         yield from finding.findings(report, alike[0], shown_excerpts, width, [one_line(r.subject) for r in alike])
         yield from repeats(report, equal[0])
         for each in alike:

@@ -105,10 +105,10 @@ def test_first_instruction_is_below_the_headline() -> None:
 
 
 def test_fixes_that_complete_an_effect_are_listed(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(fixes, "MOST_FIXES", 3)
+    monkeypatch.setattr(fixes, "MOST_FIXES", 2)
     listed = {problem.number: problem.effect for problem in fixes.arrange(regenerate.demo()).shown}
     named = {int(number) for effect in listed.values() for number in re.findall(r"fix (\d+)", effect)}
-    assert named - {1, 2, 3}
+    assert named - {1, 2}
     assert named <= set(listed)
 
 
