@@ -77,7 +77,11 @@ def many(count: int) -> list:
 
 def test_at_most_ten_annotations_of_a_type() -> None:
     """The last notice contains the number of results that are left out."""
-    annotations = commands(minimal.make(many(40)))
+    annotations = commands(
+        minimal.make(
+            many(40), controls={name: minimal.changed(c, prerequisite=None) for name, c in minimal.CONTROLS.items()}
+        )
+    )
     kinds = [kind for kind, _, _ in annotations]
     assert {kind: kinds.count(kind) for kind in set(kinds)} == {"error": 10, "warning": 10, "notice": 10}
     assert "91 more annotations not shown here" in annotations[-1][2]

@@ -60,7 +60,7 @@ def test_page_has_a_maximum_length(count: int, length: int, character: str) -> N
     assert page.count("<details>") == page.count("</details>")
     assert "Left out because of the size limit: " in page
     assert "\n- … " in page
-    assert f"<summary>Failed ({count})" in page
+    assert "<summary>Problems (1)" in page
     assert f"<summary>Open questions ({count})" in page
     assert "  - `digests.plugins_pinned` `0`" in page
 
@@ -118,7 +118,7 @@ def test_code_in_a_fix_is_a_code_block() -> None:
     page = markdown.render(
         minimal.make([minimal.result("duties.gate_quorum", "fail", findings=[minimal.finding()])], controls=controls)
     )
-    assert "Do this:\n\n  ````yaml\n  a:\n    b: ```\n  ````\n\n  Then &lt;that&gt;.\n" in page
+    assert "As above:\n\n  ````yaml\n  a:\n    b: ```\n  ````\n\n  Then &lt;that&gt;.\n" in page
 
 
 def test_unknown_results_are_grouped_by_reason() -> None:

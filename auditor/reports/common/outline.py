@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from msgspec.structs import replace
+
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
@@ -28,7 +30,7 @@ class Outline(NamedTuple):
 def outline(report: Report, problems: Sequence[Problem]) -> list[Outline]:
     """Return the problems to list. A problem is left out if all its findings repeat earlier ones in many repositories.
     The first of these findings then counts the others."""
-    outlines = [Outline(problem, [(part, {}) for part in problem.parts or [problem]]) for problem in problems]
+    outlines = [Outline(problem, [(part, {}) for part in list_edits(problem)]) for problem in problems]
     rows = [
         (each.problem.number, controls, name, view.merge_duplicates(results))
         for each in outlines
@@ -54,6 +56,12 @@ def outline(report: Report, problems: Sequence[Problem]) -> list[Outline]:
     return [each for each in outlines if each.problem.number in listed]
 
 
+def list_edits(problem: Problem) -> list[Problem]:
+    """Return the parts of a problem. Those that would print the same instruction are one entry."""
+    alike = group_by(problem.parts or [problem], lambda part: (part.fix, part.example)).values()
+    return [replace(same[0], results=[result for part in same for result in part.results]) for same in alike]
+
+
 def describe_omitted(count: int) -> str:
     """Return the sentence about the problems that `outline` leaves out."""
     subject = plural(count, "other problem repeats", "other problems repeat")
@@ -73,4 +81,9 @@ def take_further_fixes(report: Report, edit: Problem, result: Result, seen: set[
     shown = one_line(f"{without_count(edit.fix)} {edit.example}")
     texts = [fix for fix in shared.fixes(report, result) if fix not in seen]
     seen.update(texts)
-    return [fix for fix in texts if any(one_line(text).rstrip(".:") not in shown for _, text in split_code(fix))]
+
+    def is_new(fix: str) -> bool:
+        return any(one_line(text).rstrip(".:") not in shown for _, text in split_code(fix))
+
+    paragraphs = (fix.partition("\n\n") for fix in texts if is_new(fix))
+    return [(first if is_new(first) else "As above:") + gap + rest for first, gap, rest in paragraphs]

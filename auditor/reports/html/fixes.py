@@ -10,12 +10,12 @@ from auditor.model.control import Key
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
 from auditor.readers.text.regex import compile_lazily
-from auditor.reports.common import outline, priorities, repeated, shared
+from auditor.reports.common import outline, repeated, shared
 from auditor.reports.common.problems import Problem, list_problems
 from auditor.reports.html import pages
 
 MOST_FIXES = 8
-"""Number of problems that the page lists at first. All but the first three are folded."""
+"""Number of problems that the page always lists. All but the first three are folded."""
 MOST_PLACES = 5
 """Number of results of a control that a fix links to."""
 MOST_LINES = 8
@@ -50,19 +50,17 @@ class Problems(NamedTuple):
 
 
 def arrange(report: Report) -> Problems:
-    """Return the problems. Critical ones are shown before the rest, and so are those that complete the effect of the
-    first three. Advice is loaded on demand."""
+    """Return the problems in their order. The visible ones extend to the last that is critical or a step of a plan, within
+    the rows of a table. Advice is loaded on demand."""
     problems = list_problems(report)
     outlines = outline.outline(report, problems)
     listed = [each.problem for each in outlines]
-    entries = [problem for problem in listed if problem.enforced]
-    candidates = [*entries[: priorities.FIRST], *priorities.also_critical(entries), *entries]
-    numbers = set(list(dict.fromkeys(entry.number for entry in candidates))[:MOST_FIXES])
-    planned = {entry.service for entry in entries[: priorities.FIRST] if entry.effect}
-    numbers.update(entry.number for entry in entries if entry.effect and entry.service in planned)
+    entries = [problem for problem in listed[: pages.ROWS] if problem.enforced]
+    needed = (n for n, each in enumerate(entries, 1) if n <= MOST_FIXES or each.effect or each.severity == "critical")
+    visible = max(needed, default=0)
     return Problems(
-        shown=[problem for problem in listed if problem.number in numbers],
-        more=[problem for problem in listed if problem.number not in numbers],
+        shown=listed[:visible],
+        more=listed[visible:],
         repeats={each.problem.number: _describe_repeats(report, each) for each in outlines},
         total=len(problems),
         omitted=outline.describe_omitted(count) if (count := len(problems) - len(listed)) else "",

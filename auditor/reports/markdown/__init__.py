@@ -43,6 +43,8 @@ from auditor.words import more_lines, shorten, shorten_list
 suffix = ".md"
 presentation = Presentation("marked", previous_run=True)
 
+_DETAILED = 15_000
+"""Number of characters for the first problems, which keep their details if the others are shortened."""
 _MOST_FINDINGS = 10
 """Maximum number of findings of one resource."""
 
@@ -55,7 +57,7 @@ def render(report: Report) -> str:
         return differences.page(report, report.comparison, sections)
     news = differences.since_previous_run(report, new) if new is not None else []
     problems = list_problems(report)
-    head, shown = audit_summary.head(report, [problem for problem in problems if problem.enforced])
+    head, shown = audit_summary.head(report, problems)
     return fit_sections(head, [*news, *_sections(report, problems, shown)])
 
 
@@ -128,10 +130,11 @@ def _family_row(section: view.Section, mark: marks.Mark | None) -> list[str]:
 def _problem_section(report: Report, title: str, problems: list[Problem], shown: Shown) -> Section:
     listed = outline.outline(report, problems)
     omitted = [outline.describe_omitted(count)] if (count := len(problems) - len(listed)) else []
-    whole, brief = (
-        [*omitted, *(entry for each in listed for entry in _problem(report, each, shown, is_brief=is_brief))]
-        for is_brief in (False, True)
-    )
+    whole, brief, room = [*omitted], [*omitted], _DETAILED
+    for each in listed:
+        whole += (entries := list(_problem(report, each, shown, is_brief=False)))
+        room -= sum(map(len, entries))
+        brief += entries if room > 0 else _problem(report, each, shown, is_brief=True)
     note = "Shortened because of the size limit. For all messages and the text to paste, run `auditor explain NUMBER`."
     return Section(title, whole, count=len(problems), shorter=[note, *brief])
 

@@ -34,10 +34,13 @@ _MOST_SERVICES = 5
 _MOST_CRITICAL = 3
 
 
-def head(report: Report, entries: list[Problem]) -> tuple[str, Shown]:
+def head(report: Report, problems: list[Problem]) -> tuple[str, Shown]:
     """Return at most `MOST_LINES` lines, and the texts that the details need not repeat."""
     found, rows = answer(report), services.rows(report)
-    numbers = " · ".join([*totals(report).parts, f"exit code {report.exit_code}"])
+    entries = [problem for problem in problems if problem.enforced]
+    numbers = " · ".join(
+        [*[plural(len(problems), "problem")] * bool(problems), *totals(report).parts, f"exit code {report.exit_code}"]
+    )
     scope = f"{prose(view.audited_name(report))}, {prose(format_time(report.as_of))}"
     opening = [
         [f"## auditor: {SIGNS[found.status or 'not_applicable']} {prose(found.headline)}"],

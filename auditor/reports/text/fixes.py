@@ -11,10 +11,9 @@ from rich.text import Text
 from auditor.model.record import group_by
 from auditor.model.report import Report
 from auditor.readers.text.images import shorten_digests
-from auditor.reports.common import services, shared, view
-from auditor.reports.common.priorities import without_count
+from auditor.reports.common import outline, view
 from auditor.reports.common.problems import Problem
-from auditor.reports.common.words import escape_controls, one_line, split_code
+from auditor.reports.common.words import escape_controls, one_line
 from auditor.reports.text import finding, snippet
 from auditor.reports.text.lines import EMPTY, Line, lay_out, unbroken
 from auditor.words import plural
@@ -57,16 +56,9 @@ def _explain_edit(report: Report, entry: Problem, width: int) -> Iterator[Line]:
         for result in view.merge_duplicates(results):
             yield from finding.condition(report, [result], headline)
             yield from finding.findings(report, result, shown_excerpts, width, [one_line(result.subject)])
-    texts = shared.fixes(report, entry.result) if services.service_of(report, entry.result) is None else []
-    if others := [text for text in texts if not _is_shown(text, entry)]:
+    if others := outline.take_further_fixes(report, entry, entry.result, set()):
         yield EMPTY
         yield from finding.fix(others)
-
-
-def _is_shown(fix: str, entry: Problem) -> bool:
-    """Return whether an entry contains all instructions of a fix, and all its text to paste."""
-    shown = one_line(f"{without_count(entry.fix)} {entry.example}")
-    return all(one_line(text).rstrip(".:") in shown for _, text in split_code(fix))
 
 
 def title(entry: Problem, text: str) -> Line:

@@ -25,7 +25,7 @@ def lines(report: Report, width: int, shown_excerpts: finding.ShownExcerpts) -> 
         yield Line(Text(f"{outline.describe_size(problem)} · {problem.id}", "dim"), 2, 2)
         for step, (edit, controls) in enumerate(edits, 1):
             yield from [EMPTY] if step > 1 else []
-            yield from _fix(edit, f"Fix {step} of {len(edits)}: " if problem.parts else "Fix: ")
+            yield from _fix(edit, f"Fix {step} of {len(edits)}: " if edits[1:] else "Fix: ")
             yield from [Line(Text(one_line(problem.effect), "green"), 2, 2)] if problem.effect and step == 1 else []
             for groups in controls.values():
                 yield EMPTY

@@ -36,11 +36,6 @@ def shown(report: object, width: int, **options: object) -> str:
     return out.getvalue()
 
 
-def details(report: Report) -> str:
-    """Return the complete report without the list of fixes at its beginning."""
-    return text.render(report).partition("\nScope: ")[2]
-
-
 def test_golden_file() -> None:
     """The sample report gives the committed text, byte for byte. AUDITOR_WRITE_GOLDEN=1 updates the file."""
     page = text.render(sample.report())
@@ -188,7 +183,7 @@ def test_fixes_are_shown_with_their_findings() -> None:
         for job in ("a", "b")
     ]
     page = text.render(minimal.make(results))
-    assert page.index("Mend a") < page.index("my-org/app#a") < page.index("my-org/app#b") < page.rindex("Mend b")
+    assert page.index("Mend a") < page.index("my-org/app#a") < page.index("my-org/app#b") < page.rindex("x" * 150)
     assert page.count("x" * 150) == 2
 
 
