@@ -9,9 +9,8 @@ from auditor.model.report import Report, Result
 from auditor.reports.common.problem_parts import without_count
 from auditor.reports.common.problems import Problem, list_problems
 
-__all__ = ["FIRST", "Priority", "also_critical", "rank", "without_count"]
+__all__ = ["FIRST", "also_critical", "rank", "without_count"]
 
-Priority = Problem
 FIRST = 3
 """Number of entries that a first screen shows with their fixes."""
 

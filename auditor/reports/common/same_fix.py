@@ -17,7 +17,7 @@ from auditor.model.facts.services import ProvenFix
 from auditor.model.place import At
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
-from auditor.reports.common.shared import KNOWN
+from auditor.reports.common.words import KNOWN
 
 GATED = "duties.production_gated"
 UNREVIEWED_CODE = "pipelines.pr_never_publishes"

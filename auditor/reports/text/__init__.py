@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from auditor.model.report import Report, Result
 from auditor.reports.common.presentations import Presentation
-from auditor.reports.common.priorities import Priority
+from auditor.reports.common.problems import Problem
 from auditor.reports.common.services import Row
 from auditor.reports.text import finding, fixes, limits, lines, summary
 
@@ -74,7 +74,7 @@ def _all_lines(report: Report, width: int, explain: str = EXPLAIN) -> Iterator[l
     yield from full.lines(report, width, explain)
 
 
-def show_entry(report: Report, entry: Priority, console: Console | lines.PlainOutput) -> None:
+def show_entry(report: Report, entry: Problem, console: Console | lines.PlainOutput) -> None:
     """Print a numbered entry of the first screen with everything that the report contains about it."""
     width = lines.width_of(console)
     lines.show([*fixes.explanation(report, entry, width), *limits.assumed_steps(report, entry.results)], console, width)
