@@ -28,7 +28,8 @@ _MOST_NAMED = 3
 
 def list_problems(report: Report, results: Iterable[Result] | None = None) -> list[Problem]:
     """Return all problems, the most important first and advised ones last. A fix that the GitHub plan does not offer is
-    first only if there is no other. `results` replaces those of the report."""
+    first only if there is no other. Problems that the baseline contains follow all others. `results` replaces those of
+    the report."""
     failed = [result for result in (report.results if results is None else results) if result.status == "fail"]
     if not failed:
         return []
@@ -59,6 +60,10 @@ def list_problems(report: Report, results: Iterable[Result] | None = None) -> li
     problems.sort(key=lambda problem: min(map(order, problem.parts or [problem])))
     offered = (i for i, p in enumerate(problems) if p.enforced == problems[0].enforced and not is_missing(p.plan_limit))
     problems.insert(0, problems.pop(next(offered, 0)))
+    existing = {entry.key for entry in report.known if entry.state == "known"} if results is None else set()
+    if len(new := [result for result in failed if result.key not in existing]) < len(failed):
+        numbers = {each.id: each.number for each in list_problems(report, new)}  # as in formats that omit the baseline
+        problems.sort(key=lambda problem: numbers.get(problem.id, len(numbers) + 1))
     for number, problem in enumerate(problems, 1):
         for entry in (problem, *problem.parts):
             entry.number = number
@@ -84,6 +89,7 @@ def list_lines(report: Report) -> list[ProblemLine]:
             enforced=problem.enforced,
             title=problem.title,
             fix=problem.fix,
+            effect=problem.effect,
             steps=problem.steps,
             controls=problem.controls,
             places=problem.places,
@@ -96,7 +102,7 @@ def list_lines(report: Report) -> list[ProblemLine]:
 
 class _Plan:
     """The entries that contain the proven fixes of a service. The entry of the service keeps the fixes that no other
-    finding requires. If there are none, its finding moves to the entry of the last fix."""
+    finding requires. If there are none, its finding moves to the first entry, whose `effect` names the others."""
 
     def __init__(self, report: Report, names: Names, own: Problem, service: Service, others: list[Problem]) -> None:
         self.own, self._service = own, service
@@ -122,9 +128,9 @@ class _Plan:
             limit = tier if is_outsider or is_first else "one_person"
             step.tier = limit if step is own else min(step.tier, limit, key=TIERS.index)
         if self._proof and not fixes:
-            last = self.steps[-1]
-            last.severity = max(last.severity, own.severity, key=SEVERITIES.index)
-            last.results, own.results = [*last.results, own.result], []
+            first = self.steps[0]
+            first.severity = max(first.severity, own.severity, key=SEVERITIES.index)
+            first.results, own.results = [*first.results, own.result], []
         elif service.paths:
             self._describe_own(names, fixes)
 
