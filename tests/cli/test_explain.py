@@ -233,7 +233,6 @@ def test_examples_are_for_the_ci_system_of_the_folder(auditor, tmp_path, monkeyp
 
 def test_a_number_explains_its_fix(explain):
     assert explain("3").out.startswith("3 An administrator can bypass")
-    assert "This is step 2 of 2 in the plan of my-org/shop." in explain("3").out
     got = explain("999")
     assert got.code == 2
     assert "Use a number from 1 to " in got.err

@@ -31,9 +31,9 @@ def explain(tmp_path, monkeypatch, capfd):
 def plan(tmp_path, explain):
     """Return a function that prints the plan for some files and responses."""
 
-    def command(files, answers, minimum=2):
+    def command(files, answers, minimum=2, name="pay"):
         evidence = collect(tmp_path, files, answers, controls={"parameters": {PEOPLE_CONTROL: {"minimum": minimum}}})
-        return explain(auditing.judge(evidence))
+        return explain(auditing.judge(evidence), name)
 
     return command
 
@@ -87,7 +87,7 @@ def test_a_secret_is_deleted_after_the_jobs_use_its_protected_environment(plan):
 def test_all_keys_of_a_job_move_and_an_unknown_plan_needs_no_reviewers(plan):
     second = WITH_SECRET[0] | {"env": {"CONFIG": "${{ secrets.EU_KUBECONFIG }}"}}
     output = plan(workflow([*WITH_SECRET, second]), None)
-    assert_order(output, "1. Move `EU_KUBECONFIG` and `PROD_KUBECONFIG`", "environment: production", "delete the old")
+    assert_order(output, "1. Move `EU_KUBECONFIG` and `PROD_KUBECONFIG`", "environment: prod", "delete the old")
     assert "reviewers" not in output
 
 
@@ -118,3 +118,9 @@ def test_no_number_is_promised_while_a_question_remains(plan):
     output = plan(workflow(), github(REVIEWED | {"bypass": "unread"}))
     assert "Then a change needs" not in output
     assert "bypass" in output.partition("Open questions")[2]
+
+
+def test_a_problem_has_its_controls_and_its_step(plan):
+    output = plan(DEPLOY, github({"approvals": 1}, None, PRODUCTION), name="1")
+    assert "branches.stale_approvals_dismissed" in output
+    assert_order(output, "branches.last_push_approved", "This is step 1 of 1 in the plan of my-org/pay.")
