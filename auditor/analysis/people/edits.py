@@ -69,16 +69,11 @@ def set_rules(branch: Branch, control: str, text: str, **rules: Any) -> Edit:
 
 
 def _list_changes(branch: Branch, rules: dict[str, Any]) -> Iterator[SettingChange]:
-    """Yield the settings for new values of a branch's fields. The ways around reviews are read only if reviews are
-    required, so the first requirement also closes them."""
-    if (rule := branch.setting) is None:
-        return
-    for name in (name for name in _REVIEW_SETTINGS if name in rules):
-        yield replace(rule, type=name, values=(str(rules[name]),) if name == "approvals" else ())
-    if "pull_request" in rules and rule.rule == "classic":
-        yield replace(rule, type="bypass", values=("role admin",), is_implied=True)
-    if "approvals" in rules and not branch.approvals:
-        yield SettingChange(type="workflow_approvals", repository=rule.repository, is_implied=True)
+    """Yield the settings for new values of a branch's fields."""
+    for name in _REVIEW_SETTINGS:
+        if branch.setting and name in rules:
+            yield replace(branch.setting, type=name, values=(str(rules[name]),) if name == "approvals" else ())
+    yield from branch.implied if "approvals" in rules else ()
 
 
 def set_gate(gate: Gate, control: str, text: str, **settings: Any) -> Edit:

@@ -149,6 +149,8 @@ class Branch(Struct, frozen=True, kw_only=True, cache_hash=True):
     """For a reference that is created or moved without a review: the rule that prevents this."""
     setting: SettingChange | None = None
     """The rule on GitHub to which fixes add reviews. None if the rules were not read."""
+    implied: tuple[SettingChange, ...] = ()
+    """The other changes without which new approvals could be bypassed."""
     at: At
     """Location of the rule that requires reviews. Without such a rule, the location of the branch."""
 

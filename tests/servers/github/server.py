@@ -40,7 +40,7 @@ from tests.servers.github import (
     writes,
 )
 from tests.servers.github.access import Call, Refused
-from tests.servers.github.wire import SECONDARY, Answer, Fault, Quota, Request, listen, spoiled
+from tests.servers.github.wire import SECONDARY, Answer, Fault, Quota, Request, listen, read_body, spoiled
 from tests.servers.github.world import Token, World
 
 ADDED = (changes, checks, deployments, environments, owners, received, releases, rulesets, settings, writes)
@@ -168,7 +168,7 @@ class GitHub:
             endless=fault.endless,
             archives=self.archive_url,
         )
-        sent = handler.rfile.read(int(handler.headers.get("Content-Length") or 0))
+        sent = read_body(handler)
         headers = {
             "Content-Type": "application/json; charset=utf-8",
             "X-GitHub-Request-Id": "0:0:0:0:0",

@@ -103,6 +103,17 @@ def spoiled(fault: Fault, answer: Answer) -> Answer:
     )
 
 
+def read_body(handler: BaseHTTPRequestHandler) -> bytes:
+    """Return the body of a request. `gh` sends its standard input in chunks."""
+    if handler.headers.get("Transfer-Encoding") != "chunked":
+        return handler.rfile.read(int(handler.headers.get("Content-Length") or 0))
+    body = b""
+    while size := int(handler.rfile.readline(), 16):
+        body += handler.rfile.read(size + 2)[:size]
+    handler.rfile.readline()
+    return body
+
+
 def listen(answer: Callable[[BaseHTTPRequestHandler], Answer]) -> ThreadingHTTPServer:
     """Start a server on a free loopback port that uses `answer` for all requests."""
 

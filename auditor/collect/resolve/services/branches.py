@@ -12,7 +12,7 @@ from auditor.collect.resolve.services.accounts import GITHUB, Accounts
 from auditor.collect.resolve.services.audit import Audit, ask, doubt
 from auditor.collect.resolve.services.ref_rules import REQUIREMENTS, Refs
 from auditor.collect.resolve.services.refs import ANY_REF, is_accepted, is_pattern
-from auditor.collect.resolve.services.rule_changes import choose_review_rule, remove_actor
+from auditor.collect.resolve.services.rule_changes import choose_review_rule, remove_actor, with_rule
 from auditor.model.facts import hosting
 from auditor.model.place import At
 
@@ -103,9 +103,9 @@ class Branches:
             last_push=bool(approvals) and any(review.last_push for review in reviews),  # otherwise there is a gap
             code_owner_review=has_owners and any(review.code_owners for review in reviews),
             unread=audit.gaps(identity, *_RULE_GAPS),
-            setting=choose_review_rule(self.repository, name, by_id),
             at=strictest.at if strictest is not None else fact.at,
         )
+        branch = with_rule(branch, choose_review_rule(self.repository, name, by_id))
         if not reviews:
             return branch
         branch = self._with_bypasses(_with_required_teams(branch, rules), name, by_id)

@@ -17,6 +17,7 @@ from auditor.analysis.people.permissions import Branch, Bypass, Fix, Group, Requ
 from auditor.collect.resolve.services.accounts import GITHUB, Accounts
 from auditor.collect.resolve.services.audit import Audit, ask, doubt
 from auditor.collect.resolve.services.refs import is_accepted, list_examples
+from auditor.collect.resolve.services.rule_changes import with_rule
 from auditor.model.facts.refs import RefAction, RefRule, RefRules
 from auditor.model.place import At
 from auditor.model.setting_change import SettingChange
@@ -186,7 +187,7 @@ class Refs:
                 branch, name=f"the existing tag {name}", type="tags", restriction=None if branch.pushers else fix
             )
         rule = SettingChange(type="pull_request", repository=self._repository, name=ref.name, rule="new ruleset")
-        branch = replace(branch, setting=rule if ref.exists else None)
+        branch = with_rule(branch, rule) if ref.exists else branch
         if not reviews:
             return branch
         strictest, default = max(reviews, key=lambda review: review.approvals), self._default()

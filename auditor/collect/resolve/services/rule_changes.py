@@ -6,6 +6,7 @@ from collections.abc import Mapping
 
 from msgspec.structs import replace
 
+from auditor.analysis.people.permissions import Branch
 from auditor.model.facts.hosting import BranchRule
 from auditor.model.setting_change import SettingChange
 
@@ -24,6 +25,17 @@ def choose_review_rule(repository: str, branch: str, rules: Mapping[str, BranchR
     existing = _locate(new, identity, rule)
     has_reviews = len(rule.reviews) > bool(rule.merge_queue)
     return existing if existing.rule == "classic" or (existing.rule == "ruleset" and has_reviews) else new
+
+
+def with_rule(branch: Branch, rule: SettingChange) -> Branch:
+    """Return a branch whose fixes change this rule. The ways around reviews are read only if reviews are required, so
+    the fix for the first approval also closes them."""
+    implied = []
+    if not branch.pull_request and rule.rule == "classic":
+        implied.append(replace(rule, type="bypass", values=("role admin",), is_implied=True))
+    if not branch.approvals:
+        implied.append(SettingChange(type="workflow_approvals", repository=rule.repository, is_implied=True))
+    return replace(branch, setting=rule, implied=tuple(implied))
 
 
 def remove_actor(
