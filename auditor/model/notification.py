@@ -50,7 +50,7 @@ class ResultLine(Record, frozen=True, kw_only=True):
     """Evidence of the finding; `operation` for a past event. Missing in delayed messages of earlier releases."""
 
 
-class ProblemLine(Record, frozen=True, kw_only=True):
+class ProblemChange(Record, frozen=True, kw_only=True):
     """A problem with new or worse findings."""
 
     id: str
@@ -98,7 +98,7 @@ class CauseLine(Record, frozen=True, kw_only=True):
     assumption: str | UnsetType = UNSET
     """What the number of people assumes about other systems that deploy. Missing if the line is not about such a
     number."""
-    problem: ProblemLine | UnsetType = UNSET
+    problem: ProblemChange | UnsetType = UNSET
     """The problem of a line with the effect `findings`. Each problem has one line."""
     question: QuestionLine | UnsetType = UNSET
     """The question of a line with the effect `evidence lost`. Missing if the line is not about one new question."""

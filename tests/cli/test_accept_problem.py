@@ -82,7 +82,8 @@ def test_new_file_keeps_the_detection_of_github_and_production():
 
 def test_worse_finding_replaces_its_entry():
     assert run(["baseline", "--offline"]) == 0
-    DEPLOY.write_text(WORKFLOW.replace("      - run", "      - uses: third/tool@v2\n      - run"), encoding="utf-8")
+    step = "      - run: kubectl set image -n production deployment/api api=ghcr.io/my-org/api:latest\n"
+    DEPLOY.write_text(WORKFLOW + step, encoding="utf-8")
     before = audit()
     keys = {each.key for each in find_problem(before, "1").results}
     assert "worse" in {line.state for line in before.known if line.key in keys}

@@ -17,10 +17,9 @@ from auditor.compare.causes.waivers import REMOVED
 from auditor.model.cause import RULE_KINDS, Cause
 from auditor.model.comparison import FAILING, Difference
 from auditor.model.control import PEOPLE_CONTROL, SCHEDULE_CONTROL, SEVERITIES, Key
-from auditor.model.notification import CauseLine, Effect, ProblemLine, QuestionLine, ResultLine
+from auditor.model.notification import CauseLine, Effect, ProblemChange, QuestionLine, ResultLine
 from auditor.model.report import Report, Result, needs_unconfigured_source
 from auditor.reports.common import assumptions, changes, questions, shared
-from auditor.reports.common.baseline import mark_existing
 from auditor.reports.common.problems import list_problems
 from auditor.words import and_more, plural
 
@@ -57,7 +56,7 @@ class Earlier(Struct, frozen=True):
 class _Topic(Struct, frozen=True):
     """A problem or a question with its changed results, the most severe first."""
 
-    subject: ProblemLine | questions.Numbered
+    subject: ProblemChange | questions.Numbered
     differences: list[Difference]
 
 
@@ -158,14 +157,15 @@ class Changes(Struct, frozen=True, dict=True):
     @cached_property
     def _problems(self) -> list[_Topic]:
         """The problems with new or worse findings, the most severe first."""
-        remaining, topics = self._select(_EFFECTS["findings"]), []
-        for report in (mark_existing(self.report), self.report):  # a finding of the baseline can also return
-            for problem in list_problems(report) if remaining else ():
-                if not (own := self._take((result.key for result in problem.results), remaining)):
-                    continue
-                states = [each for each in problem.results if each.control != PEOPLE_CONTROL] or problem.results
-                is_new = all(self._outcomes.get(each.key) == "new" for each in states if each.aspect != "operation")
-                topics.append(_Topic(ProblemLine(id=problem.id, change="new" if is_new else "worse"), own))
+        report, remaining, topics = self.report, self._select(_EFFECTS["findings"]), []
+        for problem in list_problems(report) if remaining else ():
+            if not (own := self._take((result.key for result in problem.results), remaining)):
+                continue
+            lead = problem.result.key
+            own.sort(key=lambda each: (-SEVERITIES.index(report.controls[each.control].severity), each.key != lead))
+            states = [each for each in problem.results if each.control != PEOPLE_CONTROL] or problem.results
+            is_new = all(self._outcomes.get(each.key) == "new" for each in states if each.aspect != "operation")
+            topics.append(_Topic(ProblemChange(id=problem.id, change="new" if is_new else "worse"), own))
         return sorted(topics, key=lambda topic: self._ranks[topic.differences[0].key])
 
     @cached_property
@@ -205,7 +205,7 @@ class Changes(Struct, frozen=True, dict=True):
     def _topic_line(self, topic: _Topic, cause: Cause | None, others: list[Difference], further: int) -> CauseLine:
         """`others`: the remaining results of the cause. `further`: the number of the topic's other causes."""
         subject, differences = topic.subject, [*topic.differences, *others]
-        if isinstance(subject, ProblemLine):
+        if isinstance(subject, ProblemChange):
             line = self._line("findings", cause, differences)
             more = f", from this and {plural(further, 'other change')}" if further > 0 else ""
             return replace(line, problem=subject, impact=line.impact + more)
@@ -287,7 +287,7 @@ class Changes(Struct, frozen=True, dict=True):
         counts = self._count(self._take(self._outcomes, self._outcomes.keys() - covered))
         del counts["continues"], counts["accepted"]
         topics = Counter(
-            f"{topic.subject.change} problem" if isinstance(topic.subject, ProblemLine) else "new question"
+            f"{topic.subject.change} problem" if isinstance(topic.subject, ProblemChange) else "new question"
             for topic in (*self._problems, *self._new_questions)
         )
         return ", ".join(filter(None, [*(plural(topics[name], name) for name in sorted(topics)), _describe(counts)]))

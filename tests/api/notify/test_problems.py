@@ -27,7 +27,10 @@ def test_problem_with_two_changes_has_one_line():
     causes = [Cause(kind="file", text=f"{each.subject} changed", results=[each.key]) for each in GATES]
     report = compare_results([], GATES, causes=causes)
     (line,) = summarize(report).causes
-    assert (line.problem.id, line.impact) == (list_problems(report)[0].id, "2 new findings, from this and 1 other change")
+    assert (line.problem.id, line.impact) == (
+        list_problems(report)[0].id,
+        "2 new findings, from this and 1 other change",
+    )
 
 
 def test_change_with_two_problems_is_named_once():
@@ -56,8 +59,26 @@ def test_minor_past_event_is_no_regression(severity, aspect, label):
 def test_each_new_question_has_a_line_even_if_its_result_fails():
     report = compare_results([], GATES[:1])
     answers = [Answer(type="tool", text="Describe it.")]
-    questions = [Question(id=name, state="open", text=f"{name} is unknown.", answers=answers, results=[0]) for name in "abc"]
+    questions = [
+        Question(id=name, state="open", text=f"{name} is unknown.", answers=answers, results=[0]) for name in "abc"
+    ]
     differences = [replace(report.comparison.differences[0], questions=["b", "c"])]
     report = replace(report, questions=questions, comparison=replace(report.comparison, differences=differences))
     assert summarize(report).headline == "1 new problem, 2 new questions"
     assert render(report).splitlines()[2] == "• *New question*: b is unknown. Open question Q2. Describe it."
+
+
+def test_unknown_step_is_announced_once(auditor, receiver, tmp_path):
+    workflow = tmp_path / ".github/workflows/deploy.yml"
+    workflow.parent.mkdir(parents=True)
+    (tmp_path / "auditor.yaml").write_text("organization: my-org\nstore: {place: runs}\n")
+    job = "  {}:\n    runs-on: ubuntu-latest\n    environment: production\n    steps:\n      - run: {}\n"
+    first = "on: push\njobs:\n" + job.format("deploy", "kubectl apply -n production -f web.yaml")
+    second = first + "      - run: ./missing.sh\n"
+    webhook, counts = receiver(), []
+    for day, text in ((22, first), (23, second), (24, second)):
+        webhook.got.clear()
+        workflow.write_text(text)
+        auditor("audit", "--as-of", f"2026-11-{day}T14:30:00Z")
+        counts.append(sum("question" in line for message in webhook.got for line in message["causes"]))
+    assert counts == [0, 1, 0]
