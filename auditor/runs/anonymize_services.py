@@ -33,13 +33,13 @@ def anonymize_service(
             replace(step, text=anonymize_text(step.text), people=anonymize_people(step.people)) for step in path.steps
         ]
         name = replace_names(path.name) if path.other_system else path.name  # a person can create deployment records
-        alone = replace(path.alone, names=[*map(replace_person, path.alone.names)]) if path.alone else UNSET
+        alone = replace(path.alone, names=anonymize_people(path.alone.names)) if path.alone else UNSET
         method = anonymize_text(path.method) if path.method else UNSET
         return replace(path, name=name, summary=anonymize_text(path.summary), method=method, alone=alone, steps=steps)
 
     def anonymize_fix(fix: ProvenFix) -> ProvenFix:
         settings = [each for each in fix.settings or () if each.type != "bypass"]  # its actor can be a person
-        return replace(fix, text=anonymize_text(fix.text), settings=settings or UNSET)
+        return replace(fix, text=anonymize_text(fix.text), settings=settings or UNSET, edits=UNSET, questions=UNSET)
 
     systems = [
         replace(system, name=replace_names(system.name), setting=replace_names(system.setting))
