@@ -9,12 +9,22 @@ from msgspec.structs import replace
 from auditor.analysis.people import controls
 from auditor.analysis.people.accounts import count_accounts
 from auditor.analysis.people.counter import Solution, size_of
-from auditor.analysis.people.edits import Edit, edit_branches, edit_jobs, edit_members, is_same, set_gate, set_rules
+from auditor.analysis.people.edits import (
+    Edit,
+    edit_branches,
+    edit_jobs,
+    edit_members,
+    is_same,
+    name_rules,
+    set_gate,
+    set_rules,
+)
 from auditor.analysis.people.permissions import Account, Branch, Bypass, DirectAccess, Fix, Gate, Job, Permissions
 from auditor.analysis.people.plans import EDIT, OWNER, REVIEW
 from auditor.analysis.people.routes import Path
 from auditor.analysis.people.steps import list_actors
 from auditor.analysis.people.words import quote
+from auditor.model.setting_change import SettingChange
 from auditor.words import plural
 
 Remedy = tuple[Edit, ...]
@@ -148,7 +158,8 @@ def _remove_bypass(branch: Branch, bypass: Bypass) -> Edit:
         return replace(other, bypasses=kept) if is_same(other, branch) else other
 
     text = f"Do not allow {bypass.group.name} to bypass the rules of {branch.name}."
-    return edit_branches(Fix(control=controls.NO_BYPASS, text=text, at=bypass.at), change)
+    fix = Fix(control=controls.NO_BYPASS, text=text, at=bypass.at, target=name_rules(branch), order="rules")
+    return edit_branches(replace(fix, settings=bypass.settings), change)
 
 
 def _limit_to_protected(fix: Fix) -> Edit:
@@ -166,8 +177,9 @@ def _limit_to_protected(fix: Fix) -> Edit:
 def _stop_workflow_approvals(branch: Branch) -> Edit:
     at = branch.workflows_approve
     text = 'Turn off "Allow GitHub Actions to create and approve pull requests".'
+    change = SettingChange(type="workflow_approvals", repository=branch.writers.repository)
     return edit_branches(
-        Fix(control=controls.NO_BYPASS, text=text, at=at or branch.at),
+        Fix(control=controls.NO_BYPASS, text=text, at=at or branch.at, settings=(change,)),
         lambda other: replace(other, workflows_approve=None) if other.workflows_approve == at else other,
     )
 

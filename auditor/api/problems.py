@@ -1,0 +1,48 @@
+"""Find the problem that a command names, and describe what the command did with it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from auditor.errors import UsageError
+from auditor.model.report import Report, Result
+from auditor.reports.common.baseline import mark_existing
+from auditor.reports.common.problems import Problem, list_problems
+from auditor.reports.common.words import one_line
+from auditor.words import more_lines
+
+_MOST_LISTED = 20
+
+
+def find_problem(report: Report, name: str) -> Problem:
+    """Return the problem with this number or ID. One that is in the baseline has only an ID. Raises UsageError."""
+    problems = list_problems(mark_existing(report))
+    by_name = {each.id.lower(): each for each in (*(list_problems(report) if report.known else ()), *problems)}
+    by_name |= {str(each.number): each for each in problems}
+    if problem := by_name.get(name.lower().lstrip("0")):
+        return problem
+    missing = f"There is no problem {one_line(name)}"
+    if not problems and report.exit_code == 4:
+        raise UsageError(
+            f"{missing}, because the audit found nothing to evaluate, or no production environment.",
+            "Use the folder and the options of your audit. For the example, run `auditor explain --demo 1`.",
+        )
+    if not problems:
+        raise UsageError(
+            f"{missing}, because no new finding affects the audit.", "To list all results, run the audit with -v."
+        )
+    allowed = "Use the number 1" if len(problems) == 1 else f"Use a number from 1 to {len(problems)}"
+    reason = "" if name.isdigit() else " It may be fixed or waived."
+    raise UsageError(f"{missing}.{reason}", f"{allowed}. To list the problems, run the audit with -v.")
+
+
+def describe_accepted(problem: Problem, results: Sequence[Result], outcome: str) -> list[str]:
+    """Return the lines that name a problem and its accepted findings."""
+    findings = list(dict.fromkeys(f"  {result.control}  {one_line(result.subject)}" for result in results))
+    return [
+        f"Problem {problem.id}: {problem.title}",
+        *findings[:_MOST_LISTED],
+        *more_lines(len(findings) - _MOST_LISTED),
+        outcome,
+        "Other problems can now have other numbers. Run the audit again before you use a number.",
+    ]
