@@ -14,7 +14,8 @@ from auditor.api.projects import load_project
 from auditor.api.proposals import apply_options, create_configuration, detect_project, propose_services
 from auditor.api.runtime import current_folder
 from auditor.api.schedules import needs_store, store_line
-from auditor.cli import common, init_dialog, scheduling
+from auditor.cli import common, scheduling
+from auditor.cli.init import dialog
 from auditor.collect.defaults import initial_text
 from auditor.collect.initial import format_declarations, format_hosted
 from auditor.collect.proposals import Answers, Proposal, fits_reviewed
@@ -120,7 +121,7 @@ def command(
         chosen["systems"],
         cast("Process", _check_choice("--process", chosen["process"], PROCESSES)) or None,
         _check_choice("--prerequisites", chosen["prerequisites"], ("now", "later")),
-        not (stdout or chosen["no_input"] or chosen["services"]) and init_dialog.is_possible(),
+        not (stdout or chosen["no_input"] or chosen["services"]) and dialog.is_possible(),
     )
     if chosen["services"]:
         if names or any(map(_is_given, ("store", "repositories", "force", "prerequisites"))):
@@ -216,9 +217,9 @@ def _complete_answers(proposals: Sequence[Proposal], options: _Options) -> Answe
     proposals = apply_options(proposals, options.jobs, options.systems)
     process, prerequisites = options.process, options.prerequisites
     if options.has_dialog:
-        proposals = init_dialog.ask_services(proposals)
-        process = process or init_dialog.ask_process(fits_reviewed(proposals))
-        prerequisites = prerequisites or init_dialog.ask_prerequisites()
+        proposals = dialog.ask_services(proposals)
+        process = process or dialog.ask_process(fits_reviewed(proposals))
+        prerequisites = prerequisites or dialog.ask_prerequisites()
         click.echo()
     return Answers(proposals=proposals, process=process, postpones_prerequisites=prerequisites == "later")
 
