@@ -170,8 +170,10 @@ class Changes(Struct, frozen=True, dict=True):
 
     @cached_property
     def _new_questions(self) -> list[_Topic]:
-        """The new open questions, except those of a lost source, which has one line for all."""
-        lost = {key for key, cause in self._cause_of.items() if cause.kind in {"source", "move"}}
+        """The new open questions, except those of a lost source with several questions, which has one line."""
+        counts = Counter(each.key for each in self.differences for _ in each.questions or ())
+        sources = (cause.results for cause in self._causes if cause.kind in {"source", "move"})
+        lost = {key for results in sources if sum(counts[key] for key in results) != 1 for key in results}
         lost &= self._select(_EFFECTS["evidence lost"])
         keys = {name: each.key for each in self.differences if each.key not in lost for name in each.questions or ()}
         remaining, topics = self._select({"unknown"}) - lost, []

@@ -71,7 +71,7 @@ def _cause(cause: CauseLine, *, is_repeated: bool) -> Iterator[Span]:
         yield from _with_code(f" {cause.text}")
         yield from _origin(cause)
         yield Span(".")
-    if cause.question:
+    if cause.question and cause.question.text.removesuffix(".") != cause.text:
         yield from _with_code(f" {cause.question.text}")
     if cause.impact:
         yield Span(f" {cause.impact}.")

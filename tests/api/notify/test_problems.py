@@ -68,17 +68,17 @@ def test_each_new_question_has_a_line_even_if_its_result_fails():
     assert render(report).splitlines()[2] == "• *New question*: b is unknown. Open question Q2. Describe it."
 
 
-def test_unknown_step_is_announced_once(auditor, receiver, tmp_path):
+def test_questions_about_an_unread_workflow_are_announced_once(auditor, receiver, tmp_path):
     workflow = tmp_path / ".github/workflows/deploy.yml"
     workflow.parent.mkdir(parents=True)
     (tmp_path / "auditor.yaml").write_text("organization: my-org\nstore: {place: runs}\n")
     job = "  {}:\n    runs-on: ubuntu-latest\n    environment: production\n    steps:\n      - run: {}\n"
     first = "on: push\njobs:\n" + job.format("deploy", "kubectl apply -n production -f web.yaml")
-    second = first + "      - run: ./missing.sh\n"
+    second = first + "  ship:\n    uses: other/flows/.github/workflows/ship.yml@v1\n    secrets: inherit\n"
     webhook, counts = receiver(), []
     for day, text in ((22, first), (23, second), (24, second)):
         webhook.got.clear()
         workflow.write_text(text)
         auditor("audit", "--as-of", f"2026-11-{day}T14:30:00Z")
         counts.append(sum("question" in line for message in webhook.got for line in message["causes"]))
-    assert counts == [0, 1, 0]
+    assert counts == [0, 2, 0]
