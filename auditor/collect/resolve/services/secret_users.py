@@ -18,13 +18,14 @@ from auditor.words import join_quoted
 
 
 def add_job_edits(fix: ProvenFix, audit: Audit, service: str) -> ProvenFix:
-    """Return a fix with an edit for each job that would lose a secret. The moves into one environment are one step."""
+    """Return a fix with an edit for each job that would lose a secret. The changes of one environment are one step."""
     moves = [each for each in fix.settings or () if each.type == "secret"]
-    if not moves:
+    changes = moves or [each for each in fix.settings or () if each.type == "environment_branches"]
+    if not changes:
         return fix
     branches = {name for each in fix.settings or () if each.type == "environment_branches" for name in each.values}
     edits = [edit for move in moves for edit in _list_edits(move, branches, audit, service)]
-    return replace(fix, edits=edits or UNSET, target=f"environment `{moves[0].name}` of {moves[0].repository}")
+    return replace(fix, edits=edits or UNSET, target=f"environment `{changes[0].name}` of {changes[0].repository}")
 
 
 def _list_edits(move: SettingChange, branches: set[str], audit: Audit, service: str) -> Iterator[FileEdit]:

@@ -27,11 +27,17 @@ from auditor.collect.resolve.services.production_jobs import SelectedJob
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
 from auditor.model.facts.federation import Exposure, FederationTrust
+from auditor.model.facts.services import FileEdit
 from auditor.model.question import Topic
 from auditor.model.record import Remark
 from auditor.words import join_words
 
 _NAME_HINT = "Write the name of the role in the workflow and in Terraform. It is not a secret."
+_LIST_SUBJECTS = (
+    "Compare `sub` exactly with the subject of each production job: `repo:OWNER/REPOSITORY:environment:NAME` if it has "
+    "an environment after these steps, otherwise `repo:OWNER/REPOSITORY:ref:refs/heads/BRANCH`. First, give the other "
+    "jobs a role that cannot change production."
+)
 
 
 class CloudRoles:
@@ -87,7 +93,8 @@ class CloudRoles:
             text += (
                 " For a job in which you set `environment`, write `environment:NAME` instead of `ref:` and the branch."
             )
-        fix = Fix(control="credentials.trust_condition", text=text, at=role.first.at)
+        edits = () if subjects else (FileEdit(text=_LIST_SUBJECTS, at=role.first.at),)
+        fix = Fix(control="credentials.trust_condition", text=text, at=role.first.at, edits=edits)
         reason = f"It is unknown which runs can use {role.label}, because a condition cannot be evaluated."
         unread = doubt(reason, EXACT_HINT, role.first.at, topic=ask_about_role(role, "runs"))
         accepts_anyone = role.tokens.accepts(replace(token, repository=f"{ANY}/{ANY}"), token)
