@@ -25,7 +25,7 @@ def lines(report: Report, width: int, shown_excerpts: finding.ShownExcerpts) -> 
         yield Line(Text(f"{outline.describe_size(problem)} · {problem.id}", "dim"), 2, 2)
         for step, (edit, controls) in enumerate(edits, 1):
             yield from [EMPTY] if step > 1 else []
-            yield from _fix(edit, f"Fix {step} of {len(edits)}: " if problem.parts else "Fix: ")
+            yield from _fix(edit, f"Fix {step} of {len(edits)}: " if edits[1:] else "Fix: ")
             yield from [Line(Text(one_line(problem.effect), "green"), 2, 2)] if problem.effect and step == 1 else []
             for groups in controls.values():
                 yield EMPTY
@@ -58,7 +58,8 @@ def _control(
         alike = [same[0] for same in equal]
         yield from [EMPTY] if number else []
         if (own := shared.headline(report, alike[0])) != title:
-            yield Line(Text(title := own), 2, 2)
+            yield Line(Text(f"{own}:"), 2, 2)
+            title = own
         yield from finding.findings(report, alike[0], shown_excerpts, width, [one_line(r.subject) for r in alike])
         yield from repeats(report, equal[0])
         for each in alike:

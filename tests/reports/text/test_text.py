@@ -36,11 +36,6 @@ def shown(report: object, width: int, **options: object) -> str:
     return out.getvalue()
 
 
-def details(report: Report) -> str:
-    """Return the complete report without the list of fixes at its beginning."""
-    return text.render(report).partition("\nScope: ")[2]
-
-
 def test_golden_file() -> None:
     """The sample report gives the committed text, byte for byte. AUDITOR_WRITE_GOLDEN=1 updates the file."""
     page = text.render(sample.report())
@@ -188,7 +183,7 @@ def test_fixes_are_shown_with_their_findings() -> None:
         for job in ("a", "b")
     ]
     page = text.render(minimal.make(results))
-    assert page.index("Mend a") < page.index("my-org/app#a") < page.index("my-org/app#b") < page.rindex("Mend b")
+    assert page.index("Mend a") < page.index("my-org/app#a") < page.index("my-org/app#b") < page.rindex("x" * 150)
     assert page.count("x" * 150) == 2
 
 
@@ -275,14 +270,15 @@ def test_passed_in_manifest_and_cluster() -> None:
 
 
 def test_summary_of_the_example_organization() -> None:
-    """It fits on one screen, with a path for each service, three fixes, the totals and the next command."""
+    """It fits on one screen, with a sentence for each service, the plans, the totals and the next command."""
     report = json_format.decode(DEMO.read_bytes())
     page = shown(report, 80)
-    assert len(rows := page.splitlines()) <= 45
-    assert (page.count("▶ prod"), page.count("┌─")) == (len(report.services), 3)
-    assert "Also critical" in page
+    assert len(rows := page.splitlines()) <= 35
+    assert all(f" {name.partition('/')[2]}  " in page for name in report.services)
+    assert all(part in page for part in ("mail needs 1 fix", "auditor explain shop", "^^^", "Safe releases"))
+    assert not any(word in page for word in ("SELF", "removable", "or more people", "With fix"))
     assert rows[-2].endswith(" · exit code 1")
-    assert rows[-1].startswith("Next: auditor explain 1")
+    assert rows[-1] == "All of them: auditor audit -v"
 
 
 def test_controls_and_findings_are_counted_separately() -> None:
