@@ -87,7 +87,7 @@ def test_a_secret_is_deleted_after_the_jobs_use_its_protected_environment(plan):
 def test_all_keys_of_a_job_move_and_an_unknown_plan_needs_no_reviewers(plan):
     second = WITH_SECRET[0] | {"env": {"CONFIG": "${{ secrets.EU_KUBECONFIG }}"}}
     output = plan(workflow([*WITH_SECRET, second]), None)
-    assert_order(output, "1. Move `EU_KUBECONFIG` and `PROD_KUBECONFIG`", "environment: prod", "delete the old")
+    assert_order(output, "1. Move `EU_KUBECONFIG`, `PROD_KUBECONFIG`", "environment: prod", "delete the old")
     assert "reviewers" not in output
 
 

@@ -118,21 +118,21 @@ def _describe_outcome(report: Report, row: services.Row) -> str:
 
 def _list_questions(report: Report, name: str, explain: str) -> Iterator[Line]:
     """Yield the questions and assumptions of a service. A path for too few people hides the questions about others."""
-    own = [each for each in questions.number(report) if name in each.question.services]
-    labels = []
+    fixes = list_fixes(report, name)
+    remaining = (fixes[-1].questions if fixes and fixes[-1].least < services.minimum(report) else None) or {}
+    later = {name + key if key.startswith("#") else key: text for key, text in remaining.items()}
+    rows: dict[str, list[tuple[str, str]]] = {"open": [], "assumed": [], "confirmed": []}
+    for label, question in questions.number(report):
+        if later.pop(question.id, "") or name in question.services:
+            rows[question.state].append((label, question.text))
+    labels = [label for label, _ in (*rows["open"], *rows["assumed"])]
+    rows["open"] += [("-", f"{text} For its answers, audit again after the steps.") for text in later.values()]
     for state, title in (("open", "Open questions:"), ("assumed", "The number assumes:")):
-        found = [each for each in own if each.question.state == state]
-        yield from (EMPTY, Line(Text(title))) if found else ()
-        for label, question in found:
-            labels.append(label)
-            yield Line(Text.assemble((f"{label} ", "yellow"), one_line(question.text)), 2, len(label) + 1)
+        yield from (EMPTY, Line(Text(title))) if rows[state] else ()
+        for label, text in dict.fromkeys(rows[state]):
+            yield Line(Text.assemble((f"{label} ", "yellow"), one_line(text)), 2, len(label) + 1)
     if labels:
         yield unbroken(f"To answer one: {explain} {labels[0]}", 2, "dim")
-    fixes, shown = list_fixes(report, name), {each.question.id for each in own}
-    later = fixes[-1].questions if fixes and fixes[-1].least < services.minimum(report) else None
-    if texts := [text for identity, text in (later or {}).items() if shown.isdisjoint({identity, name + identity})]:
-        yield from (EMPTY, _sentence("Open questions after these steps (the next audit lists their answers):", 0))
-        yield from (Line(Text(f"- {one_line(text)}"), 2, 2) for text in dict.fromkeys(texts))
 
 
 def _list_commands(instructions: Iterable[Instruction]) -> Iterator[Line]:
