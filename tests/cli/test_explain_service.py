@@ -89,6 +89,7 @@ def test_all_keys_of_a_job_move_and_an_unknown_plan_needs_no_reviewers(plan):
     output = plan(workflow([*WITH_SECRET, second]), None)
     assert_order(output, "1. Move `EU_KUBECONFIG`, `PROD_KUBECONFIG`", "environment: prod", "delete the old")
     assert "reviewers" not in output
+    assert_order(output, "Open questions:", "GitHub were not read", "The number assumes:")
 
 
 def test_outsiders_are_stopped_first(plan):

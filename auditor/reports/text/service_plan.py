@@ -123,7 +123,9 @@ def _list_questions(report: Report, name: str, explain: str) -> Iterator[Line]:
     later = {name + key if key.startswith("#") else key: text for key, text in remaining.items()}
     rows: dict[str, list[tuple[str, str]]] = {"open": [], "assumed": [], "confirmed": []}
     for label, question in questions.number(report):
-        if later.pop(question.id, "") or name in question.services:
+        if (reason := later.pop(question.id, "")) and question.state == "assumed":  # the steps make it decisive
+            rows["open"].append((label, reason))
+        elif reason or name in question.services:
             rows[question.state].append((label, question.text))
     labels = [label for label, _ in (*rows["open"], *rows["assumed"])]
     rows["open"] += [("-", f"{text} For its answers, audit again after the steps.") for text in later.values()]
