@@ -65,14 +65,30 @@ def set_rules(branch: Branch, control: str, text: str, **rules: Any) -> Edit:
     """Return an edit that sets fields of one branch."""
     fix = Fix(control=control, text=text, at=branch.at, needs="rules", target=name_rules(branch), order="rules")
     fix = replace(fix, settings=tuple(_list_changes(branch, rules)))
-    return edit_branches(fix, lambda other: replace(other, **rules) if is_same(other, branch) else other)
+    return edit_branches(fix, lambda other: _with_rules(other, rules) if is_same(other, branch) else other)
+
+
+def _with_rules(branch: Branch, rules: dict[str, Any]) -> Branch:
+    """Return a branch with new values. Whoever can bypass the approvals of a rule can also bypass that of the last
+    push, if it is added to this rule."""
+    if "last_push" not in rules or not branch.setting or branch.setting.rule == "new ruleset":
+        return replace(branch, **rules)
+    bypasses = (
+        replace(each, requirements=each.requirements | {"last push approved"})
+        if "approvals" in each.requirements
+        else each
+        for each in branch.bypasses
+    )
+    return replace(branch, bypasses=tuple(bypasses), **rules)
 
 
 def _list_changes(branch: Branch, rules: dict[str, Any]) -> Iterator[SettingChange]:
-    """Yield the settings for new values of a branch's fields."""
+    """Yield the settings for new values of a branch's fields. A new ruleset repeats the other requirements, because
+    their rules can have bypass lists."""
+    rule, changed = branch.setting, replace(branch, **rules)
     for name in _REVIEW_SETTINGS:
-        if branch.setting and name in rules:
-            yield replace(branch.setting, type=name, values=(str(rules[name]),) if name == "approvals" else ())
+        if rule and (name in rules or (rule.rule == "new ruleset" and getattr(changed, name))):
+            yield replace(rule, type=name, values=(str(changed.approvals),) if name == "approvals" else ())
     yield from branch.implied if "approvals" in rules else ()
 
 

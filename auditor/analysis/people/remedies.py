@@ -157,7 +157,7 @@ def _restrict_ref(fix: Fix) -> Edit:
 
 def _remove_bypass(branch: Branch, bypass: Bypass) -> Edit:
     def change(other: Branch) -> Branch:
-        kept = tuple(entry for entry in other.bypasses if entry != bypass)
+        kept = tuple(entry for entry in other.bypasses if (entry.group, entry.at) != (bypass.group, bypass.at))
         return replace(other, bypasses=kept) if is_same(other, branch) else other
 
     text = f"Do not allow {bypass.group.name} to bypass the rules of {branch.name}."

@@ -80,11 +80,16 @@ def build_instructions(changes: Iterable[SettingChange], sources: Mapping[str, S
         subject = "environment" if change.type in _ENVIRONMENT_TYPES else subject
         groups.setdefault((subject, change.repository, change.name, change.rule, change.ruleset), []).append(change)
     return [
-        build(repository, group)._replace(note=" ".join(_NOTES[each.type] for each in group if each.is_implied))
+        _add_notes(build(repository, group), group)
         for (subject, name, *_), group in groups.items()
         if (repository := _find_repository(name, sources))
         for build in (_BUILDERS[subject], *([_delete_secrets] if subject == "secret" and _list_values(group) else []))
     ]
+
+
+def _add_notes(instruction: Instruction, changes: list[SettingChange]) -> Instruction:
+    notes = (instruction.note, *(_NOTES[change.type] for change in changes if change.is_implied))
+    return instruction._replace(note=" ".join(filter(None, notes)))
 
 
 def _find_repository(name: str, sources: Mapping[str, SourceLine]) -> _Repository | None:
@@ -173,9 +178,11 @@ def _change_classic_rule(repository: _Repository, changes: list[SettingChange]) 
 def _change_ruleset(repository: _Repository, changes: list[SettingChange]) -> Instruction:
     number, owner = changes[0].ruleset, repository.name.partition("/")[0]
     endpoint, page = repository.endpoint("rulesets", number), repository.page(f"rules/{number}")
+    note = ""
     if changes[0].rule == "organization ruleset":
         endpoint = repository.root_endpoint("orgs", owner, "rulesets", number)
         page = f"{repository.site}/organizations/{parse.quote(owner)}/settings/rules/{number}"
+        note = "This ruleset belongs to the organization. Changing it affects all its repositories, and needs an owner."
     filters = [
         "{name, target, enforcement, conditions, rules, bypass_actors}",
         '.bypass_actors |= (. // error("This account cannot change the ruleset."))',
@@ -194,7 +201,7 @@ def _change_ruleset(repository: _Repository, changes: list[SettingChange]) -> In
             return Instruction(page, "")
         has_id = f" and .actor_id == {identity}" if identity else ""
         filters.append(f'del(.bypass_actors[] | select(.actor_type == "{_ACTOR_TYPES[actor_type]}"{has_id}))')
-    return Instruction(page, _chain(*lookups, _update(endpoint, *filters)))
+    return Instruction(page, _chain(*lookups, _update(endpoint, *filters)), note=note)
 
 
 def _create_ruleset(repository: _Repository, name: str, ref: str, *rules: Mapping[str, object]) -> Instruction:

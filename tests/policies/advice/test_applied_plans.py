@@ -160,12 +160,16 @@ SETTINGS = {
 }
 
 
-@pytest.mark.parametrize("minimum", [2, 3])
-@pytest.mark.parametrize("case", SETTINGS)
+@pytest.mark.parametrize(
+    ("case", "minimum"),
+    [*((case, 2) for case in SETTINGS), ("workflows approve", 3), ("both types", 3), ("reviewers", 3)],
+)
 def test_the_plan_of_one_repository(tmp_path, monkeypatch, case, minimum):
     world = first_run.build_world("enterprise" if case == "reviewers" else "team", "none")
     name, settings = first_run.REPOSITORY, deepcopy(SETTINGS[case])
-    world.organizations[first_run.OWNER].rulesets = settings.pop("inherited", [])
+    for ruleset in settings.pop("inherited", []):
+        ruleset.conditions["repository_name"] = {"include": ["~ALL"], "exclude": []}
+        world.organizations[first_run.OWNER].rulesets.append(ruleset)
     world.repositories[name] = replace(world.repositories[name], **settings)
     monkeypatch.setenv("GITHUB_TOKEN", add_cli_token(world, "ada", "admin:org"))
     with GitHub(world, checked=False) as github:

@@ -14,8 +14,8 @@ from auditor.model.setting_change import SettingChange
 def choose_review_rule(repository: str, branch: str, rules: Mapping[str, BranchRule]) -> SettingChange:
     """Return the rule to add reviews to. `rules`: those of the branch, by ID.
 
-    The count assumes that no further actor can bypass a new requirement. This holds for the only rule with reviews.
-    Otherwise, it takes a new ruleset, which also leaves the other repositories of an organization's ruleset unchanged.
+    The facts show who can bypass a ruleset only if it requires approvals, and no other rule has reviews. Otherwise, a
+    new ruleset is safe. It is also used instead of that of an organization, which applies to other repositories.
     """
     new = SettingChange(type="pull_request", repository=repository, name=branch, rule="new ruleset")
     candidates = {identity: rule for identity, rule in rules.items() if rule.reviews} or rules
@@ -23,8 +23,8 @@ def choose_review_rule(repository: str, branch: str, rules: Mapping[str, BranchR
         return new
     [(identity, rule)] = candidates.items()
     existing = _locate(new, identity, rule)
-    has_reviews = len(rule.reviews) > bool(rule.merge_queue)
-    return existing if existing.rule == "classic" or (existing.rule == "ruleset" and has_reviews) else new
+    has_approvals = any(review.approvals for review in rule.reviews)
+    return existing if existing.rule == "classic" or (existing.rule == "ruleset" and has_approvals) else new
 
 
 def with_rule(branch: Branch, rule: SettingChange) -> Branch:
