@@ -143,7 +143,7 @@ def _problem(report: Report, listed: outline.Outline, shown: Shown, *, is_brief:
     """Yield an entry for each finding of a problem. It starts with the title, fix and control that are above it."""
     problem = listed.problem
     is_above = (problem.number, problem.fix) in shown
-    above = [f"#### {problem.number}. {prose(problem.title)}", f"{outline.describe_size(problem)} · {code(problem.id)}"]
+    above = [f"### {problem.number}. {prose(problem.title)}", f"{outline.describe_size(problem)} · {code(problem.id)}"]
     above += [text(problem.effect)] if problem.effect and not is_above else []
     for edit, controls in listed.edits:
         if not (is_above and edit.fix in problem.fix):

@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 
 from auditor.reports import html
+from auditor.reports.html import fixes
 from tests.reports import compared, minimal, sample
 from tests.reports.first_report import FIRST, THIRD, first_report
 from tests.reports.html.browsing import Page, browsers
@@ -178,3 +179,12 @@ def test_less_urgent_controls_are_folded(browser: Any, tmp_path: Path) -> None:
         sheet.wait_for(state="visible")
     with Page(browser, path, "#c-rollouts.watched") as opened:
         assert opened.page.locator("details.later .sheet").is_visible()
+
+
+def test_link_opens_a_problem_that_is_loaded_on_demand(browser: Any, tmp_path: Path) -> None:
+    report, path = sample.report(), tmp_path / "report.html"
+    last = fixes.arrange(report).more[-1].number
+    path.write_text(html.render(report), encoding="utf-8")
+    with Page(browser, path, f"#p-{last}") as page:
+        assert page.count(f"#p-{last}") == 1
+        assert page.page.locator(".causes .number").all_inner_texts() == [str(n + 1) for n in range(last)]
