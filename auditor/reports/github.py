@@ -145,7 +145,7 @@ def _problem_command(report: Report, locator: FileLocator, kind: str, problem: P
     places = dict.fromkeys(evidence_location(report, at) for at in (own, *problem.places))
     lines = [
         sentences([f"{'' if problem.enforced else 'Advice: '}Problem {problem.number}: {problem.title}"]),
-        f"{result.subject}: {finding.message}",
+        f"Resource {result.subject}: {finding.message}",
         f"How to fix it: {problem.fix}",
         f"Controls: {', '.join(problem.controls)}" * (len(problem.controls) > 1),
         f"Location: {location.real_location}" if location and location.real_location else "",

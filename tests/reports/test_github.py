@@ -54,7 +54,7 @@ def test_one_annotation_for_each_problem() -> None:
     annotations = commands(minimal.make(minimal.FAILED[1:2]))
     assert [message for _, _, message in annotations[:-1]] == [
         (
-            "Problem 1: What digests.plugins_pinned prevents can happen: `prod/lint`.%0Amy-org/app#prod/lint: by tag"
+            "Problem 1: What digests.plugins_pinned prevents can happen: `prod/lint`.%0AResource my-org/app#prod/lint: by tag"
             "%0AHow to fix it: Do what digests.plugins_pinned says.%0AAlso at: .gocdnext/prod.yaml:19"
         )
     ]

@@ -163,7 +163,9 @@ def test_annotation_has_file_and_message() -> None:
         assert hostile_text not in PATHS or unquote(properties_by_name["file"]) == escape_line(
             normpath(hostile_text.replace("\\", "/"))
         )
-        assert unquote(message).startswith(f"{hostile.RISK}. {one_line(hostile_text)}"[:900])
+        title, finding, *_ = unquote(message).split("\n")
+        assert title.startswith(f"Problem 1: {hostile.RISK}")
+        assert finding.startswith(f"Resource {one_line(hostile_text)}"[:900])
 
 
 def test_text_has_every_name() -> None:

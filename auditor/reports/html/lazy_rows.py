@@ -22,7 +22,7 @@ MOST_CHARACTERS = {
     "names": 1_000_000,
     "sources": 400_000,
     "services": 200_000,
-    "problems": 300_000,
+    "problems": 100_000,
 }
 """Type of list -> maximum number of characters on the page that are not compressed."""
 
