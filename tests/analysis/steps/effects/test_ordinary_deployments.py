@@ -9,6 +9,7 @@ import pytest
 from auditor.reports import text
 from tests import auditing
 from tests.analysis.steps.effects.servers import SMOKE, WATCHED, messages, over_ssh, results
+from tests.reports.text.screens import screen
 from tests.workflows import job, statuses, step, write
 
 CALL = {"uses": "other/ci/.github/workflows/deploy.yml@v1", "secrets": {"key": "${{ secrets.SHOP_KEY }}"}}
@@ -211,9 +212,9 @@ def test_a_workflow_that_its_repository_calls_by_name_has_no_results_of_its_own(
 def test_a_deployment_with_an_unknown_target_is_on_the_first_screen(tmp_path):
     call = {"uses": "other/shared/.github/workflows/go.yml@v1", "secrets": "inherit"}
     write(tmp_path, {"test": job(step("pytest", "")), "go": call}, file="deploy")
-    screen = text.render(auditing.audit(tmp_path))
-    assert "It is unknown whether one person can change production" in screen
-    assert "deploy.yml/go  on a push, may change production" in screen
+    page = screen(auditing.audit(tmp_path))
+    assert "It is unknown whether one person can change production" in page
+    assert "Does `deploy.yml/go` change production?" in page
 
 
 @pytest.mark.parametrize(("secret", "expected"), [("PROFILE_PRD", "named"), ("PROFILE_KEY", "unknown")])
