@@ -65,7 +65,13 @@ def _list_jobs(report: Report) -> list[Result]:
 
 
 def _quote(names: Sequence[str]) -> str:
-    return shorten_list([f"`{elide(one_line(name), _LONGEST_NAME)}`" for name in names], 2)
+    return shorten_list([f"`{_shorten(one_line(name))}`" for name in names], 2)
+
+
+def _shorten(name: str) -> str:
+    """Return a short name. `PIPELINE/JOB` keeps the job, because several can share a pipeline."""
+    pipeline, separator, job = name.rpartition("/")
+    return elide(pipeline, _LONGEST_NAME // 2) + separator + elide(job, _LONGEST_NAME)
 
 
 def _name_branch(path: ProductionPath) -> list[str]:
@@ -77,10 +83,12 @@ def _describe_deployments(report: Report, service: Service, jobs: list[Result]) 
     """Return what deploys to production. A job with several triggers counts once."""
     names = name_jobs(job.subject for job in jobs)
     assumed = len(names) - len(name_jobs(job.subject for job in jobs if not job.assumed_jobs))
+    triggers = sorted({one_line(describe_triggers(report, job)) for job in jobs})
+    when = f" {elide(join_words(triggers, 'or'), _LONGEST_NAME)}" if all(triggers) else ""
     if names[1:]:
         verb = "are assumed to deploy" if assumed == len(names) else "deploy"
         note = f" ({assumed:,} of them assumed)" if 0 < assumed < len(names) else ""
-        return f"{len(names):,} jobs {verb} to production{note}: {_quote(names)}."
+        return f"{len(names):,} jobs {verb} to production{when * (len(triggers) == 1)}{note}: {_quote(names)}."
     verb = "is assumed to deploy" if assumed else "deploys"
     own = {job.subject.partition("#")[2] for job in jobs}
     paths = [path for path in service.paths if path.type == "job" and path.name in own]
@@ -88,8 +96,6 @@ def _describe_deployments(report: Report, service: Service, jobs: list[Result]) 
     where = elide(where, _LONGEST_NAME)
     if pushed := sorted({name for path in paths if path.trigger == "on a push" for name in _name_branch(path)}):
         return f"A push to {_quote(pushed[:1])} {verb} to production ({where})."
-    triggers = sorted({one_line(describe_triggers(report, job)) for job in jobs} - {""})
-    when = f" {elide(join_words(triggers, 'or'), _LONGEST_NAME)}" if triggers else ""
     return f"{_quote(names)} {verb} to production{when} ({where})."
 
 

@@ -455,15 +455,16 @@ def test_functions_that_call_functions_are_read(tmp_path):
 def test_the_first_screen_shows_an_automatic_start_before_a_manual_one(tmp_path):
     events = {"workflow_dispatch": None, "release": {"types": ["released"]}}
     write(tmp_path, {"go": job(step("flyctl deploy"), environment="production")}, on=events)
-    assert "on a release, approval not verified" in text.render(auditing.audit(tmp_path))
+    assert "deploys to production on a release" in text.render(auditing.audit(tmp_path))
 
 
 def test_the_first_screen_names_the_merge_queue_and_each_job_of_a_long_pipeline(tmp_path):
     deploy = job(step("flyctl deploy"), environment="production")
     write(tmp_path, {"api": deploy, "web": deploy}, on="merge_group", file="deploy" + "-shop" * 20)
     page = text.render(auditing.audit(tmp_path))
-    assert ".../api  in the merge queue" in page
-    assert ".../web  in the merge queue" in page
+    assert ".../api`" in page
+    assert ".../web`" in page
+    assert "2 jobs deploy to production in the merge queue" in page
 
 
 def test_an_unread_workflow_can_declare_the_environment_of_its_migration(tmp_path):
