@@ -23,7 +23,7 @@ from auditor.reports.common.service_plan import list_fixes, list_steps
 from auditor.reports.text import lines
 from auditor.reports.text.service_plan import describe_plan
 from tests import auditing, real
-from tests.policies.advice.test_company_fixes import COMPANY, DEPLOY, NAMES, TRUST, Company
+from tests.policies.advice.company import COMPANY, DEPLOY, NAMES, TRUST, Company
 from tests.servers.github import compliant, first_run, shell
 from tests.servers.github.access import add_cli_token
 from tests.servers.github.environments import Environment

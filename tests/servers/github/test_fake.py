@@ -51,9 +51,9 @@ def test_a_missing_permission_is_named_as_github_does(github):
     assert ask(github, PAY, "wrong").body["message"] == "Bad credentials"
 
 
-@pytest.mark.parametrize("permission", sorted(set(compliant.READS) - {"metadata"}))
+@pytest.mark.parametrize("permission", sorted(set(compliant.READS) - {"metadata", "organization_plan"}))
 def test_each_permission_opens_something(github, permission):
-    """Without any single permission, the App cannot read at least one URL."""
+    """Without any single permission, the App cannot read at least one URL. That for the plan hides only a field."""
     paths = [
         f"{PAY}/{rest}"
         for rest in (
