@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import BinaryIO
 
-from msgspec import Struct
+from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor import evidence as documents
@@ -24,7 +24,7 @@ from auditor.errors import UsageError
 from auditor.evidence.chunks import hash_pieces
 from auditor.model.assessment import Sample
 from auditor.model.bundle import ExportInputs
-from auditor.model.configuration import ManagementResponse
+from auditor.model.configuration import CompanyControl, ManagementResponse
 from auditor.model.run import Run
 from auditor.policy import frameworks
 from auditor.reports import json
@@ -64,6 +64,8 @@ class Bundle(Struct, frozen=True, kw_only=True):
     changes: int | None
     """Number of changes in the register. None without a register."""
     is_signed: bool
+    summary: tuple[str, ...] = ()
+    """Lines with the number of deviations, the most important one, and the number of observations."""
 
 
 def export(
@@ -118,6 +120,7 @@ class _Source(Struct, frozen=True):
     names: Names = NO_RENAMES
     config: Path | None = None
     responses: list[ManagementResponse] = []
+    company_controls: list[CompanyControl] = []
 
 
 def _pack(
@@ -139,6 +142,8 @@ def _pack(
     files, readings = (dict(packed.files), packed.objects) if packed else ({}, ())
     people: dict[str, str] = {}
     unmatched: list[ManagementResponse] = []
+    summary: list[str] = []
+    company = [replace(own, text="") if request.pseudonyms else own for own in source.company_controls]
     with tempfile.TemporaryDirectory(prefix="auditor-export-") as folder:
         if request.pseudonyms and complete:
             files[ORIGINALS] = list_original_records(store, complete)
@@ -158,8 +163,9 @@ def _pack(
             pruned=[run.number for run in selected if run.month in pruned and not request.pseudonyms],
             register_omitted=is_omitted,
             responses=responses.select(source.responses, days, pseudonyms=people if request.pseudonyms else None),
+            company_controls=company or UNSET,
         )
-        files |= deriving.pack(included, inputs, packed.register if packed else None, unmatched.append)
+        files |= deriving.pack(included, inputs, packed.register if packed else None, unmatched.append, summary.extend)
         description = deriving.describe_request(inputs)
         writing.write(
             file,
@@ -177,7 +183,12 @@ def _pack(
         runtime.note(f"{source.config}:{response.line}: {responses.describe_unmatched(response)}")
     if is_omitted:
         runtime.note(REGISTER_OMITTED)
-    return Bundle(runs=len(complete), changes=len(packed.register.rows) if packed else None, is_signed=bool(steps.sign))
+    return Bundle(
+        runs=len(complete),
+        changes=len(packed.register.rows) if packed else None,
+        is_signed=bool(steps.sign),
+        summary=tuple(summary),
+    )
 
 
 def _report_missing_runs(
@@ -236,7 +247,7 @@ def _open_store(place: str, evidence: str | Path | None, runtime: Runtime) -> It
     else:
         store = lookup.open_store(place, runtime)
         names = lookup.names(lookup.settings(place, runtime), runtime)
-        yield _Source(store, names, *lookup.declared_responses(store.organization, runtime))
+        yield _Source(store, names, *lookup.declarations(store.organization, runtime))
 
 
 def _create_run(path: str | Path | None, runtime: Runtime) -> NewRun:

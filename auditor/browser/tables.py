@@ -17,8 +17,9 @@ from auditor.reports.common.register import xlsx as register_sheets
 from auditor.reports.common.shared import escape_url
 from auditor.reports.common.words import escape_controls
 from auditor.reports.xlsx import Cell, Link, Sheet
-from auditor.runs.assessment import columns, questions, tables
+from auditor.runs.assessment import columns, company, tables
 from auditor.runs.assessment.access import columns as access
+from auditor.runs.assessment.wording import OBSERVATIONS
 
 PAGE_SIZE = 50
 """Number of rows that the page shows at a time."""
@@ -132,17 +133,22 @@ def create_tables(assessment: Assessment, register: Register | None) -> list[Tab
         takes_conclusions=True,
     )
     has_sample = any(test.sample for control in assessment.controls.values() for test in control.tests)
+    optional = _optional_tables(assessment)
+    own = ["Company controls"] if assessment.company_controls else []
+    advised = ["Advised"] if any(control.advised for control in assessment.controls.values()) else []
     found = [
         Table(
             "Deviations",
-            "Each finding of a control and of the register of changes, with its duration, cause and correction. To see the findings for a criterion, search for its ID."
+            "Each finding of a control in force and of the register of changes, with its duration, cause and correction. To see the findings for a criterion, search for its ID."
             if assessment.controls
             else "Each deviation in the register of changes. The bundle contains no results of controls.",
             ["Criteria", *_headings("Findings")],
             partial(_deviation_rows, assessment),
-            ("Finding no.", "Control", "Aspect", "Resource", "Finding", "Dates"),
+            ("Finding no.", *own, "Control", "Aspect", "Resource", "Finding", "Dates"),
             takes_conclusions=True,
         ),
+        optional.get(columns.COMPANY),
+        optional.get(columns.OBSERVATIONS),
         changes.get("Sample"),
         events if has_sample else None,
         changes.get("Register"),
@@ -152,7 +158,7 @@ def create_tables(assessment: Assessment, register: Register | None) -> list[Tab
             "The result of each control, and how its population is determined.",
             _headings("Controls"),
             partial(tables.control_rows, assessment, {}),
-            ("Control", "Requirement", "Criteria", "Result", "Resources"),
+            (*own, "Control", "Requirement", "Criteria", "Result", *advised, "Resources"),
         ),
         Table(
             "Services",
@@ -172,7 +178,8 @@ def create_tables(assessment: Assessment, register: Register | None) -> list[Tab
             ("Control", "Resource", "Reason"),
         ),
         changes.get("Unknown and mismatches"),
-        *_question_tables(assessment),
+        optional.get(columns.CONFIRMATIONS),
+        optional.get(columns.QUESTIONS),
         Table(
             "Not observed",
             "The times in the period without reliable evidence.",
@@ -192,15 +199,27 @@ def create_tables(assessment: Assessment, register: Register | None) -> list[Tab
     return [table for table in found if table is not None and table.title not in omitted]
 
 
-def _question_tables(assessment: Assessment) -> Iterator[Table]:
-    """Yield the tables of confirmations and of questions, if they have rows."""
+def _optional_tables(assessment: Assessment) -> dict[str, Table]:
+    """Return the optional tables that have rows, by their titles."""
     descriptions = {
         columns.CONFIRMATIONS: "Statements of management. They were not tested, and no result passes because of them.",
         columns.QUESTIONS: "The open questions and the assumptions of the last run.",
+        columns.COMPANY: company.MEANING,
+        columns.OBSERVATIONS: OBSERVATIONS,
     }
-    for name, rows in questions.list_tables(assessment).items():
+    main = {columns.COMPANY: (), columns.OBSERVATIONS: ("Finding no.", "Control", "Resource", "Finding", "Advised")}
+    found = {}
+    for name, rows in tables.optional_tables(assessment, each_resource=False).items():
         headings = [column.title for column in columns.OPTIONAL_SHEETS[name]]
-        yield Table(name, descriptions[name], headings, partial(iter, rows), headings[:3])
+        found[name] = Table(
+            name,
+            descriptions[name],
+            headings,
+            partial(iter, rows),
+            main.get(name, headings[:3]),
+            takes_conclusions=name in main,
+        )
+    return found
 
 
 def _access_tables(assessment: Assessment) -> Iterator[Table]:

@@ -88,4 +88,6 @@ def command(
         changes = f" and a register of {plural(bundle.changes, 'change')}" if bundle.changes is not None else ""
         unsigned = "" if bundle.is_signed else " The bundle is not signed."
         common.print_note(f"Wrote {target} with {plural(bundle.runs, 'run')}{changes}.{unsigned}")
+        for line in bundle.summary:
+            common.print_note(line)
     return 0

@@ -71,6 +71,18 @@ def check_names(configuration: Configuration, library: Library) -> None:
         resolve(library.controls, configuration.resolved.controls.parameters)
     except SettingError as error:
         raise ConfigurationError(f"{configuration.locate(*error.keys)}: {error}", error.hint) from None
+    check_company_mapping(configuration, library)
+
+
+def check_company_mapping(configuration: Configuration, library: Library) -> None:
+    """Check that `company_controls` names only existing controls. Raises ConfigurationError with the line."""
+    for entry, own in enumerate(configuration.company_controls):
+        for number, pattern in enumerate(own.controls):
+            try:
+                selection.check_pattern(pattern, library.controls, "company_controls")
+            except SettingError as error:
+                place = configuration.locate("company_controls", entry, "controls", number)
+                raise ConfigurationError(f"{place}: {error}", error.hint) from None
 
 
 def check_controls(configuration: Configuration, library: Library) -> None:

@@ -15,6 +15,7 @@ import msgspec
 from msgspec import Struct
 
 from auditor.config import baseline
+from auditor.config.company_controls import check_company_controls
 from auditor.config.confirmations import check_confirmations
 from auditor.config.globs import expand_globs
 from auditor.config.leavers import Leavers, check_leavers, reject_path_as_leavers
@@ -29,6 +30,7 @@ from auditor.model.configuration import (
     BuilderSpec,
     ChangeSettings,
     CommonScope,
+    CompanyControl,
     DeclaredConfirmation,
     DeclaredResponse,
     DeclaredWaiver,
@@ -112,6 +114,8 @@ class Configuration(Struct, frozen=True):
     """The descriptions of the user's own tools."""
     tentative_sources: tuple[str, ...] = ()
     """Detected sources that count only if deployment records show another system that deploys."""
+    company_controls: list[CompanyControl] = []
+    """The company's own controls. Only `auditor export` uses them."""
 
     @property
     def detects_servers(self) -> bool:
@@ -208,6 +212,9 @@ class _Root(Record, frozen=True, kw_only=True):
     """Management's responses to deviations, for `auditor export`. A response changes no result, and you can write it
     after the audit period. With `--pseudonyms`, the bundle shows only the date of each response, not its text or
     author."""
+    company_controls: list[CompanyControl] = []
+    """Your own control IDs and texts, each mapped to controls of `auditor`. `auditor export` orders the bundle of a run
+    store by this list, and unmapped controls follow. The list changes no result."""
     baseline: str = baseline.NAME
     """File with the existing findings, which `auditor baseline` writes."""
     store: StoreSettings | None = None
@@ -356,6 +363,7 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
         omits_sources=node.get("sources") is None,
         changes=root.changes,
         responses=check_responses(root.responses, node),
+        company_controls=check_company_controls(root.company_controls, node),
         leavers=leavers,
         document=node,
         tools=tools,

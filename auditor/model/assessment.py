@@ -8,6 +8,7 @@ from datetime import date
 from typing import Any, Literal, get_args
 
 from auditor.model.cause import Cause
+from auditor.model.configuration import CompanyControl
 from auditor.model.control import Aspect, Severity, Status
 from auditor.model.facts.services import Administrators
 from auditor.model.framework import Relationship
@@ -186,7 +187,9 @@ class Deviation(Record, frozen=True, kw_only=True):
     are grouped."""
 
     number: int
-    """Number, counted from 1 over all controls."""
+    """Number, counted from 1 over all controls and the register."""
+    is_observation: bool = False
+    """Whether the control was only advised at the time. The finding then does not count as a deviation."""
     subjects: list[ResourceLocation]
     """Resources with their locations."""
     event: Event | None = None
@@ -231,6 +234,8 @@ class DeviatingChange(Record, frozen=True, kw_only=True):
     """Date of the merge, or the date on which a contradiction was found (YYYY-MM-DD)."""
     page: str = ""
     """URL of the change."""
+    title: str = ""
+    """Title of the change."""
     is_deployed: bool = False
     """Whether the register has a successful deployment of the change. Otherwise, it is unknown."""
 
@@ -239,7 +244,9 @@ class ChangeDeviation(Record, frozen=True, kw_only=True):
     """A deviation that only the register of changes contains."""
 
     number: int
-    """Number, counted on after the deviations of the controls."""
+    """Number, counted from 1 over all controls and the register."""
+    controls: tuple[str, ...] = ()
+    """Controls with the same purpose as the test. They determine the position in the list."""
     test: str
     """Letter and title of the test, such as `D Tested`, or `Contradiction`."""
     failure: str
@@ -384,6 +391,17 @@ class CoveredPeriod(Record, frozen=True, kw_only=True):
     """Last moment."""
 
 
+class AdvisedPeriod(Record, frozen=True, kw_only=True):
+    """Consecutive runs in which a control was only advised."""
+
+    first: Seen
+    """First of these runs."""
+    last: Seen | None
+    """Last of these runs. null if the control is still advised at the end of the period."""
+    is_start_known: bool
+    """Whether the bundle contains the run before `first`."""
+
+
 class ControlEvidence(Record, frozen=True, kw_only=True):
     """The evidence for one control."""
 
@@ -399,6 +417,8 @@ class ControlEvidence(Record, frozen=True, kw_only=True):
     """Severity of a finding."""
     enforced: bool
     """Whether findings affect the exit code. `false` if the control only gives advice."""
+    advised: list[AdvisedPeriod] = []
+    """Times in which it was only advised, the oldest first."""
     clauses: list[str]
     """Related clauses of the framework."""
     population: str
@@ -512,6 +532,8 @@ class Assessment(Record, frozen=True, kw_only=True):
     """Clauses, by their IDs."""
     controls: dict[str, ControlEvidence] = {}
     """Evidence for each control."""
+    company_controls: list[CompanyControl] = []
+    """The company's own controls, which determine the order."""
     others: list[str] = []
     """IDs of the controls that are not relevant to this framework."""
 

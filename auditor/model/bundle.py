@@ -7,7 +7,7 @@ from typing import Annotated, Any, Literal, Self
 from msgspec import UNSET, Meta, UnsetType
 
 from auditor.model.assessment import Sample
-from auditor.model.configuration import ManagementResponse
+from auditor.model.configuration import CompanyControl, ManagementResponse
 from auditor.model.record import Record
 from auditor.model.register import RegisterSettings
 
@@ -62,6 +62,8 @@ class ExportInputs(Record, frozen=True, kw_only=True):
     """Whether the store has a register that the bundle does not contain, because it contains names."""
     responses: list[ManagementResponse] = []
     """Management's responses to deviations in the period, from `auditor.yaml` at the time of the export."""
+    company_controls: list[CompanyControl] | UnsetType = UNSET
+    """The company's own controls, from `auditor.yaml` at the time of the export. Missing if there are none."""
 
 
 class RegisterInputs(Record, frozen=True, kw_only=True):

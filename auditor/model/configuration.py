@@ -298,6 +298,17 @@ class ManagementResponse(DeclaredResponse, frozen=True, kw_only=True):
     """Line in `auditor.yaml`."""
 
 
+class CompanyControl(Record, frozen=True, kw_only=True):
+    """One of your own controls, as your assessor knows it."""
+
+    id: str
+    """Your ID of the control, such as `CM-1`."""
+    text: str
+    """Your wording of the control. A bundle with `--pseudonyms` omits it."""
+    controls: list[str] = []
+    """IDs or globs of the controls of `auditor` that test it. Without any, the bundle shows it as not evaluated."""
+
+
 class StoreSettings(Record, frozen=True, kw_only=True):
     """Where the runs of this audit are kept."""
 

@@ -15,7 +15,7 @@ from auditor import config
 from auditor.api.documents import read_evidence, read_report
 from auditor.api.runtime import Runtime
 from auditor.errors import StoreError, UsageError
-from auditor.model.configuration import ManagementResponse, StoreSettings
+from auditor.model.configuration import CompanyControl, ManagementResponse, StoreSettings
 from auditor.model.evidence import Evidence
 from auditor.model.record import ORGANIZATION
 from auditor.model.report import Report
@@ -72,17 +72,26 @@ def register_settings(runtime: Runtime) -> RegisterSettings:
     return register.register_settings(config.load(path) if path is not None else None)
 
 
-def declared_responses(organization: str, runtime: Runtime) -> tuple[Path | None, list[ManagementResponse]]:
-    """Return the path of auditor.yaml and management's responses in it, unless it belongs to another organization.
-    Raises ConfigurationError."""
+def declarations(
+    organization: str, runtime: Runtime
+) -> tuple[Path | None, list[ManagementResponse], list[CompanyControl]]:
+    """Return the path of auditor.yaml, with management's responses and the company's controls unless it belongs to
+    another organization. Raises ConfigurationError."""
+    from auditor.api.projects import load_policies, policy_folders
+    from auditor.collect.settings import check_company_mapping
+
     path = runtime.find_config()
     if path is None:
-        return None, []
+        return None, [], []
     configuration = config.load(path, alone=True)
-    if configuration.responses and configuration.scope.organization not in {organization, ORGANIZATION}:
-        runtime.note(f"{path}: the responses are not exported, because the runs belong to {organization}.")
-        return path, []
-    return path, configuration.responses
+    if configuration.scope.organization not in {organization, ORGANIZATION}:
+        declared = {"responses": configuration.responses, "company controls": configuration.company_controls}
+        if omitted := " and ".join(name for name, entries in declared.items() if entries):
+            runtime.note(f"{path}: the {omitted} are not exported, because the runs belong to {organization}.")
+        return path, [], []
+    if configuration.company_controls:
+        check_company_mapping(configuration, load_policies(policy_folders(runtime)))
+    return path, configuration.responses, configuration.company_controls
 
 
 def names(store_settings: StoreSettings, runtime: Runtime) -> Names:

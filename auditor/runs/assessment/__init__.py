@@ -3,7 +3,7 @@
     index.html        one screen with period, scope, answer, deviations and what was not observed; folded details
     evidence.xlsx     the same as tables, with the population of each control
     csv/CONTROL.csv   population of one control
-    tables/*.csv      deviations, services, times that were not observed, runs, and who could change production
+    tables/*.csv      deviations, observations, services, unobserved times, runs, and who could change production
     oscal.json        the last run as OSCAL assessment results
 
 `assessing` creates the record (auditor/model/assessment.py) that all files are generated from.
@@ -11,11 +11,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 
 from auditor import __version__
 from auditor.model.assessment import Sample
-from auditor.model.configuration import ManagementResponse
+from auditor.model.configuration import CompanyControl, ManagementResponse
 from auditor.model.register import Register
 from auditor.model.run import Run
 from auditor.runs.history import NO_RENAMES, Names
@@ -38,6 +38,8 @@ def files(
     version: str = __version__,
     responses: Sequence[ManagementResponse] = (),
     on_unmatched: Callable[[ManagementResponse], None] = lambda _: None,
+    company_controls: Sequence[CompanyControl] = (),
+    on_summary: Callable[[Iterable[str]], None] = lambda _: None,
 ) -> Mapping[str, bytes]:
     """Return the files: path in the bundle -> content. The same runs always give the same files. Raises StoreError.
 
@@ -50,10 +52,12 @@ def files(
     - `register_omitted`: whether the register was left out, because it contains names
     - `version`: version of `auditor` that the page names
     - `responses`: management's responses; `on_unmatched` is called with each one that matches no deviation
+    - `company_controls`: the company's own controls, which determine the order
+    - `on_summary`: is called with the lines for the terminal
 
     In a bundle, each option comes from `ExportInputs`, so that `auditor verify` can derive the files again.
     """
-    from auditor.runs.assessment import deviation_text, page, tables
+    from auditor.runs.assessment import deviation_text, opening, page, tables
     from auditor.runs.assessment.assessing import Options, assess
     from auditor.runs.assessment.responses import unmatched
 
@@ -67,10 +71,12 @@ def files(
         register_omitted=register_omitted,
         version=version,
         responses=responses,
+        company_controls=company_controls,
     )
     assessment = assess(store, runs, options)
     for response in unmatched(assessment, responses):
         on_unmatched(response)
+    on_summary(opening.summarize(assessment))
     contents = {
         "index.html": page.render(assessment).encode("utf-8", "replace"),
         "evidence.xlsx": tables.workbook(assessment),
@@ -85,5 +91,7 @@ def files(
             "This document contains only the last run. tables/deviations.csv lists the deviations of the whole period, "
             f"also those of the register of changes. {deviation_text.summarize(assessment)}."
         )
+        if "tables/observations.csv" in contents:
+            remark += " tables/observations.csv lists the findings of advised controls."
         contents["oscal.json"] = oscal.render(baseline.mark_existing(load_report(store, last).report), remark).encode()
     return contents

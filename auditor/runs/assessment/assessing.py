@@ -13,7 +13,7 @@ from msgspec.structs import replace
 
 from auditor import __version__
 from auditor.model.assessment import AspectTest, Assessment, ControlEvidence, Criterion, Deployed, Deviation, Sample
-from auditor.model.configuration import ManagementResponse
+from auditor.model.configuration import CompanyControl, ManagementResponse
 from auditor.model.control import PEOPLE_CONTROL, Aspect, Key, family_order
 from auditor.model.framework import Framework
 from auditor.model.history import Redefined
@@ -23,15 +23,17 @@ from auditor.model.renames import resolve_renames
 from auditor.model.report import AskedControl, Report
 from auditor.model.run import Run
 from auditor.policy.frameworks import frameworks
+from auditor.policy.selection import matches_any
 from auditor.readers.text.times import parse_time
 from auditor.reports.common import view
 from auditor.reports.common.shared import control_headline
 from auditor.runs import provenance
-from auditor.runs.assessment import changes, processes, questions, sampling, services
+from auditor.runs.assessment import changes, findings, processes, questions, sampling, services
 from auditor.runs.assessment.access.deriving import add_access
 from auditor.runs.assessment.causes import StoredCauses
 from auditor.runs.assessment.deployments import DeploymentLog
 from auditor.runs.assessment.details import LoadedReport, load_details, load_report
+from auditor.runs.assessment.enforcement import Enforcement
 from auditor.runs.assessment.period import Period, PeriodCalendar, covered_periods
 from auditor.runs.assessment.population import RunResults, summarize_aspect
 from auditor.runs.assessment.responses import find_responses
@@ -56,6 +58,7 @@ class Options(Struct, frozen=True, kw_only=True):
     """The register of changes in the bundle. Its sample applies to all populations of changes."""
     register_omitted: bool = False
     responses: Sequence[ManagementResponse] = ()
+    company_controls: Sequence[CompanyControl] = ()
     version: str = __version__
     """Version of `auditor` that the page names as its author."""
 
@@ -66,11 +69,9 @@ def assess(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
     names = list(dict.fromkeys(state.service for state in assessment.services))
     statements = processes.describe(store.runs(), runs, sorted(names), resolve_renames(options.names.renamed))
     assessment = replace(assessment, processes=statements)
-    return (
-        assessment
-        if options.register is None
-        else changes.add_register(assessment, options.register, options.responses)
-    )
+    if options.register is not None:
+        assessment = changes.add_register(assessment, options.register, options.responses)
+    return findings.renumber(assessment)
 
 
 def _assess_runs(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
@@ -84,16 +85,33 @@ def _assess_runs(store: Store, runs: Sequence[Run], options: Options) -> Assessm
     timeline = create_timeline(reader, entries)
     last = load_report(store, timeline.runs[-1].run)
     controls = _load_controls(store, timeline, reader, last)
-    relevant = {name: control for name, control in controls.items() if options.framework in control.frameworks}
+    mapped = [pattern for own in options.company_controls for pattern in own.controls]
+    relevant = {
+        name: control
+        for name, control in controls.items()
+        if options.framework in control.frameworks or matches_any(name, mapped)
+    }
     results = _group_results(timeline, relevant)
     details = load_details(_details_to_load(results), timeline, store, last)
     causes = StoredCauses(store, timeline, reader.aliases)
     run_results = RunResults(timeline, reader, details, causes, find_skipped_runs(timeline))
     log = DeploymentLog(store, [entry.run for entry in timeline.runs], reader.names, options.register)
     builder = _EvidenceBuilder(
-        options, entries, run_results, results, partial(log.find, containers=last.report.containers)
+        options,
+        entries,
+        run_results,
+        results,
+        partial(log.find, containers=last.report.containers),
+        Enforcement(store, entries, reader.aliases),
     )
-    order = sorted(relevant.items(), key=lambda entry: (family_order(entry[1].family), entry[0]))
+    order = sorted(
+        relevant.items(),
+        key=lambda entry: (
+            findings.company_position(options.company_controls, [entry[0]]),
+            family_order(entry[1].family),
+            entry[0],
+        ),
+    )
     evidence = {name: builder.control_evidence(name, control) for name, control in order}
     states = services.find_states(timeline, reader)
     if PEOPLE_CONTROL in evidence:
@@ -140,6 +158,7 @@ def _summarize_runs(store: Store, entries: Sequence[RunEntry], options: Options)
         irregular=days.run_problems(entries, parse_time(runs[-1].as_of)) if entries else [],
         renamed={**options.names.renamed, **options.names.controls()},
         pseudonyms=options.pseudonyms,
+        company_controls=list(options.company_controls),
         register_omitted=options.register_omitted,
         criteria={name: Criterion(text=clause.text) for name, clause in framework.clauses.items()},
     )
@@ -165,7 +184,7 @@ def _concerns_only(change: Redefined, controls: Container[str]) -> bool:
 
 
 class _EvidenceBuilder:
-    """Creates the evidence of each control, and numbers the findings."""
+    """Creates the evidence of each control, and gives each finding a provisional number."""
 
     def __init__(
         self,
@@ -174,8 +193,9 @@ class _EvidenceBuilder:
         run_results: RunResults,
         results: Mapping[tuple[str, Aspect], Mapping[Key, list[Span]]],
         find_deployments: Callable[[Deviation], list[Deployed]],
+        enforcement: Enforcement,
     ) -> None:
-        self.find_deployments = find_deployments
+        self.find_deployments, self.enforcement = find_deployments, enforcement
         requested = Period.parse(options.period)
         self.options, self.runs, self.run_results, self.results = options, runs, run_results, results
         self.calendar = PeriodCalendar(runs, requested)
@@ -201,7 +221,8 @@ class _EvidenceBuilder:
             description=control.summary or control.description,
             severity=control.severity,
             enforced=control.enforced,
-            clauses=control.frameworks[self.options.framework],
+            advised=list(self.enforcement.advised_periods(name)),
+            clauses=control.frameworks.get(self.options.framework, []),
             population=control.population.how,
             values=control.values,
             file=control.file,
@@ -223,7 +244,13 @@ class _EvidenceBuilder:
             )
         responses = find_responses(name, result.deviations, result.items, self.responses)
         deviations = [
-            replace(deviation, number=next(self.number), deployed=self.find_deployments(deviation), responses=matching)
+            replace(
+                deviation,
+                number=next(self.number),
+                is_observation=self.enforcement.is_observation(name, deviation),
+                deployed=self.find_deployments(deviation),
+                responses=matching,
+            )
             for deviation, matching in zip(result.deviations, responses, strict=True)
         ]
         numbers: dict[str, list[int]] = defaultdict(list)

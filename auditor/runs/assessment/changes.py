@@ -25,6 +25,14 @@ _SAME_REQUIREMENT: Mapping[TestName, tuple[str, ...]] = {
     ),
 }
 """Test of the register -> controls that report the same deviation."""
+_SAME_PURPOSE: Mapping[TestName, tuple[str, ...]] = {
+    "approved": ("duties.changes_reviewed",),
+    "approved_as_merged": ("duties.changes_reviewed",),
+    "tested": ("branches.required_checks",),
+    "under_rule": ("branches.pull_request_required",),
+    "deployed_with_approval": ("duties.deployments_approved", "duties.no_gate_bypass"),
+}
+"""Test of the register -> controls with which its deviations are listed, also under the company's controls."""
 
 
 def add_register(assessment: Assessment, register: Register, responses: Sequence[ManagementResponse]) -> Assessment:
@@ -64,7 +72,7 @@ def _reported_events(assessment: Assessment) -> set[tuple[str, str, bool]]:
         for name, control in assessment.controls.items()
         for test in control.tests
         for deviation in test.deviations
-        if (event := deviation.event) is not None
+        if (event := deviation.event) is not None and not deviation.is_observation
         for where in deviation.subjects
     }
 
@@ -86,6 +94,7 @@ def _failed_tests(register: Register, reported: set[tuple[str, str, bool]]) -> l
             if key not in found:
                 found[key] = ChangeDeviation(
                     number=0,
+                    controls=_SAME_PURPOSE.get(name, ()),
                     test=test.heading,
                     failure=f"A change was {test.failure.lower()}",
                     changes=[],
@@ -98,7 +107,9 @@ def _failed_tests(register: Register, reported: set[tuple[str, str, bool]]) -> l
 
 
 def _describe_change(row: Row, date: str) -> DeviatingChange:
-    return DeviatingChange(id=row.id, date=date, page=web_url(row.page), is_deployed=bool(row.deployments))
+    return DeviatingChange(
+        id=row.id, date=date, page=web_url(row.page), title=row.title, is_deployed=bool(row.deployments)
+    )
 
 
 def _contradictions(register: Register) -> Iterator[ChangeDeviation]:

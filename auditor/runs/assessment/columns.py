@@ -11,6 +11,7 @@ from typing import Any, get_args
 from auditor.model.assessment import CorrectionKind, DeployedState
 from auditor.model.control import SEVERITIES, Aspect
 from auditor.model.run import Timing
+from auditor.runs.assessment import company, findings
 from auditor.runs.assessment.access.columns import TABLES
 from auditor.runs.assessment.column import Column
 from auditor.runs.assessment.observation import REASONS
@@ -30,6 +31,8 @@ _RESOURCE = Column("Resource", 44, "ID of the resource.")
 _LOCATION = Column("Location", 44, "File and line, or the request to a server.")
 _PAGE = Column("Page", 44, "URL of the location.")
 _RESULT = Column("Result", 26, "Worst result of the control in the period.", _RESULTS)
+_COMPANY = Column("Company controls", 18, "IDs of the company's controls that are mapped to it, separated by commas.")
+_ADVISED = Column("Advised", 30, "When the control was only advised, in words. Empty if it was always in force.")
 _FOUND = (
     Column("First run", 9, "Number of the first run that found the deviation.", "number"),
     Column("First run at", 20, "Time of this run.", "time"),
@@ -100,6 +103,9 @@ DEVIATIONS = (
         "Source", 10, "What found it. A deviation that both found is listed under its control.", ("control", "register")
     ),
     Column("Bypass or emergency", 60, "Why the register marks the change, and its later review."),
+    Column("Type", 22, "What the finding is about.", get_args(findings.Kind)),
+    _COMPANY,
+    _ADVISED,
 )
 SERVICES = (
     Column("Service", 30, "Repository that changes production. It has a new row whenever one of its values changes."),
@@ -150,6 +156,7 @@ SHEETS: dict[str, Sequence[Column]] = {
         _REQUIREMENT,
         Column("Relation", 20, "Relationship between the control and the clause."),
         _RESULT._replace(kind=(*_RESULTS, "no control has evidence relevant to this criterion")),
+        _ADVISED,
     ),
     "Controls": (
         _CONTROL,
@@ -166,6 +173,8 @@ SHEETS: dict[str, Sequence[Column]] = {
         Column("Sheet", 32, "Name of the sheet with the population."),
         Column("Policy", 50, "Path of the policy."),
         Column("Evidence relevant to", 30, "`suitability of design`, `operating effectiveness`, or both."),
+        _COMPANY,
+        _ADVISED,
     ),
     "Findings": DEVIATIONS,
     "Unknown": (
@@ -186,6 +195,7 @@ SHEETS: dict[str, Sequence[Column]] = {
 }
 """Sheets with a fixed name. The populations follow `Unknown`."""
 CONFIRMATIONS, QUESTIONS = "Confirmations", "Questions"
+COMPANY, OBSERVATIONS = "Company controls", "Observations"
 _QUESTION = Column("Question", 44, "ID of the question.")
 _QUESTION_TEXT = Column("Text", 70, "What is unknown or assumed.")
 OPTIONAL_SHEETS: dict[str, Sequence[Column]] = {
@@ -209,13 +219,27 @@ OPTIONAL_SHEETS: dict[str, Sequence[Column]] = {
         Column("Services", 30, "Services whose number of people depends on it, one in each line."),
         Column("Controls", 40, "Controls whose results depend on it, one in each line."),
     ),
+    COMPANY: (
+        Column("Company control", 16, "ID in `company_controls`."),
+        Column("Text", 60, "The company's wording. Empty if names are replaced."),
+        Column(
+            "Result",
+            18,
+            "Worst result of the mapped controls. `advised`: one was not always in force.",
+            company.RESULTS,
+        ),
+        Column("Tested by", 50, "The mapped controls with their results, one in each line."),
+        Column("Deviations", 16, "Numbers of its deviations, separated by commas."),
+        Column("Observations", 16, "Numbers of its observations, separated by commas."),
+    ),
+    OBSERVATIONS: DEVIATIONS,
 }
 """Sheets that exist only if they have rows. They are the last ones."""
-OPTIONAL_PATHS = {name: f"tables/{name.lower()}.csv" for name in OPTIONAL_SHEETS}
+OPTIONAL_PATHS = {name: f"tables/{name.lower().replace(' ', '-')}.csv" for name in OPTIONAL_SHEETS}
 POPULATION_PATH = "csv/CONTROL.csv"
 FILES: dict[str, Sequence[Column]] = {
     POPULATION_PATH: (*POPULATION[:-1], _VERSION, POPULATION[-1]),
-    "tables/deviations.csv": (*DEVIATIONS[:-2], _VERSION, *DEVIATIONS[-2:]),
+    "tables/deviations.csv": (*DEVIATIONS[:-5], _VERSION, *DEVIATIONS[-5:]),
     "tables/services.csv": (*SERVICES, _VERSION),
     "tables/not-observed.csv": (*UNOBSERVED, _VERSION),
     "tables/runs.csv": (*RUNS, _VERSION),
@@ -233,7 +257,8 @@ def tables_schema() -> dict[str, Any]:
             f"Version {TABLES_VERSION} of the CSV files in an evidence bundle: path -> rows. A row maps the names in "
             "the first line to its cells, which are texts and can be empty. `required` lists the columns in their "
             "order. Times are RFC 3339 in UTC. A line break in a cell is written as `\\n`. "
-            "`tables/deviations.csv` has a row for each deviation and resource."
+            "`tables/deviations.csv` has a row for each deviation and resource. `tables/observations.csv` "
+            "has the findings of advised controls."
         ),
         "type": "object",
         "properties": {

@@ -6,12 +6,13 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from auditor.model.assessment import Assessment, ServiceState
-from auditor.model.control import SEVERITIES
+from msgspec.structs import replace
+
+from auditor.model.assessment import Assessment, ChangeDeviation, ServiceState
 from auditor.model.record import group_by
 from auditor.reports.common.register.services import OTHER_SYSTEMS
 from auditor.reports.common.words import one_line, sentences
-from auditor.runs.assessment import deviation_text, observation, services, wording
+from auditor.runs.assessment import company, deviation_text, findings, observation, services, wording
 from auditor.words import capitalize, plural, shorten, shorten_list
 
 MAX_HEADLINES = 4
@@ -21,6 +22,8 @@ MAX_STATEMENTS = 3
 _MAX_NUMBERS = 3
 """Maximum number of different numbers of people in the answer."""
 _MAX_NAME = 44
+_MAX_TITLE = 80
+_MAX_EVENT = 200
 _DAYS: dict[observation.Reason, str] = {
     "no run": "without a run",
     "run not written at its date": "with a run that was not written at its date",
@@ -37,14 +40,18 @@ class Headline(NamedTuple):
     text: str
     resource: str
     dates: str
+    event: str = ""
+    """The change or deployment with its title and people. Empty for other deviations."""
 
 
 def answer(assessment: Assessment) -> Iterator[str]:
     """Yield how many people it took to change production, and the results of the controls and of the changes."""
     yield from _describe_numbers(assessment)
-    if counts := Counter(map(wording.result, assessment.controls.values())):
+    if assessment.company_controls:
+        yield company.summarize(assessment)
+    if counts := Counter(map(wording.counted_result, assessment.controls.values())):
         results = ", ".join(
-            f"{counts[result]:,} {name}" for result, name in wording.RESULT_NAMES.items() if counts[result]
+            f"{counts[result]:,} {name}" for result, name in wording.COUNTED_NAMES.items() if counts[result]
         )
         yield f"{plural(counts.total(), 'control')}: {results}."
     if register := dict(assessment.register):
@@ -93,26 +100,54 @@ def describe_confirmations(assessment: Assessment) -> str:
 
 
 def headlines(assessment: Assessment) -> list[Headline]:
-    """Return the most severe deviations of different controls, and the latest ones of the register."""
-    ranked = sorted(
-        (
-            (not deviation.unwaived, -SEVERITIES.index(control.severity), deviation.number, control.risk, deviation)
-            for control in assessment.controls.values()
-            for test in control.tests
-            for deviation in test.deviations
-        ),
-        key=lambda entry: entry[:3],
-    )
-    controls: dict[str, Headline] = {}
-    for _, _, number, risk, deviation in ranked:
-        resources = shorten_list([shorten(where.subject, _MAX_NAME) for where in deviation.subjects], 1)
-        controls.setdefault(risk, Headline(number, risk, resources, deviation_text.format_dates(deviation)))
-    changes: dict[str, Headline] = {}
-    for entry in sorted(assessment.change_deviations, key=lambda entry: (bool(entry.waiver), -entry.number)):
-        resources = shorten_list([change.id for change in entry.changes], 1)
-        changes.setdefault(entry.failure, Headline(entry.number, entry.failure, resources, entry.changes[0].date))
-    first = list(controls.values())[: MAX_HEADLINES - min(len(changes), MAX_HEADLINES // 2)]
-    return [*first, *changes.values()][:MAX_HEADLINES]
+    """Return the most important deviations, whatever the order of the company's controls is. Each change appears once.
+    Each risk appears once too, except that unreviewed changes can fill all lines but one."""
+    lines: list[Headline] = []
+    for finding in sorted(findings.deviations(assessment), key=lambda finding: (finding.is_waived, finding.rank)):
+        line = _create_headline(assessment, finding)
+        may_repeat = finding.kind == "unreviewed change" and len(lines) < MAX_HEADLINES - 1
+        is_same_event = line.event and any(shown.event and shown.resource == line.resource for shown in lines)
+        if not is_same_event and (may_repeat or all(shown.text != line.text for shown in lines)):
+            lines.append(line)
+        if len(lines) == MAX_HEADLINES:
+            break
+    return lines
+
+
+def _create_headline(assessment: Assessment, finding: findings.Finding) -> Headline:
+    entry, waived = finding.entry, " (waived)" if finding.is_waived else ""
+    if isinstance(entry, ChangeDeviation):
+        first, resources = entry.changes[0], shorten_list([change.id for change in entry.changes], 1)
+        return Headline(entry.number, entry.failure + waived, resources, first.date, shorten(first.title, _MAX_TITLE))
+    resources, event = shorten_list([shorten(where.subject, _MAX_NAME) for where in entry.subjects], 1), ""
+    if entry.event is not None:
+        resources = entry.event.change or entry.subjects[0].subject
+        event = shorten(
+            wording.describe_event(replace(entry.event, what=shorten(entry.event.what, _MAX_TITLE))), _MAX_EVENT
+        )
+    risk = assessment.controls[finding.controls[0]].risk
+    return Headline(entry.number, risk + waived, resources, deviation_text.format_dates(entry), event)
+
+
+def describe_observations(assessment: Assessment) -> str:
+    """Return how many controls were advised and since when, with the number of their findings. Empty if none was."""
+    times = [wording.describe_advised(control) for control in assessment.controls.values() if control.advised]
+    if not times:
+        return ""
+    when = times[0] if len(set(times)) == 1 else "for all or part of the period"
+    found = len(findings.observations(assessment))
+    return f"{found:,} from {plural(len(times), 'control that was', 'controls that were')} only advised, {when}"
+
+
+def summarize(assessment: Assessment) -> Iterator[str]:
+    """Yield the lines that `auditor export` prints about the findings."""
+    for line in headlines(assessment)[:1]:
+        yield f"Deviations: {deviation_text.summarize(assessment)}."
+        yield one_line(f"No. {line.number}: {line.text} ({line.resource}, {line.dates}).")
+    if observations := describe_observations(assessment):
+        yield f"Observations: {observations}."
+    if assessment.company_controls:
+        yield company.summarize(assessment)
 
 
 def describe_unobserved(assessment: Assessment) -> str:

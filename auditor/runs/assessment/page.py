@@ -14,7 +14,7 @@ from typing import Any
 from markupsafe import Markup
 from msgspec import Struct
 
-from auditor.model.assessment import AspectTest, Assessment, Item
+from auditor.model.assessment import AspectTest, Assessment, ControlEvidence, Item
 from auditor.model.control import Aspect
 from auditor.model.history import IN_FORCE, State
 from auditor.reports.common import services
@@ -23,7 +23,7 @@ from auditor.reports.common.shared import web_url
 from auditor.reports.common.words import ORIGIN_SIGNS, format_time, one_line
 from auditor.reports.html import templates
 from auditor.reports.html.pages import mark_code
-from auditor.runs.assessment import deviation_text, observation, opening, tables, wording
+from auditor.runs.assessment import company, deviation_text, findings, observation, opening, tables, wording
 from auditor.runs.assessment.access.tables import excerpts
 from auditor.words import plural, shorten_list
 
@@ -35,8 +35,6 @@ MAX_SERVICES = 200
 """Maximum number of rows in the table of services. The workbook contains all."""
 MAX_QUESTIONS = 100
 """Maximum number of questions, and of confirmations, on the page. The workbook contains all."""
-COLUMNS = wording.RESULT_NAMES
-"""Result -> heading of its column in the summary."""
 _CSS_CLASSES: dict[State, str] = {
     "fail": "bad",
     "error": "open",
@@ -83,9 +81,8 @@ def render(assessment: Assessment) -> str:
             style=Markup(style.replace('"RUNNING"', footer)),  # noqa: S704 - ours, and a quoted text
             clause="criterion" if wording.is_soc2(assessment) else "clause",
             clauses="criteria" if wording.is_soc2(assessment) else "clauses",
-            sections=sorted(
-                assessment.controls.items(), key=lambda entry: not any(test.deviations for test in entry[1].tests)
-            ),
+            sections=_order_sections(assessment),
+            COLUMNS=_result_columns(assessment),
             notes=list(wording.limits(assessment)),
             summary={
                 name: _count_results(assessment, criterion.controls) for name, criterion in assessment.criteria.items()
@@ -94,12 +91,8 @@ def render(assessment: Assessment) -> str:
             criteria=[_summarize_criterion(assessment, name) for name in assessment.criteria],
             results={name: wording.result(control) for name, control in assessment.controls.items()},
             causes=_causes(assessment),
-            deviations=[
-                deviation
-                for control in assessment.controls.values()
-                for test in control.tests
-                for deviation in test.deviations
-            ],
+            deviations=findings.deviations(assessment),
+            observations=findings.observations(assessment),
             late_marks=_mark_late_days(assessment),
             unobserved=observation.unobserved(assessment),
             not_tested=not_tested,
@@ -140,7 +133,8 @@ def _environment() -> Any:
         services=services,
         MAX_SERVICES=MAX_SERVICES,
         MAX_QUESTIONS=MAX_QUESTIONS,
-        COLUMNS=COLUMNS,
+        company=company,
+        findings=findings,
         IN_FORCE=IN_FORCE,
         ORIGIN_MEANINGS=ORIGIN_MEANINGS,
         ORIGIN_SIGNS=ORIGIN_SIGNS,
@@ -161,10 +155,28 @@ def _environment() -> Any:
     return environment
 
 
-def _count_results(assessment: Assessment, controls: object) -> dict[wording.Result, int]:
+def _order_sections(assessment: Assessment) -> list[tuple[str, ControlEvidence]]:
+    """Return the controls in the order of the company's list, and then in the order of their findings."""
+
+    def key(entry: tuple[str, ControlEvidence]) -> tuple[int, bool, int]:
+        numbers = [finding.number for test in entry[1].tests for finding in test.deviations]
+        return findings.company_position(assessment.company_controls, [entry[0]]), not numbers, min(numbers, default=0)
+
+    return sorted(assessment.controls.items(), key=key)
+
+
+def _result_columns(assessment: Assessment) -> dict[wording.CountedResult, str]:
+    """Return the heading for each result in the summary. Observations have a column only if a control was advised."""
+    has_advised = any(control.advised for control in assessment.controls.values())
+    return {result: name for result, name in wording.COUNTED_NAMES.items() if has_advised or result != "observed"}
+
+
+def _count_results(assessment: Assessment, controls: object) -> dict[wording.CountedResult, int]:
     """Return the number of controls for each result."""
-    counts = Counter(wording.result(control) for name, control in assessment.controls.items() if name in controls)  # type: ignore[operator]
-    return {name: counts[name] for name in COLUMNS}
+    counts = Counter(
+        wording.counted_result(control) for name, control in assessment.controls.items() if name in controls
+    )  # type: ignore[operator]
+    return {name: counts[name] for name in _result_columns(assessment)}
 
 
 def _summarize_criterion(assessment: Assessment, name: str) -> CriterionSummary:

@@ -19,7 +19,7 @@ from auditor.model.assessment import (
 from auditor.reports import csv, xlsx
 from auditor.reports.common.services import RULE_CHANGES, list_administrators
 from auditor.reports.common.words import format_time, one_line, sentences
-from auditor.runs.assessment import columns, deviation_text, observation, opening, questions, wording
+from auditor.runs.assessment import columns, company, deviation_text, findings, observation, opening, questions, wording
 from auditor.runs.assessment.access import tables as access
 from auditor.words import capitalize
 
@@ -49,7 +49,9 @@ def csv_files(assessment: Assessment) -> dict[str, bytes]:
         "tables/services.csv": service_rows(assessment),
         "tables/not-observed.csv": unobserved_rows(assessment),
         "tables/runs.csv": _run_rows(assessment),
-        **{columns.OPTIONAL_PATHS[name]: rows for name, rows in questions.list_tables(assessment).items()},
+        **{
+            columns.OPTIONAL_PATHS[name]: rows for name, rows in optional_tables(assessment, each_resource=True).items()
+        },
     }
     return (
         {
@@ -60,6 +62,23 @@ def csv_files(assessment: Assessment) -> dict[str, bytes]:
         | {path: _csv_file(path, rows) for path, rows in summaries.items()}
         | access.csv_files(assessment)
     )
+
+
+def optional_tables(assessment: Assessment, *, each_resource: bool) -> dict[str, Sequence[Row]]:
+    """Return the rows of the optional tables that have any, by the names of their sheets."""
+    found: dict[str, Sequence[Row]] = {
+        **questions.list_tables(assessment),
+        columns.COMPANY: list(_company_rows(assessment)),
+        columns.OBSERVATIONS: list(finding_rows(assessment, each_resource=each_resource, observations=True)),
+    }
+    return {name: rows for name, rows in found.items() if rows}
+
+
+def _company_rows(assessment: Assessment) -> Iterator[Row]:
+    for own in company.list_results(assessment):
+        tested = "\n".join(one_line(f"{name}: {result}") for name, result in own.controls.items())
+        numbers = (", ".join(map(str, part)) for part in (own.deviations, own.observations))
+        yield one_line(own.id), one_line(own.text), own.result, tested, *numbers
 
 
 def _csv_file(path: str, rows: Iterable[Row]) -> bytes:
@@ -84,7 +103,10 @@ def workbook(assessment: Assessment) -> bytes:
         _sheet("Runs", _run_rows(assessment), frozen_columns=2),
         _sheet("Services", service_rows(assessment), frozen_columns=1),
         *access.sheets(assessment),
-        *(_sheet(name, rows, frozen_columns=1) for name, rows in questions.list_tables(assessment).items()),
+        *(
+            _sheet(name, rows, frozen_columns=1)
+            for name, rows in optional_tables(assessment, each_resource=False).items()
+        ),
     ]
     created = assessment.runs[-1].as_of if assessment.runs else f"{assessment.last or '1980-01-01'}T00:00:00Z"
     return xlsx.workbook(
@@ -143,6 +165,8 @@ def _intro_lines(assessment: Assessment, name: str) -> list[str]:
             if test.asked
         ),
     ]
+    if control.advised:
+        lines.append(f"Only advised {wording.describe_advised(control)}.")
     if control.limits:
         lines.append(control.limits)
     if control.redefined:
@@ -171,6 +195,10 @@ def overview_rows(assessment: Assessment) -> Iterator[Row]:
         yield "Confirmations", opening.describe_confirmations(assessment)
     if assessment.controls or assessment.register:
         yield "Deviations", deviation_text.summarize(assessment)
+    if observations := opening.describe_observations(assessment):
+        yield "Observations", f"{observations}. {wording.OBSERVATIONS}"
+    if assessment.company_controls:
+        yield columns.COMPANY, company.MEANING
     yield "Not observed", opening.describe_unobserved(assessment)
     yield from assessment.access
     for note in wording.limits(assessment):
@@ -204,9 +232,10 @@ def _criteria_rows(assessment: Assessment) -> Iterator[Row]:
                 one_line(control_evidence.title),
                 relation_text,
                 wording.RESULT_NAMES[wording.result(control_evidence)],
+                wording.describe_advised(control_evidence),
             )
         if not criterion.controls:
-            yield name, criterion.text, "", "", "", "no control has evidence relevant to this criterion"
+            yield name, criterion.text, "", "", "", "no control has evidence relevant to this criterion", ""
 
 
 def control_rows(assessment: Assessment, names: Mapping[str, str]) -> Iterator[Row]:
@@ -232,23 +261,30 @@ def control_rows(assessment: Assessment, names: Mapping[str, str]) -> Iterator[R
             names.get(name, ""),
             control.file,
             wording.describe_relevance(control),
+            one_line(findings.company_ids(assessment, [name])),
+            wording.describe_advised(control),
         )
 
 
-def finding_rows(assessment: Assessment, *, each_resource: bool) -> Iterator[Row]:
-    """Yield a row for each deviation, or for each of its resources."""
-    for name, _, test in _all_aspects(assessment):
-        for deviation in test.deviations:
-            parts = [_for_resource(deviation, where) for where in deviation.subjects] if each_resource else [deviation]
-            for part in parts:
-                yield (part.number, name, one_line(part.requirement), test.aspect, *_finding_cells(assessment, part))
-    for entry in assessment.change_deviations:
-        for changes in [[change] for change in entry.changes] if each_resource else [entry.changes]:
-            responses = [found for found in entry.responses if any(change.id in found.subjects for change in changes)]
-            yield _change_row(assessment, replace(entry, changes=changes, responses=responses))
+def finding_rows(assessment: Assessment, *, each_resource: bool, observations: bool = False) -> Iterator[Row]:
+    """Yield a row for each deviation or each observation, or for each of its resources."""
+    for finding in findings.observations(assessment) if observations else findings.deviations(assessment):
+        entry, own = finding.entry, one_line(findings.company_ids(assessment, finding.controls))
+        if isinstance(entry, ChangeDeviation):
+            for changes in [[change] for change in entry.changes] if each_resource else [entry.changes]:
+                responses = [
+                    found for found in entry.responses if any(change.id in found.subjects for change in changes)
+                ]
+                yield _change_row(assessment, replace(entry, changes=changes, responses=responses), finding.kind, own)
+            continue
+        [name] = finding.controls
+        context = (finding.kind, own, wording.describe_advised(assessment.controls[name]))
+        for part in [_for_resource(entry, where) for where in entry.subjects] if each_resource else [entry]:
+            cells = _finding_cells(assessment, part)
+            yield (part.number, name, one_line(part.requirement), finding.aspect, *cells, *context)
 
 
-def _change_row(assessment: Assessment, entry: ChangeDeviation) -> Row:
+def _change_row(assessment: Assessment, entry: ChangeDeviation, kind: findings.Kind, company_ids: str) -> Row:
     """Return the row of a deviation from the register."""
     reviews = (assessment.later_reviews.get(change.id, "") for change in entry.changes)
     cells: dict[str, str | int] = {
@@ -266,6 +302,8 @@ def _change_row(assessment: Assessment, entry: ChangeDeviation) -> Row:
         "Deployed": "yes" if any(change.is_deployed for change in entry.changes) else "unknown",
         "Management's response": "\n".join(deviation_text.describe_responses(entry)),
         "Source": "register",
+        "Type": kind,
+        "Company controls": company_ids,
         "Bypass or emergency": "\n".join(map(one_line, filter(None, reviews))),
     }
     return [cells.get(column.name, "") for column in columns.DEVIATIONS]

@@ -44,6 +44,16 @@ RESULT_NAMES: dict[Result, str] = {
     "not tested": "not evaluated",
 }
 """Result -> its name in every text."""
+CountedResult = Literal[Result, "observed"]
+COUNTED_NAMES: dict[CountedResult, str] = {
+    **{result: RESULT_NAMES[result] for result in RESULTS},
+    "observed": "with observations",
+}
+"""Result in totals -> its name."""
+OBSERVATIONS = (
+    "Observations are findings of controls that were only advised at the time. A finding that may have arisen while "
+    "its control was in force is a deviation."
+)
 ASPECTS: dict[Aspect, str] = {
     "design": "configuration files",
     "implementation": "settings of live systems",
@@ -132,6 +142,21 @@ def result(control: ControlEvidence) -> Result:
     return next((result for result in RESULTS if result in results), "not tested")
 
 
+def counted_result(control: ControlEvidence) -> CountedResult:
+    """Return the result of a control for totals. It is `observed` if all its findings are observations."""
+    found = [finding.is_observation for test in control.tests for finding in test.deviations]
+    return "observed" if found and all(found) else result(control)
+
+
+def describe_advised(control: ControlEvidence) -> str:
+    """Return when a control was only advised, such as `since 2026-11-04`. Empty if it was always in force."""
+    texts = []
+    for period in control.advised:
+        first = period.first.as_of[:10] + ("" if period.is_start_known else " or earlier")
+        texts.append(f"from {first} to {period.last.as_of[:10]}" if period.last else f"since {first}")
+    return " and ".join(texts)
+
+
 def count_outcomes(test: AspectTest) -> dict[Outcome, int]:
     """Return the number of resources for each outcome."""
     counts = Counter(item.outcome for item in test.items)
@@ -160,6 +185,7 @@ def describe_result(control: ControlEvidence) -> str:
     if parts and control.limits:
         parts.append("some paths are not covered (see the services)")
     text = "; ".join(parts) or "no resource to evaluate in the available evidence"
+    text += f"; advised {describe_advised(control)}" if control.advised else ""
     dates = dict.fromkeys(change.run.as_of[:10] for change in control.redefined if change.what == "parameter")
     return f"{text}; parameters changed on {shorten_list(list(dates), most=3)}" if dates else text
 
@@ -364,7 +390,7 @@ def _run_limits(assessment: Assessment) -> Iterator[str]:
     if assessment.pseudonyms:
         yield (
             "Names of people are replaced by pseudonyms, except for those in the configuration. Each person has the same "
-            "pseudonym everywhere. Quotes from files, server responses and the texts of waivers, confirmations and management's responses are omitted. "
+            "pseudonym everywhere. Quotes from files, server responses and the texts of waivers, company controls, confirmations and management's responses are omitted. "
             "original-records.txt contains the hash of each original record."
         )
 

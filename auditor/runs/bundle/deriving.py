@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
 import msgspec
@@ -26,17 +26,23 @@ from auditor.runs.store import Store
 
 OnUnmatched = Callable[[ManagementResponse], None]
 """Receives each of management's responses that matches no deviation."""
+OnSummary = Callable[[Iterable[str]], None]
+"""Receives the lines for the terminal."""
 
 
 def assessment_files(
-    store: Store, inputs: ExportInputs, register: Register | None, on_unmatched: OnUnmatched = lambda _: None
+    store: Store,
+    inputs: ExportInputs,
+    register: Register | None,
+    on_unmatched: OnUnmatched = lambda _: None,
+    on_summary: OnSummary = lambda _: None,
 ) -> Mapping[str, bytes]:
     """Return the files for the assessor: path -> content. Raises StoreError.
 
     `store` must contain exactly what the bundle contains, so that both commands get the same files.
     """
     runs = Period.parse(inputs.period).select_runs(store.runs())
-    return assessment.files(store, runs, **_options(inputs, register), on_unmatched=on_unmatched)
+    return assessment.files(store, runs, **_options(inputs, register), on_unmatched=on_unmatched, on_summary=on_summary)
 
 
 def assess(store: Store, inputs: ExportInputs, register: Register | None) -> Assessment:
@@ -58,17 +64,22 @@ def _options(inputs: ExportInputs, register: Register | None) -> dict[str, Any]:
         "register_omitted": inputs.register_omitted,
         "version": inputs.version,
         "responses": inputs.responses,
+        "company_controls": inputs.company_controls or (),
     }
 
 
 def pack(
-    store: Store, inputs: ExportInputs, register: Register | None, on_unmatched: OnUnmatched = lambda _: None
+    store: Store,
+    inputs: ExportInputs,
+    register: Register | None,
+    on_unmatched: OnUnmatched = lambda _: None,
+    on_summary: OnSummary = lambda _: None,
 ) -> dict[str, bytes]:
     """Return the files for the assessor and `inputs.json`. Raises StoreError."""
     data = f"{encode_value(inputs)}\n".encode()
     # decoding gives mappings the order that `auditor verify` gets
     return {
-        **assessment_files(store, msgspec.json.decode(data, type=ExportInputs), register, on_unmatched),
+        **assessment_files(store, msgspec.json.decode(data, type=ExportInputs), register, on_unmatched, on_summary),
         INPUTS: data,
     }
 

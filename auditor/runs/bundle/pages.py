@@ -177,5 +177,7 @@ def _declarations(inputs: ExportInputs) -> Iterator[str]:
         yield f"The signer chose the seed of the sample, {inputs.sample.seed}. Check that it is the agreed one."
     if inputs.responses:
         yield "Management's responses are statements of the organization. Nothing in the bundle proves them."
+    if inputs.company_controls:
+        yield "The signer chose the company's controls and their mapping. Check that they are the agreed ones."
     if inputs.register_omitted:
         yield "The register of changes is not included."

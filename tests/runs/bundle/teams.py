@@ -84,9 +84,11 @@ def create_world(setup):
     return world
 
 
-def merge(made, setup, date, author, reviewer=""):
+def merge(made, setup, date, author, reviewer="", title=""):
     """Merge and deploy a pull request. Without a reviewer, it bypasses the rules."""
-    pull = history.propose(made, author, f"feat: change of {date}", {"index.js": date.encode()}, f"{date}T09:00:00Z")
+    pull = history.propose(
+        made, author, title or f"feat: change of {date}", {"index.js": date.encode()}, f"{date}T09:00:00Z"
+    )
     check = {"name": "test", "app": setup.check_app, "conclusion": "success", "completed_at": f"{date}T09:20:00Z"}
     made.commits[pull.head].checks.append(check)
     if reviewer:

@@ -7,6 +7,7 @@ import io
 import json
 import re
 import zlib
+from dataclasses import replace
 
 import pytest
 
@@ -158,3 +159,59 @@ def test_pseudonyms_replace_the_creator_of_a_record(auditor, serve, tmp_path):
     contents = (zlib.decompress(data, 47) if "/contents/" in path else data for path, data in files.items())
     assert not [data[:300] for data in contents if b"xavier" in data]
     assert "records of deployments by vercel[bot], which services does not declare" in first_screen(files)
+
+
+POSTPONED = 'controls: {advise: ["signatures.*", "digests.*", "migrations.*", "rollouts.*", "attestations.*"]}\n'
+COMPANY = """\
+company_controls:
+  - {id: CM-1, text: A second engineer reviews each change., controls: [duties.changes_reviewed]}
+  - {id: CM-2, text: Releases are gradual., controls: ["rollouts.*"]}
+  - {id: HR-1, text: New employees are screened.}
+"""
+
+
+@pytest.mark.slow
+def test_the_bundle_begins_with_the_unreviewed_hotfix(auditor, serve, tmp_path):
+    setup = teams.TEAMS["GitHub Actions"]
+    image = b"      - run: docker build -t ghcr.io/my-org/shop:latest . && docker push ghcr.io/my-org/shop:latest\n"
+    world = serve(replace(setup, files=setup.files | {".github/workflows/deploy.yml": teams.DEPLOY + image}))
+    append(tmp_path, POSTPONED + COMPANY)
+    auditor(*CHANGES)
+    auditor("audit")
+    world.now = "2026-11-25T14:30:00Z"
+    teams.merge(world.repositories[teams.REPOSITORY], setup, "2026-11-25", "ada", title="fix: hotfix for the checkout")
+    auditor("audit")
+    files = export(auditor, tmp_path)
+    assert "#3 fix: hotfix for the checkout, written by ada, approved by nobody" in first_screen(files)
+    assert (deviations(files)[0]["Type"], deviations(files)[0]["Company controls"]) == ("unreviewed change", "CM-1")
+    assert b"attestations." in files["tables/observations.csv"]
+    assert b"attestations." not in files["tables/deviations.csv"]
+    assert not unproven(auditor)
+    path = tmp_path / "evidence.zip"
+    steps = verifying.verify_in_steps(path, path.name, verifying.TrustAnchors(), Primitives(), 0, lambda _: None)
+    for step in steps:
+        if isinstance(step, verifying.VerifiedBundle):
+            titles = [table["title"] for table in Reading(step, "verdict").list_tables()]
+    assert titles[:3] == ["Deviations", "Company controls", "Observations"]
+
+    append(tmp_path, "  - {id: X, text: x, controls: [duties.changes_reviewd]}\n")
+    for command in ("audit", "export"):
+        error = " ".join(auditor(command).err.split())
+        assert "auditor.yaml:12: company_controls: there is no control" in error
+        assert "duties.changes_reviewed" in error
+
+
+@pytest.mark.slow
+def test_advising_the_review_hides_no_unreviewed_change(auditor, serve, tmp_path):
+    """The tests of the register are always in force."""
+    setup = teams.TEAMS["Vercel"]
+    world = serve(setup, DECLARATION + "controls: {{select: [duties.changes_reviewed], advise: ['*']}}\n")
+    append(tmp_path, COMPANY)
+    teams.merge(world.repositories[teams.REPOSITORY], setup, "2026-11-23", "ada")
+    auditor(*CHANGES)
+    auditor("audit")
+    first = deviations(export(auditor, tmp_path))[0]
+    assert (first["Source"], first["Type"], first["Resource"]) == ("register", "unreviewed change", "my-org/shop#3")
+    files = export(auditor, tmp_path, "--pseudonyms")
+    contents = (zlib.decompress(data, 47) if "/contents/" in path else data for path, data in files.items())
+    assert not [data[:300] for data in contents if b"second engineer" in data]

@@ -1,0 +1,127 @@
+"""One ordered list of the findings of the controls and of the register, for all formats.
+
+Deviations come before observations. Both follow the company's controls, if there are any. Within that order,
+unreviewed changes come first, then access, then settings and other events by severity.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Literal, NamedTuple
+
+from msgspec.structs import replace
+
+from auditor.model.assessment import AspectTest, Assessment, ChangeDeviation, Deviation
+from auditor.model.configuration import CompanyControl
+from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, Aspect, Severity
+from auditor.policy.selection import matches_any
+
+Kind = Literal["unreviewed change", "unapproved deployment", "bypass", "access", "setting", "other event"]
+_FIRST: Mapping[Kind, tuple[str, ...]] = {
+    "unreviewed change": ("duties.changes_reviewed", "duties.no_direct_pushes"),
+    "unapproved deployment": ("duties.deployments_approved", "duties.no_gate_bypass"),
+    "bypass": ("duties.bypasses_explained",),
+    "access": ("access.*", PEOPLE_CONTROL),
+}
+"""The types that come before all others, in their order, each with its controls."""
+
+
+class Finding(NamedTuple):
+    """A deviation or an observation with its context."""
+
+    entry: Deviation | ChangeDeviation
+    controls: Sequence[str]
+    """The control that found it. For the register, the controls with the same purpose as its test."""
+    aspect: Aspect = "operation"
+    severity: Severity = "high"
+
+    @property
+    def is_from_register(self) -> bool:
+        """Whether only the register of changes contains it."""
+        return isinstance(self.entry, ChangeDeviation)
+
+    @property
+    def is_observation(self) -> bool:
+        """Whether its control was only advised. The tests of the register are always in force."""
+        return isinstance(self.entry, Deviation) and self.entry.is_observation
+
+    @property
+    def is_waived(self) -> bool:
+        """Whether a waiver covered it all the time."""
+        return not self.entry.unwaived if isinstance(self.entry, Deviation) else bool(self.entry.waiver)
+
+    @property
+    def kind(self) -> Kind:
+        """What it is about."""
+        for kind, patterns in _FIRST.items():
+            if any(matches_any(name, patterns) for name in self.controls):
+                return kind
+        return "other event" if self.aspect == "operation" else "setting"
+
+    @property
+    def rank(self) -> tuple[int, bool, int]:
+        """Sort key by importance."""
+        position = list(_FIRST).index(self.kind) if self.kind in _FIRST else len(_FIRST)
+        return position, self.is_waived, -SEVERITIES.index(self.severity)
+
+
+def deviations(assessment: Assessment) -> list[Finding]:
+    """Return the findings of the controls in force and of the register, by number."""
+    return [finding for finding in list_all(assessment) if not finding.is_observation]
+
+
+def observations(assessment: Assessment) -> list[Finding]:
+    """Return the findings of the advised controls, by number."""
+    return [finding for finding in list_all(assessment) if finding.is_observation]
+
+
+def list_all(assessment: Assessment) -> list[Finding]:
+    """Return the deviations and the observations, by number."""
+    found = [
+        Finding(deviation, [name], test.aspect, control.severity)
+        for name, control in assessment.controls.items()
+        for test in control.tests
+        for deviation in test.deviations
+    ]
+    found += [Finding(entry, entry.controls) for entry in assessment.change_deviations]
+    return sorted(found, key=lambda finding: finding.entry.number)
+
+
+def company_ids(assessment: Assessment, controls: Sequence[str]) -> str:
+    """Return the IDs of the company's controls that are mapped to one of these controls, separated by commas."""
+    return ", ".join(assessment.company_controls[at].id for at in _positions(assessment.company_controls, controls))
+
+
+def company_position(company: Sequence[CompanyControl], controls: Sequence[str]) -> int:
+    """Return the sort key of controls in the company's list. Unmapped controls come last."""
+    return next(_positions(company, controls), len(company))
+
+
+def _positions(company: Sequence[CompanyControl], controls: Sequence[str]) -> Iterator[int]:
+    return (at for at, own in enumerate(company) if any(matches_any(name, own.controls) for name in controls))
+
+
+def renumber(assessment: Assessment) -> Assessment:
+    """Return the assessment with its findings numbered in the order of the list."""
+    company = assessment.company_controls
+    ordered = sorted(
+        list_all(assessment),
+        key=lambda finding: (finding.is_observation, company_position(company, finding.controls), finding.rank),
+    )
+    numbers = {finding.entry.number: number for number, finding in enumerate(ordered, 1)}
+    return replace(
+        assessment,
+        controls={
+            name: replace(control, tests=[_renumber_test(test, numbers) for test in control.tests])
+            for name, control in assessment.controls.items()
+        },
+        change_deviations=[replace(entry, number=numbers[entry.number]) for entry in assessment.change_deviations],
+    )
+
+
+def _renumber_test(test: AspectTest, numbers: Mapping[int, int]) -> AspectTest:
+    return replace(
+        test,
+        deviations=[replace(deviation, number=numbers[deviation.number]) for deviation in test.deviations],
+        items=[replace(item, deviations=[numbers[number] for number in item.deviations]) for item in test.items],
+    )
