@@ -106,7 +106,8 @@ def test_runs_are_saved_and_exported(folder, tmp_path):
     first, second = (api.audit(folder, shared, store=tmp_path / "runs") for _ in range(2))
     assert (first.comparison, second.comparison.differences) == (None, [])
     assert any(note.startswith("Saved as run 2") for note in notes)
-    assert api.export("evidence.zip", store=tmp_path / "runs") == api.Bundle(runs=2, changes=None, is_signed=False)
+    bundle = api.export("evidence.zip", store=tmp_path / "runs")
+    assert (bundle.runs, bundle.changes, bundle.is_signed) == (2, None, False)
     assert "index.html" in zipfile.ZipFile("evidence.zip").namelist()
 
 

@@ -24,7 +24,8 @@ def test_signed_export_can_be_verified(auditor, run_store, tmp_path):
     (tmp_path / "key.pem").write_bytes(making.KEY)
     (tmp_path / "key.pub").write_bytes(making.PUBLIC)
     got = auditor("export", "--store", "runs", "--period", "2026-11-25..2026-11-26", "--sign-key", "key.pem")
-    assert (got.code, got.err) == (0, "Wrote evidence.zip with 2 runs.\n")
+    assert (got.code, got.err.splitlines()[0]) == (0, "Wrote evidence.zip with 2 runs.")
+    assert "\nDeviations: " in got.err
     got = auditor("verify", "evidence.zip", "--key", "key.pub")
     assert got.code == 0
     assert got.out.startswith(
@@ -143,7 +144,7 @@ def test_sample_and_pseudonyms(auditor, run_store, tmp_path):
     """The manifest lists both options, the bundle can be verified, and the run store is unchanged."""
     before = sorted(path.name for path in (tmp_path / "runs").rglob("*"))
     got = auditor("export", "--store", "runs", "--sample", "2", "--seed", "7", "--pseudonyms")
-    assert (got.code, got.err) == (0, "Wrote evidence.zip with 3 runs. The bundle is not signed.\n")
+    assert (got.code, got.err.splitlines()[0]) == (0, "Wrote evidence.zip with 3 runs. The bundle is not signed.")
     with zipfile.ZipFile(tmp_path / "evidence.zip") as file:
         selection = json.loads(file.read("manifest.json"))["asked"]
         assert (selection["sample"], selection["pseudonyms"]) == ("sample of 2, seed 7", "names of people replaced")

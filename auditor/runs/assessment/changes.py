@@ -94,7 +94,9 @@ def _failed_tests(register: Register, reported: set[tuple[str, str, bool]]) -> l
             if key not in found:
                 found[key] = ChangeDeviation(
                     number=0,
-                    controls=_SAME_PURPOSE.get(name, ()),
+                    controls=_SAME_REQUIREMENT[name]
+                    if name == "approved" and not row.number
+                    else _SAME_PURPOSE.get(name, ()),
                     test=test.heading,
                     failure=f"A change was {test.failure.lower()}",
                     changes=[],
@@ -108,7 +110,7 @@ def _failed_tests(register: Register, reported: set[tuple[str, str, bool]]) -> l
 
 def _describe_change(row: Row, date: str) -> DeviatingChange:
     return DeviatingChange(
-        id=row.id, date=date, page=web_url(row.page), title=row.title, is_deployed=bool(row.deployments)
+        id=row.id, date=date, page=web_url(row.page), title=row.title or "", is_deployed=bool(row.deployments)
     )
 
 

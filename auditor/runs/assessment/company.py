@@ -16,6 +16,7 @@ RESULTS = (
     "unknown",
     "partly unknown",
     "waived",
+    "with observations",
     "advised",
     "partly evaluated",
     "passed, with limits",
@@ -85,7 +86,7 @@ def _evaluate(assessment: Assessment, own: CompanyControl, found: list[findings.
 def _result(assessment: Assessment, control: ControlEvidence) -> str:
     """Return the result of a mapped control. It passes only if each run enforced it and evaluated all its aspects."""
     result = wording.counted_result(control)
-    if result == "observed" or (result == "conformed" and control.advised):
+    if result == "conformed" and control.advised:
         return "advised"
     if result != "conformed":
         return wording.COUNTED_NAMES[result]

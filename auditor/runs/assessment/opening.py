@@ -41,7 +41,7 @@ class Headline(NamedTuple):
     resource: str
     dates: str
     event: str = ""
-    """The change or deployment with its title and people. Empty for other deviations."""
+    """The change with its title and people. Empty unless the change is unreviewed."""
 
 
 def answer(assessment: Assessment) -> Iterator[str]:
@@ -100,15 +100,15 @@ def describe_confirmations(assessment: Assessment) -> str:
 
 
 def headlines(assessment: Assessment) -> list[Headline]:
-    """Return the most important deviations, whatever the order of the company's controls is. Each change appears once.
-    Each risk appears once too, except that unreviewed changes can fill all lines but one."""
+    """Return the most important deviations, whatever the order of the company's controls is. Each risk appears once,
+    but different unreviewed changes can fill all lines except the last."""
     lines: list[Headline] = []
     for finding in sorted(findings.deviations(assessment), key=lambda finding: (finding.is_waived, finding.rank)):
         line = _create_headline(assessment, finding)
         may_repeat = finding.kind == "unreviewed change" and len(lines) < MAX_HEADLINES - 1
-        is_same_event = line.event and any(shown.event and shown.resource == line.resource for shown in lines)
+        is_same_event = any(shown.event and shown.resource == line.resource for shown in lines)
         if not is_same_event and (may_repeat or all(shown.text != line.text for shown in lines)):
-            lines.append(line)
+            lines.append(line if finding.kind == "unreviewed change" else line._replace(event=""))
         if len(lines) == MAX_HEADLINES:
             break
     return lines
@@ -136,7 +136,7 @@ def describe_observations(assessment: Assessment) -> str:
         return ""
     when = times[0] if len(set(times)) == 1 else "for all or part of the period"
     found = len(findings.observations(assessment))
-    return f"{found:,} from {plural(len(times), 'control that was', 'controls that were')} only advised, {when}"
+    return f"{plural(found, 'finding')} of {plural(len(times), 'control that was', 'controls that were')} only advised, {when}"
 
 
 def summarize(assessment: Assessment) -> Iterator[str]:

@@ -63,7 +63,7 @@ def test_only_findings_of_a_control_in_force_are_deviations(story, days, deviati
     assert list(map(len, tables)) == [deviations, observations]
     assert {row["Advised"] for table in tables for row in table} == {advised}
     page = text_of(files["index.html"])
-    assert f"{observations} from 1 control that was only advised, {advised}" in page
+    assert f"of 1 control that was only advised, {advised}" in page
     assert ("Changed rules" in page) == days[0].isupper()
 
 
@@ -112,6 +112,13 @@ def test_an_untested_company_control_does_not_pass(story):
     register = samples.build(samples.reading(samples.change(checks=[samples.check("failed")])))
     files = story.files(company_controls=[own(str(names), *names) for names in cases], register=register)
     assert [row["Result"] for row in rows(files["tables/company-controls.csv"])] == list(cases.values())
+
+
+def test_a_push_that_only_the_register_contains_fails_the_company_control(story):
+    add_results(story, {"duties.no_direct_pushes": "pass"})
+    register = samples.build(samples.reading(samples.change(number=0, entered="push", request=None, approvals=None)))
+    files = story.files(company_controls=[own("A", "duties.no_direct_pushes")], register=register)
+    assert rows(files["tables/company-controls.csv"])[0]["Result"] == "failed"
 
 
 def test_the_texts_of_the_company_stay_texts(story):
