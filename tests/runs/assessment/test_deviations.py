@@ -118,7 +118,9 @@ def test_tables_match_their_schema(twice):
     schema = columns.tables_schema()
     paths = [path for path in twice if path.endswith(".csv")]
     assert {path for path in paths if not path.startswith("csv/")} | {"csv/CONTROL.csv"} == set(columns.FILES) - {
-        "tables/confirmations.csv"
+        "tables/company-controls.csv",
+        "tables/observations.csv",
+        "tables/confirmations.csv",
     }
     for path in paths:
         table = schema["properties"].get(path, schema["properties"]["csv/CONTROL.csv"])
