@@ -7,40 +7,44 @@ section shows how many entries are left out.
 
 from __future__ import annotations
 
-from itertools import groupby
+from collections.abc import Iterator
 from textwrap import indent
 
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
-from auditor.reports.common import changes, repeated, view
+from auditor.reports.common import changes, marks, outline, repeated, view
 from auditor.reports.common.presentations import Presentation
+from auditor.reports.common.problems import Problem, list_problems
 from auditor.reports.common.question_list import TITLES
 from auditor.reports.common.shared import (
     describe_waiver,
-    fixes,
     headline,
     reasons,
-    severity,
     short_reasons,
     worst_first,
 )
 from auditor.reports.common.words import ASPECT_NAMES, CONFIRMED, KNOWN, STATUS_NAMES, format_count, sentences
 from auditor.reports.markdown import audit_summary, differences, questions, services
-from auditor.reports.markdown.escaping import code, link, table, text
+from auditor.reports.markdown.escaping import code, code_block, link, table, text
 from auditor.reports.markdown.page import (
     LONGEST,
+    MINOR,
     MOST_NAMES,
     SIGNS,
     Section,
+    Shown,
     fit_sections,
     how_to_fix,
     linked_location,
+    prose,
 )
 from auditor.words import more_lines, shorten, shorten_list
 
 suffix = ".md"
 presentation = Presentation("marked", previous_run=True)
 
+_DETAILED = 15_000
+"""Number of characters for the first problems, which keep their details if the others are shortened."""
 _MOST_FINDINGS = 10
 """Maximum number of findings of one resource."""
 
@@ -49,28 +53,27 @@ def render(report: Report) -> str:
     """Return the page, with at most 65,000 bytes."""
     new = changes.since_previous_run(report)
     if report.comparison is not None and new is None:
-        return differences.page(report, report.comparison, _sections(report) if report.comparison.whole else [])
+        sections = _sections(report, list_problems(report), set()) if report.comparison.whole else []
+        return differences.page(report, report.comparison, sections)
     news = differences.since_previous_run(report, new) if new is not None else []
-    return fit_sections(audit_summary.head(report), [*news, *_sections(report)])
+    problems = list_problems(report)
+    head, shown = audit_summary.head(report, problems)
+    return fit_sections(head, [*news, *_sections(report, problems, shown)])
 
 
-def _sections(report: Report) -> list[Section]:
-    """Return the sections that have entries."""
-    asked = questions.sections(report)
+def _sections(report: Report, problems: list[Problem], shown: Shown) -> list[Section]:
+    """Return the sections that have entries, without what the visible part shows."""
+    asked = questions.sections(report, shown)
     sections = [
-        Section(
-            "Failed",
-            _failures(report, enforced=True),
-            count=sum(result.status == "fail" and result.enforced for result in report.results),
-        ),
+        _problem_section(report, "Problems", [problem for problem in problems if problem.enforced], shown),
         Section("Errors", _error_entries(report), count=report.summary.get("error", 0)),
         *(section for section in asked if section.title == TITLES["open"]),
         Section(services.TITLE, services.overview(report), count=len(report.services)),
         Section("Control families", _family_table(report).split("\n"), count=len(view.sections(report))),
         Section("Existing findings", _existing_entries(report), count=report.summary.get(KNOWN, 0)),
         Section("Waived", _waived_entries(report), count=report.summary.get("waived", 0)),
-        Section(
-            "Advice: does not affect the exit code", _failures(report, enforced=False), count=_count_advice(report)
+        _problem_section(
+            report, "Advice: does not affect the exit code", [p for p in problems if not p.enforced], shown
         ),
         Section("Imported findings: do not affect the exit code", _imported_entries(report)),
         Section("Not evaluated", _not_evaluated_entries(report)),
@@ -78,12 +81,6 @@ def _sections(report: Report) -> list[Section]:
         Section("Scope and evidence", [*_scope(report), *_evidence(report)]),
     ]
     return [section for section in sections if section.entries]
-
-
-def _count_advice(report: Report) -> int:
-    """Return the number of failed results that do not affect the exit code. Duplicates count once."""
-    results = sorted((r for r in report.results if r.status == "fail" and not r.enforced), key=lambda r: r.control)
-    return sum(len(view.merge_duplicates(list(same))) for _, same in groupby(results, lambda r: r.control))
 
 
 def _scope(report: Report) -> list[str]:
@@ -98,13 +95,14 @@ def _scope(report: Report) -> list[str]:
 
 def _family_table(report: Report) -> str:
     """Return a table with a row for each control family."""
+    found = marks.list_marks(report)
     return table(
         ["", "Control family", "Status", "Failed", "Unknown", "Waived", "Passed", "Evaluated"],
-        [_family_row(section) for section in view.sections(report)],
+        [_family_row(section, found.get(section.key)) for section in view.sections(report)],
     )
 
 
-def _family_row(section: view.Section) -> list[str]:
+def _family_row(section: view.Section, mark: marks.Mark | None) -> list[str]:
     """Return the row of a control family."""
     status = (
         f"{SIGNS[section.status]} {STATUS_NAMES[section.status]}"
@@ -113,6 +111,8 @@ def _family_row(section: view.Section) -> list[str]:
         if any(section.counts.values()) and not section.without_production
         else "not evaluated"
     )
+    if mark and (mark.is_postponed or mark.state == "minor"):
+        status = "postponed" if mark.is_postponed else f"{MINOR} minor findings"
     share = f"{section.assessed} of {section.controls}" if section.controls else ""
     counts = section.counts
     unknown = counts.get("unknown", 0) + counts.get("error", 0)
@@ -127,29 +127,46 @@ def _family_row(section: view.Section) -> list[str]:
     return [str(section.number or ""), text(section.title), status, *(str(count or "") for count in numbers), share]
 
 
-def _failures(report: Report, *, enforced: bool) -> list[str]:
-    """Return the failed results, grouped by control. The first entry of each control also contains the risk and the
-    general fix."""
-    failed = [result for result in worst_first(report, {"fail"}) if result.enforced == enforced]
-    entries: list[str] = []
-    for name, of_control in group_by(failed, lambda result: result.control).items():
-        merged = view.merge_duplicates(of_control)
-        repeats = repeated.group(report, merged)
-        results = [same[0] for same in repeats]
-        general = report.controls[name].fix
-        own_fixes = {result.identity: [fix for fix in fixes(report, result) if fix != general] for result in results}
-        risk = view.headline(report, merged)
-        head = f"**{severity(report, results[0]).capitalize()}: {text(risk)}** {code(name)}"
-        if any(general in fixes(report, result) for result in results):
-            head += f"  \n{how_to_fix(general)}"
-        shown: set[str] = set()
-        for number, result in enumerate(results):
-            new_fixes = [fix for fix in own_fixes[result.identity] if fix not in shown]
-            shown.update(new_fixes)
-            failure = _failure(report, result, risk) + _others(report, repeats[number])
-            entry = "\n\n".join([failure, *(indent(how_to_fix(fix), "  ") for fix in new_fixes)])
-            entries.append(entry if number else f"{chr(10) if entries else ''}{head}\n\n{entry}")
-    return entries
+def _problem_section(report: Report, title: str, problems: list[Problem], shown: Shown) -> Section:
+    listed = outline.outline(report, problems)
+    omitted = [outline.describe_omitted(count)] if (count := len(problems) - len(listed)) else []
+    whole, brief, room = [*omitted], [*omitted], _DETAILED
+    for each in listed:
+        whole += (entries := list(_problem(report, each, shown, is_brief=False)))
+        room -= sum(map(len, entries))
+        brief += entries if room > 0 else _problem(report, each, shown, is_brief=True)
+    note = "Shortened because of the size limit. For all messages and the text to paste, run `auditor explain NUMBER`."
+    return Section(title, whole, count=len(problems), shorter=[note, *brief])
+
+
+def _problem(report: Report, listed: outline.Outline, shown: Shown, *, is_brief: bool) -> Iterator[str]:
+    """Yield an entry for each finding of a problem. It starts with the title, fix and control that are above it."""
+    problem = listed.problem
+    is_above = (problem.number, problem.fix) in shown
+    above = [f"#### {problem.number}. {prose(problem.title)}", f"{outline.describe_size(problem)} · {code(problem.id)}"]
+    above += [text(problem.effect)] if problem.effect and not is_above else []
+    for edit, controls in listed.edits:
+        if not (is_above and edit.fix in problem.fix):
+            above.append(f"**Fix:** {text(shorten(edit.fix, 2 * LONGEST))}")
+        if edit.example and not is_brief and (problem.number, edit.example) not in shown:
+            above.append(code_block(shorten(edit.example.strip("\n"), 2 * LONGEST)))
+        seen: set[str] = set()
+        for name, groups in controls.items():
+            risk = view.headline(report, [same[0] for same in groups])
+            control = f"{code(name)} ({report.controls[name].severity})"
+            above.append(control if risk in problem.title else f"{control}: {text(risk)}")
+            for same in groups:
+                further = [] if is_brief else outline.take_further_fixes(report, edit, same[0], seen)
+                failure = _brief_failure(report, same[0]) if is_brief else _failure(report, same[0], risk)
+                blocks = [*above, failure + _others(report, same), *(indent(how_to_fix(fix), "  ") for fix in further)]
+                yield "\n" * bool(above) + "\n\n".join(blocks)
+                above = []
+
+
+def _brief_failure(report: Report, result: Result) -> str:
+    """Return a resource with its first location."""
+    places = [linked_location(report, finding.at, finding.object_id) for finding in result.findings[:1]]
+    return " ".join([f"- {code(result.subject)}", *places])
 
 
 def _others(report: Report, same: list[Result]) -> str:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from auditor.model.control import Status
 from auditor.model.place import At
@@ -32,11 +32,16 @@ SIGNS: dict[Status, str] = {
     "pass": "✅",
     "not_applicable": "➖",
 }
+MINOR = "⚠️"
+"""Sign of a prerequisite whose findings are not severe."""
 _LONGEST_VISIBLE, _LONGEST_QUOTE = 600, 120
 """Maximum number of characters of a text, and of a name or source line, before the folded details."""
 _MOST_EXAMPLE_LINES = 8
 _SPARE = 300
 """Number of bytes reserved in each section for its title and the number of entries that are left out."""
+
+Shown = set[tuple[int | str, str]]
+"""The texts that the visible part has in full, each after the number of its problem or the label of its question."""
 
 
 @dataclass
@@ -48,6 +53,8 @@ class Section:
     """Markdown with one or more lines each."""
     count: int = 0
     """Number of results, if it differs from the number of entries."""
+    shorter: list[str] = field(default_factory=list)
+    """Entries with fewer details, which replace `entries` if these do not fit."""
 
 
 def fit_sections(head: str, sections: list[Section]) -> str:
@@ -60,8 +67,10 @@ def fit_sections(head: str, sections: list[Section]) -> str:
     for number, section in enumerate(sections):
         following = len(sections) - number - 1
         share = max(room * 2 // 3, room - sum(sizes[number + 1 :]))
-        block, shown = _section(section, min(room - following * _SPARE, share))
-        missing += len(section.entries) - shown
+        share = min(room - following * _SPARE, share)
+        chosen = replace(section, entries=section.shorter) if section.shorter and sizes[number] > share else section
+        block, shown = _section(chosen, share)
+        missing += len(chosen.entries) - shown
         blocks.append(block)
         room -= _count_bytes(block) + 2
     if missing:
@@ -117,6 +126,11 @@ def how_to_fix(fix: str) -> str:
 def prose(source: str) -> str:
     """Return an escaped text for the visible part of a page."""
     return text(shorten(source, _LONGEST_VISIBLE))
+
+
+def is_whole(source: str) -> bool:
+    """Return whether `prose` does not shorten a text."""
+    return len(source) <= _LONGEST_VISIBLE
 
 
 def quote(source: str) -> str:
