@@ -170,13 +170,9 @@ class Changes(Struct, frozen=True, dict=True):
 
     @cached_property
     def _new_questions(self) -> list[_Topic]:
-        """The new open questions, except those of a lost source with several questions, which has one line."""
-        counts = Counter(each.key for each in self.differences for _ in each.questions or ())
-        sources = (cause.results for cause in self._causes if cause.kind in {"source", "move"})
-        lost = {key for results in sources if sum(counts[key] for key in results) != 1 for key in results}
-        lost &= self._select(_EFFECTS["evidence lost"])
-        keys = {name: each.key for each in self.differences if each.key not in lost for name in each.questions or ()}
-        remaining, topics = self._select({"unknown"}) - lost, []
+        """The new open questions, each with the results that became unknown."""
+        keys = {name: each.key for each in self.differences for name in each.questions or ()}
+        remaining, topics = self._select({"unknown"}), []
         for each in questions.number(self.report) if keys else ():
             if each.question.id in keys:
                 own = [keys[each.question.id], *(self.report.results[index].key for index in each.question.results)]
