@@ -30,7 +30,18 @@ OTHER_GROUPS = {
 }
 """Group -> its content. These groups run only on request."""
 GROUPS = (*DEFAULT_GROUPS, *OTHER_GROUPS)
-SMALL_PROGRAMS = ("opa", "jq", "gh", "helm", "kustomize", "actionlint", "cosign", "minio", "docker-registry", "postgres")
+SMALL_PROGRAMS = (
+    "opa",
+    "jq",
+    "gh",
+    "helm",
+    "kustomize",
+    "actionlint",
+    "cosign",
+    "minio",
+    "docker-registry",
+    "postgres",
+)
 PYTHON = "optimized-python"
 """The minor version of `python3` in a build that is faster than those of pyenv. The tests can run without it."""
 PROGRAMS = {

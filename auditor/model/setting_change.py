@@ -21,7 +21,7 @@ SettingType = Literal[
 RuleType = Literal["", "classic", "ruleset", "organization ruleset", "new ruleset"]
 
 
-class SettingChange(Record, frozen=True, kw_only=True, omit_defaults=True):
+class GithubSetting(Record, frozen=True, kw_only=True, omit_defaults=True):
     """A change of one setting on GitHub."""
 
     type: SettingType

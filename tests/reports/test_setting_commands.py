@@ -10,7 +10,7 @@ from functools import partial
 import pytest
 
 from auditor.model.place import SourceLine
-from auditor.model.setting_change import SettingChange
+from auditor.model.setting_change import GithubSetting
 from auditor.reports.common.setting_commands import Instruction, build_instructions
 from tests.servers.github import shell
 from tests.servers.github.environments import Environment
@@ -18,7 +18,7 @@ from tests.servers.github.first_run import OWNER, REPOSITORY, TOKENS, build_worl
 from tests.servers.github.server import GitHub
 from tests.servers.github.world import Actors, Protection, Repository
 
-change = partial(SettingChange, repository=REPOSITORY)
+change = partial(GithubSetting, repository=REPOSITORY)
 classic, ruleset = partial(change, name="main", rule="classic"), partial(change, rule="ruleset", ruleset=42)
 BRANCHES = change(type="environment_branches", name="production", values=("main",))
 UPDATES = [classic(type="last_push"), ruleset(type="last_push"), BRANCHES, change(type="workflow_approvals")]
@@ -38,13 +38,13 @@ def pay(github: GitHub) -> Repository:
     return repository
 
 
-def build(*changes: SettingChange, api: str = "https://api.github.com") -> list[Instruction]:
+def build(*changes: GithubSetting, api: str = "https://api.github.com") -> list[Instruction]:
     return build_instructions(
         changes, {"s": SourceLine(uri=f"{api}/repos/{REPOSITORY}", kind="live", collector="github")}
     )
 
 
-def run(github: GitHub, *changes: SettingChange, role: str = "administrator") -> str:
+def run(github: GitHub, *changes: GithubSetting, role: str = "administrator") -> str:
     """Run the only command of the changes, and return its error."""
     [instruction] = build(*changes, api=github.url) if github.ghes else build(*changes)
     result = shell.run(instruction.command, github, TOKENS[role])

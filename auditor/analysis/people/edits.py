@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Branch, Fix, Gate, Group, Job, Permissions
 from auditor.analysis.people.words import quote
-from auditor.model.setting_change import SettingChange, SettingType
+from auditor.model.setting_change import GithubSetting, SettingType
 
 _REVIEW_SETTINGS: tuple[SettingType, ...] = ("pull_request", "approvals", "dismisses_stale", "last_push")
 _GATE_SETTINGS: dict[str, SettingType] = {"bypass": "environment_bypass", "excludes": "self_review"}
@@ -82,7 +82,7 @@ def _with_rules(branch: Branch, rules: dict[str, Any]) -> Branch:
     return replace(branch, bypasses=tuple(bypasses), **rules)
 
 
-def _list_changes(branch: Branch, rules: dict[str, Any]) -> Iterator[SettingChange]:
+def _list_changes(branch: Branch, rules: dict[str, Any]) -> Iterator[GithubSetting]:
     """Yield the settings for new values of a branch's fields. A new ruleset repeats the other requirements, because
     their rules can have bypass lists."""
     rule, changed = branch.setting, replace(branch, **rules)
@@ -96,7 +96,7 @@ def set_gate(gate: Gate, control: str, text: str, **settings: Any) -> Edit:
     """Return an edit that sets fields of one gate."""
     fix = Fix(control=control, text=text, at=gate.at, target=name_rules(gate), order="rules")
     types = [_GATE_SETTINGS[name] for name in settings if gate.repository and name in _GATE_SETTINGS]
-    changes = (SettingChange(type=each, repository=gate.repository, name=gate.name) for each in types)
+    changes = (GithubSetting(type=each, repository=gate.repository, name=gate.name) for each in types)
     fix = replace(fix, settings=tuple(changes))
     return edit_gates(fix, lambda other: replace(other, **settings) if is_same(other, gate) else other)
 

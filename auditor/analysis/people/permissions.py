@@ -16,7 +16,7 @@ from auditor.model.facts.services import FileEdit, FixOrder, PathActor
 from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.plans import Feature
-from auditor.model.setting_change import SettingChange
+from auditor.model.setting_change import GithubSetting
 
 Account = str
 """`SYSTEM:NAME` in lower case, such as `github:ana`, `key:my-org/pay/ci`, `gocdnext:ana@example.com` or `cluster:ana`. A
@@ -75,7 +75,7 @@ class Fix(Struct, frozen=True, kw_only=True):
     at: At
     needs: Feature | UnsetType = UNSET
     """Feature of GitHub's plan that the instruction uses. Missing if there is none."""
-    settings: tuple[SettingChange, ...] = ()
+    settings: tuple[GithubSetting, ...] = ()
     """The settings on GitHub that it changes."""
     edits: tuple[FileEdit, ...] = ()
     target: str = ""
@@ -112,7 +112,7 @@ class Bypass(Struct, frozen=True, kw_only=True):
     """Approvals that the remaining rules require of the group. None for those of the branch."""
     unread: Unread = ()
     """If not empty, the group has the permission only in the open run."""
-    settings: tuple[SettingChange, ...] = ()
+    settings: tuple[GithubSetting, ...] = ()
     """The changes that remove it."""
     at: At
 
@@ -147,9 +147,9 @@ class Branch(Struct, frozen=True, kw_only=True, cache_hash=True):
     """For references other than a production branch: how to limit the job to `Job.protected`."""
     restriction: Fix | None = None
     """For a reference that is created or moved without a review: the rule that prevents this."""
-    setting: SettingChange | None = None
+    setting: GithubSetting | None = None
     """The rule on GitHub to which fixes add reviews. None if the rules were not read."""
-    implied: tuple[SettingChange, ...] = ()
+    implied: tuple[GithubSetting, ...] = ()
     """The other changes without which new approvals could be bypassed."""
     at: At
     """Location of the rule that requires reviews. Without such a rule, the location of the branch."""

@@ -24,7 +24,7 @@ from auditor.analysis.people.plans import EDIT, OWNER, REVIEW
 from auditor.analysis.people.routes import Path
 from auditor.analysis.people.steps import list_actors
 from auditor.analysis.people.words import quote
-from auditor.model.setting_change import SettingChange
+from auditor.model.setting_change import GithubSetting
 from auditor.words import plural
 
 Remedy = tuple[Edit, ...]
@@ -180,7 +180,7 @@ def _limit_to_protected(fix: Fix) -> Edit:
 def _stop_workflow_approvals(branch: Branch) -> Edit:
     at = branch.workflows_approve
     text = 'Turn off "Allow GitHub Actions to create and approve pull requests".'
-    change = SettingChange(type="workflow_approvals", repository=branch.writers.repository)
+    change = GithubSetting(type="workflow_approvals", repository=branch.writers.repository)
     return edit_branches(
         Fix(control=controls.NO_BYPASS, text=text, at=at or branch.at, settings=(change,)),
         lambda other: replace(other, workflows_approve=None) if other.workflows_approve == at else other,

@@ -10,7 +10,7 @@ from auditor.model.place import At
 from auditor.model.plans import Feature, PlanLimit
 from auditor.model.question import Assumption
 from auditor.model.record import Fact, Record
-from auditor.model.setting_change import SettingChange
+from auditor.model.setting_change import GithubSetting
 
 MOST_PEOPLE = 6
 """Largest number of people that is searched for. `least` is one more if that many are not enough."""
@@ -140,7 +140,7 @@ class ProvenFix(Record, frozen=True, kw_only=True):
     order: FixOrder | UnsetType = UNSET
     """`outsiders`: it closes a path that needs no write access; `people`: it adds people that later fixes need;
     `rules`: it makes later changes need more approvals. Missing for other fixes."""
-    settings: list[SettingChange] | UnsetType = UNSET
+    settings: list[GithubSetting] | UnsetType = UNSET
     """The settings on GitHub that the fix changes. Missing if none is known."""
     edits: list[FileEdit] | UnsetType = UNSET
     """The changes of files, such as of each job that uses a moved secret. Missing if `text` is all that is known."""

@@ -8,7 +8,7 @@ from auditor.analysis.plan_limits import Limit, remove_limit, select_limit
 from auditor.model.facts.services import FileEdit, ProvenFix
 from auditor.model.record import group_by
 from auditor.model.report import Report
-from auditor.model.setting_change import SettingChange
+from auditor.model.setting_change import GithubSetting
 from auditor.reports.common.services import minimum
 from auditor.reports.common.words import one_line
 from auditor.words import join_quoted
@@ -47,12 +47,12 @@ class Step(Struct, frozen=True):
         return self.fixes[0].order == "people"
 
     @property
-    def settings(self) -> list[SettingChange]:
+    def settings(self) -> list[GithubSetting]:
         """Return the settings on GitHub to change."""
         return list(dict.fromkeys(each for fix in self.fixes for each in fix.settings or ()))
 
     @property
-    def moves(self) -> list[SettingChange]:
+    def moves(self) -> list[GithubSetting]:
         """Return the moves of secrets to an environment."""
         return [each for each in self.settings if each.type == "secret"]
 

@@ -13,7 +13,7 @@ from typing import NamedTuple
 from urllib import parse
 
 from auditor.model.place import SourceLine
-from auditor.model.setting_change import SettingChange
+from auditor.model.setting_change import GithubSetting
 
 _PUBLIC_API = "https://api.github.com"
 _APPROVALS, _LAST_PUSH = "required_approving_review_count", "require_last_push_approval"
@@ -71,10 +71,10 @@ class _Repository(NamedTuple):
         return f"{self.site}/{parse.quote(self.name)}/settings/{path}"
 
 
-def build_instructions(changes: Iterable[SettingChange], sources: Mapping[str, SourceLine]) -> list[Instruction]:
+def build_instructions(changes: Iterable[GithubSetting], sources: Mapping[str, SourceLine]) -> list[Instruction]:
     """Return one instruction for each rule, environment or other setting. A repository that was not read from GitHub
     gets none, because its server is unknown."""
-    groups: dict[tuple[str, str, str, str, int], list[SettingChange]] = {}
+    groups: dict[tuple[str, str, str, str, int], list[GithubSetting]] = {}
     for change in dict.fromkeys(changes):
         subject = change.type if change.type in _BUILDERS else "branch"
         subject = "environment" if change.type in _ENVIRONMENT_TYPES else subject
@@ -87,7 +87,7 @@ def build_instructions(changes: Iterable[SettingChange], sources: Mapping[str, S
     ]
 
 
-def _add_notes(instruction: Instruction, changes: list[SettingChange]) -> Instruction:
+def _add_notes(instruction: Instruction, changes: list[GithubSetting]) -> Instruction:
     notes = (instruction.note, *(_NOTES[change.type] for change in changes if change.is_implied))
     return instruction._replace(note=" ".join(filter(None, notes)))
 
@@ -118,7 +118,7 @@ def _update(endpoint: str, *filters: str) -> str:
     return _chain(_read("body", endpoint, *filters), _write("PUT", endpoint))
 
 
-def _change_branch(repository: _Repository, changes: list[SettingChange]) -> Instruction:
+def _change_branch(repository: _Repository, changes: list[GithubSetting]) -> Instruction:
     first = changes[0]
     if first.rule == "classic":
         return Instruction(repository.page("branches"), _chain(*_change_classic_rule(repository, changes)))
@@ -137,25 +137,25 @@ def _change_branch(repository: _Repository, changes: list[SettingChange]) -> Ins
     return _change_ruleset(repository, changes) if first.rule else Instruction(repository.page("rules"), "")
 
 
-def _count_approvals(changes: list[SettingChange]) -> int:
+def _count_approvals(changes: list[GithubSetting]) -> int:
     return max((int(change.values[0]) for change in changes if change.type == "approvals"), default=0)
 
 
-def _require_reviews(changes: list[SettingChange], stale_key: str) -> list[str]:
+def _require_reviews(changes: list[GithubSetting], stale_key: str) -> list[str]:
     """Return the filters that add requirements. They never reduce the number of approvals."""
     keys, approvals = {"dismisses_stale": stale_key, "last_push": _LAST_PUSH}, _count_approvals(changes)
     filters = [f".{_APPROVALS} |= ([., {approvals}] | max)"] if approvals else []
     return filters + [f".{keys[change.type]} = true" for change in changes if change.type in keys]
 
 
-def _list_actors(changes: list[SettingChange]) -> Iterator[tuple[str, str]]:
+def _list_actors(changes: list[GithubSetting]) -> Iterator[tuple[str, str]]:
     """Yield the type and name of each actor to remove. Types with only one actor have no name."""
     for actor in (change.values[0] for change in changes if change.type == "bypass"):
         actor_type, _, name = (actor, "", "") if actor in _ACTOR_TYPES else actor.partition(" ")
         yield actor_type, name.rpartition("/")[2]
 
 
-def _change_classic_rule(repository: _Repository, changes: list[SettingChange]) -> Iterator[str]:
+def _change_classic_rule(repository: _Repository, changes: list[GithubSetting]) -> Iterator[str]:
     path, actors = ("branches", changes[0].name, "protection"), list(_list_actors(changes))
     filters = _require_reviews(changes, "dismiss_stale_reviews")
     listed = [(actor_type, name) for actor_type, name in actors if actor_type in {"user", "team", "app"}]
@@ -175,7 +175,7 @@ def _change_classic_rule(repository: _Repository, changes: list[SettingChange]) 
         yield f"gh api -X POST {repository.endpoint(*path, 'enforce_admins')} --silent"
 
 
-def _change_ruleset(repository: _Repository, changes: list[SettingChange]) -> Instruction:
+def _change_ruleset(repository: _Repository, changes: list[GithubSetting]) -> Instruction:
     number, owner = changes[0].ruleset, repository.name.partition("/")[0]
     endpoint, page = repository.endpoint("rulesets", number), repository.page(f"rules/{number}")
     note = ""
@@ -212,14 +212,14 @@ def _create_ruleset(repository: _Repository, name: str, ref: str, *rules: Mappin
     return Instruction(repository.page("rules"), _write("POST", repository.endpoint("rulesets"), quote(body)))
 
 
-def _restrict_refs(repository: _Repository, changes: list[SettingChange]) -> Instruction:
+def _restrict_refs(repository: _Repository, changes: list[GithubSetting]) -> Instruction:
     ref, types = changes[0].name, _list_values(changes)
     if not types:
         return Instruction(repository.page("rules"), "")
     return _create_ruleset(repository, f"No {' or '.join(types)} of {ref}", ref, *({"type": each} for each in types))
 
 
-def _change_environment(repository: _Repository, changes: list[SettingChange]) -> Instruction:
+def _change_environment(repository: _Repository, changes: list[GithubSetting]) -> Instruction:
     name, page = changes[0].name, repository.page("environments")
     switches = {"self_review": ".prevent_self_review = true", "environment_bypass": ".can_admins_bypass = false"}
     filters = [*_ENVIRONMENT_BODY, *(switches[change.type] for change in changes if change.type in switches)]
@@ -243,18 +243,18 @@ def _change_environment(repository: _Repository, changes: list[SettingChange]) -
     return Instruction(page, command)
 
 
-def _stop_workflow_approvals(repository: _Repository, _: list[SettingChange]) -> Instruction:
+def _stop_workflow_approvals(repository: _Repository, _: list[GithubSetting]) -> Instruction:
     endpoint = repository.endpoint("actions", "permissions", "workflow")
     return Instruction(repository.page("actions"), _update(endpoint, ".can_approve_pull_request_reviews = false"))
 
 
-def _restrict_forks(repository: _Repository, changes: list[SettingChange]) -> Instruction:
+def _restrict_forks(repository: _Repository, changes: list[GithubSetting]) -> Instruction:
     endpoint = repository.endpoint("actions", "permissions", "fork-pr-workflows-private-repos")
     filters = (f".{_FORK_SETTINGS[change.values[0]]} = false" for change in changes)
     return Instruction(repository.page("actions"), _update(endpoint, *filters))
 
 
-def _store_secrets(repository: _Repository, changes: list[SettingChange]) -> Instruction:
+def _store_secrets(repository: _Repository, changes: list[GithubSetting]) -> Instruction:
     """GitHub returns no secret's value, so `gh secret set` asks for one."""
     host = f"{parse.urlsplit(repository.site).netloc}/" if repository.api else ""
     options = f"--repo {quote(host + repository.name)} --env {quote(changes[0].name)}"
@@ -262,7 +262,7 @@ def _store_secrets(repository: _Repository, changes: list[SettingChange]) -> Ins
     return Instruction(repository.page("secrets/actions"), command)
 
 
-def _delete_secrets(repository: _Repository, changes: list[SettingChange]) -> Instruction:
+def _delete_secrets(repository: _Repository, changes: list[GithubSetting]) -> Instruction:
     """Return the deletion of the repository's secrets, which fails unless the environment has their replacements."""
     if any(change.is_shared for change in changes):
         return Instruction(repository.page("secrets/actions"), "", is_cleanup=True)
@@ -274,7 +274,7 @@ def _delete_secrets(repository: _Repository, changes: list[SettingChange]) -> In
     return Instruction(repository.page("secrets/actions"), command, is_cleanup=True)
 
 
-def _list_values(changes: list[SettingChange]) -> list[str]:
+def _list_values(changes: list[GithubSetting]) -> list[str]:
     return sorted({value for change in changes for value in change.values})
 
 

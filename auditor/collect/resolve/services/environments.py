@@ -19,7 +19,7 @@ from auditor.model.facts.hosting import Environment
 from auditor.model.facts.refs import EnvironmentRefs
 from auditor.model.place import At
 from auditor.model.question import Topic
-from auditor.model.setting_change import SettingChange
+from auditor.model.setting_change import GithubSetting
 from auditor.readers.text.ref_patterns import matches
 
 PROTECTED_BRANCHES = "protected branches"
@@ -57,11 +57,11 @@ class Environments:
         reviewers = self._accounts.unknown("a reviewer", GITHUB, unread, at)
         return Gate(name=name, required=1, approvers=reviewers, kept_by_server=kept_by_server, unread=unread, at=at)
 
-    def restrict(self, name: str) -> tuple[SettingChange, ...]:
+    def restrict(self, name: str) -> tuple[GithubSetting, ...]:
         """Return the change after which only production branches can use an environment."""
         names = tuple(ref.removeprefix("branch ") for ref in self._branches.production_refs)
         return (
-            SettingChange(type="environment_branches", repository=self._branches.repository, name=name, values=names),
+            GithubSetting(type="environment_branches", repository=self._branches.repository, name=name, values=names),
         )
 
     def choose_production(self) -> str:

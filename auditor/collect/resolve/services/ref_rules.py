@@ -20,7 +20,7 @@ from auditor.collect.resolve.services.refs import is_accepted, list_examples
 from auditor.collect.resolve.services.rule_changes import with_rule
 from auditor.model.facts.refs import RefAction, RefRule, RefRules
 from auditor.model.place import At
-from auditor.model.setting_change import SettingChange
+from auditor.model.setting_change import GithubSetting
 from auditor.readers.text.ref_patterns import matches
 
 REQUIREMENTS: frozenset[Requirement] = frozenset(get_args(Requirement))
@@ -186,7 +186,7 @@ class Refs:
             return replace(
                 branch, name=f"the existing tag {name}", type="tags", restriction=None if branch.pushers else fix
             )
-        rule = SettingChange(type="pull_request", repository=self._repository, name=ref.name, rule="new ruleset")
+        rule = GithubSetting(type="pull_request", repository=self._repository, name=ref.name, rule="new ruleset")
         branch = with_rule(branch, rule) if ref.exists else branch
         if not reviews:
             return branch
@@ -260,10 +260,10 @@ class Refs:
             at=at,
         )
 
-    def _forbid(self, ref: Ref, *actions: RefAction) -> tuple[SettingChange, ...]:
+    def _forbid(self, ref: Ref, *actions: RefAction) -> tuple[GithubSetting, ...]:
         """Return a new ruleset that forbids these actions for everyone. Without actions, it gives only a link."""
         name = f"{_FOLDERS[ref.type]}/{ref.name}" if actions else ""
-        return (SettingChange(type="ref_rules", repository=self._repository, name=name, values=actions),)
+        return (GithubSetting(type="ref_rules", repository=self._repository, name=name, values=actions),)
 
     def _find_actors(self, ref: Ref, action: RefAction) -> Group | None:
         """Return the accounts that all rules exempt. None if no rule restricts the action."""

@@ -19,7 +19,7 @@ from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.settings import Settings
 from auditor.model.facts import pipelines as facts
 from auditor.model.place import At
-from auditor.model.setting_change import SettingChange
+from auditor.model.setting_change import GithubSetting
 
 
 class Repository:
@@ -56,14 +56,14 @@ class Repository:
     def pipelines(self) -> dict[str, facts.Pipeline]:
         return self.audit.pipelines_of(self.name)
 
-    def move_secrets(self, names: Iterable[str], environment: str = "") -> tuple[SettingChange, ...]:
+    def move_secrets(self, names: Iterable[str], environment: str = "") -> tuple[GithubSetting, ...]:
         """Return the changes that move secrets to an environment, by default that of production. They
         restrict it if any branch may use it."""
         secrets, environment = tuple(names), environment or self.environments.choose_production()
         places = {self.settings.find_secret(name, "").place if name.isidentifier() else "" for name in secrets}
         if not places or not places.isdisjoint({"", "nowhere"}):
             return ()
-        move = SettingChange(type="secret", repository=self.branches.repository, name=environment, values=secrets)
+        move = GithubSetting(type="secret", repository=self.branches.repository, name=environment, values=secrets)
         move, protection = replace(move, is_shared="organization" in places), self.environments.find(environment)
         is_open = ANY_REF in protection.refs or bool(protection.unread)
         return (*(self.environments.restrict(environment) if is_open else ()), move)

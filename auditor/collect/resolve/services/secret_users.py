@@ -13,7 +13,7 @@ from auditor.collect.resolve.services.credentials.key_holders import name_job
 from auditor.collect.resolve.services.service_paths import WORKFLOWS
 from auditor.model.facts.pipelines import Job, Start
 from auditor.model.facts.services import FileEdit, ProvenFix
-from auditor.model.setting_change import SettingChange
+from auditor.model.setting_change import GithubSetting
 from auditor.words import join_quoted
 
 
@@ -28,7 +28,7 @@ def add_job_edits(fix: ProvenFix, audit: Audit, service: str) -> ProvenFix:
     return replace(fix, edits=edits or UNSET, target=f"environment `{changes[0].name}` of {changes[0].repository}")
 
 
-def _list_edits(move: SettingChange, branches: set[str], audit: Audit, service: str) -> Iterator[FileEdit]:
+def _list_edits(move: GithubSetting, branches: set[str], audit: Audit, service: str) -> Iterator[FileEdit]:
     repository = audit.repositories.find(move.repository, service)
     if hosted := audit.facts["hosted_repository"].get(move.repository):
         branches = branches or {hosted.default_branch}

@@ -18,7 +18,7 @@ from auditor.model.facts import pipelines
 from auditor.model.facts.machines import AccountUse
 from auditor.model.place import At
 from auditor.model.plans import Feature
-from auditor.model.setting_change import SettingChange
+from auditor.model.setting_change import GithubSetting
 from auditor.words import capitalize
 
 NOT_RECORDED = "keys of machine accounts that are stored outside of the environment of their job"
@@ -38,7 +38,7 @@ class Holding(NamedTuple):
     limit: frozenset[Right] | None = None
     """The rights that a workflow uses for them. None if they have the key."""
     needs: Feature | UnsetType = UNSET
-    settings: tuple[SettingChange, ...] = ()
+    settings: tuple[GithubSetting, ...] = ()
 
 
 def list_holdings(

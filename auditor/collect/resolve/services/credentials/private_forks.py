@@ -14,7 +14,7 @@ from auditor.collect.resolve.services.inputs import outsiders
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import ServicePaths
 from auditor.model.facts.settings import ForkCredential
-from auditor.model.setting_change import SettingChange
+from auditor.model.setting_change import GithubSetting
 
 
 def find_entry(repository: Repository, credential: ForkCredential) -> JobInput | None:
@@ -23,7 +23,7 @@ def find_entry(repository: Repository, credential: ForkCredential) -> JobInput |
     if setting is None or setting.value != "run" or credential not in (setting.sends or ()):
         return None
     text = f"Under Settings > Actions > General, stop sending {credential} to the workflows of fork pull requests."
-    change = SettingChange(type="private_forks", repository=repository.branches.repository, values=(credential,))
+    change = GithubSetting(type="private_forks", repository=repository.branches.repository, values=(credential,))
     entry = JobInput(
         name=f"the {credential} that forks receive",
         action="open{s} a pull request from a fork with a new workflow",
