@@ -66,7 +66,7 @@ def add_problem(folder: Path | None, name: str, runtime: Runtime, *, probe: bool
     configuration, file = project.configuration, project.configuration.baseline
     report = run_policies(collect_project(project, runtime, probe=probe), project.library, runtime)
     problem = find_problem(report, name)
-    keys = {result.key for result in problem.results} - {line.key for line in report.known if line.state == "known"}
+    keys = {result.key for result in problem.own_results} - {line.key for line in report.known if line.state == "known"}
     if not keys:
         return [f"Problem {problem.id} is already in {file}: {problem.title}"]
     results = [result for result in report.results if result.key in keys]

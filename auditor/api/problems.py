@@ -15,10 +15,10 @@ _MOST_LISTED = 20
 
 
 def find_problem(report: Report, name: str) -> Problem:
-    """Return the problem with this number or ID. One that is in the baseline has only an ID. Raises UsageError."""
+    """Return the problem with this number or ID. Raises UsageError."""
     problems = list_problems(mark_existing(report))
-    by_name = {each.id.lower(): each for each in (*(list_problems(report) if report.known else ()), *problems)}
-    by_name |= {str(each.number): each for each in problems}
+    with_existing = list_problems(report) if report.known else []
+    by_name = {key: each for each in (*with_existing, *problems) for key in (each.id.lower(), str(each.number))}
     if problem := by_name.get(name.lower().lstrip("0")):
         return problem
     missing = f"There is no problem {one_line(name)}"
@@ -44,5 +44,9 @@ def describe_accepted(problem: Problem, results: Sequence[Result], outcome: str)
         *findings[:_MOST_LISTED],
         *more_lines(len(findings) - _MOST_LISTED),
         outcome,
+        *(
+            f"Not accepted: {each.control} for {one_line(each.subject)}, because it also depends on other paths."
+            for each in problem.with_other_causes
+        ),
         "Other problems can now have other numbers. Run the audit again before you use a number.",
     ]

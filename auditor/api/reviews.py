@@ -19,7 +19,7 @@ from auditor.model.access import AccessEntry, AccessRecord
 from auditor.model.report import Report
 from auditor.readers.text.text_cache import cache_separately
 from auditor.reports.access import wording
-from auditor.reports.access.listing import add_questions, list_access
+from auditor.reports.access.listing import add_questions, apply_confirmations, list_access
 from auditor.reports.common.words import one_line
 from auditor.runs.store import Store
 from auditor.runs.store.access import read_access
@@ -83,7 +83,7 @@ def start_review(runtime: Runtime, *, store: str | None = None, run: str = "late
 
 def _render(report: Report, record: AccessRecord, number: int) -> Iterator[str]:
     """Yield the lines of a review without decisions."""
-    access = add_questions(list_access(report), report)
+    access = add_questions(list_access(apply_confirmations(report)), report)
     yield f"# Access review of {one_line(report.organization)}: who could change production on {report.as_of[:10]}"
     yield _INSTRUCTIONS
     yield f"# To see the setting behind each permission, run `auditor access NAME --report {number}`."

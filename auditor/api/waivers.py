@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from datetime import date, timedelta
 from pathlib import Path
 
@@ -21,6 +21,7 @@ from auditor.config.editing import extend_list
 from auditor.errors import UsageError
 from auditor.model.configuration import WaiverSpec
 from auditor.model.report import Report, Result
+from auditor.policy.library import aliases
 from auditor.policy.run_controls import DEFAULT_MAXIMUM_DAYS, WAIVER_CONTROL
 from auditor.policy.waivers import find_fault
 from auditor.readers.text import files
@@ -49,19 +50,24 @@ def waive_problem(folder: Path | None, name: str, approval: WaiverSpec, runtime:
     evidence = collect_project(project, runtime, probe=probe)
     report = run_policies(evidence, project.library, runtime)
     problem = find_problem(report, name)
-    entries = render_waivers(problem.results, approval)
+    results = problem.own_results
+    entries = render_waivers(results, approval)
+    replaced = _find_replaced(configuration.resolved.waivers, results, aliases(project.library.controls))
     path = configuration.path or Path(os.path.relpath(configuration.root / config.NAME))
     with located_errors(path, "Check the file."):
-        data = extend_list(path, files.read(path) if path.exists() else _NEW_FILE, "waivers", "".join(entries))
+        data = files.read(path) if path.exists() else _NEW_FILE
+        data = extend_list(path, data, "waivers", "".join(entries), replaced)
     added = [replace(each, at=None) for each in config.load_text(path, decode(data)).resolved.waivers[-len(entries) :]]
     settings = replace(evidence.configuration, waivers=[*evidence.configuration.waivers, *added])
     after = run_policies(replace(evidence, configuration=settings), project.library, runtime)
-    _check_coverage(problem.id, problem.results, report, after)
+    _check_coverage(problem.id, results, report, after)
     write_file(path, [data])
     outcome = f"Added {plural(len(added), 'waiver')} to {path}, valid until {approval.expires}."
+    if replaced:
+        outcome += f" Removed {plural(len(replaced), 'expired or invalid waiver')} for the same findings."
     if configuration.path is None:
         outcome += " The file is new: give it a code owner who does not own the pipelines."
-    return describe_accepted(problem, problem.results, outcome)
+    return describe_accepted(problem, results, outcome)
 
 
 def render_waivers(results: Iterable[Result], approval: WaiverSpec) -> list[str]:
@@ -71,6 +77,17 @@ def render_waivers(results: Iterable[Result], approval: WaiverSpec) -> list[str]
     return [
         f"  - control: {control}\n    subject: {quote(subject)}\n{shared}    expires: {approval.expires}\n"
         for control, subject in dict.fromkeys((result.control, result.subject) for result in results)
+    ]
+
+
+def _find_replaced(waivers: list[WaiverSpec], results: list[Result], renamed: Mapping[str, str]) -> list[int]:
+    """Return the indexes of the waivers that name only these findings. They are invalid, because the findings fail."""
+    names = {(result.control, result.subject) for result in results}
+    return [
+        index
+        for index, waiver in enumerate(waivers)
+        if not waiver.authors
+        and {(renamed.get(waiver.control, waiver.control), it) for it in waiver.subjects or [waiver.subject]} <= names
     ]
 
 

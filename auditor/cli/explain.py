@@ -229,7 +229,7 @@ def _explain_entry(report: Report, name: str, waiver: bool, evidence: Evidence |
     """Print a problem, or the waivers for its findings. Raises UsageError if there is no such problem."""
     problem, report = find_problem(report, name), mark_existing(report)
     if waiver:
-        return _print_waivers(report, problem.results)
+        return _print_waivers(report, problem.own_results)
     with terminal.console() as console:
         text.show_entry(report, problem, console)
     _explain_production(evidence, problem.results)

@@ -41,6 +41,9 @@ def command(
     The command repeats the audit, so use the same options. It adds a waiver for each finding of the problem to
     auditor.yaml, and creates this file if necessary. Numbers change when a problem is fixed or accepted. To see the ID
     of a problem, run `auditor explain NUMBER`.
+
+    Expired waivers for the same findings are replaced. If the number of people of a service also depends on other
+    paths, its finding remains, and needs a command of its own.
     """
     approval = WaiverSpec(
         control="", reason=reason, requested_by=requested_by, approved_by=approved_by, expires=expires

@@ -15,6 +15,8 @@ from auditor.api.projects import load_project
 from auditor.api.runtime import Runtime
 from auditor.cli import run
 from auditor.errors import UsageError
+from auditor.model.control import PEOPLE_CONTROL
+from auditor.reports.common.problems import list_lines, list_problems
 from tests.reports import compared, minimal
 from tests.repositories import git
 
@@ -78,6 +80,29 @@ def test_new_file_keeps_the_detection_of_github_and_production():
     assert run(["waive", "1", *APPROVAL]) == 0
     created = config.load(FILE)
     assert (created.detects_servers, created.infers_scope, created.resolved.waivers[0].reason) == (True, True, REASON)
+
+
+def test_renewal_replaces_the_expired_waivers():
+    assert run(["waive", "2", *APPROVAL, "--as-of", "2020-01-01T00:00:00Z"]) == 0
+    before = config.load(FILE).resolved.waivers
+    problem = next(each for each in list_problems(audit()) if before[0].control in each.controls)
+    assert run(["waive", problem.id, *APPROVAL]) == 0
+    assert [each.state for each in audit().waivers] == ["in force"] * len(before)
+
+
+@pytest.mark.parametrize("command", [["waive", *APPROVAL], ["baseline", "--offline", "--problem"]])
+def test_number_of_people_needs_its_own_command_while_other_paths_remain(command, capfd):
+    workflow = WORKFLOW.replace("environment: production", "env: {KUBECONFIG: '${{ secrets.KUBECONFIG }}'}")
+    DEPLOY.write_text(workflow, encoding="utf-8")
+    for remains in (True, False):
+        report = audit()
+        lines = list_lines(report)
+        assert [find_problem(report, str(line.number)).id for line in lines] == [line.id for line in lines]
+        assert sum(len(line.results) for line in lines) == report.summary["fail"]
+        (line,) = (line for line in lines if PEOPLE_CONTROL in line.controls)
+        assert run([*command, str(line.number)]) == 0
+        assert (f"Not accepted: {PEOPLE_CONTROL}" in capfd.readouterr().out) == remains
+    assert "fail" not in {status for key, status in list_statuses(audit()).items() if key[0] == PEOPLE_CONTROL}
 
 
 def test_worse_finding_replaces_its_entry():

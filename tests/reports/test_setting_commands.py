@@ -98,6 +98,18 @@ def test_a_failed_read_writes_nothing(github, update):
     assert [request.method for request in github.log] == ["GET"]
 
 
+@pytest.mark.parametrize("update", [*UPDATES, change(type="pull_request", name="main", rule="new ruleset")])
+def test_a_second_run_changes_nothing(github, pay, update):
+    def read():
+        rulesets = [replace(each, edits=[]) for each in pay.rulesets]
+        return deepcopy((pay.protections, pay.environments, pay.workflow, rulesets))
+
+    assert not run(github, update)
+    first, error = read(), run(github, update)
+    assert read() == first
+    assert "Name must be unique" in error if update.rule == "new ruleset" else not error
+
+
 def test_a_hidden_bypass_list_is_not_replaced(github):
     assert "cannot change the ruleset" in run(github, ruleset(type="last_push"), role="writer")
     assert [request.method for request in github.log] == ["GET"]

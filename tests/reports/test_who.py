@@ -8,6 +8,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.people import count_people
 from auditor.analysis.people.words import as_gerund
+from auditor.api.access import select_access
 from auditor.reports.access.listing import list_access
 from auditor.reports.common import who
 from tests import auditing
@@ -27,6 +28,7 @@ from tests.collect.resolve.services.organization import (
     pipeline,
     workflow,
 )
+from tests.reports import access_lists
 
 ENGINEERS = ["ada", "ben", "cho", "dev", "eve", "fay", "gus", "sam"]
 TEAMS = {"write": ENGINEERS, "admin": ["ada", "sam"]}
@@ -76,6 +78,20 @@ def test_the_steps_show_the_way_that_most_people_have():
     path = count_people(building.service(building.job(building.branch(), gate))).paths[0]
     assert who.describe(path).startswith("ben or cho alone, by pushing to `main` and skipping the approval; 1 other")
     assert path.steps[-1].people == ["ben"]
+
+
+@pytest.mark.parametrize(("confirmed_by", "names"), [(UNSET, {"sam", "bot"}), (["question"], {"bot"})])
+def test_no_person_is_possibly_alone_in_a_confirmed_service(confirmed_by, names):
+    record = access_lists.report(
+        [access_lists.account("github:sam"), access_lists.account("github:bot", "app")],
+        {"all": access_lists.group("github:sam", "github:bot")},
+        {"my-org/pay": access_lists.service(access_lists.grant("write", "all"), possibly_alone="all")},
+    ).access
+    report = access_lists.counted()
+    results = [replace(each, status="unknown", confirmed_by=confirmed_by) for each in report.results]
+    entries = select_access(replace(report, access=record, results=results), "").entries
+    assert {each.name for each in entries if each.possibly_alone.count} == names
+    assert len(entries) == 2
 
 
 def test_verbs_are_changed_only_outside_of_names():

@@ -25,9 +25,10 @@ from auditor.model.access import (
     SomeServices,
 )
 from auditor.model.control import PEOPLE_CONTROL
-from auditor.model.facts.access import AccountType, Permission, ServiceAccess
+from auditor.model.facts.access import AccountType, Permission, ServiceAccess, group_id
 from auditor.model.facts.services import OtherSystem
 from auditor.model.report import Report
+from auditor.reports.common.services import find_confirmed
 from auditor.reports.common.shared import evidence_location, page_url
 from auditor.words import plural, sentence
 
@@ -94,6 +95,22 @@ def list_access(report: Report, *, person: str = "", service: str = "") -> Acces
             len(names),
         ),
     )
+
+
+def apply_confirmations(report: Report) -> Report:
+    """Return the report in which no person is possibly alone in a service that is confirmed to need several. Accounts
+    without a holder stay, because the count of people omits them. Bundles list only evidence, and do not use this."""
+    if not (record := report.access):
+        return report
+    services, groups = dict(record.services), dict(record.groups)
+    held = {name for name, account in record.accounts.items() if account.type == "person" or account.holders}
+    for name, people in find_confirmed(report).items():
+        if people > 1 and name in services and (group := groups.get(services[name].possibly_alone)):
+            rest = [account for account in group.accounts if account not in held]
+            if identity := group_id(rest, group.incomplete) if rest else "":
+                groups[identity] = replace(group, accounts=rest)
+            services[name] = replace(services[name], possibly_alone=identity)
+    return replace(report, access=replace(record, services=services, groups=groups))
 
 
 def add_questions(access: AccessList, report: Report) -> AccessList:

@@ -67,6 +67,13 @@ class Problem(Struct):
     """Number of the prerequisite, if the problem is all that the service lacks of it."""
     parts: list[Problem] = []
     """The separate edits, if there are several. The first one provides `result`, `finding` and `example`."""
+    with_other_causes: list[Result] = []
+    """Those of `results` that count the people of a service which has other paths too."""
+
+    @property
+    def own_results(self) -> list[Result]:
+        """Return the findings that a waiver or baseline for the problem accepts."""
+        return [result for result in self.results if result not in self.with_other_causes]
 
     @property
     def enforced(self) -> bool:

@@ -15,6 +15,7 @@ from auditor.model.record import group_by
 from auditor.model.report import Finding, ProblemEdit, ProblemLine, Report, Result
 from auditor.reports.common import same_fix, service_plan, services, shared
 from auditor.reports.common.assumptions import add_condition
+from auditor.reports.common.baseline import mark_existing
 from auditor.reports.common.problem_parts import Names, Problem, join_fixes, join_parts, list_parts
 from auditor.reports.common.stages import stages
 from auditor.reports.common.tiers import TIERS, Tiers
@@ -33,6 +34,11 @@ def list_problems(report: Report, results: Iterable[Result] | None = None) -> li
     failed = [result for result in (report.results if results is None else results) if result.status == "fail"]
     if not failed:
         return []
+    if results is None and report.known:
+        new = {result.key for result in mark_existing(report).results if result.status == "fail"}
+        if 0 < len(new) < len(failed):
+            by_age = group_by(failed, lambda result: result.key in new)
+            return _add_existing(list_problems(report, by_age[True]), list_problems(report, by_age[False]))
     tiers, names = Tiers(report), Names(report)
     weights = {result.key: tiers.weigh(result) for result in failed}
     failed.sort(key=lambda result: (weights[result.key], bool(result.assumed_jobs), shared.rank_in_control(result)))
@@ -60,17 +66,28 @@ def list_problems(report: Report, results: Iterable[Result] | None = None) -> li
     problems.sort(key=lambda problem: min(map(order, problem.parts or [problem])))
     offered = (i for i, p in enumerate(problems) if p.enforced == problems[0].enforced and not is_missing(p.plan_limit))
     problems.insert(0, problems.pop(next(offered, 0)))
-    existing = {entry.key for entry in report.known if entry.state == "known"} if results is None else set()
-    if len(new := [result for result in failed if result.key not in existing]) < len(failed):
-        numbers = {each.id: each.number for each in list_problems(report, new)}  # as in formats that omit the baseline
-        problems.sort(key=lambda problem: numbers.get(problem.id, len(numbers) + 1))
     for number, problem in enumerate(problems, 1):
         for entry in (problem, *problem.parts):
             entry.number = number
     by_id = {problem.id: problem for problem in problems}
     for plan in plans:
-        plan.state_effect([by_id[identity] for identity in dict.fromkeys(step.id for step in plan.steps)])
+        steps = [by_id[identity] for identity in dict.fromkeys(step.id for step in plan.steps)]
+        plan.state_effect(steps)
+        if not plan.own.results and (len(steps) > 1 or not plan.is_complete):
+            steps[0].with_other_causes = [*steps[0].with_other_causes, plan.own.result]
     return problems
+
+
+def _add_existing(new: list[Problem], existing: list[Problem]) -> list[Problem]:
+    """Add the findings of the baseline. New problems keep the numbers that they have in formats that omit it."""
+    by_id = {problem.id: problem for problem in new}
+    for old in existing:
+        if problem := by_id.get(old.id):
+            parts = [*(problem.parts or [problem]), *(old.parts or [old])]
+            by_id[old.id] = replace(problem, results=[*problem.results, *old.results], parts=parts)
+        else:
+            by_id[old.id] = replace(old, number=len(by_id) + 1, effect="")  # the effect refers to other numbers
+    return list(by_id.values())
 
 
 def list_lines(report: Report) -> list[ProblemLine]:
@@ -110,6 +127,7 @@ class _Plan:
         self._fixes: dict[int, list[ProvenFix]] = {}
         self.steps: list[Problem] = []
         self._proof = service_plan.list_fixes(report, own.result.subject)
+        self.is_complete = bool(self._proof) and self._proof[-1].least >= services.minimum(report)
         for number, planned in enumerate(service_plan.list_steps(report, own.result.subject), 1):
             self._assign(report, candidates, number, planned.fixes)
         fixes = self._fixes.get(id(own), [])

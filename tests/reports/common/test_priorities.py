@@ -225,6 +225,14 @@ def test_a_step_is_one_problem_even_if_no_finding_requires_all_of_it() -> None:
     assert (problem.steps, problem.fix.endswith("Dismiss approvals.")) == ([1], True)
 
 
+@pytest.mark.parametrize("least", [1, 2])
+def test_the_number_of_people_is_accepted_only_with_its_only_cause(least: int) -> None:
+    bypass = minimal.result(BYPASS, "fail", f"{minimal.REPOSITORY}@main", findings=[finding("admins", "rules", 3)])
+    fix = ProvenFix(control=BYPASS, text="Remove the bypass.", least=least, most=2, at=people.RULE, target="main")
+    (problem,) = list_problems(with_service(bypass, fixes=[fix]))
+    assert [each.control for each in problem.own_results] == [BYPASS, PEOPLE_CONTROL][:least]
+
+
 def test_a_prerequisite_is_one_problem(tmp_path: Path) -> None:
     report = audit(tmp_path, "{push: {branches: [main]}}", {"web": "", "worker": ""})
     (problem,) = (each for each in list_problems(report) if each.prerequisite == 4)
