@@ -62,18 +62,21 @@ def _is_urgent(problem: Problem) -> bool:
 def _plan(report: Report, row: services.Row, name: str, steps: list[Problem], width: int, explain: str) -> Part:
     """Return the proven fixes of a service, each below its problem. All fixes come before any source line."""
     proven = list_steps(report, row.name)
-    bound = "at least " * (list_fixes(report, row.name)[-1].least < services.minimum(report))
+    last, required = list_fixes(report, row.name)[-1], services.minimum(report)
+    bound = "more than " * (0 < last.most < required)
 
     def show(count: int, quoted: int = 0, *, is_whole: bool = False) -> list[Line]:
         number = len({step for each in steps[:count] for step in each.steps})
         title = Text(f"{name} needs {bound}{plural(len(proven), 'fix', 'fixes')}", "bold")
         title.append(f" ({number} shown)" * (0 < number < len(proven)), "dim")
+        title.append("; questions remain" * (last.least < required and not bound), "dim")
         lines = [EMPTY, *hints.beside(Line(title), hints.command(explain, name), width)]
         for index, each in enumerate(steps[:count]):
             lines.append(fixes.title(each, _title(each, width - 3, f" in {name}")))
             lines += _source(report, each, width) if index < quoted else []
             for step in (proven[position - 1] for position in each.steps):
                 text = " ".join(step.details) if step.details and is_whole else step.title
+                text += " Allow only production branches there." * bool(step.moves)
                 lines += _fix(each, add_limit(text, step.plan_limit), step.plan_limit, width, is_whole=is_whole)
             lines += _alternative(each, lines) if quoted else []
         return lines
@@ -121,7 +124,7 @@ def _listed(report: Report, problems: list[Problem], head: list[Line], width: in
         for each in shown:
             sign = "✕ " + f"{each.number} " * (count > 1)
             title = Text.assemble((sign, "red"), _title(each, width - 2 - len(sign)))
-            lines += [Line(title, 2, 2), snippet.inline(report, each.finding, width)]
+            lines += [Line(title, 2, 2), *snippet.inline(report, each.finding, width)]
         part.append((Need.OTHER_FINDINGS if part else need, lines))
     return part
 

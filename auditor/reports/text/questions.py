@@ -37,7 +37,7 @@ def parts(report: Report, width: int, explain: str) -> Iterator[Part]:
         *_declarations(report, [each for each in entries if each.label not in named], rows, width),
         *_open(report, entries, rows, width, explain),
     ]
-    if (count := len(report.proposed_confirmations)) and not appendix(report):
+    if (count := len(report.proposed_confirmations)) and not appendix(report) and not _has_failure(report):
         text = f"For read-only tokens: {plural(count, 'confirmation')} to paste (print: -v)"
         found.append([(Need.LIMITS, [Line(Text(text), 2, 2)])])
     if any(found):
@@ -48,8 +48,11 @@ def appendix(report: Report) -> list[Line]:
     """Return a few proposed confirmations, if no service fails. They follow the screen, so that they displace no
     assumption."""
     is_due = 0 < len(report.proposed_confirmations) <= _MOST_OPEN
-    is_due = is_due and not any(row.result.status == "fail" for row in services.rows(report))
-    return [EMPTY, *_proposals(report)] if is_due else []
+    return [EMPTY, *_proposals(report)] if is_due and not _has_failure(report) else []
+
+
+def _has_failure(report: Report) -> bool:
+    return any(row.result.status == "fail" for row in services.rows(report))
 
 
 def _basis(entries: Sequence[Entry], explain: str) -> Part:
@@ -87,7 +90,10 @@ def _open(report: Report, entries: list[Entry], rows: list[services.Row], width:
     """Yield the open questions that decide the answer or the exit code, and those that another token answers."""
     jobs = unverified.questions(report)
     about_job = job_question.find_entry(report, jobs[0], entries) if jobs else None
-    yield job_question.part(report, jobs, about_job, width) if about_job else []
+    versions = job_question.part(report, jobs, about_job, width) if about_job else []
+    if unread_settings.decide(report) and any(each.is_essential and each.is_entry for each in entries):
+        versions = [(Need.DETAIL, lines) for _, lines in versions]  # the screen already has a line to paste
+    yield versions
     unknown = {row.name for row in rows if row.result.status == "unknown"}
     printed = one_line(unverified.next_step(report)) if unread_settings.decide(report) else None
 

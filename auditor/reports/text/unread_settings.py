@@ -21,6 +21,8 @@ from auditor.words import inflect, join_words, plural, shorten_list
 _LONGEST_NAME = 50
 _ENVIRONMENT = compile_lazily(r"[Ee]nvironment `([^`]+)`")
 """Only for the wording of a question, which has a form without the name."""
+_BRANCH = compile_lazily(r"^[^`]*(?<!tag )`([^`]+)`")
+"""Also only for the wording. The pattern of a tag is no branch."""
 
 
 def decide(report: Report) -> bool:
@@ -70,13 +72,15 @@ def _quote(names: Sequence[str]) -> str:
 
 def _shorten(name: str) -> str:
     """Return a short name. `PIPELINE/JOB` keeps the job, because several can share a pipeline."""
+    if len(name) <= _LONGEST_NAME:
+        return name
     pipeline, separator, job = name.rpartition("/")
     return elide(pipeline, _LONGEST_NAME // 2) + separator + elide(job, _LONGEST_NAME)
 
 
 def _name_branch(path: ProductionPath) -> list[str]:
     """Return the branch that a path changes, if its step quotes one."""
-    return [name for step in path.steps if step.type == "edit" for name in step.text.split("`")[1::2]][:1]
+    return [name for step in path.steps if step.type == "edit" and not path.input for name in _BRANCH.findall(step.text)][:1]
 
 
 def _describe_deployments(report: Report, service: Service, jobs: list[Result]) -> str:
