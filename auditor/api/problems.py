@@ -32,7 +32,7 @@ def find_problem(report: Report, name: str) -> Problem:
             f"{missing}, because no new finding affects the audit.", "To list all results, run the audit with -v."
         )
     allowed = "Use the number 1" if len(problems) == 1 else f"Use a number from 1 to {len(problems)}"
-    reason = "" if name.isdigit() else " It may be fixed or waived."
+    reason = "" if name.isdigit() else " It may be fixed, waived or in the baseline."
     raise UsageError(f"{missing}.{reason}", f"{allowed}. To list the problems, run the audit with -v.")
 
 

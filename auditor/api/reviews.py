@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import os
 import re
 from collections.abc import Iterator
@@ -14,6 +13,7 @@ from auditor.api.runtime import Runtime
 from auditor.api.store import lookup
 from auditor.collect.access.reviews import FRESH_DAYS, explain_missing_writers, hash_access, list_entries
 from auditor.collect.access.snapshots import StoredRuns, count_days
+from auditor.config.baseline import quote
 from auditor.errors import AuditorError, StoreError, UsageError
 from auditor.model.access import AccessEntry, AccessRecord
 from auditor.model.report import Report
@@ -94,7 +94,7 @@ def _render(report: Report, record: AccessRecord, number: int) -> Iterator[str]:
     for name in dict.fromkeys([*reversed(described), *list_entries(record)]):
         if name in described:
             yield f"  # {one_line(_describe(described[name]))}"
-        yield f'  {name if _PLAIN_KEY.fullmatch(name) else json.dumps(name, ensure_ascii=not name.isprintable())}: {{decision: "", by: ""}}'
+        yield f'  {name if _PLAIN_KEY.fullmatch(name) else quote(name)}: {{decision: "", by: ""}}'
 
 
 def _describe(entry: AccessEntry) -> str:

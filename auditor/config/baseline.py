@@ -123,5 +123,6 @@ def _render_entry(entry: Known) -> Iterator[str]:
 
 
 def quote(text: str) -> str:
-    """Return a text as a YAML string in double quotes."""
-    return json.dumps(text, ensure_ascii=not text.isprintable())
+    """Return a text as a YAML string in double quotes. YAML rejects the surrogate pairs that JSON writes for emoji."""
+    quoted = json.dumps(text, ensure_ascii=False)
+    return quoted if quoted.isprintable() else "".join(it if it.isprintable() else ascii(it)[1:-1] for it in quoted)

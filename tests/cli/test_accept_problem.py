@@ -30,7 +30,7 @@ jobs:
       - uses: other/login@v1
       - run: kubectl set image -n production deployment/web web=ghcr.io/my-org/web:latest
 """
-REASON = 'Until "Q3": #12\né'
+REASON = 'Until "Q3": #12\né\xa0👩\u200d🔧'
 APPROVAL = ("--offline", "--reason", REASON, "--requested-by", "ana", "--approved-by", "ben")
 FILE, BASELINE, DEPLOY = Path("auditor.yaml"), Path("auditor-baseline.yaml"), Path(".github/workflows/deploy.yml")
 
@@ -102,7 +102,8 @@ def test_number_of_people_needs_its_own_command_while_other_paths_remain(command
         (line,) = (line for line in lines if PEOPLE_CONTROL in line.controls)
         assert run([*command, str(line.number)]) == 0
         assert (f"Not accepted: {PEOPLE_CONTROL}" in capfd.readouterr().out) == remains
-    assert "fail" not in {status for key, status in list_statuses(audit()).items() if key[0] == PEOPLE_CONTROL}
+        statuses = {status for key, status in list_statuses(audit()).items() if key[0] == PEOPLE_CONTROL}
+        assert ("fail" in statuses) == remains
 
 
 def test_worse_finding_replaces_its_entry():
