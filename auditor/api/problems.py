@@ -17,7 +17,8 @@ _MOST_LISTED = 20
 def find_problem(report: Report, name: str) -> Problem:
     """Return the problem with this number or ID. One that is in the baseline has only an ID. Raises UsageError."""
     problems = list_problems(mark_existing(report))
-    by_name = {each.id.lower(): each for each in (*(list_problems(report) if report.known else ()), *problems)}
+    with_existing = list_problems(report) if report.known else []
+    by_name = {each.id.lower(): each for each in with_existing + problems}
     by_name |= {str(each.number): each for each in problems}
     if problem := by_name.get(name.lower().lstrip("0")):
         return problem

@@ -53,10 +53,11 @@ class _Document:
     def __init__(self, text: str, key: str) -> None:
         self._text, self._key = text, key
         self._newline = "\r\n" if "\r\n" in text else "\n"
-        self._root = yaml.compose(text, yaml.BaseLoader)
+        self._root: Any = yaml.compose(text, yaml.BaseLoader)
         self._pairs = self._root.value if isinstance(self._root, yaml.MappingNode) else []
         self._list: Any = next((value for name, value in self._pairs if name.value == key), None)
-        spans = ((token.start_mark.index, token.end_mark.index) for token in yaml.scan(text, yaml.BaseLoader))
+        marks = ((token.start_mark, token.end_mark) for token in yaml.scan(text, yaml.BaseLoader))
+        spans = ((start.index, end.index) for start, end in marks if start and end)
         self._tokens: list[tuple[int, int]] = [(start, end) for start, end in spans if start < end]
 
     def append(self, entries: str) -> str:

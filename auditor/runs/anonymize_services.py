@@ -38,8 +38,16 @@ def anonymize_service(
         return replace(path, name=name, summary=anonymize_text(path.summary), method=method, alone=alone, steps=steps)
 
     def anonymize_fix(fix: ProvenFix) -> ProvenFix:
-        settings = [each for each in fix.settings or () if each.type != "bypass"]  # its actor can be a person
-        return replace(fix, text=anonymize_text(fix.text), settings=settings or UNSET, edits=UNSET, questions=UNSET)
+        # The actor of a bypass can be a person. That of an implied one is a role, and the fix does not work without it.
+        settings = [each for each in fix.settings or () if each.type != "bypass" or each.is_implied]
+        return replace(
+            fix,
+            text=anonymize_text(fix.text),
+            target=fix.target and anonymize_text(fix.target),
+            settings=settings or UNSET,
+            edits=[replace(edit, text=anonymize_text(edit.text)) for edit in fix.edits or ()] or UNSET,
+            questions=UNSET,
+        )
 
     systems = [
         replace(system, name=replace_names(system.name), setting=replace_names(system.setting))

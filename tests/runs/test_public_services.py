@@ -2,7 +2,8 @@
 
 import msgspec
 
-from auditor.model.facts.services import PathPeople, PathStep
+from auditor.model.facts.services import FileEdit, PathPeople, PathStep
+from auditor.model.setting_edit import SettingEdit
 from auditor.runs.anonymize import anonymize
 from tests.reports import minimal, people
 from tests.runs.demo import demo
@@ -24,3 +25,15 @@ def test_names_in_paths_are_removed_even_if_no_other_fact_contains_them():
     public = msgspec.json.encode(result.service["my-org/pay"]).decode()
     assert [name for name in ("Zoe", "yan", "zq-", "xena", "wim", "vera", "ulla", '"ben"') if name in public] == []
     assert "and person A push to `main`." in public
+
+
+def test_a_plan_keeps_the_edits_that_it_needs_but_no_names():
+    service = people.service(1, 1)
+    bypass = SettingEdit(type="bypass", repository="my-org/pay", values=("user vera",))
+    implied = minimal.changed(bypass, values=("role admin",), is_implied=True)
+    edit = FileEdit(text="Change the job of @vera.", example="environment: production", at=service.at)
+    fix = minimal.changed(service.fixes[0], target="the gate of @vera", settings=[bypass, implied], edits=[edit])
+    result = anonymize(minimal.changed(demo(), service={"my-org/pay": minimal.changed(service, plan=[fix])}))
+    [public] = result.service["my-org/pay"].plan or []
+    assert b"vera" not in msgspec.json.encode(public)
+    assert (public.settings, [each.example for each in public.edits or ()]) == ([implied], [edit.example])

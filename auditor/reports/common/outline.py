@@ -11,7 +11,7 @@ from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
 from auditor.reports.common import repeated, shared, view
-from auditor.reports.common.priorities import without_count
+from auditor.reports.common.problem_parts import without_count
 from auditor.reports.common.problems import Problem
 from auditor.reports.common.words import one_line, split_code
 from auditor.words import plural

@@ -6,10 +6,7 @@ from collections import Counter
 from collections.abc import Iterable
 
 from auditor.model.report import Report, Result
-from auditor.reports.common.problem_parts import without_count
 from auditor.reports.common.problems import Problem, list_problems
-
-__all__ = ["FIRST", "also_critical", "rank", "without_count"]
 
 FIRST = 3
 """Number of entries that a first screen shows with their fixes."""

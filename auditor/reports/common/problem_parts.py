@@ -28,6 +28,7 @@ _LIST = compile_lazily(r"`[^`]*`(?:,| and)? ?")
 _EVENTS = compile_lazily(r" \([^/]*\)")
 _PLACES = compile_lazily(r" \(here and in [\d,]+ more places?\)")
 _ONE_JOB = compile_lazily(r"jobs:\n(  [\w-]+:)((?:\n    .*)+)\n?")
+_SENTENCE_START = compile_lazily(r"(?<=\.)\s+(?=[A-Z])")
 _THIRD_PARTY = "An action's owner can change production"
 """Why a finding of low severity is among the first."""
 
@@ -236,20 +237,25 @@ def _other_steps(group: _Part) -> str:
     first, text = group.results[0], ""
     if first.control != same_fix.GATED:
         return ""
-    shown = {part for each in first.findings for part in _list_parts(one_line(_plain_fix(each)))}
+    shown = {part for each in first.findings for part in _list_instructions(one_line(_plain_fix(each)))}
     jobs = {_EVENTS.sub("", Names.within(each)) for each in (first, *group.repeats)}
     for other in (other for other in group.repeats if other.container == first.container):
         steps = (step for each in other.findings for step in _SENTENCE_END.split(one_line(_plain_fix(each)))[1:])
-        if new := [step for step in steps if any(part[1] not in jobs for part in _list_parts(step) - shown)]:
+        if new := [step for step in steps if any(part[1] not in jobs for part in _list_instructions(step) - shown)]:
             text += f" For `{Names.within(other)}`:{'.'.join(new)}."
-            shown.update(*map(_list_parts, new))
+            shown.update(*map(_list_instructions, new))
     return text
 
 
-def _list_parts(fix: str) -> set[tuple[str, str]]:
+def _list_instructions(fix: str) -> set[tuple[str, str]]:
     """Return each sentence of a fix without its lists of names, once with each of these names."""
     steps = _SENTENCE_END.split(fix)
     return {(_LIST.sub("", step), name) for step in steps for name in step.split("`")[1::2] or [""]}
+
+
+def split_sentences(fix: str) -> list[str]:
+    """Return the sentences of a fix. Short formats show only the first."""
+    return _SENTENCE_START.split(fix)
 
 
 def without_count(fix: str) -> str:

@@ -84,7 +84,7 @@ def group(report: Report, results: list[Result]) -> list[Group]:
     for (container, enforced, cause), same in sorted(by_cause.items(), key=lambda item: item[0][0]):
         text = f"{container}\n{enforced}\n{cause.kind}\n{cause.name}"
         identity = "P-" + hashlib.sha256(text.encode("utf-8", "replace")).hexdigest()[:10]
-        lines = cause.kind == "control" and _list_lines(report, same)  # repositories can share a workflow
+        lines = cause.kind == "control" and _find_source_lines(report, same)  # repositories can share a workflow
         found = groups.setdefault((lines or container, enforced, cause), Group(identity, container, cause, [], {}))
         jobs = {result.subject: result for result in same if result.control == GATED}
         for result in same:
@@ -98,7 +98,7 @@ def group(report: Report, results: list[Result]) -> list[Group]:
     return list(groups.values())
 
 
-def _list_lines(report: Report, results: list[Result]) -> frozenset[At]:
+def _find_source_lines(report: Report, results: list[Result]) -> frozenset[At]:
     """Return the locations of findings if they all are lines of audited files, otherwise nothing."""
     places = frozenset(finding.at for result in results for finding in result.findings)
     are_lines = all(at.line and (source := report.sources.get(at.source)) and source.kind == "file" for at in places)
@@ -137,7 +137,7 @@ class _Causes:
         """Return the cause of a finding."""
         if result.control == GATED:
             settings = (self._settings.get((result.subject, finding.at)) for finding in result.findings)
-            shared = _only(setting and self._own(setting) for setting in settings)
+            shared = _only(self._own(setting) if setting else None for setting in settings)
         else:
             shared = _only(self.of(self._ungated[job]) for job in self._list_gates(result))
         return shared or self._own(result)
@@ -164,7 +164,7 @@ class _Causes:
         others = (
             self._by_place.get((result.container, _FOLLOWS.get(result.control, ""), f.at)) for f in result.findings
         )
-        if shared := _only(other and self._own(other) for other in others):
+        if shared := _only(self._own(other) if other else None for other in others):
             return shared
         if result.control == _SCOPED:
             return Cause("secret", name.rpartition("#")[2])
@@ -197,7 +197,13 @@ def _only(causes: Iterable[Cause | None]) -> Cause | None:
 
 def _edit(result: Result) -> Cause | None:
     """Return the edit that all messages of a result name."""
-    return _only(Cause(*finding.edit.split(":", 1)) if finding.edit else None for finding in result.findings)
+    return _only(_parse_edit(finding.edit) if finding.edit else None for finding in result.findings)
+
+
+def _parse_edit(edit: str) -> Cause:
+    """Return the cause for `Finding.edit`. A custom policy can use any text, also the kind of another cause."""
+    kind, _, name = edit.partition(":")
+    return Cause(kind, name) if kind in ("environment", "credentials", "key") else Cause("edit", edit)
 
 
 def is_open_to_outsiders(result: Result) -> bool:

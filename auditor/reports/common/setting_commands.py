@@ -76,7 +76,7 @@ def build_instructions(changes: Iterable[GithubSetting], sources: Mapping[str, S
     gets none, because its server is unknown."""
     groups: dict[tuple[str, str, str, str, int], list[GithubSetting]] = {}
     for change in dict.fromkeys(changes):
-        subject = change.type if change.type in _BUILDERS else "branch"
+        subject: str = change.type if change.type in _BUILDERS else "branch"
         subject = "environment" if change.type in _ENVIRONMENT_TYPES else subject
         groups.setdefault((subject, change.repository, change.name, change.rule, change.ruleset), []).append(change)
     return [

@@ -9,8 +9,8 @@ from msgspec.structs import replace
 from auditor.model.control import Key
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
-from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common import outline, repeated, shared
+from auditor.reports.common.problem_parts import split_sentences
 from auditor.reports.common.problems import Problem, list_problems
 from auditor.reports.html import pages
 
@@ -20,7 +20,6 @@ MOST_PLACES = 5
 """Number of results of a control that a fix links to."""
 MOST_LINES = 8
 """Number of lines of a text to paste above which it is folded."""
-_SENTENCE_START = compile_lazily(r"(?<=\.) (?=[A-Z])")
 
 
 class Fix(NamedTuple):
@@ -76,7 +75,7 @@ def _describe_repeats(report: Report, listed: outline.Outline) -> str:
 
 def first_sentence(fix: str) -> str:
     """Return the first instruction of a fix."""
-    return str(_SENTENCE_START.split(fix)[0])
+    return split_sentences(fix)[0]
 
 
 def describe(report: Report, edit: Problem) -> Fix:

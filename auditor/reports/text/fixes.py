@@ -19,7 +19,7 @@ from auditor.reports.text.lines import EMPTY, Line, lay_out, unbroken
 from auditor.words import plural
 
 
-def whole(report: Report, entry: Problem, width: int) -> Iterator[Line]:
+def _whole(report: Report, entry: Problem, width: int) -> Iterator[Line]:
     """Yield an entry with its source line, its whole fix, and the text to paste."""
     yield title(entry, one_line(entry.title))
     yield from snippet.location(report, entry.finding, width)
@@ -42,7 +42,7 @@ def explanation(report: Report, problem: Problem, width: int) -> Iterator[Line]:
 
 def _explain_edit(report: Report, entry: Problem, width: int) -> Iterator[Line]:
     """Yield an entry with all findings that it resolves. Each has its locations, and a fix that the entry lacks."""
-    yield from whole(report, entry, width)
+    yield from _whole(report, entry, width)
     control = report.controls[entry.result.control]
     yield EMPTY
     yield Line(Text.assemble(("Requirement: ", "bold"), one_line(control.summary or control.title)), 0, 2)

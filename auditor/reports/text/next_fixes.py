@@ -10,8 +10,8 @@ from auditor.analysis.plan_limits import Limit, add_limit, remove_limit
 from auditor.model.control import SEVERITIES
 from auditor.model.report import Report
 from auditor.readers.text.images import shorten_digests
-from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common import services
+from auditor.reports.common.problem_parts import split_sentences
 from auditor.reports.common.problems import Problem
 from auditor.reports.common.service_plan import list_fixes, list_steps
 from auditor.reports.common.words import one_line
@@ -23,7 +23,6 @@ from auditor.words import plural
 _MOST_PLANS, _MOST_STEPS, _MOST_OTHERS, _MOST_ROWS = 3, 6, 3, 6
 """Maximum number of plans, of problems in a plan, of other problems, and of rows of a short fix."""
 _PROCESS = "`process: reviewed`"
-_SENTENCE = compile_lazily(r"(?<=\.)\s+(?=[A-Z])")
 
 
 def parts(report: Report, problems: list[Problem], width: int, explain: str) -> Iterator[Part]:
@@ -44,7 +43,7 @@ def parts(report: Report, problems: list[Problem], width: int, explain: str) -> 
     elif any(row.result.status == "unknown" for row in rows[:1]):
         shown = [each for each in others if _is_urgent(each) or (each is worst and report.exit_code == 1)]
         head = [Line(Text("Already known:", "bold"))]
-        if unread_settings.decide(report):
+        if unread_settings.are_decisive(report):
             head = [Line(Text("From the files:", "bold")), *unread_settings.without_outsiders(report)]
         yield _listed(report, shown[:_MOST_OTHERS], head, width, explain, Need.SOURCE)
     else:
@@ -90,7 +89,7 @@ def _plan(report: Report, row: services.Row, name: str, steps: list[Problem], wi
 
 def _alternative(problem: Problem, shown: list[Line]) -> list[Line]:
     """Return the advice to change the process, unless it is shown. An approval gate can need GitHub Enterprise."""
-    last = _SENTENCE.split(remove_limit(problem.fix, problem.plan_limit))[-1]
+    last = split_sentences(remove_limit(problem.fix, problem.plan_limit))[-1]
     is_needed = _PROCESS in last and not any(_PROCESS in line.text for line in shown)
     return [Line(Text(one_line(last)), snippet.gutter(problem.finding) + 3, keeps_code=True)] * is_needed
 
@@ -138,6 +137,6 @@ def _source(report: Report, problem: Problem, width: int, label: str = "") -> li
 
 def _fix(problem: Problem, text: str, limit: Limit, width: int, *, is_whole: bool) -> list[Line]:
     """Return a fix, or its first sentence with the limit of the GitHub plan."""
-    first = _SENTENCE.split(remove_limit(one_line(text), limit))[0]
+    first = split_sentences(remove_limit(one_line(text), limit))[0]
     lines = [fixes.instruction(problem, text if is_whole else add_limit(first, limit))]
     return lines if is_whole or height(lines, width) <= _MOST_ROWS else []

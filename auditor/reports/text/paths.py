@@ -22,7 +22,7 @@ MOST_ROWS = 5
 
 def parts(report: Report, width: int) -> Iterator[Part]:
     """Yield the answer, and a sentence for each of the first services."""
-    if unread_settings.decide(report):
+    if unread_settings.are_decisive(report):
         yield from unread_settings.parts(report)
         return
     yield always(*_headline(report, width))

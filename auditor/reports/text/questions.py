@@ -89,7 +89,7 @@ def _open(report: Report, entries: list[Entry], rows: list[services.Row], width:
     about_job = job_question.find_entry(report, jobs[0], entries) if jobs else None
     yield job_question.part(report, jobs, about_job, width) if about_job else []
     unknown = {row.name for row in rows if row.result.status == "unknown"}
-    printed = one_line(unverified.next_step(report)) if unread_settings.decide(report) else None
+    printed = one_line(unverified.next_step(report)) if unread_settings.are_decisive(report) else None
 
     def weigh(entry: Entry) -> Need:
         if entry.is_essential or AUDIT in entry.instruction:

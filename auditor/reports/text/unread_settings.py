@@ -23,7 +23,7 @@ _ENVIRONMENT = compile_lazily(r"[Ee]nvironment `([^`]+)`")
 """Only for the wording of a question, which has a form without the name."""
 
 
-def decide(report: Report) -> bool:
+def are_decisive(report: Report) -> bool:
     """Return whether the only service has known deployments, and its answer depends on unread settings."""
     rows = services.rows(report)
     is_open = len(rows) == 1 and rows[0].result.status == "unknown" and not rows[0].service.most

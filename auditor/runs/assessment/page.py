@@ -6,7 +6,7 @@ It begins with one screen. All other sections are folded on a screen, and open i
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from datetime import date
 from importlib.resources import files
 from typing import Any
@@ -171,11 +171,11 @@ def _result_columns(assessment: Assessment) -> dict[wording.CountedResult, str]:
     return {result: name for result, name in wording.COUNTED_NAMES.items() if has_advised or result != "observed"}
 
 
-def _count_results(assessment: Assessment, controls: object) -> dict[wording.CountedResult, int]:
+def _count_results(assessment: Assessment, controls: Container[str]) -> dict[wording.CountedResult, int]:
     """Return the number of controls for each result."""
     counts = Counter(
         wording.counted_result(control) for name, control in assessment.controls.items() if name in controls
-    )  # type: ignore[operator]
+    )
     return {name: counts[name] for name in _result_columns(assessment)}
 
 

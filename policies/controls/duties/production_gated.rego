@@ -168,7 +168,7 @@ _advice(id, job) := {"fix": _elsewhere(id, job), "example": ""} if {
 	data.lib.commits.unreviewed(id, job)
 } else := data.lib.ci.approval_gate(id, job)
 
-# A job without an environment pushes to another repository with a secret.
+# What the fix changes, if it is an environment or the credentials of the job.
 _edit(id, job, advice) := data.lib.ci.gate_edit(id, job) if {
 	not job.notification == true
 	true in {
@@ -177,6 +177,7 @@ _edit(id, job, advice) := data.lib.ci.gate_edit(id, job) if {
 	}
 } else := ""
 
+# A job without an environment pushes to another repository with a secret.
 _has_stored_key(job) if {
 	job.environment == ""
 	count(job.secrets) > 0

@@ -189,6 +189,13 @@ def test_the_edit_decides_and_not_the_text() -> None:
     assert [part.fix for part in first.parts] == ["Use OIDC.", "Revoke it."]
 
 
+@pytest.mark.parametrize("edit", ["prerequisite:backup", "prerequisite:1", "process"])
+def test_any_edit_of_a_custom_policy_keeps_all_fixes(edit: str) -> None:
+    results = [failure("team.other", job, fix=fix, edit=edit) for job, fix in (("a", "Add it."), ("b", "Test it."))]
+    (problem,) = list_problems(report_of(*results))
+    assert ([part.fix for part in problem.parts], problem.prerequisite) == (["Add it.", "Test it."], None)
+
+
 def test_the_id_survives_other_texts_lines_and_findings() -> None:
     (before,) = list_problems(report_of(failure(KEY, "b", 2, fix="Use OIDC.")))
     other, after = list_problems(report_of(failure(GATED), failure(KEY, "a", 5), failure(KEY, "b", 9, fix="Log in.")))
