@@ -81,6 +81,7 @@ LATER_FIELDS = frozenset(
         ("image_attestation", "run"),
         ("branch", "questions"),
         ("ref_rules", "questions"),
+        ("branch_rule", "inherited_from"),
         ("branch", "read_only_token"),
         ("hosted_repository", "visibility"),
         ("hosted_repository", "closed_to"),

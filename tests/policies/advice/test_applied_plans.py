@@ -152,6 +152,7 @@ SETTINGS = {
     "ruleset without reviews": {"rulesets": [Ruleset(42, "main", [{"type": "deletion"}], [ADMINISTRATORS])]},
     "ruleset without approvals": {"rulesets": [reviews(42, 0, TEAM)]},
     "ruleset with bypasses": {"rulesets": [reviews(42, 1, ADMINISTRATORS, TEAM)]},
+    "named after the owner": {"rulesets": [replace(reviews(42, 1, ADMINISTRATORS), name=f"Main of {first_run.OWNER}")]},
     "both types": {"rulesets": [reviews(42, 1)], "protections": [Protection("main", approvals=1)]},
     "organization": {"inherited": [reviews(42, 1, ADMINISTRATORS)]},
     "open environment": {"environments": [Environment("production", 71, refs=["*", "main"])]},

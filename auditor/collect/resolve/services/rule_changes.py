@@ -52,5 +52,6 @@ def _locate(change: GithubSetting, identity: str, rule: BranchRule) -> GithubSet
     _, is_ruleset, number = identity.rpartition("#ruleset ")
     if not is_ruleset:
         return replace(change, rule="classic")
-    is_inherited = rule.name.endswith(f" of {change.repository.partition('/')[0]}")
-    return replace(change, rule="organization ruleset" if is_inherited else "ruleset", ruleset=int(number))
+    if rule.inherited_from == "Enterprise":  # the endpoints of repositories and organizations cannot change it
+        return replace(change, rule="")
+    return replace(change, rule="organization ruleset" if rule.inherited_from else "ruleset", ruleset=int(number))

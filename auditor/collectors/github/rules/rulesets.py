@@ -6,6 +6,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
+from msgspec import UNSET
+
 from auditor.collectors.github.credentials.granting import is_missing_in_plan
 from auditor.collectors.github.repository import GithubRepository, build_gaps
 from auditor.collectors.github.rules import bypass_lists
@@ -78,8 +80,14 @@ def build_rule(
     `locations`: the response and index of each of its entries.
     """
     page, first_index = locations[0]
+    owner = page.value[first_index].get("ruleset_source_type")
     rule = BranchRule(
-        at=page.at(first_index), origin="live", branch=branch, name=bypasses.name, **_build_rule_fields(locations)
+        at=page.at(first_index),
+        origin="live",
+        branch=branch,
+        name=bypasses.name,
+        inherited_from=owner if owner in ("Organization", "Enterprise") else UNSET,
+        **_build_rule_fields(locations),
     )
     additional = {(PUSHERS, identity) for page, number in locations if page.value[number].get("type") == "update"}
     team_approvals = max(_team_approvals(locations), default=0)
