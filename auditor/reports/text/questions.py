@@ -95,7 +95,7 @@ def _open(report: Report, entries: list[Entry], rows: list[services.Row], width:
         versions = [(Need.DETAIL, lines) for _, lines in versions]  # the screen already has a line to paste
     yield versions
     unknown = {row.name for row in rows if row.result.status == "unknown"}
-    printed = one_line(unverified.next_step(report)) if unread_settings.decide(report) else None
+    printed = one_line(unverified.next_step(report)) if unread_settings.are_decisive(report) else None
 
     def weigh(entry: Entry) -> Need:
         if entry.is_essential or AUDIT in entry.instruction:

@@ -25,7 +25,7 @@ _BRANCH = compile_lazily(r"^[^`]*(?<!tag )`([^`]+)`")
 """Also only for the wording. The pattern of a tag is no branch."""
 
 
-def decide(report: Report) -> bool:
+def are_decisive(report: Report) -> bool:
     """Return whether the only service has known deployments, and its answer depends on unread settings."""
     rows = services.rows(report)
     is_open = len(rows) == 1 and rows[0].result.status == "unknown" and not rows[0].service.most
