@@ -1,9 +1,9 @@
 """Public evidence contains no names in the paths and fixes of services."""
 
 import msgspec
+from auditor.model.setting_edit import SettingEdit
 
 from auditor.model.facts.services import FileEdit, PathPeople, PathStep
-from auditor.model.setting_edit import SettingEdit
 from auditor.runs.anonymize import anonymize
 from tests.reports import minimal, people
 from tests.runs.demo import demo

@@ -22,8 +22,8 @@ Effect = Literal[
 Condition = Annotated[str, Meta(pattern=r"^(always|never|unknown|(with|unless)( \S+)+)?$")]
 Trait = Literal[
     "changes_services", "deploying_action", "deploying_options", "deploys_by_default", "general_client", "goals",
-    "hosting", "linter", "named_actions", "package_program", "previews", "remote_commands", "remote_requests", "rolls_back",
-    "tags_only", "test_runner", "verbs", "writes_deploy",
+    "hosting", "last_image", "linter", "named_actions", "package_program", "previews", "remote_commands",
+    "remote_requests", "rolls_back", "tags_only", "test_runner", "verbs", "writes_deploy",
 ]  # fmt: skip
 """A property of the programs of a tool. The table in CONTRIBUTING.md describes each one."""
 Switches = Annotated[str, Meta(pattern=r"^([^\s=]+=\S+( |$))*$")]

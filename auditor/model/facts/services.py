@@ -226,6 +226,9 @@ class Service(Fact, frozen=True, kw_only=True):
     """Name of each job that changes production, or may do so -> how it starts. Missing if there is no such job."""
     bases: dict[str, Basis] | UnsetType = UNSET
     """Name of each production job -> its `basis`. Missing if there is no such job."""
+    last_image_tools: dict[str, str] | UnsetType = UNSET
+    """Name of each production job that can release only the image that was pushed last -> its tool. Missing if there is
+    no such job."""
     deployed_by: list[OtherSystem] | UnsetType = UNSET
     """Other systems that deploy the service. The number covers only their changes through Git. Missing if there are
     none."""

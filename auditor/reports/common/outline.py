@@ -11,6 +11,7 @@ from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
 from auditor.reports.common import repeated, shared, view
+from auditor.reports.common.platform_limits import find_substitute
 from auditor.reports.common.problem_parts import without_count
 from auditor.reports.common.problems import Problem
 from auditor.reports.common.words import one_line, split_code
@@ -76,7 +77,7 @@ def describe_size(problem: Problem) -> str:
 def take_further_fixes(report: Report, edit: Problem, result: Result, seen: set[str]) -> list[str]:
     """Return the fixes of a result that add to the fix of its edit, such as the text to paste for another resource. The
     edit itself resolves the results of other controls. Fixes in `seen` are skipped, and the others are added to it."""
-    if result.control != edit.result.control or result.control == PEOPLE_CONTROL:
+    if result.control != edit.result.control or result.control == PEOPLE_CONTROL or find_substitute(report, result):
         return []
     shown = one_line(f"{without_count(edit.fix)} {edit.example}")
     texts = [fix for fix in shared.fixes(report, result) if fix not in seen]

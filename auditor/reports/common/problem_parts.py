@@ -17,6 +17,7 @@ from auditor.readers.text.images import shorten_digests
 from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common import same_fix, shared
 from auditor.reports.common.assumptions import add_condition
+from auditor.reports.common.platform_limits import find_substitute
 from auditor.reports.common.repeated import setting_of, without_names
 from auditor.reports.common.tiers import Tier, Tiers
 from auditor.reports.common.words import join_similar, one_line, sentences, split_code
@@ -144,6 +145,8 @@ def list_parts(report: Report, tiers: Tiers, names: Names, group: same_fix.Group
 
 def _wording(report: Report, result: Result) -> Hashable:
     """Return a key that is equal for fixes that would read the same, except for the names of their resources."""
+    if substitute := find_substitute(report, result):
+        return substitute
     if result.control == same_fix.GATED and all(each.edit for each in result.findings):
         return tuple(bool(each.example) for each in result.findings)  # `_other_steps` adds what differs
     if result.findings and all(each.example.startswith("gh api -X POST") for each in result.findings):
@@ -194,6 +197,8 @@ def _describe(report: Report, tiers: Tiers, names: Names, group: _Part) -> Probl
         [(text, limit) for text, (_, limit) in zip(texts, limited, strict=True)],
         lambda text: _with_repeats(text, result, group.repeats) + _other_steps(group),
     )
+    if substitute := find_substitute(report, result):
+        fix, example = substitute, ""
     return Problem(
         number=0,
         tier=tiers.of(result),

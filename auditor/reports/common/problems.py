@@ -36,8 +36,7 @@ def list_problems(report: Report, results: Iterable[Result] | None = None) -> li
         return []
     if results is None and report.known:
         new = {result.key for result in mark_existing(report).results if result.status == "fail"}
-        if 0 < len(new) < len(failed):
-            by_age = group_by(failed, lambda result: result.key in new)
+        if len(by_age := group_by(failed, lambda result: result.key in new)) > 1:
             return _add_existing(list_problems(report, by_age[True]), list_problems(report, by_age[False]))
     tiers, names = Tiers(report), Names(report)
     weights = {result.key: tiers.weigh(result) for result in failed}

@@ -9,12 +9,15 @@ from auditor.model.facts.services import FileEdit, ProvenFix
 from auditor.model.record import group_by
 from auditor.model.report import Report
 from auditor.model.setting_change import GithubSetting
+from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common.services import minimum
 from auditor.reports.common.words import one_line
 from auditor.words import join_quoted
 
 _ORDER = ("outsiders", "people", "", "rules")
 """Rules are last: by then, the people who approve have access, and the edits of files are merged."""
+_EVENTS = compile_lazily(r"(?<=ml \()[a-z_, ]+(?=\)/)")
+"""The events in the name of a job, such as `ci.yml (push)/deploy`."""
 
 
 class Step(Struct, frozen=True):
@@ -26,7 +29,8 @@ class Step(Struct, frozen=True):
     def instructions(self) -> list[str]:
         """Return what to change, without the limits of GitHub's plans."""
         fixes = self.fixes[-1:] if self.adds_people else self.fixes  # the last one has the highest number
-        return list(dict.fromkeys(one_line(remove_limit(fix.text, fix.plan_limit)) for fix in fixes))
+        texts = (one_line(remove_limit(fix.text, fix.plan_limit)) for fix in fixes)
+        return [_join_events(same) for same in group_by(texts, _without_events).values()]
 
     @property
     def title(self) -> str:
@@ -69,6 +73,16 @@ class Step(Struct, frozen=True):
         return select_limit(fix.plan_limit for fix in self.fixes)
 
 
+def _without_events(text: str) -> str:
+    return _EVENTS.sub("", text, 1)
+
+
+def _join_events(texts: list[str]) -> str:
+    """Return one instruction for the triggers of a job."""
+    events = dict.fromkeys(match[0] for text in texts if (match := _EVENTS.search(text)))
+    return _EVENTS.sub(", ".join(events), texts[0], 1)
+
+
 def list_fixes(report: Report, name: str) -> list[ProvenFix]:
     """Return the fixes that a service needs, in the order of their proof: the last has the number after all of them.
     A service without a proven path that needs too few people has none."""
@@ -78,7 +92,7 @@ def list_fixes(report: Report, name: str) -> list[ProvenFix]:
 
 def list_steps(report: Report, name: str) -> list[Step]:
     """Return the steps that lead a service to the required number of people."""
-    groups = group_by(list_fixes(report, name), lambda fix: fix.target or fix.text).values()
+    groups = group_by(list_fixes(report, name), lambda fix: fix.target or _without_events(fix.text)).values()
     steps = sorted(map(Step, groups), key=lambda step: min(_ORDER.index(fix.order or "") for fix in step.fixes))
     # Rules that stop outsiders also need their approvers first.
     first = next((index for index, step in enumerate(steps) if step.fixes[0].target), 0)

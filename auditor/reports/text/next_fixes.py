@@ -61,6 +61,8 @@ def _is_urgent(problem: Problem) -> bool:
 def _plan(report: Report, row: services.Row, name: str, steps: list[Problem], width: int, explain: str) -> Part:
     """Return the proven fixes of a service, each below its problem. All fixes come before any source line."""
     proven = list_steps(report, row.name)
+    owners = {position: each.number for each in reversed(steps) for position in each.steps}
+    steps = [each for each in steps if each.number in owners.values()]  # problems can share a step
     last, required = list_fixes(report, row.name)[-1], services.minimum(report)
     bound = "more than " * (0 < last.most < required)
 
@@ -73,7 +75,7 @@ def _plan(report: Report, row: services.Row, name: str, steps: list[Problem], wi
         for index, each in enumerate(steps[:count]):
             lines.append(fixes.title(each, _title(each, width - 3, f" in {name}")))
             lines += _source(report, each, width) if index < quoted else []
-            for step in (proven[position - 1] for position in each.steps):
+            for step in (proven[position - 1] for position in each.steps if owners[position] == each.number):
                 text = " ".join(step.details) if step.details and is_whole else step.title
                 text += " Allow only production branches there." * bool(step.moves)
                 lines += _fix(each, add_limit(text, step.plan_limit), step.plan_limit, width, is_whole=is_whole)

@@ -11,6 +11,7 @@ from auditor.analysis.plan_limits import is_missing, select_limit
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.services import FileEdit, ProvenFix
 from auditor.model.place import At
+from auditor.model.record import group_by
 from auditor.model.report import Finding, Report
 from auditor.reports.common import questions, services, shared, who
 from auditor.reports.common.service_plan import Step, list_fixes, list_steps
@@ -133,8 +134,9 @@ def _list_questions(report: Report, name: str, explain: str) -> Iterator[Line]:
     rows["open"] += [("-", f"{text} For its answers, audit again after the steps.") for text in later.values()]
     for state, title in (("open", "Open questions:"), ("assumed", "The number assumes:")):
         yield from (EMPTY, Line(Text(title))) if rows[state] else ()
-        for label, text in dict.fromkeys(rows[state]):
-            yield Line(Text.assemble((f"{label} ", "yellow"), one_line(text)), 2, len(label) + 1)
+        for text, same in group_by(dict.fromkeys(rows[state]), lambda row: row[1]).items():
+            label = ", ".join(name for name, _ in same)
+            yield Line(Text.assemble((f"{label} ", "yellow"), one_line(text)), 2, len(same[0][0]) + 1)
     if labels:
         yield unbroken(f"To answer one: {explain} {labels[0]}", 2, "dim")
 

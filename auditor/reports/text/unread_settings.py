@@ -80,7 +80,9 @@ def _shorten(name: str) -> str:
 
 def _name_branch(path: ProductionPath) -> list[str]:
     """Return the branch that a path changes, if its step quotes one."""
-    return [name for step in path.steps if step.type == "edit" and not path.input for name in _BRANCH.findall(step.text)][:1]
+    return [
+        name for step in path.steps if step.type == "edit" and not path.input for name in _BRANCH.findall(step.text)
+    ][:1]
 
 
 def _describe_deployments(report: Report, service: Service, jobs: list[Result]) -> str:

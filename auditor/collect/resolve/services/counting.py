@@ -11,6 +11,7 @@ from msgspec.structs import replace
 from auditor.analysis.people import controls, count_people
 from auditor.analysis.people.permissions import People, Permissions, Unread
 from auditor.analysis.scope.services import find_declared_process
+from auditor.analysis.tools.loading import has_trait
 from auditor.collect.resolve.services import bases
 from auditor.collect.resolve.services.access import AccessFacts
 from auditor.collect.resolve.services.access_accounts import AccountFacts
@@ -153,8 +154,18 @@ def _count_service(audit: Audit, people: People, paths: ServicePaths, access: Ac
             job_reviews=reviews or UNSET,
             deployed_by=paths.systems or UNSET,
             bases=dict(sorted(paths.bases.items())) or UNSET,
+            last_image_tools=dict(_list_last_image_tools(audit, paths.repository, sorted(paths.bases))) or UNSET,
         ),
     )
+
+
+def _list_last_image_tools(audit: Audit, repository: str, names: list[str]) -> Iterator[tuple[str, str]]:
+    """Yield each job whose deployments can all release only the image that was pushed last, with its tool."""
+    for name in names:
+        job = audit.facts["job"].get(f"{repository}#{name}")
+        touches = [each for each in job.touches or () if each.verb == "deploy"] if job else []
+        if touches and all(each.images and has_trait(each.tool, "last_image") for each in touches):
+            yield name, touches[0].tool
 
 
 def _complete_fix(fix: ProvenFix, audit: Audit, repository: str) -> ProvenFix:

@@ -3,7 +3,9 @@ programs: [heroku]
 keys: [HEROKU_API_KEY]
 key_platform: heroku
 hook: clouds.client.record_command
-traits: [deploying_action, deploying_options, hosting, named_actions, remote_commands, remote_requests, rolls_back, verbs]
+traits:
+  [deploying_action, deploying_options, hosting, last_image, named_actions, remote_commands, remote_requests,
+   rolls_back, verbs]
 lists: {code: run}
 defaults: {platform: source, waits: never}
 commands:
