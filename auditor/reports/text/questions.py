@@ -91,7 +91,7 @@ def _open(report: Report, entries: list[Entry], rows: list[services.Row], width:
     jobs = unverified.questions(report)
     about_job = job_question.find_entry(report, jobs[0], entries) if jobs else None
     versions = job_question.part(report, jobs, about_job, width) if about_job else []
-    if unread_settings.decide(report) and any(each.is_essential and each.is_entry for each in entries):
+    if unread_settings.are_decisive(report) and any(each.is_essential and each.is_entry for each in entries):
         versions = [(Need.DETAIL, lines) for _, lines in versions]  # the screen already has a line to paste
     yield versions
     unknown = {row.name for row in rows if row.result.status == "unknown"}
