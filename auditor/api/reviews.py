@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import os
 import re
 from collections.abc import Iterator
@@ -14,12 +13,13 @@ from auditor.api.runtime import Runtime
 from auditor.api.store import lookup
 from auditor.collect.access.reviews import FRESH_DAYS, explain_missing_writers, hash_access, list_entries
 from auditor.collect.access.snapshots import StoredRuns, count_days
+from auditor.config.baseline import quote
 from auditor.errors import AuditorError, StoreError, UsageError
 from auditor.model.access import AccessEntry, AccessRecord
 from auditor.model.report import Report
 from auditor.readers.text.text_cache import cache_separately
 from auditor.reports.access import wording
-from auditor.reports.access.listing import add_questions, list_access
+from auditor.reports.access.listing import add_questions, apply_confirmations, list_access
 from auditor.reports.common.words import one_line
 from auditor.runs.store import Store
 from auditor.runs.store.access import read_access
@@ -83,7 +83,7 @@ def start_review(runtime: Runtime, *, store: str | None = None, run: str = "late
 
 def _render(report: Report, record: AccessRecord, number: int) -> Iterator[str]:
     """Yield the lines of a review without decisions."""
-    access = add_questions(list_access(report), report)
+    access = add_questions(list_access(apply_confirmations(report)), report)
     yield f"# Access review of {one_line(report.organization)}: who could change production on {report.as_of[:10]}"
     yield _INSTRUCTIONS
     yield f"# To see the setting behind each permission, run `auditor access NAME --report {number}`."
@@ -94,7 +94,7 @@ def _render(report: Report, record: AccessRecord, number: int) -> Iterator[str]:
     for name in dict.fromkeys([*reversed(described), *list_entries(record)]):
         if name in described:
             yield f"  # {one_line(_describe(described[name]))}"
-        yield f'  {name if _PLAIN_KEY.fullmatch(name) else json.dumps(name, ensure_ascii=not name.isprintable())}: {{decision: "", by: ""}}'
+        yield f'  {name if _PLAIN_KEY.fullmatch(name) else quote(name)}: {{decision: "", by: ""}}'
 
 
 def _describe(entry: AccessEntry) -> str:
