@@ -3,7 +3,7 @@
 import msgspec
 
 from auditor.model.facts.services import FileEdit, PathPeople, PathStep
-from auditor.model.setting_edit import SettingEdit
+from auditor.model.setting_change import GithubSetting
 from auditor.runs.anonymize import anonymize
 from tests.reports import minimal, people
 from tests.runs.demo import demo
@@ -29,7 +29,7 @@ def test_names_in_paths_are_removed_even_if_no_other_fact_contains_them():
 
 def test_a_plan_keeps_the_edits_that_it_needs_but_no_names():
     service = people.service(1, 1)
-    bypass = SettingEdit(type="bypass", repository="my-org/pay", values=("user vera",))
+    bypass = GithubSetting(type="bypass", repository="my-org/pay", values=("user vera",))
     implied = minimal.changed(bypass, values=("role admin",), is_implied=True)
     edit = FileEdit(text="Change the job of @vera.", example="environment: production", at=service.at)
     fix = minimal.changed(service.fixes[0], target="the gate of @vera", settings=[bypass, implied], edits=[edit])

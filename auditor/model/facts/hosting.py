@@ -213,8 +213,8 @@ class BranchRule(Fact, frozen=True, kw_only=True):
     """ID of the `branch`."""
     name: str
     """`classic protection` or the name of the ruleset."""
-    inherited_from: str | UnsetType = UNSET
-    """`Organization` or `Enterprise`. Missing if the rule belongs to the repository."""
+    inherited_from: Literal["Organization", "Enterprise"] | UnsetType = UNSET
+    """Owner of the ruleset. Missing if the rule belongs to the repository."""
     reviews: list[Reviews] = []
     """Requirements for pull requests. Empty if no pull request is required."""
     required_teams: bool = False
