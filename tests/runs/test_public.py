@@ -20,7 +20,7 @@ PUBLIC_FIELDS = {
     *("branch.changed", "branch.created", "branch.name", "branch.possible_bypasses.requirements", "branch.reports"),
     "branch.pushing_jobs",
     *("branch_rule.branch", "branch_rule.checks.app", "branch_rule.checks.name", "branch_rule.merge_queue"),
-    *("branch_rule.name", "branch_rule.reviews.merge_methods", "branch_rule.workflows"),
+    *("branch_rule.inherited_from", "branch_rule.name", "branch_rule.reviews.merge_methods", "branch_rule.workflows"),
     *("bypass.lets_off", "bypass.target", "bypass.way", "bypass_use.branch", "bypass_use.when"),
     *("change.branch", "change.commit", "change.entered", "change.entered_with", "change.page", "change.when"),
     *("deployment.bypass", "deployment.commit", "deployment.commits", "deployment.environment", "deployment.outcome"),
