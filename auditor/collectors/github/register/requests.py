@@ -53,6 +53,10 @@ class InterruptingApi(Api):
         with self._interrupting():
             return super().get(path, needs=needs, page=page, **parameters)
 
+    def get_organization(self, owner: str) -> ResponseDocument:
+        with self._interrupting():
+            return super().get_organization(owner)
+
     def pages(self, path: str, **arguments: Any) -> Iterator[ResponseDocument]:
         with self._interrupting():
             yield from super().pages(path, **arguments)
