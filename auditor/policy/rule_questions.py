@@ -29,7 +29,9 @@ class RuleQuestions:
             if any("#branch/" in other.id for other in fact.questions or ()) and "#ruleset/" in each.id
         }
         evaluated = {each.control for each in report.results} if self._questions else set()
-        self._is_complete = not report.only and evaluated >= {PEOPLE_CONTROL, _BYPASS_CONTROLS[0]}
+        may_have_services = bool(evidence.service) or any(gap.kind == "service" for gap in evidence.gaps)
+        is_counted = PEOPLE_CONTROL in evaluated or not may_have_services
+        self._is_complete = not report.only and is_counted and _BYPASS_CONTROLS[0] in evaluated
         self._services = report.services.keys()
         failed = [each for each in report.results if each.status in {"fail", "waived"}] if self._questions else []
         self._with_path = {each.subject for each in failed if each.control == PEOPLE_CONTROL}
