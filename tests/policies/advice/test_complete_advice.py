@@ -115,4 +115,4 @@ def test_protected_tags_with_reviewers_need_two_people(tmp_path, is_protected):
     settings = guarded("sre", refs=["tag v*"], tags=["sre"], self_review=False) if is_protected else guarded(refs=None)
     service = collect(tmp_path, workflow(on=ON_TAG, environment="production"), settings).service[PAY]
     assert service.least == 1 + is_protected
-    assert any("tag ruleset" in fix.text for fix in service.fixes)
+    assert any("tag ruleset" in fix.text and "Enterprise" in fix.text for fix in service.fixes)

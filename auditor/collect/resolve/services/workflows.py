@@ -8,6 +8,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import UNNAMED_GATE, Branch, Fix, Gate, Job, Unread
+from auditor.analysis.plan_limits import find_limit
 from auditor.collect.resolve.hosting import ENVIRONMENTS
 from auditor.collect.resolve.services.audit import Audit
 from auditor.collect.resolve.services.credentials.entrances import Entrance
@@ -166,11 +167,13 @@ def _restrict(
     text = f"Allow only the production branches to deploy to environment `{environment}`."
     if any(run.ref == ANY_TAG for run in runs):
         text = f"Deploy from a production branch instead of a tag, and allow only such branches in environment `{environment}`."
-        if repository.adds_reviewers:
+        limit = find_limit(repository.branches.hosted, "reviewers")
+        if repository.is_gated and not (limit and limit.is_missing):
             text += (
                 " If you keep the tags, the environment must allow only tags that a tag ruleset protects, "
                 'and require reviewers with "Prevent self-review".'
             )
+            text += f" {limit.text}" if limit else ""
     at = protection.at or item.job.at
     # A command would stop the deployments from tags before the workflow is changed.
     settings = () if any(run.ref.startswith("tag ") for run in runs) else repository.environments.restrict(environment)
