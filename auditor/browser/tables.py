@@ -139,7 +139,7 @@ def create_tables(assessment: Assessment, register: Register | None) -> list[Tab
     found = [
         Table(
             "Deviations",
-            "Each finding of a control in force and of the register of changes, with its duration, cause and correction. To see the findings for a criterion, search for its ID."
+            "Each finding of an enforced control and of the register of changes, with its duration, cause and correction. To see the findings for a criterion, search for its ID."
             if assessment.controls
             else "Each deviation in the register of changes. The bundle contains no results of controls.",
             ["Criteria", *_headings("Findings")],

@@ -12,10 +12,10 @@ from auditor.model.report import Report, Result
 from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common import services, shared, unverified
 from auditor.reports.common.assumptions import name_jobs
-from auditor.reports.common.triggers import describe_triggers
 from auditor.reports.common.words import one_line
 from auditor.reports.text.fitting import SPACE, Need, Part, always
 from auditor.reports.text.lines import Line, elide
+from auditor.reports.text.triggers import describe_triggers
 from auditor.words import inflect, join_words, plural, shorten_list
 
 _LONGEST_NAME = 50
@@ -109,7 +109,7 @@ def _ask(report: Report, service: Service, jobs: list[Result]) -> Iterator[str]:
     """Yield a question for each type of setting."""
     branches = sorted({name for path in service.paths if path.type == "job" for name in _name_branch(path)})
     subject = f"{inflect(len(branches), 'Does', 'Do')} {_quote(branches)}" if branches else "Does the deployed code"
-    yield f"{subject} need a review that nobody can skip?"
+    yield f"{subject} need a review that no one can skip?"
     names = sorted(
         {name for gap in report.gaps if gap.kind == "job.gates" for name in _ENVIRONMENT.findall(gap.reason)}
     )

@@ -32,7 +32,7 @@ _LOCATION = Column("Location", 44, "File and line, or the request to a server.")
 _PAGE = Column("Page", 44, "URL of the location.")
 _RESULT = Column("Result", 26, "Worst result of the control in the period.", _RESULTS)
 _COMPANY = Column("Company controls", 18, "IDs of the company's controls that are mapped to it, separated by commas.")
-_ADVISED = Column("Advised", 30, "When the control was only advised, in words. Empty if it was always in force.")
+_ADVISED = Column("Advised", 30, "When the control was only advised, in words. Empty if it was always enforced.")
 _FOUND = (
     Column("First run", 9, "Number of the first run that found the deviation.", "number"),
     Column("First run at", 20, "Time of this run.", "time"),
@@ -225,7 +225,7 @@ OPTIONAL_SHEETS: dict[str, Sequence[Column]] = {
         Column(
             "Result",
             18,
-            "Worst result of the mapped controls. `advised`: one was not always in force.",
+            "Worst result of the mapped controls. `advised`: one was not always enforced.",
             company.RESULTS,
         ),
         Column("Tested by", 50, "The mapped controls with their results, one in each line."),

@@ -1,6 +1,6 @@
 """Determine when each control was only advised, and which findings are therefore observations.
 
-The moment of a change between two runs is unknown. A finding that may have arisen under a control in force is a
+The moment of a change between two runs is unknown. A finding that may have arisen under an enforced control is a
 deviation, so that a later entry in `controls.advise` cannot remove it.
 """
 

@@ -42,7 +42,7 @@ class Finding(NamedTuple):
 
     @property
     def is_observation(self) -> bool:
-        """Whether its control was only advised. The tests of the register are always in force."""
+        """Whether its control was only advised. The tests of the register are always enforced."""
         return isinstance(self.entry, Deviation) and self.entry.is_observation
 
     @property
@@ -66,7 +66,7 @@ class Finding(NamedTuple):
 
 
 def deviations(assessment: Assessment) -> list[Finding]:
-    """Return the findings of the controls in force and of the register, by number."""
+    """Return the findings of the enforced controls and of the register, by number."""
     return [finding for finding in list_all(assessment) if not finding.is_observation]
 
 

@@ -52,7 +52,7 @@ COUNTED_NAMES: dict[CountedResult, str] = {
 """Result in totals -> its name."""
 OBSERVATIONS = (
     "Observations are findings of controls that were only advised at the time. A finding that may have arisen while "
-    "its control was in force is a deviation."
+    "its control was enforced is a deviation."
 )
 ASPECTS: dict[Aspect, str] = {
     "design": "configuration files",
@@ -149,7 +149,7 @@ def counted_result(control: ControlEvidence) -> CountedResult:
 
 
 def describe_advised(control: ControlEvidence) -> str:
-    """Return when a control was only advised, such as `since 2026-11-04`. Empty if it was always in force."""
+    """Return when a control was only advised, such as `since 2026-11-04`. Empty if it was always enforced."""
     texts = []
     for period in control.advised:
         first = period.first.as_of[:10] + ("" if period.is_start_known else " or earlier")
@@ -278,12 +278,12 @@ def describe_event_history(finding: Deviation) -> str:
 
 
 def describe_event(event: Event) -> str:
-    """Return an event in one line, such as `#7 Rename customers, written by ada, approved by nobody, merged by ada`."""
+    """Return an event in one line, such as `#7 Rename customers, written by ada, approved by no one, merged by ada`."""
     parts = [one_line(event.what)] if event.what else []
     if event.authors != []:
         parts += [
             f"written by {format_names(event.authors)}",
-            f"approved by {format_names(event.approvers) or 'nobody'}",
+            f"approved by {format_names(event.approvers) or 'no one'}",
         ]
     return ", ".join([*parts, *([f"merged or pushed by {one_line(event.merged_by)}"] if event.merged_by else [])])
 

@@ -37,6 +37,6 @@ def test_the_reviewed_process_needs_no_required_reviewers(tmp_path):
     write(tmp_path, {"deploy": job(step("flyctl deploy"), environment="production")})
     (tmp_path / "auditor.yaml").write_text("process: reviewed")
     opening = screen(auditing.audit(tmp_path)).partition("To read them")[0]
-    assert "Does `main` need a review that nobody can skip?" in opening
+    assert "Does `main` need a review that no one can skip?" in opening
     assert "approv" not in opening
     assert "required reviewers" not in opening

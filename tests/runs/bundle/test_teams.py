@@ -182,7 +182,7 @@ def test_the_bundle_begins_with_the_unreviewed_hotfix(auditor, serve, tmp_path):
     teams.merge(world.repositories[teams.REPOSITORY], setup, "2026-11-25", "ada", title="fix: hotfix for the checkout")
     auditor("audit")
     files = export(auditor, tmp_path)
-    assert "#3 fix: hotfix for the checkout, written by ada, approved by nobody" in first_screen(files)
+    assert "#3 fix: hotfix for the checkout, written by ada, approved by no one" in first_screen(files)
     assert (deviations(files)[0]["Type"], deviations(files)[0]["Company controls"]) == ("unreviewed change", "CM-1")
     assert b"attestations." in files["tables/observations.csv"]
     assert b"attestations." not in files["tables/deviations.csv"]

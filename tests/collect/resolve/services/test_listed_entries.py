@@ -121,9 +121,7 @@ def test_unread_list_is_an_assumption_without_a_gap(tmp_path, is_recorded):
     assert interval(evidence) == (2, 2)
     assert not [gap for gap in evidence.gaps if gap.kind in {"stored_names", "installed_apps", "available_runners"}]
     for name in ("secrets", "apps", "runners"):
-        assert [answer.type for answer in list_assumed(evidence)[f"my-org#{name}/unread"].topic.answers] == [
-            "permission"
-        ]
+        assert {each.type for each in list_assumed(evidence)[f"my-org#{name}/unread"].topic.answers} == {"permission"}
 
 
 def test_unread_secrets_of_an_open_environment_are_an_assumption(tmp_path):
