@@ -63,16 +63,16 @@ def test_another_version_of_the_reader_remembers_nothing(parsed: list[str], monk
     assert parsed
 
 
-@pytest.mark.parametrize("spoil", ["text", "control", "shared", "gone", "folder"])
+@pytest.mark.parametrize("spoil", ["text", "severity", "shared", "gone", "folder"])
 def test_a_cache_that_is_no_use_is_not_used(tmp_path: Path, parsed: list[str], spoil: str) -> None:
     """Broken, open to others, deleted, or impossible to write: the policies are read from their files."""
     expected = library.load()
-    file = tmp_path / "cache/auditor/controls.json"
+    file = tmp_path / "cache/auditor" / metadata_cache.NAME
     parsed.clear()
     if spoil == "text":
         file.write_text("{")
-    elif spoil == "control":
-        file.write_text(file.read_text().replace('"severity":', '"weight":'))
+    elif spoil == "severity":
+        file.write_bytes(file.read_bytes().replace(b'"severity":"high"', b'"severity":"low"'))
     elif spoil == "shared":
         file.chmod(0o666)
     else:
@@ -81,6 +81,9 @@ def test_a_cache_that_is_no_use_is_not_used(tmp_path: Path, parsed: list[str], s
             file.mkdir()
     assert library.load() == expected
     assert len(parsed) == len(expected.controls)
+    parsed.clear()
+    assert library.load() == expected
+    assert bool(parsed) == (spoil == "folder")  # otherwise, the file was rebuilt
 
 
 def test_without_a_home_nothing_is_remembered(parsed: list[str], monkeypatch: pytest.MonkeyPatch) -> None:

@@ -20,10 +20,10 @@ from auditor.model.control import Control
 from auditor.model.evidence import KINDS
 from auditor.policy.metadata import annotations as metadata
 from auditor.policy.metadata import metadata_aliases
-from auditor.readers.http.response_store import cache_folder, is_private, write_atomically
+from auditor.readers import cache_files
 from auditor.readers.text import decode, scalars, yaml
 
-NAME = "controls.json"
+NAME = "controls.bin"
 PREBUILT = "_controls.json"
 """File next to this module with the result of `prebuild`. It exists only in `verify.html`."""
 MAX_CONTROLS = 1_000
@@ -35,16 +35,12 @@ class MetadataCache:
     """The controls of all policies that were parsed before. Call `save` after the last one."""
 
     def __init__(self) -> None:
-        self._file = Path(NAME)
         self._cached: dict[str, msgspec.Raw] = {}
         self._new: dict[str, Control] = {}
         self._version = ""
-        # RuntimeError: the user has no home folder
-        with contextlib.suppress(OSError, RuntimeError, ValueError, msgspec.MsgspecError):
-            self._file = cache_folder() / NAME
+        with contextlib.suppress(OSError, msgspec.MsgspecError):
             self._version = _version()
-            if is_private(self._file):
-                self._cached = msgspec.json.decode(self._file.read_bytes(), type=dict[str, msgspec.Raw])
+            self._cached = msgspec.json.decode(cache_files.load(NAME), type=dict[str, msgspec.Raw])
 
     def control_of(self, path: str, source: str) -> Control:
         """Return the control that a module defines. Raises AnnotationError with the location."""
@@ -60,10 +56,7 @@ class MetadataCache:
         if not self._new or not self._version:
             return
         entries = [*self._cached.items(), *self._new.items()][-MAX_CONTROLS:]
-        with contextlib.suppress(OSError):
-            self._file.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-            if is_private(self._file.parent):
-                write_atomically(self._file, msgspec.json.encode(dict(entries)))
+        cache_files.save(NAME, msgspec.json.encode(dict(entries)))
 
 
 def control_of(path: str, source: str) -> Control:
