@@ -76,6 +76,10 @@ class LintError(PolicyError):
     """A module uses Rego outside the subset for which both engines return the same results."""
 
 
+class StyleError(LintError):
+    """A problem that cannot change a result. Only `auditor policy check` reports it."""
+
+
 class CompileError(PolicyError):
     """An engine cannot load a module."""
 

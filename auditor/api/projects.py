@@ -105,7 +105,7 @@ def load_policies(folders: Sequence[Path]) -> Library:
     if folders:
         from auditor.policy.check import check
 
-        check(library, only_users=True)
+        check(library)
     return library
 
 

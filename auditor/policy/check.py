@@ -10,7 +10,7 @@ from collections.abc import Iterable
 
 import msgspec
 
-from auditor.errors import LintError, PolicyError
+from auditor.errors import LintError, PolicyError, StyleError
 from auditor.model.control import Control
 from auditor.model.evidence import KINDS
 from auditor.policy import fields
@@ -29,10 +29,11 @@ _KIND_OF = {record: kind for kind, record in KINDS.items()}
 _TESTS = compile_lazily(r"^(test_[a-z0-9_]+)\b", re.MULTILINE)
 
 
-def check(library: Library, *, only_users: bool = False) -> None:
-    """Raise the first finding, if there is one."""
-    for finding in findings(library, only_users=only_users):
-        raise finding
+def check(library: Library) -> None:
+    """Raise the first problem in the user's policies that can change a result. Style and tests cannot."""
+    for finding in findings(msgspec.structs.replace(library, test_files={}), only_users=True):
+        if not isinstance(finding, StyleError):
+            raise finding
 
 
 def findings(library: Library, *, only_users: bool = False) -> list[PolicyError]:
@@ -49,6 +50,8 @@ def findings(library: Library, *, only_users: bool = False) -> list[PolicyError]
         problems += _reads(control, rules)
         problems += _fields(control.path, library.modules[control.path])
         problems += _defaults(control)
+        if control.title.endswith("."):
+            problems.append(StyleError(control.path, control.line, 0, "metadata", "`title` must not end with a period"))
         problems += _frameworks(control, library)
         problems += _tests(control, library) if control.path in library.ours else []
     return sorted(problems, key=lambda finding: (finding.path, finding.line, finding.column, finding.message))

@@ -12,7 +12,7 @@ from msgspec import Struct
 
 from auditor import package_data, sources
 from auditor.errors import AnnotationError, PolicyError
-from auditor.model.control import Control, Trap
+from auditor.model.control import FAMILIES, Control, Trap
 from auditor.policy.dependencies import Rules
 from auditor.policy.metadata.annotations import package_of
 from auditor.policy.metadata.metadata_cache import MetadataCache, control_of
@@ -147,16 +147,14 @@ def _text(path: str, file: str, root: Path | None) -> str:
 
 
 def _add_control(control: Control, built_in: bool, controls: dict[str, Control]) -> None:
-    """Add a control to `controls`. Raises AnnotationError if its file has the wrong name, or if its ID or family
-    already exists."""
+    """Add a control to `controls`. Raises AnnotationError if its file has the wrong name, if its ID already
+    exists, or if a user's control is in a built-in family."""
     expected, existing = f"{control.id.replace('.', '/')}.rego", controls.get(control.id)
     if not control.path.endswith("/" + expected):
         problem = f"the package controls.{control.id} must be in a file {expected}"
     elif existing is not None:
         problem = f"the control {control.id} already exists in {existing.path}"
-    elif not built_in and any(
-        known.family == control.family and known.path.startswith("policies/") for known in controls.values()
-    ):
+    elif not built_in and control.family in FAMILIES:
         problem = f"the control family `{control.family}` is built in. Use another name"
     else:
         controls[control.id] = control

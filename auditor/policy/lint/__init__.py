@@ -129,7 +129,7 @@ def _check_module(
     yield from check_scopes(module, program.rule_names(module.package))
     yield from check_calls(module, program.functions)
     yield from check_references(program, module)
-    yield from check_exports(module)
+    yield from check_exports(program, module)
     if evidence is not None:
         yield from check_evidence(module, evidence)
 

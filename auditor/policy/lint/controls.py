@@ -6,6 +6,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 
 from auditor.errors import LintError
 from auditor.policy.fold import FAILURE_KEYS, OPTIONAL_KEYS
+from auditor.policy.lint.program import Program, list_references
 from auditor.policy.lint.tree import Module, Rule, literal_part, split
 from auditor.words import join_quoted
 
@@ -17,11 +18,12 @@ def is_control(module: Module) -> bool:
     return module.package[:1] == ("controls",) and not module.test
 
 
-def check_exports(module: Module) -> Iterator[LintError]:
+def check_exports(program: Program, module: Module) -> Iterator[LintError]:
     """Check that a control exports only `subjects` and `failures`, and that both are `contains` rules."""
     if not is_control(module):
         return
     exported = {rule.name for rule in module.rules if not rule.name.startswith("_")}
+    used = list_references(program, ((module, rule) for rule in module.rules)) if exported - EXPORTED else set()
     for name in sorted(EXPORTED - exported):
         yield module.finding(
             module.tree["package"]["span"]["start"], "control", f"the rule `{name} contains ...` is missing"
@@ -36,11 +38,12 @@ def check_exports(module: Module) -> Iterator[LintError]:
                 )
             elif rule.name == "failures":
                 yield from _failure(module, rule)
-        elif not rule.name.startswith("_"):
+        elif not rule.name.startswith("_"):  # if it is unused, it can be a misspelled `failures`
             yield module.finding(
                 rule.start,
                 "control",
                 f"`{rule.name}` must be private. Rename it to `_{rule.name}`, or move it to a library",
+                is_style=rule.shape == "Func" or (*module.package, *rule.path) in used,
             )
 
 
@@ -118,4 +121,5 @@ def check_parameters(modules: Collection[Module], declared: Mapping[str, Collect
                     module.tree["package"]["span"]["start"],
                     "parameters",
                     f"the parameter `{name}` is not used. Use it, or remove it from METADATA",
+                    is_style=True,
                 )

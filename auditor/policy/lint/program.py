@@ -14,6 +14,7 @@ from auditor.policy.lint.tree import Module, Rule, literal_part, uses, walk
 Path = tuple[str, ...]
 RESERVED = frozenset({"parameters", "system", "input", "data"})
 OWN_ROOTS = frozenset({"controls", "lib"})
+_REDUNDANT_IMPORTS = frozenset({"rego.v1", *(f"future.keywords.{word}" for word in ("contains", "every", "if", "in"))})
 
 
 @dataclass
@@ -63,6 +64,7 @@ def check_imports(module: Module) -> Iterator[LintError]:
                 statement["span"]["start"],
                 rule,
                 f"the only allowed import is `{NOT_IMPORT}`. Use full paths, such as data.lib.x.y",
+                is_style=name in _REDUNDANT_IMPORTS,
             )
 
 
@@ -144,7 +146,7 @@ def check_references(program: Program, module: Module) -> Iterator[LintError]:
 def check_recursion(program: Program, known: Collection[str] = ()) -> Iterator[LintError]:
     """Report each recursive rule. Modules in `known` are skipped, because they do not refer to other modules."""
     graph = {
-        path: _referenced_rules(program, defined)
+        path: list_references(program, defined)
         for path, defined in program.rules.items()
         if any(module.path not in known for module, _ in defined)
     }
@@ -155,7 +157,7 @@ def check_recursion(program: Program, known: Collection[str] = ()) -> Iterator[L
         )
 
 
-def _referenced_rules(program: Program, defined: Iterable[tuple[Module, Rule]]) -> set[Path]:
+def list_references(program: Program, defined: Iterable[tuple[Module, Rule]]) -> set[Path]:
     """Return all rules to which the definitions of a rule refer."""
     referenced: set[Path] = set()
     for module, rule in defined:

@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from auditor.errors import LintError
+from auditor.errors import LintError, StyleError
 from auditor.readers.text.regex import compile_lazily
 
 MAX_BYTES = 256 * 1024
@@ -55,13 +55,8 @@ def check_text(path: str, source: str) -> tuple[list[LintError], bool]:
     """Return the findings, and whether the module can be parsed."""
     if len(source) > MAX_BYTES:
         return [LintError(path, 1, 1, "S19", f"the file is larger than {MAX_BYTES // 1024} KiB")], False
-    findings = [
-        LintError(path, line, MAX_COLUMNS + 1, "S19", f"the line has {width} columns; the maximum is {MAX_COLUMNS}")
-        for line, width in _long_lines(source)
-    ]
-    has_safe_lines = all(
-        len(line.encode("utf-8", "replace").replace(b"\t", b"    ")) <= SAFE_COLUMNS for line in source.split("\n")
-    )
+    findings = list(_long_lines(path, source))
+    has_safe_lines = all(isinstance(finding, StyleError) for finding in findings)
     all_tokens = list(tokens(source))
     too_deep = list(_depth(all_tokens))
     problems = [*too_deep, *_syntax(all_tokens), *_numbers(all_tokens), *_imports(all_tokens)]
@@ -69,14 +64,16 @@ def check_text(path: str, source: str) -> tuple[list[LintError], bool]:
     return findings, has_safe_lines and not too_deep
 
 
-def _long_lines(source: str) -> Iterator[tuple[int, int]]:
-    """Yield lines that are too long. A comment can end with a long word, because a URL cannot be split."""
+def _long_lines(path: str, source: str) -> Iterator[LintError]:
+    """Report lines that are too long. A comment can end with a long word, because a URL cannot be split."""
     for number, line in enumerate(source.split("\n"), 1):
-        width = len(line.rstrip("\r"))
-        if width > MAX_COLUMNS and not (
-            line.lstrip().startswith("#") and " " not in line[MAX_COLUMNS // 2 :].strip() and width <= SAFE_COLUMNS
-        ):
-            yield number, width
+        if (width := len(line.rstrip("\r"))) <= MAX_COLUMNS:
+            continue
+        message = f"the line has {width} columns; the maximum is {MAX_COLUMNS}"
+        if len(line.encode("utf-8", "replace").replace(b"\t", b"    ")) > SAFE_COLUMNS:
+            yield LintError(path, number, MAX_COLUMNS + 1, "S19", message)
+        elif not line.lstrip().startswith("#") or " " in line[MAX_COLUMNS // 2 :].strip():
+            yield StyleError(path, number, MAX_COLUMNS + 1, "S19", message)
 
 
 def _depth(all_tokens: list[Token]) -> Iterator[_Problem]:

@@ -12,7 +12,7 @@ from functools import cached_property
 from itertools import takewhile
 from typing import Any, cast
 
-from auditor.errors import LintError
+from auditor.errors import LintError, StyleError
 
 Node = Mapping[str, Any]
 
@@ -92,11 +92,11 @@ class Module:
         """Return the line of a position in bytes."""
         return self.source.count(b"\n", 0, start) + 1
 
-    def finding(self, start: int, rule: str, message: str) -> LintError:
-        """Return a finding at a position in bytes."""
+    def finding(self, start: int, rule: str, message: str, *, is_style: bool = False) -> LintError:
+        """Return a finding at a position in bytes. `is_style`: the problem cannot change a result."""
         before = self.source[:start]
         column = len(before[before.rfind(b"\n") + 1 :].decode("utf-8", "replace")) + 1
-        return LintError(self.path, self.line(start), column, rule, message)
+        return (StyleError if is_style else LintError)(self.path, self.line(start), column, rule, message)
 
     def text(self, span: Node) -> str:
         return self.source[span["start"] : span["end"]].decode("utf-8", "replace")

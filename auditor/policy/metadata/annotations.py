@@ -98,8 +98,6 @@ def _check(path: str, line: int, package: str, data: _Block) -> None:
         raise metadata_error("`aspects` must contain at least one of `design`, `implementation` and `operation`.")
     if data.custom.apart and len(data.custom.aspects) > 1:
         raise metadata_error("`apart` is only allowed for a control with one aspect.")
-    if data.title.endswith("."):
-        raise metadata_error("`title` must not end with a period.")
     if data.custom.prerequisite not in {None, 1, 2, 3, 4, 5}:
         raise metadata_error("`prerequisite` must be a number from 1 to 5.")
     if data.custom.step not in {1, 2, 3}:

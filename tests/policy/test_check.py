@@ -1,0 +1,67 @@
+"""Only problems that can change a result stop an audit with the user's policies."""
+
+import pytest
+
+from auditor.api.projects import load_policies
+from auditor.errors import PolicyError
+from auditor.policy.check import findings
+from auditor.policy.scaffold import scaffold
+from tests import auditing
+
+RULES = "# The resources to evaluate."
+STYLE = {
+    "comment": (RULES, f"# {'word ' * 40}\n{RULES}"),
+    "title": ("container images\n", "container images.\n"),
+    "version": (RULES, f"import rego.v1\n\n{RULES}"),
+    "keyword": (RULES, f"import future.keywords.in\n\n{RULES}"),
+    "helper": ("in input.job\n}", "in jobs\n}\n\njobs := input.job"),
+    "parameter": ("#   per:", "#   parameters: {limit: {default: 1, schema: {type: integer}}}\n#   per:"),
+}
+WORKFLOW = "on: push\njobs: {test: {runs-on: ubuntu-24.04, container: 'node:latest', steps: [{run: pytest}]}}"
+
+
+def create(folder, name, old, new):
+    policy, _ = scaffold(f"team.{name}", folder)
+    policy.write_text(policy.read_text().replace(old, new))
+
+
+def test_controls_of_one_family_run_despite_style_problems_and_broken_tests(tmp_path):
+    folder = tmp_path / "policies"
+    for name, edit in STYLE.items():
+        create(folder, name, *edit)
+    (folder / "team/title_test.rego").write_text("package controls.team.title_test\n\ntest_unfinished if {")
+    (tmp_path / ".github/workflows").mkdir(parents=True)
+    (tmp_path / ".github/workflows/test.yml").write_text(WORKFLOW)
+
+    reported = {finding.path for finding in findings(load_policies([folder]), only_users=True)}
+    report = auditing.judge(auditing.collect(tmp_path), folders=(folder,))
+
+    assert reported == {f"policies/team/{name}.rego" for name in (*STYLE, "title_test")}
+    assert auditing.controls_with(report, "fail") >= {f"team.{name}" for name in STYLE}
+
+
+@pytest.mark.parametrize(
+    ("rule", "message"),
+    [
+        ('failure contains {"subject": "a"}', "`failure` must be private"),
+        (
+            'failure contains {"subject": "a"}\n_all := [failure | some failure in failures]',
+            "`failure` must be private",
+        ),
+        ("_unnamed if not input.job.a", "S1"),
+        ("_names contains job.nmae if some job in input.job", "no field `nmae`"),
+        ("import data.lib.fixes", "S13"),
+        ("# " + "é" * 600, "602 columns"),
+    ],
+    ids=["misspelled rule", "variable with its name", "not", "field", "import", "line that is not parsed"],
+)
+def test_a_style_problem_does_not_hide_a_problem_that_stops_the_audit(tmp_path, rule, message):
+    create(tmp_path, "images", RULES, f"# {'word ' * 40}\n{rule}\n\n{RULES}")
+    with pytest.raises(PolicyError, match=message):
+        load_policies([tmp_path])
+
+
+def test_a_built_in_family_is_reserved(tmp_path):
+    scaffold("duties.images", tmp_path / "policies")
+    with pytest.raises(PolicyError, match="family `duties` is built in"):
+        load_policies([tmp_path / "policies"])
