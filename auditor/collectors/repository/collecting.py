@@ -325,7 +325,7 @@ def _code_owners_facts(tree: _RepositoryFiles, owned: RepositoryOwners) -> Itera
                 raise Unreadable(tree.find_error(reason))
             content = [path for path in tree.files if not _NOT_DEPLOYED.search(path)]
             content = [path for path in content if not path.startswith(tuple(f"{folder}/" for folder in folders))]
-            fields: dict[str, list[Ownership] | None] = {
+            fields: dict[str, list[Ownership] | bool | None] = {
                 "content": [  # without an example, so that a new file such as a report does not change the evidence
                     structs.replace(ownership, example="")
                     for ownership in owned.ownerships(tree.prefix + path for path in content or [_NEW_FILE])
@@ -337,6 +337,8 @@ def _code_owners_facts(tree: _RepositoryFiles, owned: RepositoryOwners) -> Itera
                     for ownership in owned.ownerships(tree.prefix + path for path in files)
                 ],
             }
+            if not all(ownership.owners for ownership in owned.ownerships(owned.deciding_paths)):
+                fields["replaceable"] = True
         except Unreadable as error:
             fields = {"content": None, "pipelines": None}
             for name in fields:
@@ -419,6 +421,8 @@ def _has_no_migrations(hit: Hit) -> bool:
 def _find_ownerships(tree: _RepositoryFiles, owned: RepositoryOwners, hit: Hit) -> list[Ownership]:
     if hit.folder and (reason := tree.find_error(hit.path)):
         raise Unreadable(reason)
+    if tree.prefix + hit.path in owned.deciding_paths[:1]:
+        return owned.ownerships(owned.deciding_paths)
     return owned.ownerships(tree.prefix + path for path in hit.files)
 
 

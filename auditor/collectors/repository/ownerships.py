@@ -27,6 +27,8 @@ class RepositoryOwners(Struct):
     """Why the owners of all files are unknown, or ""."""
     facts: list[tuple[str, Fact] | Gap] = []
     """Facts and gaps of all files named CODEOWNERS."""
+    deciding_paths: tuple[str, ...] = ()
+    """The path of the file that applies, and then the paths at which a new file would replace it."""
 
     def ownerships(self, files: Iterable[str]) -> list[Ownership]:
         """Return one ownership for each distinct set of owners of these files. Paths are relative to the root of the

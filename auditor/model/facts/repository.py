@@ -81,6 +81,9 @@ class CodeOwners(Fact, frozen=True, kw_only=True):
     pipelines: list[Ownership] | None = []
     """Owners of the existing files and of a new file, for each folder with pipelines. Empty if GitHub does not use this
     file."""
+    replaceable: bool | UnsetType = UNSET
+    """`true` if this file, or a path that takes precedence over it, has no owner. A pull request can then remove all
+    owners without their review. Missing otherwise, and if `content` is `null`."""
 
 
 class RiskPath(Fact, frozen=True, kw_only=True):
@@ -92,7 +95,8 @@ class RiskPath(Fact, frozen=True, kw_only=True):
     patterns: list[str]
     """Globs that match the path."""
     ownerships: list[Ownership] | None
-    """Owners, one entry for each different set of owners in the path. Empty if the path contains no files."""
+    """Owners, one entry for each different set of owners in the path. Empty if the path contains no files. For
+    CODEOWNERS, this includes the paths at which a new file would replace it."""
 
 
 class RuleFile(Fact, frozen=True, kw_only=True):

@@ -3,7 +3,7 @@
 # description: |
 #   - People who can change both the pipelines and the audit rules can make any pipeline pass.
 #   - CODEOWNERS itself counts as an audit rule, because its owners can make themselves the owners of any
-#     file.
+#     file. So do the paths at which a new CODEOWNERS would replace it.
 #   - Only the last line of CODEOWNERS that matches a file counts. If the file ends with a line for `*`, the
 #     same people own both the pipelines and the audit rules.
 #   - If the pipelines have no code owner, any code owner of the audit rules is enough.
@@ -69,7 +69,9 @@ failures contains {
 	fix := _fix(id, ownership)
 	example := _example(id, ownership)
 	ownership.owners == []
-	message := sprintf("`%v` has no code owner.", [ownership.example])
+	message := sprintf("`%v` has no code owner.%v", [
+		ownership.example, data.lib.code_owners.note(id, ownership.example),
+	])
 }
 
 failures contains {"subject": id, "message": message, "at": ownership.at, "fix": fix, "example": example} if {
@@ -83,8 +85,8 @@ failures contains {"subject": id, "message": message, "at": ownership.at, "fix":
 	count(ownership.owners) > 0
 	owners := {lower(owner) | some owner in ownership.owners}
 	count(owners - {lower(owner) | some owner in file.judged}) == 0
-	message := sprintf("All code owners of `%v` also own the pipelines: %v.", [
-		ownership.example, concat(", ", ownership.owners),
+	message := sprintf("All code owners of `%v` also own the pipelines: %v.%v", [
+		ownership.example, concat(", ", ownership.owners), data.lib.code_owners.note(id, ownership.example),
 	])
 }
 
@@ -93,12 +95,12 @@ _files[id] := file if {
 	not data.lib.repositories.without_code_owners(file.ownerships)
 }
 
-_fix(id, ownership) := sprintf("At the end of CODEOWNERS, assign `%v` to %v.", [
-	data.lib.fixes.path(id, ownership.example),
+_fix(id, ownership) := sprintf("At the end of CODEOWNERS, assign %v to %v.", [
+	data.lib.code_owners.target(id, ownership.example),
 	"a team that does not own the pipelines",
 ])
 
-_example(id, ownership) := data.lib.fixes.owned(
-	data.lib.fixes.path(id, ownership.example),
+_example(id, ownership) := data.lib.code_owners.line(
+	id, ownership.example,
 	sprintf("@%v/security-team", [split(id, "/")[0]]),
 )

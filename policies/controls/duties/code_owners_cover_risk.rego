@@ -6,6 +6,8 @@
 #     policies of `auditor` are critical too.
 #   - Only the last line of CODEOWNERS that matches a file counts. It replaces the owners of earlier lines. If
 #     that line names no owners, the file has none.
+#   - GitHub uses the first CODEOWNERS in `.github/`, the root and `docs/`. The paths before the current file
+#     also need code owners, because a new file there replaces it.
 #   - A team counts as several people.
 #   - Repositories without CODEOWNERS are reported by `duties.code_owners_valid`.
 # related_resources:
@@ -116,7 +118,9 @@ failures contains {"subject": id, "message": message, "at": ownership.at, "fix":
 	is_array(path.ownerships)
 	some ownership in path.ownerships
 	ownership.owners == []
-	message := sprintf("`%v` has no code owner.", [ownership.example])
+	message := sprintf("`%v` has no code owner.%v", [
+		ownership.example, data.lib.code_owners.note(id, ownership.example),
+	])
 	fix := _fix(id, ownership)
 	example := _example(id, ownership)
 }
@@ -129,8 +133,8 @@ failures contains {"subject": id, "message": message, "at": ownership.at, "fix":
 	is_array(ownership.owners)
 	people := {_person(owner) | some owner in ownership.owners}
 	count(people) == 1
-	message := sprintf("`%v` has only one code owner, %v, who cannot review their own changes.", [
-		ownership.example, ownership.owners[0],
+	message := sprintf("`%v` has only one code owner, %v, who cannot review their own changes.%v", [
+		ownership.example, ownership.owners[0], data.lib.code_owners.note(id, ownership.example),
 	])
 	fix := _fix(id, ownership)
 	example := _example(id, ownership)
@@ -148,11 +152,24 @@ _paths[id] := path if {
 	not data.lib.repositories.without_code_owners(path.ownerships)
 }
 
-_fix(id, ownership) := sprintf("At the end of CODEOWNERS, assign `%v` to a team that can review it. %v", [
-	data.lib.fixes.path(id, ownership.example), "If several lines match a file, only the last line counts.",
+_fix(id, ownership) := sprintf("At the end of CODEOWNERS, assign %v to a team that can review it. %v", [
+	data.lib.code_owners.target(id, ownership.example),
+	"If several lines match a file, only the last line counts.",
 ])
 
-_example(id, ownership) := data.lib.fixes.owned(data.lib.fixes.path(id, ownership.example), _team(id))
+_example(id, ownership) := data.lib.code_owners.line(id, ownership.example, _rule_teams[0]) if {
+	ownership.example in data.lib.code_owners.paths
+	count(_rule_teams) > 0
+} else := data.lib.code_owners.line(id, ownership.example, _team(id))
+
+# The teams that own CODEOWNERS itself.
+_rule_teams := sort({team |
+	some path in input.risk_path
+	is_array(path.ownerships)
+	some ownership in path.ownerships
+	ownership.example in data.lib.code_owners.paths
+	some team in ownership.teams
+})
 
 # A team that already owns other files, if there is one.
 _team(_) := _teams[0] if count(_teams) > 0

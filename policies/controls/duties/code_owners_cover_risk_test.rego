@@ -82,3 +82,14 @@ test_not_applicable_no_code_owners_at_all if {
 	count(data.controls.duties.code_owners_cover_risk.subjects) == 0 with input as doc
 	count(data.controls.duties.code_owners_cover_risk.failures) == 0 with input as doc
 }
+
+test_fail_a_new_file_can_replace_the_owners if {
+	ownerships := [
+		object.union(_owned([], []), {"example": ".github/CODEOWNERS"}),
+		object.union(_owned(["@o/sre"], ["@o/sre"]), {"example": "CODEOWNERS"}),
+	]
+	file := {"at": _at, "patterns": ["CODEOWNERS"], "ownerships": ownerships}
+	doc := object.union(_document([_owned(["@o/a"], ["@o/a"])]), {"risk_path": {"o/r/CODEOWNERS": file}})
+	failures := data.controls.duties.code_owners_cover_risk.failures with input as doc
+	{failure.example | some failure in failures} == {"CODEOWNERS  @o/sre"}
+}

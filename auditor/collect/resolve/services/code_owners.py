@@ -21,6 +21,13 @@ class FileOwners(Struct, frozen=True):
     owners: Owners = (None,)
     unread: Unread = ()
     """Why some of the files may have no owner."""
+    is_replaceable: bool = False
+    """Whether a pull request can replace CODEOWNERS without the review of a code owner."""
+
+    @property
+    def required(self) -> Owners:
+        """Return the owners for an author who can first replace CODEOWNERS, with the same reviewers."""
+        return (*self.owners, None) if self.is_replaceable and None not in self.owners else self.owners
 
 
 class RepositoryOwners:
@@ -67,7 +74,7 @@ class RepositoryOwners:
                 group, unread = replace(group, unread=(*group.unread, *ignored)), (*unread, *ignored)
             owners.append(group if group is None or not unread else replace(group, unread=(*group.unread, *unread)))
         unread += tuple(gap for group in owners if group is not None and not group.accounts for gap in group.unread)
-        return FileOwners(tuple(dict.fromkeys(owners)), unread)
+        return FileOwners(tuple(dict.fromkeys(owners)), unread, file.replaceable is True)
 
     def find_group(self, owners: list[str], at: At) -> Group:
         """Return the owners that have write access."""

@@ -141,9 +141,11 @@ class Handovers:
         """Return who can give the only required approval: a code owner of the changed files, or any writer."""
         if not branch.code_owner_review or (fact is not None and fact.code_owners is False):
             return branch.writers
+        content = target.owners.of("")
+        if content.is_replaceable and not branch.approvals:  # one writer can remove the owners
+            return branch.writers
         if fact is not None and fact.code_owners:
             return target.owners.find_group([*fact.approvers, *fact.groups], branch.at)
-        content = target.owners.of("")
         if len(content.owners) == 1 and not content.unread:
             return content.owners[0] or branch.writers
         reason = f"The code owners of the files that the job changes in {target.name} are unknown."

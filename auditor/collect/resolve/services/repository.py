@@ -88,12 +88,12 @@ class Repository:
             yield job
             return
         content, definition = self.owners.of(""), self.owners.of(folder) if folder else code_owners.FileOwners()
-        yield replace(job, owners=content.owners, definition_owners=definition.owners)
+        yield replace(job, owners=content.required, definition_owners=definition.required)
         if (unread := (*content.unread, *definition.unread)) and any(map(_depends_on_owners, branches)):
             yield replace(
                 job,
-                owners=(None,) if content.unread else content.owners,
-                definition_owners=(None,) if definition.unread else definition.owners,
+                owners=(None,) if content.unread else content.required,
+                definition_owners=(None,) if definition.unread else definition.required,
                 unread=(*job.unread, *unread),
             )
 

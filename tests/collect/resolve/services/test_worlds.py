@@ -31,7 +31,7 @@ def build_files(world):
             approval = gate and {"required": gate["required"], "approver_groups": [gate["groups"]] * gate["required"]}
             files |= pipeline(entry["job"].partition("/")[0], "manual" if "starts" in entry else "push", approval)
     if owner := world.get("rules", {}).get("code_owners", {}).get("pipelines"):
-        files["pay/.github/CODEOWNERS"] = f"/.gocdnext/ @my-org/{owner}\n"
+        files["pay/.github/CODEOWNERS"] = f"/.gocdnext/ @my-org/{owner}\nCODEOWNERS @my-org/{owner}\n"
     if "cluster" in world:
         files |= binding("Group", world["cluster"]["by_hand"])
     return files, environments
