@@ -16,20 +16,20 @@ from auditor.config import Configuration
 from auditor.errors import StoreError
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import DEPLOY_KEY, LeaversFile, Scope
+from auditor.model.evidence import Assumed
 from auditor.model.facts.reviews import HeldAccount, Leaver
 from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
 from auditor.policy.waivers import person
-from auditor.readers.text.decode import did_you_mean
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.leavers import read_leavers
-from auditor.words import clip
+from auditor.readers.text.leavers import Row, read_leavers
+from auditor.words import clip, shorten_list
 
 PREFIX = "organization/leaver"
 RETIRED_DAYS = 30
 """A service that is missing in a run this many days before a person's last day needs no proof of the removal."""
-MOST_DAYS_AHEAD = 365
-"""A last day that is further in the future probably has a mistyped year."""
+MOST_DAYS_AHEAD = 275
+"""Nine months. A last day that is further ahead, and not in this year, probably has a mistyped year."""
 _FILE = f"{PREFIX}s-file"
 _ALWAYS = frozenset({"github", "key"})
 """Systems in which each leaver is searched."""
@@ -44,7 +44,8 @@ def describe_leavers(
     current: Snapshot,
     runs: StoredRuns,
 ) -> Iterator[tuple[str, Leaver] | Gap]:
-    """Yield each person whose last day has passed, and gaps for what prevents a result."""
+    """Yield each person whose last day has passed, and gaps for what prevents a result. Add an assumption about the
+    other people to `gathered`."""
     assert configuration.leavers is not None
     listed, leavers = list(configuration.leavers.declared), dict[str, Leaver]()
     for item in _read_file(configuration.leavers.file, context) if configuration.leavers.file else ():
@@ -56,12 +57,11 @@ def describe_leavers(
         if leaver.left_on < context.as_of[:10]:  # of two dates that have passed, the later one counts
             identity = f"{PREFIX}/{leaver.name.lower()}"
             leavers[identity] = replace(leaver, names=[*leaver.names, *leavers.get(identity, leaver).names])
-        elif count_days(context.as_of, leaver.left_on) > MOST_DAYS_AHEAD:
-            # Without the name, because the departure can be confidential.
-            file = configuration.path.name if configuration.path else ""
-            file = file if leaver in configuration.leavers.declared else context.sources[leaver.at.source].uri
-            reason = f"{file}:{leaver.at.line}: the last day {leaver.left_on} is more than a year ahead."
-            yield gap_at(leaver.at, "leaver", f"{PREFIX}s", reason, hint="Correct the year, or remove the entry.")
+    for entry in _describe_future([one for one in listed if one.left_on > context.as_of[:10]], configuration, context):
+        if isinstance(entry, Gap):
+            yield entry
+        else:
+            gathered.assumed.append(entry)
     names = _index_names(context.scope)
     leavers = {
         identity: replace(leaver, names=sorted({one for name in leaver.names for one in names.get(name, [name])}))
@@ -92,6 +92,27 @@ def describe_leavers(
             yield gap_at(leaver.at, "leaver.complete", identity, reason, hint=hint, unconfigured=runs.is_optional)
 
 
+def _describe_future(
+    leavers: list[Leaver], configuration: Configuration, context: CollectContext
+) -> Iterator[Gap | Assumed]:
+    """Yield a gap for each unlikely last day, and one assumption for the others. They contain no names, because a
+    departure can be confidential."""
+    assert configuration.leavers is not None
+    own = configuration.path.name if configuration.path else ""
+    files, likely = {one.at.source: own for one in configuration.leavers.declared}, []
+    for leaver in sorted(leavers, key=lambda leaver: leaver.left_on):
+        at, day = leaver.at, leaver.left_on
+        location = f"{files[at.source] if at.source in files else context.sources[at.source].uri}:{at.line}"
+        if day[:4] > context.as_of[:4] and count_days(context.as_of, day) > MOST_DAYS_AHEAD:
+            reason = f"{location}: the last day {day} is more than nine months ahead."
+            yield gap_at(at, "leaver", f"{PREFIX}s", reason, hint="Correct the year, or remove the entry.")
+        else:
+            likely.append(f"{day} ({location})")
+    if likely:
+        value = f"not evaluated until after {shorten_list(likely[::-1])}"
+        yield Assumed(what="future leavers", value=value, line="if a person has already left, correct their last day")
+
+
 def is_list_unread(gap: Gap) -> bool:
     """Return whether a gap hides the whole CSV file, and not only a row."""
     return gap.path == PREFIX or (gap.path, gap.line) == (_FILE, 1)
@@ -117,16 +138,31 @@ def _read_file(file: LeaversFile, context: CollectContext) -> Iterator[Leaver | 
     for line, message, hint in problems:
         yield gap_at(document.at(line=line), "leaver", _FILE, f"{document.uri}:{line}: {message}.", hint=hint)
     declared = {name.lower() for name in context.scope.people}
+    shared = _find_shared(rows)
     for row in rows:
         # Beside a login, a name such as `Ben` must not match the login of another person.
+        has_login = any(login.lower() not in shared for login in row.logins)
         names = [
             *row.logins,
-            *(name for name in row.names if not row.logins or name.lower() in declared),
+            *(name for name in row.names if not has_login or name.lower() in declared),
             *row.addresses,
         ]
         at = At(source=document.source, line=row.line)
-        title = (row.logins or row.addresses or row.names)[0]
+        title = min((*row.logins, *row.addresses, *row.names), key=lambda name: name.lower() in shared)
         yield Leaver(at=at, name=title, left_on=row.left_on, names=[name.lower() for name in names])
+
+
+def _find_shared(rows: list[Row]) -> set[str]:
+    """Return the values that rows of different people have in common, such as `ask IT`. They must not merge these
+    people, because the removed account of one would then count for all."""
+    first: dict[tuple[str, int], str] = {}
+    shared = set()
+    for row in rows:
+        values = [name.lower() for name in (*row.logins, *row.addresses, *row.names)]
+        for kind, names in enumerate((row.logins, row.addresses, row.names)):
+            if text := " ".join(names).lower():
+                shared |= {value for value in values if first.setdefault((value, kind), text) != text}
+    return shared
 
 
 def _index_names(scope: Scope) -> dict[str, list[str]]:
@@ -206,7 +242,7 @@ def _doubt_identity(
     name, own = f"`{clip(leaver.name)}`", {one.account for one in leaver.accounts}
     hint = "List all accounts of the person under one name in `scope.people`."
     if not own:
-        guess = did_you_mean(leaver.name.lower(), run.by_name) or "Check the spelling."
+        guess = run.names.suggest(leaver.name) or "Check the spelling."
         return f"{name} matches no account in any stored run.", f"{guess} {hint} If they never had access, remove them."
     for key in (key for alias in leaver.names for key in undeclared.get(_comparable(alias), ()) if key not in own):
         return f"The account `{run.record.accounts[key].name}` can belong to {name}.", hint

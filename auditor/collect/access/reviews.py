@@ -12,6 +12,7 @@ from msgspec.structs import replace
 
 from auditor.collect.access.reviewers import NAME_BREAK, Reviewers
 from auditor.collect.access.snapshots import Snapshot, StoredRuns, count_days
+from auditor.collect.access.spelling import KnownNames
 from auditor.config import REVIEWS_FOLDER, list_review_files
 from auditor.config.baseline import is_date
 from auditor.errors import StoreError
@@ -23,7 +24,7 @@ from auditor.model.facts.reviews import REVIEWS, AccessReview, Decision, Leaver
 from auditor.model.gap import Gap, gap_at
 from auditor.model.record import Record, Remark
 from auditor.policy.waivers import is_placeholder, person
-from auditor.readers.text.decode import Mismatch, decode_node, did_you_mean
+from auditor.readers.text.decode import Mismatch, decode_node
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.yaml import Node, TextError, parse
@@ -202,7 +203,8 @@ def _find_problems(
 ) -> Iterator[Remark]:
     """Yield the reasons why a review is incomplete. `record` is None if the reviewed run is not read."""
     snapshot, entries = Snapshot(record or AccessRecord(), ""), list_entries(record or AccessRecord())
-    aliases = _list_aliases(snapshot.record, people)
+    aliases, spellings = _list_aliases(snapshot.record, people), KnownNames(entries)
+    first = {one.name.lower(): one for one in reversed(review.decisions)}
     if not review.reviewed_on:
         yield Remark(message="`reviewed_on` is empty. Enter the day of the last decision.", at=review.at)
     if missing := sorted(entries.keys() - {one.name.lower() for one in review.decisions}):
@@ -218,8 +220,10 @@ def _find_problems(
         parts = [one.by, *NAME_BREAK.split(one.by)[: None if is_person or holders else 1]]
         reviewers = {person(part.strip().removeprefix("github:"))[0] for part in parts}
         reviewers = {alias for reviewer in reviewers - {""} for alias in aliases.get(reviewer, {reviewer})}
-        if record is not None and not accounts:
-            hint = did_you_mean(one.name.lower(), entries) or "Remove the entry."
+        if (earlier := first[one.name.lower()]) is not one:
+            message = f"{name} already has an entry in line {earlier.at.line}. Keep only one of the two entries."
+        elif record is not None and not accounts:
+            hint = spellings.suggest(one.name) or "Remove the entry."
             message = f"the list of run {review.run} does not contain {name}. {hint}"
         elif not one.decision:
             message = f"{name} has no decision. Set `decision` to `keep` or `remove`."

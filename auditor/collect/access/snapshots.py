@@ -10,6 +10,7 @@ from typing import get_args
 
 from msgspec import Struct
 
+from auditor.collect.access.spelling import KnownNames
 from auditor.model.access import AccessRecord
 from auditor.model.facts.access import Grant, Permission
 from auditor.model.facts.reviews import HeldAccount
@@ -57,6 +58,11 @@ class Snapshot:
             for name in {account.name, *account.holders}:
                 index.setdefault(name.lower(), []).append(identity)
         return index
+
+    @cached_property
+    def names(self) -> KnownNames:
+        """Return the names of all accounts and holders."""
+        return KnownNames(self.by_name)
 
     @cached_property
     def by_number(self) -> dict[int, str]:

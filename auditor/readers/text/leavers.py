@@ -29,6 +29,15 @@ _HEADERS = {
     "other date": r"(effective)?date",
 }
 """Type of column -> pattern for the letters of its header, without remarks in parentheses."""
+_REMARK = compile_lazily(r"\((?!.*\b(?:id|no|nr|number|manager|supervisor|hire|start)\b).*\)")
+"""A remark in a header, unless it changes the meaning, as in `Employee (ID)` or `Email (manager)`."""
+_PLACEHOLDER = compile_lazily(
+    r"[\W_0]*(?:n\W*[adv]|k\W+a|nan|nil|no|none|null|blank|empty|missing|unknown|undefined|pending|tb[acd]|todo|x+|keiner?"
+    r"|not (?:applicable|available|found|provided|set)|no (?:account|e-?mail|github|login)(?: account)?)\W*"
+    r"|[\W_0]*|#\w+[!?]|9999-12-31.*|\d\d\W\d\d\W9999",
+    re.IGNORECASE,
+)
+"""What people, spreadsheets and HR systems write instead of a missing value."""
 _MONTHS = "january february march april may june july august september october november december".split()  # noqa: SIM905
 _TIME = compile_lazily(r"(?:t|,? +)\d{1,2}:\d\d.*")
 _WEEKDAY = compile_lazily(r"^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*\.?,? +")
@@ -64,22 +73,27 @@ def read_leavers(data: bytes, file: LeaversFile) -> tuple[list[Row], list[Proble
             "Name the columns `login` and `last day`, or set `name_column` and `date_column` in `scope.leavers_file`."
         )
         return [], [(1, "no row has headers for a person and a date", hint)]
-    columns, records, problems = table
+    columns, width, records, problems = table
+    # Some programs end each row with a separator.
+    padded = max(width, min((len(cells) for _, cells in records if any(map(_list_dates, cells))), default=0))
     dated, undated = [], []
     for line, cells in records:
-        values = {kind: [cells[n] for n in numbers if n < len(cells) and cells[n]] for kind, numbers in columns.items()}
+        values = _select_values(cells, columns)
         logins = [re.sub(r"^(?:@|(?:https?://)?github\.com/)", "", one).rstrip("/") for one in values["login"]]
         # Beside a first name, a single word under `Name` is the last name or a nickname.
         names = [name for name in values["name"] if " " in name or not values["first"]]
         names = names or [" ".join([*values["first"][:1], last]) for last in (values["last"] or values["name"])[:1]]
-        row = Row(line, logins, values["address"], names, next((one for one in values["date"] if one.strip("0-")), ""))
+        row = Row(line, logins, values["address"], names, next(iter(values["date"]), ""))
         statuses, headers = {one.lower() for one in values["status"]}, _find_columns(cells, file)
-        if headers == columns or (not row.left_on and statuses & _ACTIVE and "terminated" not in statuses):
-            continue
-        if not _list_dates(row.left_on) and _SUMMARY.match(next(filter(None, cells))):
+        if headers == columns or (_SUMMARY.match(next(filter(None, cells))) and not _list_dates(row.left_on)):
             continue
         if headers and row.left_on:
             problems.append((line, "the row looks like the headers of another table", "Keep one table in the file."))
+        elif any(cells[width:]) or (len(cells) > padded and columns["date"] != [width - 1]):
+            hint = "Put quotes around each value that contains the separator, or add the missing header."
+            problems.append((line, f"the row has {len(cells)} cells, but there are {width} headers", hint))
+        elif not row.left_on and statuses & _ACTIVE and "terminated" not in statuses:
+            continue
         elif not (logins or row.addresses or names):
             problems.append((line, "the row has no name", "Enter the login or e-mail address, or remove the row."))
         elif row.left_on:
@@ -90,6 +104,17 @@ def read_leavers(data: bytes, file: LeaversFile) -> tuple[list[Row], list[Proble
         hint = "Enter the last day. Remove current employees, or mark them as `active` in a column `status`."
         problems.append((undated[0], f"the last day is missing ({plural(len(undated), 'row')})", hint))
     return list(_with_dates(dated, file.date_order, problems)), sorted(problems)
+
+
+def _select_values(cells: Sequence[str], columns: dict[str, list[int]]) -> dict[str, list[str]]:
+    """Return the values of a row for each type of column, without placeholders and personnel numbers."""
+    written = {kind: [cells[n] for n in numbers if n < len(cells) and cells[n]] for kind, numbers in columns.items()}
+    values = {kind: [one for one in found if not _PLACEHOLDER.fullmatch(one)] for kind, found in written.items()}
+    if values["first"] or values["last"]:  # `Na` and `Null` are also parts of names
+        values |= {kind: values[kind] or list(filter(str.isalpha, written[kind])) for kind in ("first", "last")}
+    if values["last"] or not all(map(str.isdigit, values["name"])):
+        values["name"] = [name for name in values["name"] if not name.isdigit()]
+    return values
 
 
 def _decode(data: bytes) -> str:
@@ -105,15 +130,16 @@ def _decode(data: bytes) -> str:
 
 def _find_table(
     text: str, file: LeaversFile
-) -> tuple[dict[str, list[int]], list[tuple[int, list[str]]], list[Problem]] | None:
-    """Return the columns, the rows below the headers and their problems, with the first separator that gives headers."""
+) -> tuple[dict[str, list[int]], int, list[tuple[int, list[str]]], list[Problem]] | None:
+    """Return the columns, the number of headers, the rows and their problems. The first separator with headers counts."""
     for separator in ",;\t|":
         reader = csv.reader(io.StringIO(text.rstrip("\x1a\0"), newline=""), delimiter=separator, skipinitialspace=True)
-        columns, records, problems, line = None, [], [], 1
+        columns, width, records, problems, line = None, 0, [], [], 1
         try:
             for written in reader:
                 cells = [_clean(cell) for cell in written]
                 if columns is None:
+                    width = len(cells)
                     if (columns := _find_columns(cells, file)) is None and reader.line_num > MOST_TITLE_ROWS:
                         break
                 elif any(_contains_rows(cell, separator) for cell in written):
@@ -124,7 +150,7 @@ def _find_table(
         except csv.Error as error:
             problems.append((line, f"invalid CSV ({error})", "Check the quotes in this row."))
         if columns is not None:
-            return columns, records, problems
+            return columns, width, records, problems
     return None
 
 
@@ -144,7 +170,8 @@ def _find_columns(cells: Sequence[str], file: LeaversFile) -> dict[str, list[int
     """Return the numbers of the columns of each type. None if the row lacks the headers for a person and a date."""
     if any(map(_list_dates, cells)):  # a person, or the filter of a report
         return None
-    headers = ["".join(filter(str.isalpha, re.sub(r"\(.*\)", "", cell.lower()))) for cell in cells]
+    spelled = (cell.lower().lstrip("#").replace("#", " number") for cell in cells)
+    headers = ["".join(filter(str.isalpha, _REMARK.sub("", cell))) for cell in spelled]
     columns = {
         kind: [n for n, one in enumerate(headers) if re.fullmatch(pattern, one)] for kind, pattern in _HEADERS.items()
     }

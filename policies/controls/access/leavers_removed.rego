@@ -10,7 +10,8 @@
 #     since then. Each writer can read the secrets of a repository. Only administrators and people who can
 #     deploy alone can read the secrets of an environment or of gocdnext.
 #   - The result is unknown if no stored run contains an account with the person's name. It is also unknown if
-#     a list of accounts could not be read, or if the last day is more than a year ahead.
+#     a list of accounts could not be read, or if the last day is in a later year and over nine months ahead.
+#     Other future days are listed as an assumption.
 #   - Permissions in a cloud, and Secrets in clusters, are not evaluated.
 # custom:
 #   risk: A person who has left can still change production

@@ -97,6 +97,20 @@ def test_a_second_row_hides_no_leaver(organization):
     assert outcome(report, SAM)[0] == outcome(report, "leaver/b")[0] == "fail"
 
 
+@pytest.mark.parametrize("cells", ["N/A,", "ask IT,hr@example.com"])
+def test_a_value_in_the_rows_of_several_people_does_not_merge_them(organization, cells):
+    organization.audit("11-20")
+    organization.remove("sam")
+    rows = "".join(f"{cells},{name},2026-11-21\n" for name in ("Sam Oak", "Bo Elm", "kleo"))
+    (organization.folder / "leavers.csv").write_text(f"Login,Email,Name,Last day\n{rows}")
+    organization.scope = {"leavers_file": "leavers.csv", "people": {"Sam Oak": ["sam"]}}
+
+    report = organization.audit("11-24")
+
+    assert [outcome(report, f"leaver/{name}")[0] for name in ("sam oak", "bo elm")] == ["pass", "unknown"]
+    assert "Did you mean `cleo`?" in outcome(report, "leaver/kleo")[1]
+
+
 def test_pseudonyms_hide_leavers_and_reviews_and_keep_the_results(organization):
     history.people(organization.world, "zora-q", "yuri-q")
     organization.pay.collaborators |= {"zora-q": "write", "yuri-q": "write"}
@@ -156,17 +170,18 @@ def test_a_leaver_can_have_an_account_in_a_configured_system_that_was_never_read
     assert (status, "`sam` can have an account in a list that was not read" in text) == ("unknown", True)
 
 
-def test_a_last_day_more_than_a_year_ahead_is_unknown(organization):
-    (organization.folder / "leavers.csv").write_text("Login,Last day,Reason\nbo,2027-11-24,\nsam,31.10.2062,Illness")
-    organization.scope = {"leavers_file": "leavers.csv", "leavers": {"ada": "2027-11-25"}}
+def test_a_future_last_day_is_assumed_or_unknown(organization):
+    (organization.folder / "leavers.csv").write_text("Login,Last day,Reason\nbo,2027-06-30,\nsam,31.10.2062,Illness")
+    organization.scope = {"leavers_file": "leavers.csv", "leavers": {"ada": "2027-10-31"}}
 
     report = organization.audit("11-24")
 
     line = (organization.folder / "auditor.yaml").read_text().partition("ada:")[0].count("\n") + 1
     assert [gap.reason for gap in report.gaps if gap.kind == "leaver"] == [
-        f"auditor.yaml:{line}: the last day 2027-11-25 is more than a year ahead.",
-        "leavers.csv:3: the last day 2062-10-31 is more than a year ahead.",
+        f"auditor.yaml:{line}: the last day 2027-10-31 is more than nine months ahead.",
+        "leavers.csv:3: the last day 2062-10-31 is more than nine months ahead.",
     ]
+    assert "not evaluated until after 2027-06-30 (leavers.csv:2)" in [each.value for each in report.assumed]
     assert {it.status for it in report.results if it.control == "access.leavers_removed"} == {"unknown"}
     assert b"Illness" not in documents.encode(organization.store.evidence(organization.store.latest_run()))
 

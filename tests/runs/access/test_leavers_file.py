@@ -20,6 +20,16 @@ def read(data, **options):
         *(PLAIN.encode(encoding) for encoding in ("utf-8-sig", "utf-16", "utf-16-le")),
         *(PLAIN.replace(",", separator) for separator in (";", "\t", "|", " , ")),
         *(PLAIN.replace("\n", end) for end in ("\r\n", "\r", ",,\n,,\n")),
+        *(
+            f"{header},Name,Last day\nE1,ben,2026-10-31\nE2,kim,2026-02-01\n"
+            for header in ("Employee #", "User#", "Employee (ID)", "Account (#)", "Worker №", "Email (manager)")
+        ),
+        *(
+            f"Login,Email,Name,Last day,End date\n{no},{no},ben,{no},2026-10-31\n{no},,kim,2026-02-01,\n"
+            for no in ("N/A", "n.a.", "#N/A", "#REF!", "—", "?", "0", "(none)", "NULL", "TBD", "no account")
+        ),
+        "Employee,Name,Last day\n1,ben,2026-10-31\n2,kim,2026-02-01,\n",
+        "# login,date,status\nben,2026-10-31,,\nkim,2026-02-01,,\nada,9999-12-31,active,\n",
         "sep=;\nLeavers, all teams\n\n" + PLAIN.replace(",", ";") + "Total;2\n",
         "Grund;GitHub Username;Termination Date (UTC)\nKündigung;@ben;31.10.2026\n;kim;01.02.2026\n".encode("cp1252"),
         "Hire date,Manager,User,Exit date,Status\n2020-01-01,ada,ben,10/31/26,left\n,ada,kim,2/1/26,\n,,ada,,Active\n",
@@ -33,6 +43,11 @@ def read(data, **options):
 )
 def test_each_form_gives_the_same_people(data):
     assert read(data) == (EXPECTED, [])
+
+
+def test_a_name_can_resemble_a_placeholder():
+    rows, _ = read("Login,First name,Last name,Date\n-,Na,Li,2026-10-31\nnona,,,2026-10-31\n")
+    assert [name for name, _ in rows] == ["Na Li", "nona"]
 
 
 def test_headers_and_order_can_be_configured():
@@ -64,7 +79,12 @@ def test_the_parts_of_a_name_are_joined(data):
         (PLAIN + ",2026-02-03\n", 4, "the row has no name"),
         ('login,date,note\nben,2026-10-31,"open\nkim,2026-02-01,\n', 2, "a quoted value contains further rows"),
         ('login,date,note\nben,31 Oct 2026,"open\nkim,1 Feb 2026\n', 2, "a quoted value contains further rows"),
-        ("name,login,date\n#N/A,ben,#N/A\n", 2, "`#N/A` is not a date"),
+        ("name,login,date\n#N/A,ben,#N/A\n", 2, "the last day is missing"),
+        (PLAIN + "N/A,2026-02-03\n", 4, "the row has no name"),
+        (PLAIN + "lee,2026-02-03,sam,2026-02-04\n", 4, "the row has 4 cells, but there are 2 headers"),
+        ("date,name,login,note\n2026-02-03,Ott, Ben,bo,\n2026-02-03,Kim,kim,\n", 2, "the row has 5 cells"),
+        ("status,name,note,date\nActive,Ott, Ben,,2026-02-03\n", 2, "the row has 5 cells"),
+        ("Employee #,Last day\n17,2026-02-03\n", 1, "no row has headers"),
         (PLAIN + "Sum Yi Wong,\n", 4, "the last day is missing"),
         ("login,date,type,state\nben,,Employee,Terminated\n", 2, "the last day is missing"),
         ("login,date,status,employment status\nben,,Active,Terminated\n", 2, "the last day is missing"),

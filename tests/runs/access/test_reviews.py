@@ -9,6 +9,7 @@ from auditor.runs import store as stores
 from auditor.runs.store import pruning
 from tests.cli.conftest import auditor
 from tests.runs.access.results import outcome
+from tests.servers.github import history
 from tests.servers.github.world import Key
 
 __all__ = ["auditor"]
@@ -98,6 +99,28 @@ def test_a_faulty_review_is_a_finding_with_its_line(organization):
         [finding] = [it for it in result.findings if f"`access-reviews/{number}.yaml`" in it.message]
         assert message in finding.message
         assert not new or finding.at.line == complete[: complete.index(old)].count("\n") + 1
+
+
+def test_a_second_entry_in_another_case_is_a_finding_and_ends_no_removal(organization):
+    organization.audit("11-01")
+    path = organization.review("11-02", sam="decision: remove, by: ada")
+    path.write_text(path.read_text() + "  Sam: {decision: keep, by: ada}\n")
+
+    report = organization.audit("11-22")
+
+    assert "`Sam` already has an entry in line" in outcome(report, REVIEW)[1]
+    assert outcome(report, REMOVAL)[0] == "fail"
+
+
+@pytest.mark.slow
+def test_a_review_of_5000_writers_passes(organization):
+    logins = [f"writer-{number}" for number in range(5000)]
+    history.people(organization.world, *logins)
+    organization.pay.collaborators |= dict.fromkeys(logins, "write")
+    assert {one.name for one in organization.audit("11-01").access.accounts.values()} >= set(logins)
+    organization.review("11-02")
+
+    assert outcome(organization.audit("11-03", save=False), REVIEW) == ("pass", "")
 
 
 def test_a_review_expires_and_a_new_date_does_not_renew_it(organization):

@@ -18,7 +18,9 @@ from auditor.readers.text.json_locations import ResponseDocument
 
 WRITE, MAINTAIN, ADMIN = "push", "maintain", "admin"
 """GitHub's names for the permissions. A custom role has those of its base role."""
-MAX_PAGES = 5
+MAX_PAGES = 100
+_RECORDED_USERS = 500
+"""Recordings of earlier releases end after this number of users."""
 _PAGE_SIZE = 100
 _PERMISSIONS = ("pull", "triage", WRITE, MAINTAIN, ADMIN)
 """Each one includes the previous ones."""
@@ -79,7 +81,7 @@ def _read_users(pages: Iterable[ResponseDocument]) -> tuple[list[dict[str, Any]]
         for page in pages:
             users += page.value
     except RequestError as error:
-        if len(users) >= MAX_PAGES * _PAGE_SIZE:
+        if len(users) >= MAX_PAGES * _PAGE_SIZE or (error.unrecorded and len(users) == _RECORDED_USERS):
             return users, RequestError(f"Only the first {len(users)} collaborators of the repository were read.")
         return users, error
     return users, None

@@ -4,7 +4,7 @@ GitHub omits the people that a token cannot see, and still returns status 200. A
 token can read the members of the organization, and if no other response contradicts it.
 
 A list of collaborators is incomplete if it has no administrator, lacks an owner of the organization or a member of a
-team with write access, or has more than 500 writers. Its people can still prove a finding, but not a pass.
+team with write access, or has more than 10,000 writers. Its people can still prove a finding, but not a pass.
 """
 
 from __future__ import annotations
