@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import json
+import unicodedata
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
@@ -152,7 +153,7 @@ def _decode_review(review: AccessReview, node: Node, document: Document) -> Acce
     listed, decisions = node.get("decisions") or node, []
     for name, written in file.decisions.items():
         entry, at = written or _Entry(), document.at(line=listed.keys[name][0])
-        word = entry.decision.strip().lower()
+        word = unicodedata.normalize("NFKC", entry.decision).strip().lower().removesuffix(".")
         decisions.append(
             Decision(
                 name=name, decision="keep" if word == "keep" else "remove" if word == "remove" else "",

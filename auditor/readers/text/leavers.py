@@ -43,7 +43,7 @@ _TIME = compile_lazily(r"(?:t|,? +)\d{1,2}:\d\d.*")
 _WEEKDAY = compile_lazily(r"^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*\.?,? +")
 _SUMMARY = compile_lazily(
     r"(?:#|(?:grand |sub)?total|generated|exported|end of report)(?:[ :]|$)|(?:sum|summe|gesamt|count) ?(?:[:\d]|$)"
-    r"|\(?\d+ (?:rows|records)",
+    r"|\(?\d+ (?:rows|records)|```$",
     re.IGNORECASE,
 )
 _ACTIVE = frozenset({"active", "actif", "aktiv", "onboarding", "on leave"})

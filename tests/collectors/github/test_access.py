@@ -3,6 +3,7 @@
 import copy
 from collections import Counter
 from itertools import permutations
+from types import SimpleNamespace
 
 import msgspec
 import pytest
@@ -278,3 +279,13 @@ def test_earlier_recordings_keep_their_exit_code_and_match_their_evidence(tmp_pa
         (tmp_path / replay.EVIDENCE).write_bytes(documents.encode(document))
         result = replay.replay(tmp_path)
         assert (result.error, result.differing, result.not_compared) == ("", differing, [])
+
+
+def test_a_recording_that_ends_after_500_writers_keeps_its_reason():
+    def pages(*_, **__):
+        yield from [SimpleNamespace(value=[{"login": "ada", "role_name": "write"}] * 100, at=lambda: None)] * 5
+        raise RequestError("Not recorded.", unrecorded="page 6")
+
+    error = collaborators.read(SimpleNamespace(pages=pages), "", "").error
+
+    assert (str(error), error.unrecorded) == ("Only the first 500 collaborators of the repository were read.", "")

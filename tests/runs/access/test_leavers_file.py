@@ -30,6 +30,7 @@ def read(data, **options):
         ),
         "Employee,Name,Last day\n1,ben,2026-10-31\n2,kim,2026-02-01,\n",
         "# login,date,status\nben,2026-10-31,,\nkim,2026-02-01,,\nada,9999-12-31,active,\n",
+        f"```csv\n{PLAIN}```\n",
         "sep=;\nLeavers, all teams\n\n" + PLAIN.replace(",", ";") + "Total;2\n",
         "Grund;GitHub Username;Termination Date (UTC)\nKündigung;@ben;31.10.2026\n;kim;01.02.2026\n".encode("cp1252"),
         "Hire date,Manager,User,Exit date,Status\n2020-01-01,ada,ben,10/31/26,left\n,ada,kim,2/1/26,\n,,ada,,Active\n",

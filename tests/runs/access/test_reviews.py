@@ -103,7 +103,7 @@ def test_a_faulty_review_is_a_finding_with_its_line(organization):
 
 def test_a_second_entry_in_another_case_is_a_finding_and_ends_no_removal(organization):
     organization.audit("11-01")
-    path = organization.review("11-02", sam="decision: remove, by: ada")
+    path = organization.review("11-02", sam="decision: \uff32emove., by: ada")
     path.write_text(path.read_text() + "  Sam: {decision: keep, by: ada}\n")
 
     report = organization.audit("11-22")
