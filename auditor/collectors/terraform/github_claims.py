@@ -7,6 +7,7 @@ Each alternative of the condition must fix them, but it can use any claim that c
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import replace
 from typing import NamedTuple
 
 from auditor.analysis.oidc_subjects import parse_subject, parse_workflow_ref, remove_ids
@@ -22,6 +23,8 @@ COMPOSED = ("sub", "workflow_ref")
 _REPOSITORY, _REF = ("repository", "repository_id"), ("ref", "environment")
 _OWNER = ("repository_owner", "repository_owner_id")
 _Claims = dict[str, str]
+_WITH_IDS = compile_lazily(r"^repo:[^:]+(?=:(?:environment:|ref:|pull_request$|\*$))")
+_WILDCARD = compile_lazily(r"[*?[]|\$\{[^}]*:")
 
 
 class Restriction(NamedTuple):
@@ -42,7 +45,7 @@ def find_restriction(alternatives: Alternatives, common: Iterable[Term]) -> Rest
         for alternative in alternatives
     ]
     doubts: list[Unknown] = []
-    fixed = [_list_fixed(terms, doubts) for terms in by_alternative]
+    fixed = [_list_fixed(list(map(_remove_any_ids, terms)), doubts) for terms in by_alternative]
     groups = {group: _merge(fixed, group) for group in (_REPOSITORY, _REF, _OWNER)}
     is_exact = bool(groups[_REPOSITORY] and groups[_REF])
     doubt = doubts[0] if doubts and is_exact else None
@@ -70,6 +73,15 @@ def is_contradictory(terms: dict[str, Term]) -> bool:
     if len(sides) < 2 or not all(sides) or any(has_placeholder(name) for names in sides for name in names):
         return False
     return {remove_ids(name).lower() for name in sides[0]}.isdisjoint(map(str.lower, sides[1]))
+
+
+def _remove_any_ids(term: Term) -> Term:
+    """Convert `repo:my-org@*/web@*:CONTEXT` to the subject without IDs, which accepts the same jobs. The name of a
+    repository contains no `@`, and the value of a context no colon."""
+    if term.claim != "sub" or not any("@*" in glob for glob in term.globs):
+        return term
+    globs = tuple(_WITH_IDS.sub(lambda match: remove_ids(match[0]), glob) for glob in term.globs)
+    return replace(term, globs=globs, starts=tuple(_WILDCARD.split(glob)[0] for glob in globs))
 
 
 def _list_fixed(terms: list[Term], doubts: list[Unknown]) -> list[tuple[Term, list[_Claims]]]:
@@ -111,7 +123,9 @@ def _split_term(term: Term) -> list[_Claims]:
     if term.how in EXACT:
         return [_split(term.claim, value) for value in term.values]
     if term.claim == "sub":
-        return [_split("sub", start.rpartition(":")[0]) for start in term.starts]
+        return [
+            _split("sub", start if term.starts == term.globs else start.rpartition(":")[0]) for start in term.starts
+        ]
     if term.claim == "workflow_ref":
         return [_keep_valid({"repository": parse_workflow_ref(start).repository}) for start in term.starts]
     return []

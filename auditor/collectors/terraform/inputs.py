@@ -35,10 +35,10 @@ class Inputs:
             if current.path in seen:
                 continue
             seen.add(current.path)
-            if not current.callers and current.variables:
-                self._connect_root(current)
+            if current.variables:
+                self._add_inputs(current)
                 has_inputs = has_inputs or bool(current.outside_callers or current.variable_files)
-            pending += [caller for caller, _ in current.callers or current.outside_callers]
+            pending += [caller for caller, _ in (*current.callers, *current.outside_callers)]
         return has_inputs
 
     def read_module(self, path: Path) -> Folder | None:
@@ -50,7 +50,7 @@ class Inputs:
             self._read(path, list(filter(modules.is_terraform, paths)))
         return self._folders.get(path)
 
-    def _connect_root(self, folder: Folder) -> None:
+    def _add_inputs(self, folder: Folder) -> None:
         if folder.path in self._connected:
             return
         self._connected.add(folder.path)
@@ -60,15 +60,18 @@ class Inputs:
             self._repositories[root] = _Repository(root, self._context)
         repository = self._repositories[root]
         target = _normalize(folder.path)
+        inside = {_normalize(caller.path) for caller, _ in folder.callers}
         for path in repository.callers.get(target, ()):
+            if _normalize(path) in inside:
+                continue
             caller = self._read(path, repository.code[path])
             calls = (call for call in caller.calls if _find_target(path, modules.source_of(call)) == target)
             folder.outside_callers += [(caller, call) for call in calls if caller is not folder]
             if caller.unread:
                 folder.variable_files[path] = None
-        if folder.outside_callers and repository.unread:  # it can contain a further call
+        if (inside or folder.outside_callers) and repository.unread:  # it can contain a further call
             folder.variable_files[repository.unread[0]] = None
-        for path, nearest in repository.list_variable_files(target):
+        for path, nearest in () if inside else repository.list_variable_files(target):
             if path in folder.variable_files:
                 continue
             context = self._context if nearest == target else self._context.separate()

@@ -132,14 +132,15 @@ def list_module_calls(
     if folder.path not in cache:
         fallback = replace(folder, unread="it has too many inputs") if with_inputs else folder
         cache[folder.path] = [ModuleCall(folder.path, "", fallback)]  # ends the recursion if the module calls itself
-        callers = folder.callers or (folder.outside_callers if with_inputs else [])
+        callers = folder.callers + (folder.outside_callers if with_inputs else [])
         calls: Iterator[ModuleCall] = (
             instance
             for caller, call in callers
             for outer in list_module_calls(caller, cache, with_inputs=with_inputs)
             for instance in _expand_call(folder, call, outer)
         )
-        if not folder.callers:  # beside outside calls, only an unreadable file is a further input
+        # beside calls, only an unreadable file is a further input
+        if not folder.callers or (with_inputs and None in folder.variable_files.values()):
             variants = list_variants(folder) if with_inputs else [("", folder)]
             roots = (ModuleCall(folder.path, "", variant, name) for name, variant in variants)
             calls = chain(calls, (root for root in roots if not callers or root.folder.unread))

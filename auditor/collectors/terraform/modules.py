@@ -79,7 +79,7 @@ class Folder:
     callers: list[tuple[Folder, Resource]] = field(default_factory=list)
     """The module calls of this folder, with the folders that contain them."""
     outside_callers: list[tuple[Folder, Resource]] = field(default_factory=list)
-    """If there are no `callers`: the module calls in folders outside of the configured paths."""
+    """The module calls in folders outside of the configured paths."""
     is_partial: bool = False
     """Whether the resources of other modules are missing, because there are too many or a file could not be read."""
     unread: str = ""

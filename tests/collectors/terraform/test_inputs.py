@@ -214,3 +214,18 @@ def test_grant_whose_provider_is_elsewhere_is_unknown(collect, code, is_unknown)
     """The file is found without auditor.yaml, and the grant is a gap."""
     _, gaps = collect({"infra/main.tf": code})
     assert (has_external_trust(code.encode()), bool(gaps)) == (is_unknown, is_unknown)
+
+
+@pytest.mark.parametrize(
+    ("files", "expected"),
+    [
+        ({"b/main.tf": call(ANY)}, {MAIN, ANY}),
+        ({"b/main.tf": call(MAIN)}, {MAIN}),
+        ({"b/main.tf": call(ANY) + "x = {"}, {MAIN, None}),
+        ({"b/main.tf": 'variable "s" {}\n' + call("${var.s}"), "b/prod.tfvars": sets(ANY)}, {MAIN, ANY}),
+        ({"examples/main.tf": call(ANY), "m/test.tfvars": sets(ANY)}, {MAIN}),
+    ],
+)
+def test_call_inside_of_the_paths_does_not_hide_other_calls(collect, files, expected):
+    facts, _ = collect({"m/main.tf": WITH_DEFAULT, "a/main.tf": call(MAIN), **files}, paths=["a", "m"])
+    assert set(subjects(facts).values()) == expected
