@@ -64,11 +64,12 @@ class UnknownChange(Opaque):
 
 class Type(Struct, frozen=True):
     """A column type. `name`: its name in `datatypes.py`, "" if unknown; `sizes`: the length, or precision and scale;
-    `values`: the values of an inline enum."""
+    `values`: the values of an inline enum; `is_class`: `name` is an unread class, which can stand for any type."""
 
     name: str = ""
     sizes: tuple[int, ...] = ()
     values: tuple[str, ...] = ()
+    is_class: bool = False
 
 
 class _PartlyCompared(Struct, frozen=True):
@@ -140,7 +141,7 @@ class Action(_PartlyCompared, frozen=True):
     of: str = ""
     """The only table in the query of a view, if its rows can be written through the view."""
     values: tuple[str, ...] = ()
-    """The values of an enum."""
+    """The values of an enum, or the constants in a check or in the bounds of a partition."""
     what: str = ""
     """A detail, such as `CHECK` or `DETACH PARTITION`."""
     slow: str = ""

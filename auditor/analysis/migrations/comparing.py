@@ -219,7 +219,8 @@ def _column_losses(
     if new.typed is not None and (was is None or was.type != column.type):
         same = fits(_resolve_enum(was.type, before) if was is not None else Type(), _resolve_enum(column.type, after))
         if same is not True:
-            yield new.typed, "type", "" if same is False else "The previous type of the column is unknown."
+            which = "new" if column.type.is_class else "previous"
+            yield new.typed, "type", "" if same is False else f"The {which} type of the column is unknown."
 
 
 def _insert_fails(was: Column | None, new: ColumnState) -> bool:

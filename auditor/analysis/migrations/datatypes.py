@@ -27,6 +27,7 @@ _TEXTS = {
 }
 _BYTES = {"tinyblob": 255, "smallblob": 2**16 - 1, "blob": _ENDLESS, "mediumblob": 2**24 - 1, "longblob": _ENDLESS}
 _NAMES = _LISTS.mapping("synonyms")
+_STANDARD = frozenset({*_NAMES.values(), *_WHOLE, *_TEXTS, *_BYTES, "array", "date", "enum", "interval", "time"})
 _WRITTEN = compile_lazily(
     r"\s*([A-Za-z_][\w ]*?)\s*(?:\(([^)]*)\))?\s*(unsigned)?\s*(\[\s*\d*\s*\])?\s*\Z", re.IGNORECASE
 )
@@ -39,6 +40,12 @@ def type_by_name(name: str, sizes: tuple[int, ...] = (), values: tuple[str, ...]
     if low in _WHOLE or low in _REAL or low in {"timestamp", "timestamptz", "time", "timetz"}:
         sizes = ()  # how it is shown, or fractions of a second
     return Type(low + "[]" * many, sizes, values)
+
+
+def type_by_class(name: str, sizes: tuple[int, ...] = ()) -> Type:
+    """Return the type for the name of a class, which a project or library can define."""
+    kind = type_by_name(name, sizes)
+    return Type(kind.name, kind.sizes, is_class=kind.name not in _STANDARD)
 
 
 def parse_type(text: str) -> Type:
@@ -65,7 +72,7 @@ def fits(old: Type, new: Type) -> bool | None:
             )
     if old == new:
         return True
-    if not old.name or not new.name:
+    if not old.name or not new.name or (old.name != new.name and (old.is_class or new.is_class)):
         return None
     if old.name.endswith("[]") and new.name.endswith("[]"):
         return fits(Type(old.name[:-2], old.sizes), Type(new.name[:-2], new.sizes))

@@ -6,6 +6,13 @@
 #   - The control fails for `SET NOT NULL`, unless a validated `CHECK` constraint already excludes NULL.
 #   - The control fails if the default of a new column differs from row to row, such as a random UUID.
 #     PostgreSQL then rewrites the whole table.
+#   - In SQL, it fails for a new check or foreign key without `NOT VALID`, and for a new unique or primary
+#     key without `USING INDEX`. It also fails for `REINDEX` without `CONCURRENTLY`, and for `VACUUM FULL`,
+#     `CLUSTER`, `SET TABLESPACE` and `SET LOGGED` on a table.
+#   - It fails for SQL that converts a column between common types, such as `int` and `bigint`. Other types,
+#     and columns that no migration created, are not evaluated.
+#   - It fails for `ATTACH PARTITION`, unless the key cannot be NULL and has a validated `CHECK` constraint.
+#     The result is unknown if this constraint has other values than the bounds. Operators are not compared.
 #   - The result is unknown if such a statement is in a schema builder whose database is unknown.
 #   - Migrations that were released before the audit period are not evaluated.
 # related_resources:
@@ -60,7 +67,9 @@ _locks[id] := change if {
 	change.recent
 }
 
-_fix(id) := {"fix": _advice(input.schema_change[id].holds, suffix)} if {
+_fix(id) := {"fix": fix} if {
+	fix := _sql_fixes[input.schema_change[id].holds]
+} else := {"fix": _advice(input.schema_change[id].holds, suffix)} if {
 	[[_, suffix]] := regex.find_all_string_submatch_n(`\.([cm]?js|ts|cs|php|exs)#`, id, 1)
 } else := {}
 
@@ -72,6 +81,24 @@ _advice(holds, suffix) := object.get(_index_fixes, suffix, _index_fixes.js) if {
 ]) if {
 	contains(holds, "NULL")
 } else := "First, add the column without the default. Fill the column in batches, and then set the default."
+
+_sql_fixes := {
+	"builds the index of a constraint without USING INDEX": concat(" ", [
+		"Run `CREATE UNIQUE INDEX CONCURRENTLY` outside a transaction.",
+		"Then add the constraint with `USING INDEX`.",
+	]),
+	"checks all rows for a constraint without NOT VALID": concat(" ", [
+		"Add the constraint with `ADD CONSTRAINT` and `NOT VALID`.",
+		"Run `VALIDATE CONSTRAINT` in a later migration.",
+	]),
+	"checks all rows for the bounds of the partition": concat(" ", [
+		"First, add a `CHECK` constraint with `NOT VALID` that repeats the bounds and has `IS NOT NULL` for the key.",
+		"Run `VALIDATE CONSTRAINT` in a later migration, and then attach the table.",
+	]),
+	"converts all rows to another type": "Add a column with the new type, and fill it in batches.",
+	"rewrites the whole table": "Remove the statement from the migration, and run it in a maintenance window.",
+	"runs a blocking REINDEX": "Run `REINDEX` with `CONCURRENTLY`, outside a transaction.",
+}
 
 _index_fixes := {
 	"cs": concat(" ", [

@@ -203,3 +203,22 @@ def test_a_type_that_holds_all_previous_values_is_no_restriction(old, new, is_re
     before.run(steps)
     after.run([*steps, step(f'migrations.AlterField("parcel", "size", {new})')])
     assert [loss.change for loss in losses(before, after)] == ["type"] * is_restricted
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "unsure"),
+    [
+        ("models.CharField(max_length=9)", "fields.HandleField(max_length=9)", [True]),
+        ("fields.HandleField(max_length=9)", "models.TextField()", [True]),
+        ("ArrayField(models.IntegerField())", "ArrayField(fields.ScoreField())", [True]),
+        ("fields.HandleField(max_length=9)", "fields.HandleField(max_length=20)", []),
+        ("fields.HandleField(max_length=9)", "fields.HandleField(max_length=5)", [False]),
+        ("models.CharField(max_length=9)", "models.IntegerField()", [False]),
+    ],
+)
+def test_unread_field_class_can_have_any_type(old, new, unsure):
+    steps = [step(BEFORE), *(step(f'migrations.AlterField("parcel", "label", {field})') for field in (old, new))]
+    before, after = Schema(), Schema()
+    before.run(steps[:2])
+    after.run(steps)
+    assert [bool(loss.unsure) for loss in losses(before, after)] == unsure

@@ -29,13 +29,17 @@ def read(text, dialect="postgres"):
         (
             "ALTER TABLE ONLY public.users VALIDATE CONSTRAINT c, DROP COLUMN mail",
             "postgres",
-            [("drop column", "users.mail")],
+            [("constraint", "users"), ("drop column", "users.mail")],
         ),
-        ("ALTER TABLE users ADD CONSTRAINT c CHECK (age > 1) NOT VALID", "postgres", [("constraint", "users")]),
+        (
+            "ALTER TABLE users ADD CONSTRAINT c CHECK (age > 1) NOT VALID",
+            "postgres",
+            [("constraint", "users"), ("constraint", "users")],
+        ),
         (
             "ALTER TABLE users ADD CONSTRAINT c CHECK (age IS NOT NULL) NOT VALID",
             "postgres",
-            [("required", "users.age")],
+            [("required", "users.age"), ("constraint", "users")],
         ),
         (
             "ALTER TABLE users CHANGE mail email TEXT",

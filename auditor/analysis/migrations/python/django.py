@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator
 from msgspec.structs import replace
 
 from auditor.analysis.migrations.actions import Action, Column, Opaque, Type
-from auditor.analysis.migrations.datatypes import type_by_name
+from auditor.analysis.migrations.datatypes import type_by_class
 from auditor.analysis.migrations.python.django_models import FieldColumn, ModelAction
 from auditor.analysis.migrations.python.python_rows import (
     Code,
@@ -176,14 +176,14 @@ def _type(node: ast.Call) -> Type:
         return Type()
     if kind.endswith("ArrayField") and isinstance(base := argument(node, 0, "base_field"), ast.Call):
         element = _type(base)  # PostgreSQL does not enforce the size of an array
-        return Type(f"{element.name}[]", element.sizes) if element.name else Type()
+        return replace(element, name=f"{element.name}[]") if element.name else Type()
     settings = {keyword.arg: literal(keyword.value) for keyword in node.keywords}
     name, sizes = _TYPES.get(kind, (kind, ()))
     if isinstance(length := settings.get("max_length"), int) and name != "text":
         sizes = (length,)
     if kind == "DecimalField":
         sizes = (int(settings.get("max_digits") or 0), int(settings.get("decimal_places") or 0))
-    return type_by_name(name, sizes)
+    return type_by_class(name, sizes)
 
 
 def _create(call: ast.Call) -> Iterator[ModelAction]:

@@ -19,7 +19,7 @@ from auditor.analysis.migrations.actions import (
     join_qualified_name,
     set_default,
 )
-from auditor.analysis.migrations.datatypes import type_by_name as typed
+from auditor.analysis.migrations.datatypes import type_by_class as typed
 from auditor.analysis.migrations.python import django
 from auditor.analysis.migrations.python.python_rows import (
     CHANGING_METHODS,

@@ -6,8 +6,9 @@ from collections.abc import Iterable, Iterator
 
 from msgspec.structs import replace
 
-from auditor.analysis.migrations.actions import Action
+from auditor.analysis.migrations.actions import Action, Type
 from auditor.analysis.migrations.contract_facts import sanitize_text
+from auditor.analysis.migrations.datatypes import fits
 from auditor.analysis.migrations.releases.history import Past
 from auditor.analysis.migrations.schema import Schema
 from auditor.analysis.migrations.steps import Folder, StatementAction, Step
@@ -17,6 +18,25 @@ from auditor.model.gap import Gap, gap_at
 FRIENDLY = "CONCURRENTLY"
 _UNKNOWN_DATABASE = "This migration locks a table in PostgreSQL, but its database is unknown."
 _DECLARE = "Set `database` for this folder under `sources.repository.migrations` in `auditor.yaml`."
+_UNKNOWN_BOUNDS = "It is unknown whether a `CHECK` constraint of this table implies the bounds of the partition."
+_REPEAT_BOUNDS = "Write the same values in the constraint and in `FOR VALUES`."
+_TEXTS = frozenset({"text", "varchar"})
+_CONVERTED = _TEXTS | {
+    "bigint",
+    "boolean",
+    "char",
+    "date",
+    "double",
+    "int",
+    "json",
+    "numeric",
+    "real",
+    "smallint",
+    "uuid",
+}
+"""Types whose storage is known. Others, such as domains, can share that of another type."""
+_TIMES = frozenset({"timestamp", "timestamptz"})
+"""Types with the same storage in the time zone UTC."""
 
 
 def may_lock(steps: Iterable[Step]) -> bool:
@@ -27,7 +47,7 @@ def locks(folder: Folder, past: list[Past], since: int) -> Iterator[tuple[str, S
     """Return statements that lock tables which existed before the migration, or that avoid this with CONCURRENTLY.
     Statements that were released before `since`, in seconds since 1970, are omitted."""
     released = next((state for state in reversed(past) if state.release.time < since), None)
-    schema = Schema()
+    schema, constraints = Schema(), _Constraints()
     for step in folder.steps:
         for doing in step.actions_for(folder.database):
             relevant = doing.action.slow or doing.action.what == FRIENDLY
@@ -35,25 +55,76 @@ def locks(folder: Folder, past: list[Past], since: int) -> Iterator[tuple[str, S
                 relevant
                 and not (released is not None and released.has(doing.key))
                 and _in_use(doing.action, step, schema)
+                and (reads_rows := _reads_rows(doing.action, schema, constraints)) is not False
             ):
                 identity, fact = _fact(step, doing)
                 if fact.holds and step.converted and not folder.dialect:
                     fact = replace(fact, holds=None)
                     yield gap_at(fact.at, "schema_change.holds", identity, _UNKNOWN_DATABASE, hint=_DECLARE)
+                elif reads_rows is None:
+                    fact = replace(fact, holds=None)
+                    yield gap_at(fact.at, "schema_change.holds", identity, _UNKNOWN_BOUNDS, hint=_REPEAT_BOUNDS)
                 yield identity, fact
+            constraints.apply(doing.action)
             schema.apply(step, doing)
         schema.end()
 
 
+class _Constraints:
+    """The CHECK constraints and the partition key of each table."""
+
+    def __init__(self) -> None:
+        self._by_table: dict[str, list[Action]] = {}
+
+    def apply(self, action: Action) -> None:
+        own = self._by_table.setdefault(action.name, [])
+        if action.kind in {"check", "partition key"}:
+            generated = [action.name.rpartition(".")[2], *(action.reads if len(action.reads) == 1 else ()), action.kind]
+            own.append(replace(action, to=action.to or "_".join(generated)))
+        elif action.kind == "validation":
+            own[:] = [replace(each, what="") if each.to == action.to else each for each in own]
+        elif action.verb == "drop":
+            own[:] = [each for each in own if action.kind == "constraint" and each.to != action.to]
+        elif action.verb == "rename":
+            self._by_table[action.to] = self._by_table.pop(action.name)
+
+    def find(self, table: str, kind: str) -> list[Action]:
+        """Return the entries of a table, except for constraints that are not validated."""
+        return [each for each in self._by_table.get(table, ()) if each.kind == kind and not each.what]
+
+
 def _in_use(action: Action, step: Step, schema: Schema) -> bool:
-    """Return whether a table existed before this migration, and the statement must check its rows. NOT NULL needs no
-    check if the column is already required."""
+    """Return whether a table existed before this migration. If no migration created it, it existed before all."""
     table = schema.tables.get(action.name)
-    if table is None:
-        return True  # no migration made it, so it was there before them all
-    state = table.columns.get(action.column)
-    created = table.born is not None and table.born.step is step
-    return not created and (action.verb not in {"required", "column"} or state is None or not state.column.required)
+    return table is None or table.born is None or table.born.step is not step
+
+
+def _reads_rows(action: Action, schema: Schema, constraints: _Constraints) -> bool | None:
+    """Return whether a statement must process all rows, None if this is unknown."""
+    columns = schema.tables[action.name].columns if action.name in schema.tables else {}
+    state = columns.get(action.column)
+    if action.verb == "type":
+        return state is not None and _needs_conversion(state.column.type, action.type)
+    if action.verb in {"required", "column"}:
+        return state is None or not state.column.required
+    if action.kind != "partition":
+        return True
+    keys = {name for key in constraints.find(action.to, "partition key") for name in key.reads}
+    checks = [check for check in constraints.find(action.name, "check") if not keys or keys & check.reads]
+    values = {value for check in checks for value in check.values}
+    if not values or any(not columns[key].column.required for key in keys & columns.keys()):  # NULL satisfies a check
+        return True
+    return False if values.issuperset(action.values) else None
+
+
+def _needs_conversion(old: Type, new: Type) -> bool:
+    """Return whether a change of the type is known to rewrite all rows."""
+    names = {old.name, new.name}
+    if names <= _TEXTS:
+        return not fits(old, new)
+    if names == {"numeric"}:
+        return not fits(old, new) or (bool(new.sizes) and sum(old.sizes[1:]) != sum(new.sizes[1:]))
+    return old != new and names <= _CONVERTED | _TIMES and not names <= _TIMES
 
 
 def _fact(step: Step, doing: StatementAction) -> tuple[str, SchemaChange]:

@@ -133,6 +133,41 @@ def _create(tree: Tree) -> Iterator[Action]:
         lenient=bool(tree.get("if_not_exists")),
         what=_temporary(relation),
     )
+    if "partspec" in tree:
+        keys = frozenset(item["PartitionElem"].get("name", "").lower() for item in tree["partspec"]["partParams"])
+        yield Action("constraint", "partition key", _name(relation), reads=keys - {""})
+    for kind, node in _nodes(tree.get("tableElts", [])):
+        if kind == "Constraint" and node["contype"] == "CONSTR_CHECK":
+            yield _check(_name(relation), node)
+
+
+def _check(table: str, constraint: Tree) -> Action:
+    """Return the action that records a CHECK constraint, with which later statements can skip reading all rows."""
+    condition, name = constraint["raw_expr"], constraint.get("conname", "").lower()
+    mode, reads = "NOT VALID" if constraint.get("skip_validation") else "", frozenset(_identifiers(condition))
+    return Action("constraint", "check", table, to=name, what=mode, reads=reads, values=_list_constants(condition))
+
+
+def _list_constants(tree: Tree) -> tuple[str, ...]:
+    constants = (node for kind, node in _nodes(tree) if kind == "A_Const")
+    return tuple(str(node[key].get(key, 0)) for node in constants for key in ("sval", "ival", "fval") if key in node)
+
+
+def _lock(table: str, reason: str, name: str = "") -> Action:
+    """Return the action for a statement that locks a table while it processes all rows."""
+    return Action("constraint", "lock", table, to=name, slow=reason)
+
+
+def _list_constraint_locks(table: str, constraint: Tree, column: str = "") -> Iterator[Action]:
+    """Yield the lock that a new constraint of an existing table needs."""
+    kind, name = constraint["contype"], constraint.get("conname", column).lower()
+    name = name or _words(constraint.get("keys") or constraint.get("fk_attrs", []))
+    if kind in {"CONSTR_CHECK", "CONSTR_FOREIGN"} and not constraint.get("skip_validation"):
+        yield _lock(table, "checks all rows for a constraint without NOT VALID", name)
+    elif kind in {"CONSTR_PRIMARY", "CONSTR_UNIQUE"} and "indexname" not in constraint:
+        yield _lock(table, "builds the index of a constraint without USING INDEX", name)
+    if kind == "CONSTR_CHECK":
+        yield _check(table, constraint)
 
 
 def _required_columns(constraint: Tree) -> set[str]:
@@ -231,6 +266,7 @@ def _alter(tree: Tree) -> Iterator[Action]:
             yield replace(action, lenient=action.lenient or bool(tree.get("missing_ok")))
 
 
+_REWRITES = "rewrites the whole table"
 _PLAIN = {
     "AT_SetNotNull": "required",
     "AT_DropNotNull": "optional",
@@ -258,12 +294,16 @@ def _command(table: str, command: Tree) -> Iterator[Action]:
         new_column = _column(definition["ColumnDef"])
         slow = "rewrites all rows, each with a different value" if _varies(definition["ColumnDef"]) else ""
         yield Action("add column", "table", table, new_column.name, columns=(new_column,), lenient=lenient, slow=slow)
+        for item in () if slow else definition["ColumnDef"].get("constraints", ()):
+            if item["Constraint"]["contype"] != "CONSTR_FOREIGN" or new_column.has_default:
+                yield from _list_constraint_locks(table, item["Constraint"], new_column.name)
     elif kind == "AT_DropColumn":
         yield Action(
             "drop column", "table", table, column, lenient=lenient, cascade=command.get("behavior") == "DROP_CASCADE"
         )
     elif kind == "AT_AlterColumnType":
-        yield Action("type", "table", table, column, type=_type(definition["ColumnDef"]["typeName"])[0])
+        new_type = _type(definition["ColumnDef"]["typeName"])[0]
+        yield Action("type", "table", table, column, type=new_type, slow="converts all rows to another type")
     elif kind == "AT_ColumnDefault":
         verb: Verb = "default" if definition and not _is_null(definition) else "no default"
         yield Action(verb, "table", table, column, reads=frozenset(_dependencies(definition)))
@@ -277,6 +317,15 @@ def _command(table: str, command: Tree) -> Iterator[Action]:
             )
         if not required_columns:
             yield Action("constraint", "table", table, to=name)
+        yield from _list_constraint_locks(table, constraint)
+    elif kind == "AT_ValidateConstraint":
+        yield Action("constraint", "validation", table, to=column)
+    elif kind == "AT_AttachPartition":
+        partition, bounds = _name(definition["PartitionCmd"]["name"]), _list_constants(definition)
+        slow = "checks all rows for the bounds of the partition"
+        yield Action("constraint", "partition", partition, to=table, values=bounds, slow=slow)
+    elif kind in {"AT_SetTableSpace", "AT_SetLogged", "AT_SetUnLogged", "AT_SetAccessMethod"}:
+        yield _lock(table, _REWRITES)
     elif kind == "AT_DropConstraint":
         yield Action("drop", "constraint", table, to=column)
     elif kind in {"AT_DetachPartition", "AT_DetachPartitionFinalize"}:
@@ -700,6 +749,22 @@ def _index(tree: Tree) -> Iterator[Action]:
     yield Action("constraint", "index", _name(tree["relation"]), to=name, slow=slow, what=mode)
 
 
+def _has_option(options: list[Tree], name: str) -> bool:
+    values = (item["DefElem"].get("arg", {}) for item in options if item["DefElem"]["defname"] == name)
+    return any(value.get("String", {}).get("sval") not in {"false", "off"} for value in values)
+
+
+def _rewrite(tree: Tree) -> Iterator[Action]:
+    """Return the actions of CLUSTER or VACUUM."""
+    tables = [item["VacuumRelation"] for item in tree.get("rels", ()) if _has_option(tree.get("options", []), "full")]
+    return (_lock(_name(item["relation"]), _REWRITES) for item in (tree, *tables) if "relation" in item)
+
+
+def _reindex(tree: Tree) -> Iterator[Action]:
+    if "relation" in tree and not _has_option(tree.get("params", []), "concurrently"):
+        yield _lock(_name(tree["relation"]), "runs a blocking REINDEX")
+
+
 def _trigger(tree: Tree) -> Iterator[Action]:
     yield Action("constraint", "trigger", _name(tree["relation"]), to=tree["trigname"].lower())
 
@@ -738,6 +803,9 @@ _READERS: dict[str, Callable[[Tree], Iterator[Action]]] = {
     "ExplainStmt": _explain,
     "ExecuteStmt": _execute,
     "IndexStmt": _index,
+    "ReindexStmt": _reindex,
+    "ClusterStmt": _rewrite,
+    "VacuumStmt": _rewrite,
     "CreateTrigStmt": _trigger,
     "AlterDomainStmt": _domain,
     "CreateDomainStmt": _name_reader("domain", "domainname"),

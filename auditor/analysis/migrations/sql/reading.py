@@ -205,6 +205,8 @@ def simplify_types(action: Action) -> Action:
     type."""
 
     def simplify(kind: Type) -> Type:
+        if kind.is_class:
+            return replace(kind, sizes=())
         if kind.name.endswith(("int", "boolean")):
             return Type("int")
         return Type("numeric" if kind.name in {"numeric", "real", "double"} else "text" if kind.name else "")

@@ -1,0 +1,42 @@
+"""Statements of PostgreSQL that lock a table while they process all rows."""
+
+import pytest
+
+from auditor.model.facts.migrations import SchemaChange
+
+TABLES = "CREATE TABLE p (id bigserial, n int) PARTITION BY RANGE (n); CREATE TABLE t (id bigint, n int, s varchar(9));"
+ATTACH = "ALTER TABLE p ATTACH PARTITION t FOR VALUES FROM (0) TO (9);"
+CHECK = "ALTER TABLE t ADD CONSTRAINT c CHECK (n IS NOT NULL AND n >= 0 AND n < 9) NOT VALID;"
+VALID = CHECK + "ALTER TABLE t VALIDATE CONSTRAINT c;"
+
+
+@pytest.mark.parametrize(
+    ("earlier", "statement", "expected"),
+    [
+        ("", ATTACH, [True]),
+        (CHECK, ATTACH, [True]),
+        (VALID, ATTACH, []),
+        (VALID.replace("9", "20"), ATTACH, [None]),
+        (VALID.replace("n IS NOT NULL AND", ""), ATTACH, [True]),
+        (VALID + "ALTER TABLE t DROP CONSTRAINT c;", ATTACH, [True]),
+        (VALID, "ALTER TABLE t RENAME TO u;" + ATTACH.replace(" t ", " u "), []),
+        ("CREATE TABLE u (n int NOT NULL CHECK (n >= 0 AND n < 9));", ATTACH.replace(" t ", " u "), []),
+        ("CREATE TABLE u (n int NOT NULL, id int CHECK (id IN (0, 9)));", ATTACH.replace(" t ", " u "), [True]),
+        ("", "CREATE TABLE u (LIKE p);" + ATTACH.replace(" t ", " u "), []),
+        ("", CHECK.replace("NOT VALID", ""), [True]),
+        ("", "ALTER TABLE t ADD FOREIGN KEY (n) REFERENCES p;", [True]),
+        ("", "ALTER TABLE t ADD FOREIGN KEY (n) REFERENCES p NOT VALID, ADD m int REFERENCES p;", []),
+        ("", "ALTER TABLE t ADD PRIMARY KEY (id, n), ADD m int UNIQUE;", [True, True]),
+        ("", "ALTER TABLE t ADD UNIQUE USING INDEX i;", []),
+        ("", "ALTER TABLE t ALTER n TYPE bigint;", [True]),
+        ("", "ALTER TABLE t ALTER s TYPE text;", []),
+        ("", "ALTER TABLE t SET TABLESPACE fast;", [True]),
+        ("", "VACUUM FULL t; CLUSTER p USING i; REINDEX INDEX i;", [True, True, True]),
+        ("", "VACUUM (FULL false) t; ANALYZE t; REINDEX TABLE CONCURRENTLY t;", []),
+    ],
+)
+def test_statement_locks_a_table_in_use(collect, earlier, statement, expected):
+    files = {"migrations/001_a.sql": TABLES + earlier, "migrations/002_b.sql": statement}
+    facts, _ = collect({**files, "releases.yaml": "v1.0.0: [migrations/001_a.sql]\n"})
+    locks = [fact for fact in facts.values() if isinstance(fact, SchemaChange) and fact.change == "lock"]
+    assert [lock.holds and True for lock in locks] == expected
