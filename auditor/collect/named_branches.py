@@ -11,8 +11,11 @@ from msgspec.structs import replace
 from auditor.analysis.scope.services import get_entry
 from auditor.analysis.vocabulary.secrets import is_for_hosting
 from auditor.analysis.vocabulary.words import normalize
+from auditor.collect.resolve.hosting import ENVIRONMENTS
+from auditor.collect.resolve.production_roles import list_assumed_roles, list_stored_parts
 from auditor.collect.runner import EvidenceBuilder
 from auditor.evidence.collected import WantedSettings
+from auditor.evidence.compressed import with_entries
 from auditor.model.configuration import Scope
 from auditor.model.facts.inputs import Input
 from auditor.model.facts.settings import apps_id
@@ -79,11 +82,13 @@ def want_remaining_lists(
         hosted = gathered.facts["hosted_repository"].get(name)
         if hosted is not None and set(fact.refs or ()) - {"*", f"branch {hosted.default_branch}"}:
             environments.setdefault(name, {})[fact.name] = None
+    for_roles = _list_role_environments(facts, names, gathered)
     pipelines = facts["pipeline"].items() if names else ()
     with_workflows = {_find_hosted(identity, names) for identity, each in pipelines if each.product != "gocdnext"}
     return {
         name: WantedSettings(
-            secrets=("", *environments.get(name, ())),
+            secrets=("", *environments.get(name, {}) | for_roles.get((name, "secrets"), {})),
+            variables=tuple(for_roles.get((name, "variables"), ())),
             open_environments=True,
             apps=settings.organization and apps_id(name) not in skipped,
             runners=name in with_workflows,
@@ -92,6 +97,25 @@ def want_remaining_lists(
         )
         for name, settings in services.items()
     }
+
+
+def _list_role_environments(
+    facts: Mapping[str, Mapping[str, Any]], names: Mapping[str, str], gathered: EvidenceBuilder
+) -> dict[tuple[str, str], dict[str, None]]:
+    """Return the environments that take a role from the same secret or variable, by repository and type of list."""
+    spelled = {identity.lower(): fact.name for identity, fact in gathered.facts["environment"].items()}
+    users: dict[tuple[str, str, str], dict[str, None]] = {}
+    for identity, job in with_entries(facts["job"], "cloud_logins", "chained_roles") if names else ():
+        name = _find_hosted(identity, names)
+        environment = spelled.get(f"{name}{ENVIRONMENTS}{job.environment}".lower(), job.environment)
+        for login in () if job.unknown_environment else list_assumed_roles(job):
+            for part, key in list_stored_parts(login.role):
+                users.setdefault((name, part, key.upper()), {})[environment] = None
+    result: dict[tuple[str, str], dict[str, None]] = {}
+    for (name, store, _), environments in users.items():
+        if len(environments) > 1:
+            result.setdefault((name, store), {}).update(environments)
+    return result
 
 
 def _find_hosted(identity: str, names: Mapping[str, str]) -> str:

@@ -34,12 +34,18 @@ from auditor.analysis.vocabulary.secrets import (
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production, names_reader
 from auditor.collect.resolve.gaps import build_gap
 from auditor.collect.resolve.image_keys import list_image_keys, list_possible_image_keys
-from auditor.collect.resolve.production_roles import is_deployment_role, list_assumed_roles, list_session_roles
+from auditor.collect.resolve.production_roles import (
+    STORED_VALUE,
+    is_deployment_role,
+    list_assumed_roles,
+    list_session_roles,
+    list_stored_parts,
+)
 from auditor.evidence.compressed import with_entries
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Credential, ProductionCredential, Touch
 from auditor.model.facts.pipelines import Job, Pipeline
-from auditor.model.facts.settings import StoredNames, StoreLevel, names_id
+from auditor.model.facts.settings import StoredNames, StoreLevel, StoreType, names_id
 from auditor.model.gap import JOB_QUESTIONS, Gap
 from auditor.model.question import Topic
 from auditor.model.record import group_by
@@ -53,7 +59,6 @@ _REASONS = ("declared", "named", "assumed")
 _ADDRESS = compile_lazily(r"(?:(?<=MONGO)|(?<=MONGODB)|(?<=POSTGRES)|(?<=REDIS)|(?<=SQL))_UR[IL](?![A-Z])")
 _PRIVATE_KEY = compile_lazily(r"(?:_PRIVATE)?_KEY$")
 _PASSPHRASE = compile_lazily(r"(?:(?:_PRIVATE)?_KEY)?_PASSPHRASE$")
-_STORED_VALUE = compile_lazily(r"\$\{\{\s*(?:secrets|vars)\.[\w-]+\s*\}\}")
 _OF_ONE_RESOURCE = compile_lazily(r"(?i)_(?=[A-F]*\d)(?=\d*[A-F])[0-9A-F]{8,}\b|STATIC_WEB_APPS_API_TOKEN_\w+_\d{8,}\b")
 """A name that ends with the ID of a resource, as the setup of a platform generates it."""
 
@@ -235,7 +240,7 @@ def _explain_doubt(name: str, user: Job, job: Job, uses: list[_Use]) -> tuple[st
             "may log in with this secret or with an OIDC role."
         )
         return reason, "Add the repository of the called workflow to the audit, or give this job a separate secret."
-    if uses[0].kind == "role" and "$" in _STORED_VALUE.sub("", name):
+    if uses[0].kind == "role" and "$" in STORED_VALUE.sub("", name):
         reason = f"The job computes its role `{name}` like production job `{user.name}`, so it may be the same role."
         return reason, "Write the name of each role into the workflow."
     if _are_calls_for_separate_stages(job, user):
@@ -493,23 +498,23 @@ def _find_received(job: Job, use: _Use) -> ProductionCredential | None:
     return replace(found, through="inherit" if "inherit" in job.all_secrets.name else "context", at=job.all_secrets.at)
 
 
-def _is_same_secret(job: Job, use: _Use, stored: Mapping[str, StoredNames]) -> bool | None:
-    """Return whether GitHub's lists show that a job gets the same secret as the production job, None if they do not
-    settle it."""
+def _is_same_entry(job: Job, use: _Use, stored: Mapping[str, StoredNames], store: StoreType, key: str) -> bool | None:
+    """Return whether GitHub's lists show that a job gets the same secret or variable as the production job, None if
+    they do not settle it."""
     environment, repository = use.job.environment.lower(), use.identity.partition("#")[0]
-    if use.kind != "secret" or job.product != _GITHUB or "[" in use.name or job.environment.lower() == environment:
+    if job.product != _GITHUB or "[" in key or job.environment.lower() == environment:
         return None
 
-    def has_secret(level: StoreLevel, name: str = "") -> bool | None:
-        fact = stored.get(names_id(repository, "secrets", level, name))
-        return None if fact is None else any(entry.name == use.name.upper() for entry in fact.names)
+    def has_entry(level: StoreLevel, name: str = "") -> bool | None:
+        fact = stored.get(names_id(repository, store, level, name))
+        return None if fact is None else any(entry.name == key.upper() for entry in fact.names)
 
-    shared = {has_secret("repository"), has_secret("organization")}
+    shared = {has_entry("repository"), has_entry("organization")}
     if _may_have_other_secrets(job) or use.job.unknown_environment:
         return None
     if shared == {False}:  # another environment can still have a copy
-        return None if job.environment and has_secret("environment", job.environment) is not False else False
-    own = [has_secret("environment", name) for name in (environment, job.environment) if name]
+        return None if job.environment and has_entry("environment", job.environment) is not False else False
+    own = [has_entry("environment", name) for name in (environment, job.environment) if name]
     return True if True in shared and all(has is False for has in own) else None
 
 
@@ -551,12 +556,14 @@ def _is_same(
     secrets and variables, which replace those of the repository."""
     if _list_pushed_branches(job, received.name) & _list_pushed_branches(use.job, use.name, scope):
         return True  # another value has the same access
-    if (is_same := _is_same_secret(job, use, stored)) is not None:
+    if use.kind == "secret" and (is_same := _is_same_entry(job, use, stored, "secrets", use.name)) is not None:
         return is_same
+    if {_is_same_entry(job, use, stored, *part) for part in list_stored_parts(use.name)} == {True}:
+        return True
     if job.product != _GITHUB or (use.kind == "role" and "$" not in use.name):
         return True
     environment = use.job.environment.lower()
-    if use.kind == "role" and "$" in _STORED_VALUE.sub("", use.name):  # it is computed in each job
+    if use.kind == "role" and "$" in STORED_VALUE.sub("", use.name):  # it is computed in each job
         return None if job.runs_request_code and job.environment.lower() in {"", environment} else False
     is_selected = use.job.unknown_environment and bool(use.job.runner)  # a call has no runner
     twin = jobs.get(f"{use.job.pipeline}/{job.name}") if is_selected else None  # the same job for another event

@@ -8,11 +8,19 @@ from auditor.analysis.vocabulary.stages import names_other_environment, names_pr
 from auditor.model.facts.actions import Publish, Touch
 from auditor.model.facts.federation import CloudLogin
 from auditor.model.facts.pipelines import Job
+from auditor.model.facts.settings import StoreType
 from auditor.model.place import At
 from auditor.readers.text.images import CLOUD_REGISTRIES
 from auditor.readers.text.regex import compile_lazily
 
 _FOR_BUILDS = compile_lazily(r"(?i)cache|code-?artifact|(?<![a-z])(?:maven|npm|pull|pypi)(?![a-z])")
+STORED_VALUE = compile_lazily(r"\$\{\{\s*(secrets|vars)\.([\w-]+)\s*\}\}")
+
+
+def list_stored_parts(role: str) -> list[tuple[StoreType, str]]:
+    """Return the secrets and variables in the name of a role. Return nothing if it also has a computed part."""
+    parts = [] if "$" in STORED_VALUE.sub("", role) else STORED_VALUE.findall(role)
+    return [("secrets" if context == "secrets" else "variables", name) for context, name in parts]
 
 
 def list_assumed_roles(job: Job) -> list[CloudLogin]:

@@ -1,5 +1,7 @@
 """The settings on which workflows depend, as the fake server returns them."""
 
+import pytest
+
 from auditor import collect as pipeline
 from auditor import evidence as documents
 from auditor.collect.baseline_evidence import BaselineEvidence
@@ -140,3 +142,16 @@ def test_doctor_names_the_missing_permissions(github, tmp_path, monkeypatch):
 
     missing = next(note for note in notes if "for some workflows" in note).partition("Missing: ")[2]
     assert all(name in missing for name in ("Secrets: read", "Variables: read", "Self-hosted runners: read"))
+
+
+@pytest.mark.parametrize(("context", "store"), [("secrets", "secrets"), ("vars", "variables")])
+@pytest.mark.parametrize(("levels", "expected"), [(["repository"], [True]), (["repository", "production"], [])])
+def test_environments_share_a_role_that_only_the_repository_stores(read, world, context, store, levels, expected):
+    world.repositories[PAY].stored = {(store, level): {"AWS_ROLE_ARN": ""} for level in levels}
+    login = {**WITH_ROLE[0], "with": {"role-to-assume": f"${{{{ {context}.AWS_ROLE_ARN }}}}"}}
+    stage = {"environment": "staging", "steps": [login, {"run": "helm upgrade pay chart -n staging"}]}
+    evidence = read(workflow([login, WITH_ROLE[1]], before={"stage": stage}, environment="production"))
+
+    assert [each.same for each in evidence.job[f"{PAY}#deploy.yml/stage"].production_credentials or ()] == expected
+    results = [result for result in auditing.judge(evidence).results if result.control == "credentials.scoped"]
+    assert any(result.status == "fail" for result in results) == bool(expected)
