@@ -44,6 +44,9 @@
 #     required reviewers. An approval does not count if the job checks out the branch of a fork, because that
 #     branch can change after the approval. With `pull_request`, an earlier job's approval does not count
 #     either, because authors can remove `needs`.
+#   - If production is a branch for GitHub Pages, jobs that build, test or run unread commands must not have
+#     `contents: write`. The result is unknown if production pushes with a stored key, because rules can then
+#     protect the branch. Default permissions count only if production pushes with them.
 #   - The result is unknown if a job changes an unnamed target with a key for staging.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
@@ -321,6 +324,46 @@ failures contains {
 	some word in split(lower(touch.credential), "_")
 	data.lib.scope.stage_environment(word)
 	message := sprintf("%v may change staging with `%v`.", [_title(id, job), touch.credential])
+}
+
+# Branch rules cannot distinguish the `GITHUB_TOKEN` of one job from that of another.
+failures contains {"subject": id, "message": message, "at": job.at, "absent": absent, "fix": fix} if {
+	some repository, pushes in _site_pushes
+	some id, job in data.lib.pipelines.unreviewed
+	data.lib.scope.repository_of(id) == repository
+	not data.lib.jobs.production[id] # its change of production is a failure already
+	[job.checks, job.unread, object.get(job, "unread_tasks", [])] != [[], [], []]
+	[keys, user] := min(pushes)
+	defaults := {"default" | keys == 0; "default" in input.job[user].token_writes}
+	some scope in job.token_writes
+	scope in ({"*", "contents"} | defaults)
+	absent := array.concat(data.lib.pipelines.unreviewed_unless(job), ["unread targets" | keys > 0])
+	message := sprintf("%v has a token that can push to the GitHub Pages branch, which job `%v` deploys.", [
+		_title(id, job), regex.replace(user, `^[^#]*#`, ""),
+	])
+	fix := concat(" ", [
+		sprintf("Set `contents: read` in the `permissions` of job `%v`,", [data.lib.fixes.name(id)]),
+		"or publish the site with `actions/deploy-pages`, which needs no branch.",
+	])
+}
+
+# Repository -> the number of stored keys and the ID of each job that pushes the production site to it.
+_site_pushes[repository] contains [keys, id] if {
+	some id, job in data.lib.jobs.production
+	some touch in job.touches
+	touch.tool in {"docusaurus", "gh-pages", "github-pages", "mkdocs"}
+	data.lib.ci.is_github(job)
+	data.lib.jobs.on_production(touch)
+	keys := count([key | some key in touch.access; key.kind == "key"])
+	_pushes_own_branch(touch, keys)
+	repository := data.lib.scope.repository_of(id)
+}
+
+_pushes_own_branch(touch, _) if touch.command == "push branch"
+
+_pushes_own_branch(touch, keys) if {
+	keys == 0
+	touch.tool != "github-pages"
 }
 
 # The access of a self-hosted runner is a credential of each job that runs on it.

@@ -149,7 +149,12 @@ def run_wrangler(step: ActionStep) -> None:
 
 def publish_pages(step: ActionStep) -> None:
     """Record a deployment to GitHub Pages, which only hosts static files."""
-    record_touch(step.context, step.at, "deploy", "github-pages", environment="github-pages", why=step.why)
+    target = step.first_value("external_repository", "repository-name", "repo").lower()
+    is_own = target in {"", step.context.identity.partition("#")[0].lower()}
+    command = "push branch" if is_own and step.name != "actions/deploy-pages" else ""
+    record_touch(
+        step.context, step.at, "deploy", "github-pages", environment="github-pages", command=command, why=step.why
+    )
 
 
 def publish_named_pages(step: ActionStep) -> bool:
