@@ -27,6 +27,7 @@ VALID = CHECK + "ALTER TABLE t VALIDATE CONSTRAINT c;"
         ("", "ALTER TABLE t ADD FOREIGN KEY (n) REFERENCES p;", [True]),
         ("", "ALTER TABLE t ADD FOREIGN KEY (n) REFERENCES p NOT VALID, ADD m int REFERENCES p;", []),
         ("", "ALTER TABLE t ADD PRIMARY KEY (id, n), ADD m int UNIQUE;", [True, True]),
+        ("", "CREATE INDEX CONCURRENTLY ON t (n); ALTER TABLE t ADD CHECK (n > 1);", ["", True]),
         ("", "ALTER TABLE t ADD UNIQUE USING INDEX i;", []),
         ("", "ALTER TABLE t ALTER n TYPE bigint;", [True]),
         ("", "ALTER TABLE t ALTER s TYPE text;", []),

@@ -153,7 +153,7 @@ def _list_constants(tree: Tree) -> tuple[str, ...]:
     return tuple(str(node[key].get(key, 0)) for node in constants for key in ("sval", "ival", "fval") if key in node)
 
 
-def _lock(table: str, reason: str, name: str = "") -> Action:
+def _lock(table: str, reason: str, name: str = "rewrite") -> Action:
     """Return the action for a statement that locks a table while it processes all rows."""
     return Action("constraint", "lock", table, to=name, slow=reason)
 
@@ -162,6 +162,7 @@ def _list_constraint_locks(table: str, constraint: Tree, column: str = "") -> It
     """Yield the lock that a new constraint of an existing table needs."""
     kind, name = constraint["contype"], constraint.get("conname", column).lower()
     name = name or _words(constraint.get("keys") or constraint.get("fk_attrs", []))
+    name = name or "_".join([*dict.fromkeys(_identifiers(constraint)), "check"])
     if kind in {"CONSTR_CHECK", "CONSTR_FOREIGN"} and not constraint.get("skip_validation"):
         yield _lock(table, "checks all rows for a constraint without NOT VALID", name)
     elif kind in {"CONSTR_PRIMARY", "CONSTR_UNIQUE"} and "indexname" not in constraint:
