@@ -92,7 +92,7 @@ _sql_fixes := {
 		"Run `VALIDATE CONSTRAINT` in a later migration.",
 	]),
 	"checks all rows for the bounds of the partition": concat(" ", [
-		"First, add a `CHECK` constraint with `NOT VALID` that repeats the bounds and has `IS NOT NULL` for the key.",
+		"First, add a `CHECK` with `NOT VALID` that repeats the bounds and has `IS NOT NULL` for the key.",
 		"Run `VALIDATE CONSTRAINT` in a later migration, and then attach the table.",
 	]),
 	"converts all rows to another type": "Add a column with the new type, and fill it in batches.",
