@@ -12,7 +12,7 @@ from auditor.collect.plan import Plan
 from auditor.collect.reader import Reader
 from auditor.collect.repositories import find_repositories, repository_at
 from auditor.collect.runner import Task
-from auditor.collectors import chart_renderer
+from auditor.collectors import chart_renderer, post_renderer
 from auditor.config import Configuration
 from auditor.evidence.context import CollectContext
 from auditor.model.evidence import Assumed, Evidence, Period
@@ -89,6 +89,7 @@ def _context(
         required_people=settings.parameter(settings.PEOPLE_PARAMETER, configuration.resolved, library) or 2,
         progress=progress,
         render_chart=chart_renderer(),
+        post_render=post_renderer(),
         answers=answers or ResponseStore(default_folder()),
     )
 

@@ -345,6 +345,7 @@ class UnpackedRepositories:
             products=self.products,
             older=context.older,
             render_chart=context.render_chart,
+            post_render=context.post_render,
         )
 
     def _tasks(self, document: dict[str, object]) -> list[Task]:

@@ -15,7 +15,14 @@ from msgspec import Struct
 
 from auditor.discovery.base import Discovery, Tree
 from auditor.evidence.collected import Output
-from auditor.evidence.context import AttestationReader, ChartInstallation, CollectContext, FileServer, LabelReader
+from auditor.evidence.context import (
+    AttestationReader,
+    ChartInstallation,
+    CollectContext,
+    FileServer,
+    LabelReader,
+    PostRenderer,
+)
 from auditor.model.control import Aspect
 from auditor.model.gap import Gap
 from auditor.model.record import Fact, Record
@@ -155,6 +162,8 @@ class Collector(Struct, frozen=True):
     reported as unsupported."""
     render_chart: Callable[[ChartInstallation, CollectContext], list[tuple[Document, Node]]] | None = None
     """Renders the objects of a chart for other collectors. Raises Unreadable."""
+    post_render: PostRenderer | None = None
+    """Applies post-renderers and kustomizations to a rendered chart for other collectors."""
     USES_MERGES: bool = False
     """Whether it uses `context.deploys_each_merge`. It then runs after the collectors that read pipelines."""
     USES_FILE_SERVER: bool = False
@@ -234,6 +243,11 @@ def load_all() -> dict[str, Collector]:
 def chart_renderer() -> Callable[[ChartInstallation, CollectContext], list[tuple[Document, Node]]]:
     """Return the function that renders charts for all collectors."""
     return next(collector.render_chart for collector in load_all().values() if collector.render_chart is not None)
+
+
+def post_renderer() -> PostRenderer:
+    """Return the function that changes rendered charts for all collectors."""
+    return next(collector.post_render for collector in load_all().values() if collector.post_render is not None)
 
 
 def pipeline_folders() -> list[str]:

@@ -87,6 +87,19 @@ class ChartInstallation(Struct, frozen=True):
     namespace: str = "default"
 
 
+class ChartOutput(Struct, frozen=True):
+    """The manifests that Helm renders, before other tools change them."""
+
+    installation: ChartInstallation
+    manifests: Sequence[tuple[str, str]]
+    """Name and output of each template."""
+    changed_by: Sequence[str]
+    """The file that declares the release, then the files that include or apply it."""
+
+
+PostRenderer = Callable[[ChartOutput, "CollectContext"], dict[int, list[Node]]]
+
+
 class NamedImage(Struct, frozen=True):
     """An image that a production resource refers to."""
 
@@ -159,6 +172,10 @@ def _no_objects(_: ChartInstallation, __: CollectContext) -> list[tuple[Document
     return []
 
 
+def _no_post_renderer(_: ChartOutput, __: CollectContext) -> dict[int, list[Node]]:
+    raise files.Unreadable("the changes to the rendered chart were not evaluated")
+
+
 def _no_progress(_: str) -> None:
     pass
 
@@ -197,6 +214,8 @@ class CollectContext(Struct, frozen=True):
     """Repository -> the pushes that its pipelines deploy, for collectors with `USES_MERGES`."""
     render_chart: Callable[[ChartInstallation, CollectContext], list[tuple[Document, Node]]] = _no_objects
     """Returns the objects that a chart renders. Raises Unreadable."""
+    post_render: PostRenderer = _no_post_renderer
+    """Returns the final objects of each manifest that changes, by its index. Raises Unreadable and TextError."""
     images: Sequence[NamedImage] = ()
     """The images in production, for collectors that need workloads."""
     attestation_sources: Sequence[Callable[[CollectContext], AttestationReader]] = ()

@@ -76,6 +76,7 @@ def namespaces(releases: list[Object], path: str) -> Iterator[tuple[str, bool]]:
 
 def _releases(state: State, document: Document) -> Iterator[Object]:
     is_certain, environment = all(part.is_certain for part in state.parts), state.environment
+    renderer = next(_default_post_renderers(state), None)
     for part in state.parts:
         for helmfile in part.documents:
             defaults = [
@@ -87,6 +88,8 @@ def _releases(state: State, document: Document) -> Iterator[Object]:
                     entries["namespace"] = namespace
                 if (handler := helmfile.get("missingFileHandler")) is not None:
                     entries.setdefault("missingFileHandler", handler)
+                if renderer is not None:
+                    entries.setdefault("postRenderer", renderer)
                 if "inherit" in entries or _has_insertion(release, helmfile, part):
                     entries = {key: build_node(OPEN, release) for key in ("version", "chart")} | entries
                 node = replace(release, entries=entries)
@@ -99,6 +102,16 @@ def _releases(state: State, document: Document) -> Iterator[Object]:
                 if "chart" in entries:
                     name = node.text_at("name")
                     yield Object("", "", HELMFILE, "", name, node, document, not is_certain, environment=environment)
+
+
+def _default_post_renderers(state: State) -> Iterator[Node]:
+    """Yield the settings in `helmDefaults` that give all releases a post-renderer."""
+    for document in (document for part in state.parts for document in part.documents):
+        for key, value in document.pairs("helmDefaults"):
+            if (key == "postRenderer" and document.text_at("helmDefaults", key)) or any(
+                argument.text.startswith("--post-renderer") for argument in value.children()
+            ):
+                yield value
 
 
 def _has_insertion(release: Node, helmfile: Node, part: Rendered) -> bool:

@@ -22,6 +22,7 @@ values that cannot be read."""
 FILE = "file"
 """Tag of a value that is the content of a file beside the object. The node's text is the path."""
 _INDEXED = compile_lazily(r"[\[{]")
+_HELMFILE_CHANGES = ("jsonPatches", "strategicMergePatches", "transformers", "postRenderer")
 
 
 class Release(Struct, frozen=True):
@@ -37,6 +38,12 @@ class Release(Struct, frozen=True):
     version: str = ""
     """Version as written."""
     layers: list[Layer] = []
+
+    @property
+    def is_post_rendered(self) -> bool:
+        """Return whether helmfile or Terraform changes the output of the chart."""
+        settings = [self.object.node.get(key) for key in (*_HELMFILE_CHANGES, "postrender")]
+        return any(layer is setting for _, layer in self.layers for setting in settings)
 
     @property
     def possible_path(self) -> str:
@@ -215,7 +222,7 @@ def _helmfile(obj: Object) -> Release:
     layers += _layer_at(node, ("lost", "secrets"))
     for entry in (entry for key in ("setTemplate", "set", "setString") for entry in items(node, key)):
         layers.append(_set_layer(entry, entry.get("value") or entry.get("values")))
-    for key in ("env", "jsonPatches", "strategicMergePatches", "transformers", "postRenderer"):
+    for key in ("env", *_HELMFILE_CHANGES):
         layers += _layer_at(node, ("lost", key))
     return _declared_release(obj, layers)
 

@@ -57,6 +57,9 @@ class ChartSpec(Record, frozen=True, kw_only=True):
     """Namespace that the chart is rendered for."""
     api_versions: list[str] = []
     """API versions of the cluster that are not part of Kubernetes, such as `argoproj.io/v1alpha1`."""
+    changed_by: list[str] = []
+    """Manifests that change the output of Helm: first the file with the HelmRelease or `helmCharts`, then the
+    kustomizations and files of Argo CD or Flux that apply it. Paths are relative to the folder of the configuration."""
     rendered: str = ""
     """Saved output of Helm, for machines without Helm. The path is resolved like those in `values`."""
 

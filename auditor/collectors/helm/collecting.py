@@ -14,7 +14,7 @@ from msgspec.structs import replace
 from auditor.analysis import rollouts
 from auditor.analysis.kinds import ROLLOUT_KINDS
 from auditor.analysis.rollouts import rollout_mode
-from auditor.collectors.helm import DEFAULT_NAMESPACE, KINDS, ChartSpec, Config
+from auditor.collectors.helm import DEFAULT_NAMESPACE, KINDS, PLACEHOLDER_DIGEST, ChartSpec, Config
 from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm.chart import ChartFiles
 from auditor.collectors.helm.deployments.deployed_values import (
@@ -311,9 +311,20 @@ def _render_chart(
     owner = repository_owner(request, context)
     missing = find_missing_output(prepared, request, out)
     check_doubts(prepared, request, out, owner)
+    final, set_images = out, dict[str, At]()
+    if spec.changed_by:
+        from auditor.collectors.helm.post_rendering import post_render
+
+        final, set_images = post_render(spec, chart.folder, out, context)
     containers = sorted(
-        _find_containers(chart, out, document, context), key=lambda item: (item.object, _ROLE_ORDER.index(item.role))
+        (
+            replace(item, at=set_images.get(item.image, item.at))
+            for item in _find_containers(chart, final, document, context)
+        ),
+        key=lambda item: (item.object, _ROLE_ORDER.index(item.role)),
     )
+    if set_images and PLACEHOLDER_DIGEST in digest and not any(PLACEHOLDER_DIGEST in item.image for item in containers):
+        digest = ""  # the last stage chooses the digest, not a value of the chart
     incomplete_image = next((item for item in containers if not item.image or item.image[0] in ":@/"), None)
     if incomplete_image is not None:
         problem = f"{incomplete_image.object} has the incomplete image `{incomplete_image.image}`"
@@ -328,7 +339,7 @@ def _render_chart(
         query=f"helm template {arguments}".strip(),
     )
     workloads, items = find_rollout_objects(
-        chart, out, identity, lambda file, line: _locate(chart, file, line, document, context)
+        chart, final, identity, lambda file, line: _locate(chart, file, line, document, context)
     )
     if _has_deployment_values(spec):
         images: dict[str, list[str]] = {}

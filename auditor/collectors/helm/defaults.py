@@ -76,11 +76,11 @@ def default_entries(
             "set": source.settings,
             "release": source.release,
             "namespace": source.namespace,
+            "changed_by": [relpath(file, base) for file in source.changed_by],
         }
         entry = {"path": path} | {key: value for key, value in options.items() if value}
-        existing = next(
-            (other for other in entries if all(other.get(key) == entry.get(key) for key in ("values", "set"))), None
-        )
+        keys = tuple(options) if source.changed_by else ("values", "set", "changed_by")
+        existing = next((other for other in entries if all(other.get(key) == entry.get(key) for key in keys)), None)
         if existing is None:
             entries.append(entry)
         else:

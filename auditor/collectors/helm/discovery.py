@@ -9,6 +9,8 @@ from collections.abc import Iterable
 from functools import cached_property
 from pathlib import Path
 
+from msgspec.structs import replace
+
 from auditor.analysis.kubernetes.data_files import is_json_data
 from auditor.analysis.kubernetes.installation import is_helmfile
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, folder_contents
@@ -18,6 +20,7 @@ from auditor.collectors.helm.deployments import gitops, kustomize_charts
 from auditor.collectors.helm.deployments.app_of_apps import find_rendered_deliveries, renders_deployments
 from auditor.collectors.helm.deployments.command_charts import ChartCommand, build_deliveries, find_commands, is_script
 from auditor.collectors.helm.deployments.deliveries import CHART_FILE, Delivery, may_declare_deliveries
+from auditor.collectors.helm.deployments.post_renderers import PostRenderers
 from auditor.collectors.helm.deployments.unused_charts import HelmfileListing, find_unused_charts
 from auditor.collectors.helm.value_entries import ONE_OF, UNREAD_VALUES
 from auditor.discovery.base import MANIFEST_SUFFIXES, Discovery, File, Tree
@@ -46,6 +49,7 @@ class Charts(Discovery):
     def __init__(self, tree: Tree) -> None:
         super().__init__(tree)
         self._deliveries: list[Delivery] = []
+        self._post_renderers = PostRenderers()
         self._commands: list[ChartCommand] = []
         self._templates: set[Path] = set()
         """Templates that create deployments. Those of charts that were rendered are removed."""
@@ -96,6 +100,7 @@ class Charts(Discovery):
                 self._templates.add(path)
             if is_json_data(path.name, data):
                 return
+            self._post_renderers.add(path, data)
             root = self._root(path)
             if may_declare_deliveries(data):
                 self._deliveries += gitops.find_deliveries(data, path, root)
@@ -278,7 +283,10 @@ class Charts(Discovery):
     def _entries(self, chart: Path, base: Path) -> list[dict[str, object]]:
         return default_entries(
             chart,
-            self.production_deliveries(chart),
+            [
+                replace(item, changed_by=self._post_renderers.find(item.declared_in, self._deliveries))
+                for item in self.production_deliveries(chart)
+            ],
             self.unreadable_files(chart),
             base,
             self._root(chart),

@@ -14,7 +14,7 @@ from auditor.collectors.helm import PLACEHOLDER_DIGEST, ChartSpec, dependencies,
 from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm.chart import ChartFiles
 from auditor.collectors.helm.render import Request
-from auditor.collectors.helm.value_entries import MAX_VALUES_SIZE, ONE_OF, UNREAD_VALUES
+from auditor.collectors.helm.value_entries import MAX_VALUES_SIZE, ONE_OF, POST_RENDERED, UNREAD_VALUES
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.yaml import TextError, decode, decode_utf8, parse
@@ -111,6 +111,11 @@ def read_values(path: str, chart: ChartFiles, context: CollectContext) -> str:
         raise ChartError(
             f"it is unknown which values production uses: {path.removeprefix(ONE_OF).replace(', ', ' or ')}",
             "Set `values` of this chart in `sources.helm.charts`.",
+        )
+    if path.endswith(POST_RENDERED):
+        raise ChartError(
+            f"{path.removeprefix(UNREAD_VALUES).removesuffix(POST_RENDERED)} changes the chart after it is rendered",
+            "If this changes no image and no rollout, set `values` of this chart in `sources.helm.charts`.",
         )
     resolved = resolve_path(context.root, chart.folder, path)
     try:

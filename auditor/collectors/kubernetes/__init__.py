@@ -37,7 +37,7 @@ from auditor.analysis.kinds import ADMISSION_KINDS, ROLLOUT_KINDS
 from auditor.collectors import Access, Program
 from auditor.discovery.base import Discovery, Tree
 from auditor.errors import ConfigurationError
-from auditor.evidence.context import CollectContext
+from auditor.evidence.context import ChartOutput, CollectContext
 from auditor.installation import extra_hint, is_installed
 from auditor.model.control import Aspect
 from auditor.model.evidence import Assumed
@@ -218,6 +218,13 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
     from auditor.collectors.kubernetes import collecting
 
     return collecting.collect(config, context)
+
+
+def post_render(output: ChartOutput, context: CollectContext) -> dict[int, list[Node]]:
+    """Apply post-renderers and kustomizations to a rendered chart. Raises Unreadable and TextError."""
+    from auditor.collectors.kubernetes.manifests.chart_output import change_output
+
+    return change_output(output, context)
 
 
 def access(config: Config, context: CollectContext) -> Iterator[Access]:

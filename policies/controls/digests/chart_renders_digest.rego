@@ -5,6 +5,8 @@
 #     renders the chart.
 #   - The control fails if a template ignores this value, for example by using only `image.tag`. It also fails
 #     if a template replaces the digest.
+#   - The post-renderers of Flux and the kustomizations around the chart are applied first (`changed_by`).
+#     Other post-renderers give an unknown result.
 #   - An image with both a tag and a digest passes, because the digest has priority.
 #   - `auditor` passes the digest in the value that `digest_value` names, or in `image.digest`. If neither
 #     exists, it uses the chart's other digest values.
@@ -95,7 +97,10 @@ _has_placeholder(_, container) if {
 
 default _fix(_, _) := ""
 
-_fix(chart, container) := sprintf("Add the digest of the image. To find it, run `crane digest %v`.", [
+# Locations in templates have no pointer.
+_fix(chart, container) := "This setting replaces the image of the chart. Add the digest here, or remove it." if {
+	object.get(container.at, "pointer", "") != ""
+} else := sprintf("Add the digest of the image. To find it, run `crane digest %v`.", [
 	container.image,
 ]) if {
 	_example(chart, container) != ""
@@ -104,7 +109,11 @@ _fix(chart, container) := sprintf("Add the digest of the image. To find it, run 
 default _example(_, _) := ""
 
 # The digest that deployments set belongs to another image.
-_example(chart, container) := sprintf("image: %v@FILL_IN_DIGEST", [container.image]) if {
+_example(chart, container) := "digest: FILL_IN_DIGEST" if {
+	regex.match(`/(newTag|newName|tagSuffix)$`, container.at.pointer)
+} else := sprintf("%v@FILL_IN_DIGEST", [container.image]) if {
+	object.get(container.at, "pointer", "") != ""
+} else := sprintf("image: %v@FILL_IN_DIGEST", [container.image]) if {
 	some other in chart.containers
 	other.digest == chart.given_digest
 	_name(other) != _name(container)

@@ -41,6 +41,14 @@ _EXPRESSION = compile_lazily(r"\$\{\{([^{}]*)\}\}")
 _COMMAND = compile_lazily(
     r"\bhelm3?[ \t]+(?:(?:secrets|-[\w-]+(?:[= ](?!secrets\b)[^\s-]\S*)?)[ \t]+){0,20}(?:upgrade|install)\b[^\n;&|]*"
 )
+_TEMPLATE = compile_lazily(r"(\bhelm3?[ \t]+template\b[^\n;&|>]*)((?:\|\s*|[^\n;&])*)")
+"""A command that renders a chart, and its pipe or redirection."""
+_APPLY = compile_lazily(
+    r"\b(?:kubectl|oc|kapp)\b[^\n;&|]{0,300}\b(?:apply|create|replace|deploy)\b(?![^\n]{0,300}--dry-run)"
+)
+_KUSTOMIZE = compile_lazily(r"\bkustomize build\b|\bkubectl\b[^\n;&|]{0,300}(?:kustomize| -k)\b")
+_FILTER = compile_lazily(r"\|\s*+(?!(?:kubectl|oc|kapp|tee|cat)\b)[^\s|]")
+"""A command in a pipe that may change manifests."""
 _CONTINUATION = compile_lazily(r"(?<![ \t])[ \t]*(?:\\\r?\n|\r?\n(?=[ \t]+--?[a-zA-Z]))[ \t]*")
 """A line break within a command: after a backslash, or before an option, as in folded YAML text."""
 _CHART_SETTING = compile_lazily(
@@ -107,6 +115,7 @@ def find_commands(data: bytes, path: Path) -> Iterator[ChartCommand]:
     text = _EXPRESSION.sub(lambda match: "${" + re.sub(r"\s+", "", match[1]) + "}", text)
     text = _fill_values_variables(text)
     commands = [command for line in _COMMAND.findall(text) if (command := _parse_command(line, path)) is not None]
+    commands += _find_changed_output(text, path)
     yield from (replace(command, is_beside_tests=is_beside_tests) for command in commands)
     actions = find_action_arguments(data)
     for chart in _CHART_SETTING.findall(text):
@@ -115,6 +124,20 @@ def find_commands(data: bytes, path: Path) -> Iterator[ChartCommand]:
         yield ChartCommand(_REFERENCE.sub("*", chart), path, options, is_beside_tests)
     if commands and not _COMMIT.search(text):  # otherwise, the repository contains the changed values
         yield from (ChartCommand(_REFERENCE.sub("*", file), path, None) for file in _find_edited_values(text))
+
+
+def _find_changed_output(text: str, path: Path) -> Iterator[ChartCommand]:
+    """Yield each `helm template` whose output is changed and then applied, as a command with a post-renderer."""
+    templates = _TEMPLATE.findall(text)
+    applies_kustomization = templates and _KUSTOMIZE.search(text) and _APPLY.search(text)
+    for line, rest in templates:
+        is_saved = (">" in rest and "/dev/null" not in rest) or "--output-dir" in line
+        if (_FILTER.search(rest) and _APPLY.search(rest)) or (is_saved and applies_kustomization):
+            named = f"{line} --post-renderer unknown"
+            if command := _parse_command(named, path) or _parse_command(
+                named.replace("template", "template $NAME", 1), path
+            ):
+                yield command
 
 
 def _fill_values_variables(text: str) -> str:

@@ -37,6 +37,8 @@ class Delivery(Struct, frozen=True):
     """Globs for the folders that an ApplicationSet can deploy, if its path contains expressions."""
     is_recursive: bool = False
     """Whether all subfolders are deployed if the folder has neither a kustomization nor a chart."""
+    changed_by: list[Path] = []
+    """The manifests that change the output of the chart."""
 
 
 def may_declare_deliveries(data: bytes) -> bool:

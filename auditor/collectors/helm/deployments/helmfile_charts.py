@@ -15,7 +15,7 @@ from auditor.collectors.helm.defaults import folder_names, is_production_name
 from auditor.collectors.helm.deployments.deliveries import CHART_FILE, Delivery
 from auditor.collectors.helm.deployments.gitops import flatten_settings, layer_settings
 from auditor.collectors.helm.deployments.unused_charts import HelmfileListing
-from auditor.collectors.helm.value_entries import UNREAD_VALUES
+from auditor.collectors.helm.value_entries import POST_RENDERED, UNREAD_VALUES
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.regex import compile_lazily
@@ -90,7 +90,8 @@ def build_delivery(release: Release, folder: Path, path: Path, root: Path) -> De
                 is_unknown = is_unknown or (is_open(value) and _IMAGE_KEY.search(name) is not None)
                 settings |= {} if is_open(value) else {name: value}
     if is_unknown:
-        values = [f"{UNREAD_VALUES}{path.name}, which contains expressions"]
+        cause = POST_RENDERED if release.is_post_rendered else ", which contains expressions"
+        values = [f"{UNREAD_VALUES}{path.name}{cause}"]
         settings = {}  # the unknown values can override them
     names = [
         environment.name if environment is not None else "",

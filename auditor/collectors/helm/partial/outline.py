@@ -72,7 +72,7 @@ def outline_chart(spec: ChartSpec, folder: Path, context: CollectContext, *, lac
 
     `lacks_values`: whether the chart is deployed with more values files than the known ones.
     """
-    if any(path.endswith(POST_RENDERED) for path in spec.values):
+    if spec.changed_by or any(path.endswith(POST_RENDERED) for path in spec.values):
         return None
     try:
         chart = charts.load(folder)

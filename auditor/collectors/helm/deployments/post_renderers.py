@@ -1,0 +1,89 @@
+"""Find the manifests that change the output of a chart: post-renderers of Flux, and kustomizations around a chart."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+from functools import cached_property
+from os.path import normpath
+from pathlib import Path
+
+from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, nodes, possible_paths
+from auditor.collectors.helm.deployments.deliveries import Delivery, may_declare_deliveries
+from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.yaml import TextError, parse
+
+_CHANGES = compile_lazily(rb"\b(?:images|imageTags|patches\w*|replacements|transformers|components|replicas)[\"']? *:")
+
+
+class PostRenderers:
+    """The manifests that may change rendered charts. Add all files before the first search."""
+
+    def __init__(self) -> None:
+        self._texts: dict[Path, bytes] = {}
+        self._flux: set[Path] = set()
+        """Files that mention post-renderers."""
+        self._inflating: set[Path] = set()
+        """Files with charts that Kustomize renders."""
+
+    def add(self, path: Path, data: bytes) -> None:
+        """Add a manifest or kustomization."""
+        if path.name in KUSTOMIZATIONS or path.name.startswith(".argocd-source") or may_declare_deliveries(data):
+            self._texts[path] = data
+        if b"postRenderers" in data:
+            self._flux.add(path)
+        if b"HelmChartInflationGenerator" in data or (path.name in KUSTOMIZATIONS and b"helmChart" in data):
+            self._inflating.add(path)
+
+    def find(self, declared_in: Path, deliveries: Sequence[Delivery]) -> list[Path]:
+        """Return the file that declares a release, then the files that include or apply it. Return none if they cannot
+        change the output of the chart."""
+        is_inflated = declared_in in self._inflating
+        if not is_inflated and not self._flux:
+            return []
+        paths = _reachable([declared_in], lambda path: self._find_users(path, deliveries))
+        if is_inflated:
+            folders = {path.parent for path in paths}
+            changes = any(_CHANGES.search(data) for path, data in self._texts.items() if path.parent in folders)
+        else:
+            is_release = declared_in in self._flux or b"HelmRelease" in self._texts.get(declared_in, b"")
+            patches = _reachable(paths, lambda path: self._named_files(path, frozenset({"resources", "bases"})))
+            changes = is_release and not self._flux.isdisjoint(patches)
+        return [declared_in, *sorted(paths - {declared_in})] if changes else []
+
+    def _find_users(self, path: Path, deliveries: Sequence[Delivery]) -> list[Path]:
+        """Return the kustomizations that name a file, and the files of Argo CD and Flux that may apply it."""
+        parents = set(path.parents)
+        return self._users.get(path, []) + [
+            item.declared_in
+            for item in deliveries
+            if item.folder == path.parent
+            or (item.is_recursive and item.folder in parents)
+            or (item.patterns and item.repository in parents)
+        ]
+
+    @cached_property
+    def _users(self) -> dict[Path, list[Path]]:
+        users: dict[Path, list[Path]] = {}
+        for path in self._texts:
+            for named in self._named_files(path, frozenset()):
+                users.setdefault(named, []).append(path)
+        return users
+
+    def _named_files(self, path: Path, except_keys: frozenset[str]) -> list[Path]:
+        """Return the files that a kustomization may name. A folder stands for its kustomization."""
+        data = self._texts.get(path, b"") if path.name in KUSTOMIZATIONS else b""
+        try:
+            words = [node.text for document in parse(data) for node in nodes(document, except_keys) if node.text]
+        except TextError:
+            words = possible_paths(data)
+        targets = (Path(normpath(path.parent / word)) for word in words)
+        return [next((file for name in KUSTOMIZATIONS if (file := to / name) in self._texts), to) for to in targets]
+
+
+def _reachable(start: Iterable[Path], neighbors: Callable[[Path], list[Path]]) -> set[Path]:
+    reached, pending = set[Path](), list(start)
+    while pending:
+        if (path := pending.pop()) not in reached:
+            reached.add(path)
+            pending += neighbors(path)
+    return reached

@@ -1,0 +1,48 @@
+"""Replace the output of Helm with the objects that the cluster gets after post-renderers and kustomizations."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import yaml
+from msgspec.structs import replace
+
+from auditor.analysis.kubernetes.names import nodes
+from auditor.collectors.helm import ChartSpec
+from auditor.collectors.helm.prepare import ChartError
+from auditor.collectors.helm.render import RenderResult
+from auditor.evidence.context import ChartInstallation, ChartOutput, CollectContext
+from auditor.model import At
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.yaml import TextError
+
+_HINT = "Make this change in the chart or its values, or with `images` or a strategic merge patch."
+
+
+def post_render(
+    spec: ChartSpec, folder: Path, rendering: RenderResult, context: CollectContext
+) -> tuple[RenderResult, dict[str, At]]:
+    """Return the final manifests, and the location of each image that `changed_by` sets. Raises ChartError."""
+    installation = ChartInstallation(folder, "", spec.release, spec.namespace)
+    try:
+        changed = context.post_render(ChartOutput(installation, rendering.manifests, spec.changed_by), context)
+        manifests = tuple(
+            (path, yaml.safe_dump_all([node.plain() for node in changed[number]], sort_keys=False))
+            if number in changed
+            else (path, text)
+            for number, (path, text) in enumerate(rendering.manifests)
+        )
+    except Unreadable as error:
+        raise ChartError(error.reason, _HINT) from None
+    except TextError as error:
+        raise ChartError(f"the chart does not render to valid YAML: {error.message}") from None
+    images = {
+        image.text: At(source=image.source, line=image.line, column=image.column, pointer=image.pointer)
+        for documents in changed.values()
+        for document in documents
+        for node in nodes(document)
+        if (image := node.get("image")) is not None and image.source
+    }
+    if variable := next((image for image in images if "${" in image and "@" not in image), ""):
+        raise ChartError(f"a variable sets the image `{variable}` after the chart is rendered", "Set its `digest`.")
+    return replace(rendering, manifests=manifests), images

@@ -1,0 +1,138 @@
+"""A chart is evaluated as the cluster gets it: after post-renderers and the kustomizations around it."""
+
+import json
+
+import pytest
+import yaml
+
+from tests import auditing, real
+from tests.collectors.helm.example import write
+
+NAME, DIGEST = "ghcr.io/my-org/shop", "sha256:" + "ab12" * 16
+PINNED, LATEST = f"{NAME}@{DIGEST}", f"{NAME}:latest"
+TEMPLATE = """apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: shop
+  annotations: {{ toJson .Values.annotations }}
+spec:
+  template:
+    spec:
+      containers:
+        - name: shop
+          image: {{ .Values.reference }}
+"""
+CHART = {
+    "charts/shop/Chart.yaml": {"apiVersion": "v2", "name": "shop", "version": "1.0.0"},
+    "charts/shop/values.yaml": {"reference": PINNED, "annotations": {}},
+    "charts/shop/templates/deployment.yaml": TEMPLATE,
+}
+TAG, PIN = ({"images": [{"name": NAME, **change}]} for change in ({"newTag": "latest"}, {"digest": DIGEST}))
+IMAGE = "/spec/template/spec/containers/0/image"
+INFLATE = {"helmGlobals": {"chartHome": "../charts"}, "helmCharts": [{"name": "shop"}]}
+
+
+def manifest(api, kind, spec, name="shop"):
+    return yaml.dump({"apiVersion": api, "kind": kind, "metadata": {"name": name}, "spec": spec})
+
+
+def release(*renderers, name="shop", **values):
+    spec = {"chart": {"spec": {"chart": "./charts/shop"}}, "values": values}
+    spec |= {"postRenderers": [{"kustomize": renderer} for renderer in renderers]} if renderers else {}
+    return manifest("helm.toolkit.fluxcd.io/v2", "HelmRelease", spec, name)
+
+
+def flux(changes):
+    return manifest("kustomize.toolkit.fluxcd.io/v1", "Kustomization", {"path": "./app", **changes})
+
+
+def argo(**source):
+    return manifest("argoproj.io/v1alpha1", "Application", {"source": source})
+
+
+def patch(kind, **operation):
+    return {"patches": [{"target": {"kind": kind}, "patch": json.dumps([operation])}]}
+
+
+def overlays(production, staging):
+    changes = {"prod": production, "staging": staging}
+    return {f"{name}/kustomization.yaml": {"resources": ["../app"], **changes[name]} for name in changes}
+
+
+ADD = patch("HelmRelease", op="add", path="/spec/postRenderers", value=[{"kustomize": TAG}])
+BASE = {"app/a.yaml": release(), "app/kustomization.yaml": {"resources": ["a.yaml"]}}
+INFLATED = {"app/kustomization.yaml": INFLATE}
+HELMFILE = {"name": "shop", "chart": "./charts/shop"}
+CASES = {
+    "tag": ({"a.yaml": release(TAG)}, LATEST),
+    "digest": ({"a.yaml": release(PIN, reference=LATEST)}, PINNED),
+    "last one wins": ({"a.yaml": release(TAG, PIN)}, PINNED),
+    "hook": ({"a.yaml": release(PIN, reference=LATEST, annotations={"helm.sh/hook": "pre-upgrade"})}, LATEST),
+    "patch": ({"a.yaml": release(patch("Deployment", op="replace", path=IMAGE, value=LATEST))}, LATEST),
+    "harmless patch": ({"a.yaml": release(patch("Deployment", op="add", path="/spec/replicas", value=2))}, PINNED),
+    "unknown patch": ({"a.yaml": release(patch("Deployment", op="copy", path=IMAGE))}, None),
+    "variable": ({"a.yaml": release({"images": [{"name": NAME, "newTag": "${TAG}"}]})}, None),
+    "another release": ({"a.yaml": f"{release()}---\n{release(TAG, name='shop-staging')}"}, PINNED),
+    "added for production": (BASE | overlays(ADD, {}), LATEST),
+    "added for staging": (BASE | overlays({}, ADD), PINNED),
+    "added by a file": (
+        BASE
+        | overlays({"patches": [{"path": "b.yaml"}]}, {})
+        | {
+            "prod/b.yaml": manifest("helm.toolkit.fluxcd.io/v2", "HelmRelease", {"postRenderers": [{"kustomize": TAG}]})
+        },
+        LATEST,
+    ),
+    "added by a file that repeats the chart": (
+        BASE | overlays({"patches": [{"path": "b.yaml"}]}, {}) | {"prod/b.yaml": release(TAG)},
+        LATEST,
+    ),
+    "added by Flux": (BASE | {"flux/a.yaml": flux(ADD)}, LATEST),
+    "images do not reach a HelmRelease": (BASE | {"flux/a.yaml": flux(TAG)}, PINNED),
+    "kustomization": ({"app/kustomization.yaml": INFLATE | TAG}, LATEST),
+    "production overlay": (INFLATED | overlays(TAG, {}), LATEST),
+    "staging overlay": (INFLATED | overlays({}, TAG), PINNED),
+    "invalid overlay": (INFLATED | {"prod/kustomization.yaml": "resources: [../app]\nimages: ["}, None),
+    "unknown transformer": (INFLATED | overlays({"transformers": ["missing.yaml"]}, {}), None),
+    "images of Argo CD": (INFLATED | {"argo/a.yaml": argo(path="app", kustomize={"images": [LATEST]})}, LATEST),
+    "images of Flux": (INFLATED | {"flux/a.yaml": flux(TAG)}, LATEST),
+    "helmfile": ({"helmfile.yaml": {"releases": [HELMFILE | {"postRenderer": "./x"}]}}, None),
+    "defaults of helmfile": ({"helmfile.yaml": {"helmDefaults": {"postRenderer": "x"}, "releases": [HELMFILE]}}, None),
+    "arguments of helmfile": (
+        {"helmfile.yaml": {"helmDefaults": {"args": ["--post-renderer=x"]}, "releases": [HELMFILE]}},
+        None,
+    ),
+    "Terraform": (
+        {
+            "a.tf": 'resource "helm_release" "a" {\nchart = "./charts/shop"\npostrender {\nbinary_path = "x"\n}\n}\n',
+            "charts/shop/templates/deployment.yaml": TEMPLATE.replace("{{ .Values.reference }}", LATEST),
+        },
+        None,
+    ),
+    "option": ({"deploy.sh": "helm upgrade shop charts/shop --post-renderer ./x"}, None),
+    "pipe": ({"deploy.sh": "helm template charts/shop | sed s/@.*// | kubectl apply -f -"}, None),
+    "file": ({"deploy.sh": "helm template shop charts/shop > app/all.yaml\nkubectl apply -k app"}, None),
+    "unchanged pipe": ({"deploy.sh": "helm template shop charts/shop | kubectl apply -f -"}, PINNED),
+    "check": ({"deploy.sh": "helm template shop charts/shop | yq . | kubeconform"}, PINNED),
+}
+
+
+def collect(folder, files):
+    real.needs_helm()
+    write(folder, {name: data if isinstance(data, str) else yaml.dump(data) for name, data in (CHART | files).items()})
+    return auditing.consistent_evidence(folder)
+
+
+@pytest.mark.parametrize("title", CASES)
+def test_the_final_image(title, tmp_path):
+    files, image = CASES[title]
+    charts = collect(tmp_path, files).chart.values()
+    assert {chart.containers[0].image if chart.containers else None for chart in charts} == {image}
+
+
+def test_the_finding_shows_the_post_renderer(tmp_path):
+    report = auditing.judge(collect(tmp_path, {"a.yaml": release(TAG)}))
+    (result,) = [result for result in report.results if result.control == "digests.chart_renders_digest"]
+    assert result.status == "fail"
+    assert "/newTag" in repr(result)
+    assert "replaces the image of the chart" in repr(result)
