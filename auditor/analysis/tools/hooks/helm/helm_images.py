@@ -43,13 +43,17 @@ def image_settings(command: Command, arguments: Options, context: JobContext, ch
         settings = _settings_from_options(command, arguments, context, chart) or manifests.images_in_values(
             arguments.all("-f", "--values"), chart, command, context
         )
-        return [
+        settings = [
             msgspec.structs.replace(image, why=_ineffective_reason(image, arguments, chart, context))
             for image in settings
         ]
     except Unreadable as trouble:
         context.mark_unknown(("touches",), trouble.reason, command.at)
         return []
+    renderer = arguments.last("--post-renderer")
+    if renderer and not any(image.why or image.form == "tag" for image in settings):  # it can replace any image
+        settings.append(manifests.unknown_setting(renderer, command))
+    return settings
 
 
 def _ineffective_reason(image: ImageSetting, arguments: Options, chart: str, context: JobContext) -> str:
