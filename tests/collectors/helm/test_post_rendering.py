@@ -136,3 +136,33 @@ def test_the_finding_shows_the_post_renderer(tmp_path):
     assert result.status == "fail"
     assert "/newTag" in repr(result)
     assert "replaces the image of the chart" in repr(result)
+
+
+def test_a_post_renderer_may_pin_the_image_instead_of_a_value(tmp_path):
+    files = {
+        "charts/shop/values.yaml": {"image": {"digest": ""}},
+        "charts/shop/templates/deployment.yaml": TEMPLATE.replace(
+            "{{ .Values.reference", NAME + "@{{ .Values.image.digest"
+        ),
+        "a.yaml": release(PIN),
+    }
+    assert "digests.chart_renders_digest" in auditing.controls_with(auditing.judge(collect(tmp_path, files)), "pass")
+
+
+def test_the_image_in_a_remote_chart(tmp_path):
+    write(tmp_path, {"prod/a.yaml": release(TAG).replace("./charts/shop", "shop")})
+    assert "/newTag" in repr(auditing.consistent_evidence(tmp_path).fetched)
+
+
+@pytest.mark.parametrize(("option", "status"), [("", "pass"), ("--post-renderer ./x", "unknown")])
+def test_the_post_renderer_of_a_job(option, status, tmp_path):
+    steps = [
+        {"id": "build", "uses": "docker/build-push-action@v6", "with": {"push": True, "tags": LATEST}},
+        {
+            "run": "helm upgrade shop oci://ghcr.io/my-org/chart --set image.digest=${{ steps.build.outputs.digest }} "
+            + option
+        },
+    ]
+    job = {"runs-on": "ubuntu-latest", "environment": "production", "steps": steps}
+    write(tmp_path, {".github/workflows/a.yaml": yaml.dump({"on": "push", "jobs": {"deploy": job}})})
+    assert "digests.deploy_by_digest" in auditing.controls_with(auditing.audit(tmp_path), status)

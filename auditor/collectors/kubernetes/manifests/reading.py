@@ -33,7 +33,8 @@ from auditor.collectors.kubernetes.manifests.chart_marks import (
 from auditor.collectors.kubernetes.manifests.clusters import is_policy
 from auditor.collectors.kubernetes.manifests.delivery import delivered_changes, delivered_folders
 from auditor.collectors.kubernetes.manifests.delivery.applied_folders import AppliedFolders, list_possible_deliveries
-from auditor.collectors.kubernetes.manifests.kustomize import replacement_sources, set_images
+from auditor.collectors.kubernetes.manifests.kustomize import rejections, replacement_sources, set_images
+from auditor.collectors.kubernetes.manifests.kustomize.bindings import Bindings
 from auditor.collectors.kubernetes.manifests.kustomize.building import Build, Step, Way, parse_file
 from auditor.collectors.kubernetes.manifests.kustomize.built_objects import built_objects
 from auditor.collectors.kubernetes.manifests.paths import expand
@@ -88,6 +89,7 @@ def _read_files(patterns: list[str], context: CollectContext, cluster: str, reco
         applied, skaffold = _find_applied_folders(build), Skaffold(context)
         applied.add_kustomizations()
     recording.keep_build(build, applied.image_sources)
+    bindings, objects = Bindings(build), dict[Path, list[Object]]()
     for path in build.pending:
         if path in build.inputs and path not in build.ways:
             with recording.track_shared_files():
@@ -96,7 +98,13 @@ def _read_files(patterns: list[str], context: CollectContext, cluster: str, reco
         if path not in build.patches and path not in build.done:
             document = recording.read_file(path, context)
             with recording.track_shared_files():
-                _read_file(path, document, build, applied, skaffold, recording)
+                if (content := _read_file(path, document, build, applied, skaffold, bindings, recording)) is not None:
+                    objects[path] = content
+    with recording.track_shared_files():
+        for root, trouble in rejections.find_rejections(build, objects):
+            ways = [way for way in applied.ways(build.kustomization_of(root) or root) if way.root == root]
+            if not all(way.other_environment for way in ways) and not applied.omits(ways):
+                build.found.unread.append(trouble)
 
 
 def _build_kustomizations(patterns: list[str], context: CollectContext, cluster: str, recording: Recording) -> Build:
@@ -250,17 +258,19 @@ def _read_file(
     build: Build,
     applied: AppliedFolders,
     skaffold: Skaffold,
+    bindings: Bindings,
     recording: Recording,
-) -> None:
+) -> list[Object] | None:
+    """Add the built objects of a file. Return its objects as written, None if they are unknown."""
     manifests = build.found
     if may_declare_releases(path) or (document is not None and is_helmfile(document.data)):
         _add_declared_charts(path, build.context, manifests)
-        return
+        return None
     count = len(manifests.unread)
     contents = parse_file(path, build.context, manifests, document)
     if contents is None:
         manifests.unread[count:] = [_narrow(trouble, path, build, applied) for trouble in manifests.unread[count:]]
-        return
+        return None
     kustomization = _nearest_kustomization(path, build, applied)
     unsure = build.unknown_changes(path)
     file_objects = [obj for node in contents[1] for obj in read_objects(node, contents[0])]
@@ -271,9 +281,10 @@ def _read_file(
     applied.record_production_file(contents[0], ways)
     if any(obj.kind in WORKLOADS | CHARTS for obj in file_objects):
         applied.record_ignored_folders(contents[0], ways)
-    file = _File(path, build, applied, skaffold, ways, kustomization, unsure)
+    file = _File(path, build, applied, skaffold, bindings, ways, kustomization, unsure)
     with recording.track_objects(path, ways, partial(file.rebuild, file_objects)):
         file.add_objects(file_objects, manifests)
+    return file_objects
 
 
 class _File(Struct, frozen=True):
@@ -283,6 +294,7 @@ class _File(Struct, frozen=True):
     build: Build
     applied: AppliedFolders
     skaffold: Skaffold
+    bindings: Bindings
     ways: list[Way]
     omitted_by: Path | None
     """The nearest kustomization, if it does not list the file."""
@@ -293,7 +305,11 @@ class _File(Struct, frozen=True):
         """Add what the kustomizations make of the objects. This must only append to the lists of `manifests`."""
         path, build, applied, ways, unsure = self.path, self.build, self.applied, self.ways, self.unsure
         unchanged = {id(obj.node) for obj in file_objects}
-        for obj, changes in (result for file_object in file_objects for result in built_objects(file_object, ways)):
+        for obj, changes in (
+            result
+            for file_object in file_objects
+            for result in built_objects(file_object, [self.bindings.with_references(file_object, way) for way in ways])
+        ):
             reason = (
                 ""
                 if self.omitted_by is None
@@ -312,6 +328,8 @@ class _File(Struct, frozen=True):
                     built = replace(built, other_environment=True)
                 if not built.other_environment and id(built.node) not in unchanged:
                     manifests.set_images += set_images.images_of_custom_resource(built)
+                if not built.other_environment:
+                    manifests.set_images += set_images.images_of_post_renderers(built)
                 suspension = applied.find_suspension(built, ways) if _may_enforce(built) else ""
                 _add_object(built.suspend(suspension), changes, unsure, manifests, build.context.scope)
 
@@ -325,6 +343,9 @@ class _File(Struct, frozen=True):
         except TextError:
             return None
         built = [result for obj in (*before, *after) for result, _ in built_objects(obj, ways)]
+        old, new = ([(o.group, o.version, o.kind, o.namespace, o.name) for o in side] for side in (before, after))
+        if old != new and self.path in self.build.ways:  # kustomize may then reject the build
+            return None
         if {obj.kind for obj in before} != {obj.kind for obj in after} or any(map(is_policy, before + after + built)):
             return None
         manifests = Manifests()

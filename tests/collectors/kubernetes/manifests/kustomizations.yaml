@@ -4,7 +4,6 @@
 #   files     further files
 #   unknown   `auditor` reports a part of the result as unknown
 #   ignored   differences in values that no control evaluates
-#   faults    differences that are faults of `auditor`. Remove the key when you correct one.
 
 base:
   kustomization.yaml: {resources: [namespace.yaml, web.yaml, job.yaml, rollout.yaml, analysis.yaml, policy.yaml]}
@@ -80,7 +79,7 @@ cases:
   same object twice:
     resources: [../base, policy.yaml]
     files: {prod/policy.yaml: *policy}
-    faults: [kustomize rejects the kustomization]
+    unknown: true
   file outside of the folder: {resources: [../base/policy.yaml]}
   misspelled key:
     patchs: []
@@ -99,8 +98,8 @@ cases:
   image name with a tag: {images: [{name: "ghcr.io/my-org/web:v1", newTag: v2}, {name: "ghcr.io/my-org/api:v9", newTag: v2}]}
   tag suffix:
     images: [{name: ghcr.io/my-org/api, tagSuffix: -debug}]
-    faults:
-      - "Rollout/api.spec.template.spec.containers[0].image: ghcr.io/my-org/api:v1-debug instead of ghcr.io/my-org/api:v1-debug-debug"
+  older key for images: {imageTags: [{name: nginx, newTag: latest}]}
+  tag suffix of a CronJob: {images: [{name: ghcr.io/my-org/report, tagSuffix: -debug}]}
   images in order: {images: [{name: nginx, newName: proxy}, {name: proxy, newTag: v2}]}
   image name as an expression:
     images: [{name: "ghcr.io/my-org/.*", newTag: v2}]
@@ -117,15 +116,11 @@ cases:
   namespace of roles:
     <<: *rights
     namespace: shop
-    faults:
-      - "RoleBinding/deploy.subjects[0].namespace: nothing instead of shop"
   prefix and suffix: {namePrefix: eu-, nameSuffix: -v2}
+  binding for objects of another build: {<<: *rights, resources: [../base, binding.yaml], namePrefix: eu-, namespace: shop}
   prefix of roles:
     <<: *rights
     namePrefix: eu-
-    faults:
-      - "RoleBinding/eu-deploy.roleRef.name: deploy instead of eu-deploy"
-      - "RoleBinding/eu-deploy.subjects[0].name: ci instead of eu-ci"
   patch for the former name:
     resources: [../eu]
     patches: [{target: {name: signed}, patch: *audit}]
@@ -167,11 +162,11 @@ cases:
   merge for a missing object:
     patches: *patch-file
     files: {prod/patch.yaml: {<<: *policy, metadata: {name: other}, spec: {background: false}}}
-    faults: [kustomize rejects the kustomization]
+    unknown: true
   merge without the namespace of the object:
     patches: *patch-file
     files: {prod/patch.yaml: {apiVersion: batch/v1, kind: CronJob, metadata: {name: report}, spec: {suspend: true}}}
-    faults: [kustomize rejects the kustomization]
+    unknown: true
   merge with the namespace of the object:
     patches: *patch-file
     files: {prod/patch.yaml: {apiVersion: batch/v1, kind: CronJob, metadata: {name: report, namespace: jobs}, spec: {suspend: true}}}
@@ -224,7 +219,7 @@ cases:
   escaped path: {patches: [{target: {kind: Namespace}, patch: '[{"op": "add", "path": "/metadata/labels/policy.sigstore.dev~1include", "value": "true"}]'}]}
   add a label without labels:
     patches: [{target: {kind: CronJob}, patch: '[{"op": "add", "path": "/metadata/labels/a", "value": "b"}]'}]
-    faults: [kustomize rejects the kustomization]
+    unknown: true
   move a value:
     patches: [{target: {name: signed}, patch: '[{"op": "move", "from": "/spec/rules", "path": "/spec/old"}]'}]
     unknown: true

@@ -99,8 +99,8 @@ def test_a_patch_changes_what_its_target_selects(tmp_path, target, expected):
     ("patch", "expected"),
     [
         (strategic("spec: {action: Enforce}"), FIRST),
-        (strategic("spec: {action: Enforce}", "three"), AUDIT),
-        (strategic("spec: {action: Enforce}", kind="Policy"), AUDIT),
+        (strategic("spec: {action: Enforce}", "three"), AUDIT | {"*": "?"}),
+        (strategic("spec: {action: Enforce}", kind="Policy"), AUDIT | {"*": "?"}),
         (strategic("spec: {action: Enforce, more: {a: {b: 1}}, rules: null}"), FIRST),
         (strategic("spec: {action: Enforce, rules: [{name: a, x: y}]}"), FIRST),
         (strategic("spec: {$patch: replace, action: Enforce}"), FIRST),
@@ -513,11 +513,11 @@ def test_lists_of_workloads_are_merged_by_their_keys(tmp_path, containers, expec
 
 
 def test_a_label_may_be_added_beside_those_that_a_kustomization_gave(tmp_path):
-    """Labels are not followed, and decide nothing of a workload."""
     files = {
-        "web/web.yaml": WEB,
+        "web/inner/web.yaml": WEB,
+        "web/inner/kustomization.yaml": "resources: [web.yaml]\nlabels: [{pairs: {team: pay}}]\n",
         "web/patch.yaml": "- {op: add, path: /metadata/labels/period, value: night}\n",
-        "web/kustomization.yaml": "resources: [web.yaml]\npatches: [{path: patch.yaml, target: {name: web}}]\n",
+        "web/kustomization.yaml": "resources: [inner]\npatches: [{path: patch.yaml, target: {name: web}}]\n",
     }
     found = read(tmp_path, files)
     assert not found.unread

@@ -26,7 +26,7 @@ FIXTURE_DIFFERENCES = {
 @pytest.mark.parametrize("title", TABLE["cases"])
 def test_a_feature(title, tmp_path):
     case = dict(TABLE["cases"][title])
-    differences = sorted([*case.pop("ignored", ()), *case.pop("faults", ())])
+    differences = sorted(case.pop("ignored", ()))
     is_unknown = case.pop("unknown", False)
     files = {f"base/{name}": content for name, content in TABLE["base"].items()} | case.pop("files", {})
     for name, content in (files | {"prod/kustomization.yaml": {"resources": ["../base"], **case}}).items():

@@ -56,6 +56,8 @@ class Change(Struct, frozen=True):
     """Whether only objects without a namespace move."""
     patch: Node | None = None
     """Strategic merge patch or JSON Patch."""
+    needs_object: bool = False
+    """Whether kustomize rejects the patch if its object does not exist."""
     replacement: Replacement | None = None
     """Value that is copied into the one field in `fields`."""
     affixes: tuple[str, str] = ("", "")
@@ -96,7 +98,7 @@ class Change(Struct, frozen=True):
         if any(self.affixes) and obj.kind not in _REFERRED:
             return obj if obj.kind in _KEPT else obj.with_name(self.affixes[0] + obj.name + self.affixes[1])
         if self.replacing is not None and self.replacing.readable:
-            return replace(obj, node=self.replacing.apply(obj.node)) if _has_containers(obj) else obj
+            return replace(obj, node=self.replacing.apply_to_object(obj.node)) if _has_containers(obj) else obj
         if self.new_namespace:
             return self._move(obj)
         evaluated = EvaluatedFields(obj)

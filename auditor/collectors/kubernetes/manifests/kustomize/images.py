@@ -30,6 +30,11 @@ class ImageReplacement(Struct, frozen=True):
         """Return whether the name can be compared. kustomize interprets it as a regular expression."""
         return _LITERAL.fullmatch(self.name) is not None
 
+    def apply_to_object(self, node: Node) -> Node:
+        """Return an object with its images replaced. kustomize visits the usual fields twice, which repeats a suffix."""
+        is_repeated = self.entry.get("tagSuffix") and (node.get("spec", "template") or node.get("spec", "containers"))
+        return self.apply(self.apply(node) if is_repeated else node)
+
     # upstream: kubernetes-sigs/kustomize api/filters/imagetag/legacy.go, since 5.5
     def apply(self, node: Node) -> Node:
         """Return an object with the images of all containers replaced. Returns the same node if nothing changes."""

@@ -48,7 +48,7 @@ def apply_patch(body: Node, obj: Object, history: History) -> Object | None:
     patching = _Patching(obj, history)
     if body.items is None:
         return with_node(obj, patching.merge(obj.node, _without_identity(body), ()))
-    node = _with_empty_metadata(obj.node) if obj.kind in WORKLOADS else obj.node
+    node = _with_empty_metadata(obj.node, history) if obj.kind in WORKLOADS else obj.node
     for operation in body.items:
         node = patching.operate(node, operation)
     return with_node(obj, node)
@@ -141,6 +141,8 @@ class _Patching:
         if kind in _OPERATIONS and len(steps) > 1 and not steps[0] and (value is not None or kind == "remove"):
             with suppress(LookupError, ValueError):
                 return _change_value(node, steps[1:], kind, value)
+            if self._is_workload and path.startswith("/metadata/labels/") and node.get("metadata", "labels") is None:
+                raise UnknownResult  # kustomize rejects the patch
         for pointer in (path, *([operation.text_at("from")] if kind == "move" else [])):
             self._skip(parse_pointer(pointer))
         return node
@@ -162,13 +164,14 @@ def _without_identity(body: Node) -> Node:
     return replace(body, entries=entries)
 
 
-def _with_empty_metadata(node: Node) -> Node:
-    """Return a workload with labels and annotations, which an inner kustomization may have added."""
+def _with_empty_metadata(node: Node, history: History) -> Node:
+    """Return a workload with annotations, which kustomize adds, and with labels if an unknown change may add them."""
     metadata = node.get("metadata")
     if metadata is None or metadata.entries is None:
         return node
     empty = Node(metadata.line, metadata.column, metadata.pointer, "map", entries={}, source=metadata.source)
-    entries = {"labels": empty, "annotations": empty} | metadata.entries
+    keys = ("annotations", "labels") if history.is_unknown(("metadata", "labels")) else ("annotations",)
+    entries = dict.fromkeys(keys, empty) | metadata.entries
     return replace(node, entries=dict(node.pairs()) | {"metadata": replace(metadata, entries=entries)})
 
 

@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from pathlib import Path
 
 from auditor.analysis.kubernetes.installation import CHARTS
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Object
+from auditor.analysis.kubernetes.releases import releases
 from auditor.collectors.kubernetes.manifests.kustomize.building import Way
+from auditor.collectors.kubernetes.manifests.kustomize.transforming import image_change
 from auditor.collectors.kubernetes.workloads import ROLES, is_workload
 from auditor.model.place import At
 from auditor.readers.text.images import split
@@ -24,6 +27,14 @@ def images_of_way(way: Way) -> Iterator[tuple[str, At]]:
                 image, location = changed, later_document.at(changed)
         if location is not None and any(split(image.text)[1:]):
             yield image.text, location
+
+
+def images_of_post_renderers(obj: Object) -> Iterator[tuple[str, At]]:
+    """Yield the images that the post-renderers of a HelmRelease set in a chart from a registry or Helm repository."""
+    renderers = list(obj.node.children("spec", "postRenderers"))
+    if renderers and not any(release.path for release in releases(obj, [])):
+        entries = [entry for renderer in renderers for entry in renderer.children("kustomize", "images")]
+        yield from images_of_way(Way(tuple((obj.document, image_change(entry)) for entry in entries), Path()))
 
 
 def images_of_custom_resource(obj: Object) -> Iterator[tuple[str, At]]:

@@ -63,7 +63,9 @@ def read_changes(node: Node, files: ListedFiles) -> Iterator[Change]:
         yield from _patch_changes(patch, files)
     for entry in items(node, "replicas"):
         yield from _replica_changes(with_source(entry, source))
-    yield from (_image_change(with_source(entry, source)) for entry in items(node, "images"))
+    yield from (
+        image_change(with_source(entry, source)) for key in ("images", "imageTags") for entry in items(node, key)
+    )
     for entry in items(node, "replacements"):
         yield from (replace(change, follows_images=True) for change in _replacement_changes(entry, files))
     for entry in node.children("transformers"):
@@ -98,7 +100,13 @@ def _patch_changes(patch: Node, files: ListedFiles) -> Iterator[Change]:
     for body in bodies or [patch]:
         target = selected or named_target(body)
         is_known = bool(bodies) and not renames and bool(target.parts if selected is None else len(bodies) == 1)
-        yield Change("the kustomization patches objects", patch.line, target=target, patch=body if is_known else None)
+        yield Change(
+            "the kustomization patches objects",
+            patch.line,
+            target=target,
+            patch=body if is_known else None,
+            needs_object=is_known and selected is None,
+        )
 
 
 def _name_changes(node: Node) -> Iterator[Change]:
@@ -136,7 +144,8 @@ def _replica_changes(entry: Node) -> Iterator[Change]:
     yield Change(reason, entry.line, frozenset({"Rollout"}), target)
 
 
-def _image_change(entry: Node) -> Change:
+def image_change(entry: Node) -> Change:
+    """Return the change of an entry in `images`."""
     reason, replacing = "the kustomization replaces images", ImageReplacement(entry)
     kinds = None if replacing.readable else WORKLOADS
     return Change(reason, entry.line, kinds, feature="images", only_images=True, replacing=replacing)
@@ -184,7 +193,7 @@ def _transformer_changes(transformer: Node, files: ListedFiles) -> Iterator[Chan
         for entry in items(transformer, "replacements"):
             yield from _replacement_changes(entry, files)
     elif kind == "ImageTagTransformer" and (image := transformer.get("imageTag")) is not None:
-        yield _image_change(image)
+        yield image_change(image)
     elif kind == "ReplicaCountTransformer" or (kind in _FIELD_TRANSFORMERS and specifications is not None):
         yield from _field_changes(_TRANSFORMS, 0, specifications)
     elif kind == "NamespaceTransformer" and (change := _namespace_transformer_change(transformer)) is not None:

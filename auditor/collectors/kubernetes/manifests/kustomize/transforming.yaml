@@ -13,6 +13,7 @@ namespaced_kinds:
   - RoleBinding
   - ScaledObject
   - Secret
+  - ServiceAccount
 
 # Keys of a kustomization, in lower case. Add a key when Kustomize supports it.
 keys:
