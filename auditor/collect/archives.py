@@ -23,6 +23,7 @@ from msgspec import Struct
 
 from auditor import collectors, config
 from auditor.analysis.production.mentions import UNDECLARED, Mentions, remove_guesses
+from auditor.analysis.scope.services import get_entry
 from auditor.collect import archive_workers, packed_folders, resolve
 from auditor.collect.discover import DiscoveryResult, notes, sources
 from auditor.collect.known_files import KnownFiles
@@ -247,6 +248,8 @@ class UnpackedRepositories:
         ]
         page = {f"{uri}/": f"{archive.page}/"}
         result = DiscoveryResult(folder, self.base, repository=True)
+        if get_entry(self.context.scope, archive.name).deployed_by:
+            result.tree.deployed_by_others.add(folder.absolute())
         self.gathered.assumed += [
             msgspec.structs.replace(
                 note, what=f"{note.what}, in {archive.name}", line=f"in the auditor.yaml of a checkout: {note.line}"

@@ -107,7 +107,7 @@ def _search(
     of them, or with `always`. Otherwise, it is a tentative source if it has deployment records.
     """
     discovered = DiscoveryResult(root)
-    is_declared = _has_other_system(discovered, scope)
+    is_declared = _mark_other_systems(discovered, scope)
     servers = _hosting_sources(discovered, answers) if answers is not None else {}
     is_tentative = not (always or is_declared or discovered.by_collector["github_actions"].found)
     if is_tentative and answers is not None and not _has_deployments(root, servers, answers):
@@ -125,10 +125,12 @@ def _add_repositories(discovered: DiscoveryResult) -> None:
     discovered.tree.repositories.update(discovered.tree.checkouts or {discovered.tree.root})
 
 
-def _has_other_system(discovered: DiscoveryResult, scope: Scope) -> bool:
-    """Return whether `scope` names another system that deploys a repository in the folder."""
+def _mark_other_systems(discovered: DiscoveryResult, scope: Scope) -> bool:
+    """Mark the repositories in the folder that another system in `scope` deploys. Return whether there are any."""
     places = list_checkouts(discovered, scope.organization) if scope.services else []
-    return any(get_entry(scope, place.name).deployed_by for place in places)
+    marked = {place.root.absolute() for place in places if get_entry(scope, place.name).deployed_by}
+    discovered.tree.deployed_by_others = marked
+    return bool(marked)
 
 
 def _has_deployments(root: Path, servers: Mapping[str, object], answers: ResponseStore) -> bool:
@@ -309,7 +311,7 @@ def initial_text(root: Path, store: str = "", answers: Answers | None = None) ->
     if not place.remote and len(owners) == 1:
         organization = owners.pop()
     declared = replace(UNDECLARED, services=answers.list_services() or UNSET)
-    if _has_other_system(discovered, declared):
+    if _mark_other_systems(discovered, declared):
         _add_repositories(discovered)
     lines = format_sources(discovered, remotes)
     scope = _configuration(root, _summarize(discovered, {}), declared=declared).scope

@@ -67,6 +67,8 @@ class Tree:
         """Folders that are repositories themselves."""
         self.checkouts: set[Path] = set()
         """The Git checkouts with possible sources, if the folder itself is not part of one."""
+        self.deployed_by_others: set[Path] = set()
+        """The absolute paths of the repositories with `deployed_by`. Their files do not show all that is deployed."""
         self.used: set[Path] = set()
         """Files and folders that other files in use refer to."""
         self.rendered: dict[Path, list[bytes]] = {}

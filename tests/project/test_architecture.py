@@ -216,7 +216,7 @@ IMPORTS = {
     "collectors.helm": "chart",
     "collectors.helm.deployments.(action_charts|helmfile.*|terraform_charts)": "",
     "collectors.kubernetes": "manifests kustomize",
-    "collectors.kubernetes.(admission|builtin|connaisseur|gitops|helmfile_values|kyverno|live|matching|people|sigstore)": "",
+    "collectors.kubernetes.(admission|builtin|connaisseur|gitops|release_values|kyverno|live|matching|people|sigstore)": "",
     "collectors.kubernetes.(builtin|kyverno|sigstore).(__init__|controller|kinds|installation)": "manifests kustomize",
     "collectors.kubernetes.manifests.(chart_objects|chart_values|engine_charts|installing)": "",
     "collectors.terraform": "terraform",

@@ -23,14 +23,15 @@ from auditor.collectors.helm.deployments.deployed_values import (
     list_unlisted_values,
     may_have_other_numbers,
 )
-from auditor.collectors.helm.prepare import ChartError, PreparedChart, prepare, resolve_path
+from auditor.collectors.helm.loading import Installation, LoadedChart, load_charts
+from auditor.collectors.helm.prepare import ChartError, PreparedChart, resolve_path
 from auditor.collectors.helm.render import RenderResult
 from auditor.collectors.helm.rendered_objects import WORKLOADS, find_rollout_objects
 from auditor.collectors.helm.rendering import HINT_VALUES, check_doubts, find_missing_output, obtain_rendering
 from auditor.collectors.helm.rollout_switches import find_rollout_switches
 from auditor.collectors.helm.template_lines import find_image_line
 from auditor.collectors.helm.templates import KINDS_WITHOUT_PODS
-from auditor.collectors.helm.third_party import only_third_party, repository_owner
+from auditor.collectors.helm.third_party import may_render_rollouts, only_third_party, repository_owner
 from auditor.collectors.helm.workloads import Container, find_containers
 from auditor.evidence.context import CollectContext
 from auditor.model import At, Fact, Gap
@@ -54,6 +55,7 @@ HINT_RECORD = "Record it again on a machine with Helm."
 def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact] | Gap]:
     """Yield a fact of the kind `chart` for each chart and set of values, and the facts of its rollouts."""
     seen: set[str] = set()
+    items: list[Installation] = []
     for spec in (*config.charts, *_unlisted_entries(config, context)):
         folders = _find_charts(context.root, spec.path)
         if not folders:
@@ -73,8 +75,16 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
                 number += 1
                 identity = f"{base_identity} ({number})"
             seen.add(identity)
-            facts = _chart_facts(variant, folder, identity, context)
-            yield from clear_exposure(facts) if is_uncertain and variant.production is True else facts
+            is_unused = spec.production == "if_deployed" and variant.production is False
+            items.append(
+                Installation(variant, folder, identity, is_uncertain and variant.production is True, is_unused)
+            )
+    for item, loaded in zip(items, load_charts(items, context), strict=True):
+        if isinstance(loaded, Unreadable):
+            yield from _unreadable_chart_gaps(loaded, item.folder, item.identity, context)
+        else:
+            facts = _chart_facts(item.spec, item.folder, item.identity, loaded, context)
+            yield from clear_exposure(facts) if item.has_uncertain_numbers else facts
 
 
 def _unlisted_entries(config: Config, context: CollectContext) -> Iterator[ChartSpec]:
@@ -112,21 +122,17 @@ def _find_charts(root: Path, path: str) -> list[Path]:
 
 
 def _chart_facts(
-    spec: ChartSpec, folder: Path, identity: str, context: CollectContext
+    spec: ChartSpec, folder: Path, identity: str, loaded: LoadedChart, context: CollectContext
 ) -> Iterator[tuple[str, Fact] | Gap]:
     """Yield the facts of a chart with one set of values, and of its rollouts, with the gaps of unknown values."""
-    try:
-        chart = charts.load(folder)
-        document = context.document(folder / "Chart.yaml", within=folder)
-    except Unreadable as error:
-        yield from _unreadable_chart_gaps(error, folder, identity, context)
-        return
+    chart, document, prepared = loaded.chart, loaded.document, loaded.prepared
     result, digest_value = _RenderedChart(), spec.digest_value or ""
     try:
-        if chart.is_library:
+        if isinstance(prepared, ChartError):
+            raise prepared
+        if prepared is None:
             result = _RenderedChart(containers=[], objects=[], switches=[], needs=[])
         else:
-            prepared = prepare(spec, chart, context)
             result.digest, digest_value = prepared.requests[0][1], ", ".join(prepared.digest_values)
             result = _render_chart(spec, prepared, identity, document, context)
     except ChartError as error:
@@ -345,7 +351,8 @@ def _render_chart(
     missing_is_third_party = only_third_party(request, missing, owner)
     error = prepared.missing_error(missing) if missing and (containers or not missing_is_third_party) else None
     if missing and not missing_is_third_party:
-        return _RenderedChart(digest, containers, rollout_items=items, error=error, may_have_rollouts=True)
+        has_rollouts = may_render_rollouts(request, missing)
+        return _RenderedChart(digest, containers, rollout_items=items, error=error, may_have_rollouts=has_rollouts)
     if out.replayed:
         return _RenderedChart(
             digest,

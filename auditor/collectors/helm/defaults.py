@@ -107,7 +107,7 @@ def _is_named_for_testing(chart: Path, root: Path) -> bool:
     production."""
     return (
         is_production_name(
-            [*(document.text_at("name") for document in _parse_file(chart / CHART_FILE)), *folder_names(chart, root)]
+            [*(document.text_at("name") for document in parse_file(chart / CHART_FILE)), *folder_names(chart, root)]
         )
         is False
     )
@@ -135,12 +135,12 @@ def find_production_values(chart: Path, root: Path) -> list[Path]:
     files = [file for file in _find_values_files(chart) if names_production(_environment_name(file))]
     parent = chart.parent
     if chart != root and sum((folder / CHART_FILE).is_file() for folder in _list_folder(parent)) == 1:
-        keys = {key for document in _parse_file(chart / "values.yaml")[:1] for key, _ in document.pairs()}
+        keys = {key for document in parse_file(chart / "values.yaml")[:1] for key, _ in document.pairs()}
         files += [
             file
             for file in _find_values_files(parent)
             if names_production(_environment_name(file))
-            and not keys.isdisjoint(key for document in _parse_file(file)[:1] for key, _ in document.pairs())
+            and not keys.isdisjoint(key for document in parse_file(file)[:1] for key, _ in document.pairs())
         ]
     return files
 
@@ -148,7 +148,7 @@ def find_production_values(chart: Path, root: Path) -> list[Path]:
 def has_image_name(key: str, values_files: Iterable[Path]) -> bool:
     """Return whether the last of these files with a key, such as `image.repository`, gives it a value. Official images and
     example domains are placeholders, such as `nginx` from `helm create`."""
-    found = [document.get(*key.split(".")) for file in values_files for document in _parse_file(file)[:1]]
+    found = [document.get(*key.split(".")) for file in values_files for document in parse_file(file)[:1]]
     last = next((node for node in reversed(found) if node is not None), None)
     name = last.text if last is not None and not last.is_null else ""
     return bool(name) and name not in official_images() and "example." not in name
@@ -179,7 +179,7 @@ def _list_folder(folder: Path) -> list[Path]:
         return []
 
 
-def _parse_file(path: Path) -> list[Node]:
+def parse_file(path: Path) -> list[Node]:
     """Parse a file of a chart. Return an empty list if it cannot be read; the chart's own gap reports that."""
     try:
         return parse(files.read(path, root=path.parent, limit=MAX_VALUES_SIZE))
@@ -190,8 +190,8 @@ def _parse_file(path: Path) -> list[Node]:
 def _rollout_switch(chart: Path, values_files: Sequence[Path]) -> dict[str, str]:
     """Return the setting that enables the rollout of a chart, if it is disabled by default and no values file sets
     it."""
-    for name, node in [pair for document in _parse_file(chart / "values.yaml")[:1] for pair in document.pairs()]:
+    for name, node in [pair for document in parse_file(chart / "values.yaml")[:1] for pair in document.pairs()]:
         if "rollout" in name.lower() and "." not in name and node.raw_text_at("enabled") == "false":
-            settings = [document.get(name, "enabled") for file in values_files for document in _parse_file(file)[:1]]
+            settings = [document.get(name, "enabled") for file in values_files for document in parse_file(file)[:1]]
             return {} if any(settings) else {f"{name}.enabled": "true"}
     return {}

@@ -13,11 +13,12 @@ from auditor.analysis.kubernetes.data_files import is_json_data
 from auditor.analysis.kubernetes.installation import is_helmfile
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, folder_contents
 from auditor.collectors.helm import VARIABLES
-from auditor.collectors.helm.defaults import default_entries
+from auditor.collectors.helm.defaults import default_entries, parse_file
 from auditor.collectors.helm.deployments import gitops, kustomize_charts
 from auditor.collectors.helm.deployments.app_of_apps import find_rendered_deliveries, renders_deployments
 from auditor.collectors.helm.deployments.command_charts import ChartCommand, build_deliveries, find_commands, is_script
 from auditor.collectors.helm.deployments.deliveries import CHART_FILE, Delivery, may_declare_deliveries
+from auditor.collectors.helm.deployments.roots import Roots
 from auditor.collectors.helm.deployments.unused_charts import HelmfileListing, find_unused_charts
 from auditor.collectors.helm.value_entries import ONE_OF, UNREAD_VALUES
 from auditor.discovery.base import MANIFEST_SUFFIXES, Discovery, File, Tree
@@ -27,6 +28,8 @@ from auditor.readers.text.files import TERRAFORM
 from auditor.readers.text.flow_style import flow_style
 from auditor.readers.text.yaml import TextError
 from auditor.words import and_more
+
+_UNREACHED = "none, because no applied file refers to the chart; it is evaluated only if a job deploys it"
 
 
 def _is_helmfile(file: File) -> bool:
@@ -52,6 +55,8 @@ class Charts(Discovery):
         self._unread: dict[Path, bytes] = {}
         self._helmfiles: dict[Path, HelmfileListing] = {}
         self._unused: set[Path] = set()
+        self._unreached: dict[Path, Path | None] = {}
+        self._app_charts: dict[Path, bool] = {}
         self._pending: list[File] = []
         """Files that may deploy something, and that are not read yet."""
         self._others: dict[File, None] = {}
@@ -92,13 +97,13 @@ class Charts(Discovery):
     def _add_manifest(self, path: Path, data: bytes) -> None:
         """Add the folders that a manifest, kustomization or helmfile deploys."""
         try:
-            if self.found and renders_deployments(data):
+            if self.found and renders_deployments(data) and path.parent not in self.found:
                 self._templates.add(path)
             if is_json_data(path.name, data):
                 return
             root = self._root(path)
             if may_declare_deliveries(data):
-                self._deliveries += gitops.find_deliveries(data, path, root)
+                self._deliveries += gitops.find_deliveries(data, path, root, self._names.get(root))
             if b"helmChart" in data or b"HelmChart" in data:
                 self._deliveries += kustomize_charts.find_kustomize_charts(data, path, root)
             if is_helmfile(data):
@@ -112,6 +117,15 @@ class Charts(Discovery):
                     self._helmfiles[path] = list_helmfile_charts(data, path, root)
         except TextError:
             self._unread[path] = data
+
+    @cached_property
+    def _names(self) -> dict[Path, dict[Path, str]]:
+        """Return repository -> folder of a chart -> its name."""
+        names: dict[Path, dict[Path, str]] = {}
+        for chart in filter(self.tree.in_use, self.found):
+            name = "".join(document.text_at("name") for document in parse_file(chart / CHART_FILE)[:1])
+            names.setdefault(self._root(chart), {})[chart] = name
+        return names
 
     def _root(self, path: Path) -> Path:
         """Return the repository of a path. Its files deploy only its own charts."""
@@ -176,6 +190,7 @@ class Charts(Discovery):
                 self._deliveries += find_rendered_deliveries(
                     chart, installations, self._root(chart), self.tree.rendered
                 )
+                self._app_charts[chart] = not templates.isdisjoint(self.tree.rendered)
 
     def in_use(self, path: Path) -> bool:
         return self.tree.in_use(path) or bool(self.unreadable_files(path))
@@ -214,6 +229,26 @@ class Charts(Discovery):
             # A script among tests can also deploy a chart, which must then be evaluated.
             self._unused.update(self._not_deployed(unused, self._skipped_commands, root))
         self._deliveries = [delivery for delivery in self._deliveries if delivery.folder not in self._unused]
+        commands = [item for item in self._commands if self._root(item.file) == root]
+        if len(self._names.get(root, ())) + len(deliveries) > 1:
+            kustomizations = {
+                file.path: file.data or b""
+                for file in (self._others if deliveries else ())
+                if file.name in KUSTOMIZATIONS and not file.skipped_folder and is_below(file.path, root)
+            }
+            apps = {chart: is_rendered for chart, is_rendered in self._app_charts.items() if self._root(chart) == root}
+            roots = Roots(root, self._names.get(root, {}), deliveries, commands, helmfiles, kustomizations, apps)
+            if unreached := roots.find_unreached():
+                for chart in self._not_deployed(unreached, self._skipped_commands, root):
+                    self._unreached[chart] = unreached[chart]
+
+    def _is_unreached(self, chart: Path) -> bool:
+        """Return whether no root deploys a chart by itself, and neither another system nor an unread file may do so."""
+        return (
+            chart in self._unreached
+            and not any(map(chart.absolute().is_relative_to, self.tree.deployed_by_others))
+            and not self.unreadable_files(chart)
+        )
 
     @cached_property
     def _skipped_commands(self) -> list[ChartCommand]:
@@ -229,6 +264,8 @@ class Charts(Discovery):
         """Return the production deployments of a chart. If no name indicates production, return the deployments without
         any indication of an environment, preferably those whose values files are known. Commands count only if nothing else deploys the
         chart."""
+        if self._is_unreached(chart):
+            return []
         deliveries = [delivery for delivery in self._deliveries if delivery.folder == chart]
         if not deliveries:
             root = self._root(chart)
@@ -282,7 +319,7 @@ class Charts(Discovery):
             self.unreadable_files(chart),
             base,
             self._root(chart),
-            is_unused=chart in self._unused,
+            is_unused=chart in self._unused or self._is_unreached(chart),
         )
 
     def notes(self) -> Iterable[Assumed]:
@@ -302,6 +339,14 @@ class Charts(Discovery):
                     what=f"files that deploy {chart}",
                     value=json.dumps(files),
                     line="auditor init adds it" if any(delivery.settings for delivery in deliveries) else line,
+                )
+                continue
+            if self._is_unreached(path):
+                parent = self._unreached[path]
+                yield Assumed(
+                    what=f"deployment of {chart} to production",
+                    value=f"only as a part of {self.tree.relative_path(parent)}" if parent else _UNREACHED,
+                    line=line,
                 )
                 continue
             if "production" in declared[0]:

@@ -11,6 +11,8 @@ import shutil
 import sys
 import tempfile
 import zlib
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
@@ -92,6 +94,29 @@ def find_executable() -> str | None:
     return str(Path(path).absolute()) if path else None
 
 
+_started: dict[str, Callable[[], RenderResult]] = {}
+"""Hash of a request that is rendered in the background -> function that waits for the result."""
+
+
+@contextmanager
+def render_ahead(processes: int) -> Iterator[Callable[[Request], None]]:
+    """Provide a function that starts a rendering in the background. `render` then returns its result."""
+    from concurrent.futures import ThreadPoolExecutor
+
+    threads = ThreadPoolExecutor(processes)
+
+    def start(request: Request) -> None:
+        key = _cache_key(request)
+        if key not in _started and not memo.contains(("rendering", key)):
+            _started[key] = threads.submit(_render_uncached, request).result
+
+    try:
+        yield start
+    finally:
+        _started.clear()
+        threads.shutdown(cancel_futures=True)
+
+
 def render(request: Request) -> RenderResult:
     """Render a chart, or return the result of an earlier equal request. Raises RenderError."""
     inputs.depend_on("program", "helm")
@@ -99,11 +124,12 @@ def render(request: Request) -> RenderResult:
         _reads_clock(text.encode(errors="replace")) for text in request.values
     ):
         inputs.prevent_reuse()
+    key = _cache_key(request)
     try:
         with inputs.unrecorded():  # the result depends only on the request and on the version of Helm
             return memo.remember(
-                ("rendering", _cache_key(request)),
-                lambda: _render_uncached(request),
+                ("rendering", key),
+                _started.pop(key, lambda: _render_uncached(request)),
                 lambda rendering: sum(len(path) + len(text) for path, text in rendering.manifests),
                 _is_final,
             )

@@ -1,4 +1,4 @@
-"""The process in which the Helm SDK renders charts. It is reused for all charts, because loading Helm takes a hundred
+"""The processes in which the Helm SDK renders charts. They are reused, because loading Helm takes a hundred
 times as long as rendering."""
 
 from __future__ import annotations
@@ -78,7 +78,8 @@ class _SdkProcess:
         self._folder.cleanup()
 
 
-_running: list[_SdkProcess] = []
+_idle: list[_SdkProcess] = []
+"""A thread removes a process from this list while it uses the process."""
 
 
 def render_folder(packages: Path, folder: Path) -> None:
@@ -87,27 +88,34 @@ def render_folder(packages: Path, folder: Path) -> None:
 
     A process that has rendered before may have less free memory. If it ends, the request is repeated in a new process.
     """
-    if _running and (_running[0].packages, _running[0].owner) != (packages, os.getpid()):
-        close()
-    if not _running:
-        _running.append(_SdkProcess(packages))
-    was_reused = _running[0].has_rendered
-    try:
-        _running[0].render(folder)
-    except HelmExited as exited:
-        close()
-        if exited.timed_out or not was_reused:
-            raise
-        render_folder(packages, folder)
-    except BaseException:
-        close()
-        raise
+    process = _take_idle(packages) or _SdkProcess(packages)
+    while True:
+        was_reused = process.has_rendered
+        try:
+            process.render(folder)
+        except BaseException as error:
+            process.close()
+            if not isinstance(error, HelmExited) or error.timed_out or not was_reused:
+                raise
+            process = _SdkProcess(packages)
+        else:
+            _idle.append(process)
+            return
+
+
+def _take_idle(packages: Path | None) -> _SdkProcess | None:
+    """Return an unused process with the SDK in `packages`, and end those before it with another SDK."""
+    with contextlib.suppress(IndexError):
+        while True:
+            process = _idle.pop()
+            if process.owner == os.getpid():
+                if process.packages == packages:
+                    return process
+                process.close()
+    return None
 
 
 @atexit.register
 def close() -> None:
-    """End the process, if there is one. Calling it twice is safe."""
-    while _running:
-        server = _running.pop()
-        if server.owner == os.getpid():
-            server.close()
+    """End the unused processes. Calling it twice is safe."""
+    _take_idle(None)

@@ -16,6 +16,21 @@ _DEFINITIONS = compile_lazily(r"(?:^|-)crds?$")
 """Matches the names of charts that contain only CustomResourceDefinitions."""
 _IMAGE_KEYS = ("image", "repository", "registry")
 """Ends of the keys whose values name an image or a part of it."""
+_WITHOUT_ROLLOUTS = compile_lazily(
+    r"(?:bjw-s(?:-labs)?\.github\.io/helm-charts|ghcr\.io/bjw-s(?:-labs)?/helm)/app-template"
+)
+"""Matches the addresses of generic charts that render a rollout or an analysis only if their values contain it."""
+_ROLLOUT_WORD = compile_lazily(r"(?i)rollout|canary|argoproj\.io/v|flagger")
+
+
+def may_render_rollouts(request: Request, names: Collection[str]) -> bool:
+    """Return whether these missing dependencies may render a rollout or an analysis."""
+    defaults = request.chart.files.get("values.yaml", b"").decode(errors="replace")
+    return any(map(_ROLLOUT_WORD.search, (defaults, *request.values, *map("=".join, request.settings)))) or not all(
+        _WITHOUT_ROLLOUTS.fullmatch(_address(location, name))
+        for name, _, location in dependencies.list_declared(request.chart)
+        if name in names
+    )
 
 
 def repository_owner(request: Request, context: CollectContext) -> str:

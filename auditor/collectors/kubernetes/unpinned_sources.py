@@ -7,6 +7,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.kubernetes import releases
 from auditor.analysis.kubernetes.installation import CHARTS, HELMFILE
@@ -75,6 +76,7 @@ def fetched_facts(
         *_charts(manifests, context),
         *_bases(manifests),
         *_images(manifests, workloads, context),
+        *_dependency_images(manifests, context),
         *_updated_images(manifests, context.scope),
         *_uncertain_images(manifests, context.scope),
     ):
@@ -357,7 +359,7 @@ def _images(manifests: Manifests, workloads: Iterable[Workload], context: Collec
                 continue
             all_values = [node for how, node in release.layers if how == "values"]
             if obj.kind == HELMFILE:
-                from auditor.collectors.kubernetes.helmfile_values import read_values
+                from auditor.collectors.kubernetes.release_values import read_values
 
                 merged, unread = read_values(release, context)
                 all_values = [merged]
@@ -366,6 +368,28 @@ def _images(manifests: Manifests, workloads: Iterable[Workload], context: Collec
                     yield _Use("image", f"values of {obj.name}", obj.at(entry), None, doubt=doubt)
             for reference, where in (image for values in all_values for image in _images_in_values(values)):
                 yield from _image(reference, obj.at(where), is_complete=where.pointer.endswith("/image"))
+
+
+def _dependency_images(manifests: Manifests, context: CollectContext) -> Iterator[_Use]:
+    """Return the images that the files of applied charts pass to their external dependencies."""
+    seen: set[tuple[At, str | None]] = set()
+    for obj in (obj for obj in manifests.objects if obj.group == _ARGO and obj.at() in manifests.applied):
+        from auditor.collectors.kubernetes.release_values import read_dependency_values
+
+        for values, is_final in (
+            found
+            for release in releases.releases(obj, manifests.objects)
+            if release.path and not _is_other_namespace(release.namespace, context.scope)
+            for folder in dict.fromkeys(manifests.applied[obj.at()])
+            if is_open(release.path) or folder.as_posix().endswith(release.path.strip("./"))
+            for found in read_dependency_values(release, folder, context)
+        ):
+            for reference, where in _images_in_values(values):
+                for use in _image(reference, obj.at(where)) if where.source else ():  # `_images` has inline values
+                    moves = use.moves if is_final else None
+                    if (use.at, moves) not in seen:
+                        seen.add((use.at, moves))
+                        yield replace(use, moves=moves, doubt=f"not all values of {obj.kind} `{obj.name}` are known")
 
 
 def _uncertain_images(manifests: Manifests, scope: Scope) -> Iterator[_Use]:

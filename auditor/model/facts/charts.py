@@ -61,7 +61,7 @@ class Chart(Fact, frozen=True, kw_only=True):
     given_digest: str = ""
     """Digest that `digest_value` was set to for rendering."""
     containers: list[ChartContainer] | None
-    """Rendered containers."""
+    """Rendered containers. Can be empty for a chart with `production: if_deployed` that no job deploys."""
     objects: list[RenderedObject] | None
     """Rendered workloads, such as a Deployment, Rollout or Canary."""
     rollout_switches: list[str] | None

@@ -78,6 +78,11 @@ def take(key: tuple[Hashable, ...]) -> Any:
     return cache.remove(key) if (cache := _active.get()) is not None else None
 
 
+def contains(key: tuple[Hashable, ...]) -> bool:
+    """Return whether `remember` has a result for a key."""
+    return (cache := _active.get()) is not None and key in cache.entries
+
+
 def remember(
     key: tuple[Hashable, ...],
     compute: Callable[[], T],

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 from msgspec import Struct
@@ -37,6 +38,20 @@ class Delivery(Struct, frozen=True):
     """Globs for the folders that an ApplicationSet can deploy, if its path contains expressions."""
     is_recursive: bool = False
     """Whether all subfolders are deployed if the folder has neither a kustomization nor a chart."""
+    is_object: bool = False
+    """Whether an object of Argo CD or Flux declares the deployment, which has no effect unless it is applied."""
+
+    def may_generate(self, path: Path) -> bool:
+        """Return whether one of the `patterns` matches a path or a folder around it."""
+        if not self.patterns or not path.is_relative_to(self.repository):
+            return False
+        name = path.relative_to(self.repository).as_posix()
+        return any(
+            re.fullmatch(
+                ".*".join(re.escape(part).replace(r"\*", "[^/]*") for part in pattern.split("**")) + "(?:/.*)?", name
+            )
+            for pattern in self.patterns
+        )
 
 
 def may_declare_deliveries(data: bytes) -> bool:

@@ -10,12 +10,14 @@ from collections.abc import Iterator, Mapping, Sequence
 from os.path import normpath
 from pathlib import Path
 
+from msgspec.structs import replace
+
 from auditor.analysis.kubernetes.applications_in_values import applications_in_document
 from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.generators import fill, generate_parameters
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Object, objects
-from auditor.analysis.kubernetes.releases import Layer, Release, releases
+from auditor.analysis.kubernetes.releases import Layer, Release, deployed_sources, releases
 from auditor.analysis.vocabulary.stages import (
     ends_with_other_environment,
     ends_with_production,
@@ -24,8 +26,11 @@ from auditor.analysis.vocabulary.stages import (
 )
 from auditor.collectors.helm.deployments.deliveries import CHART_FILE, EXTERNAL_FILE, Delivery, may_declare_deliveries
 from auditor.readers.folders import is_below, parents_of
+from auditor.readers.git.remotes import remote_name
+from auditor.readers.git.repository import git_info
 from auditor.readers.text import files, redact
 from auditor.readers.text.document import Document
+from auditor.readers.text.node_builder import build_node
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, is_template, parse, text_of
 
@@ -33,12 +38,15 @@ MAX_PARAMETERS = 200
 """Maximum number of parameter sets of one ApplicationSet."""
 _NO_FILE = Document("", "", b"")
 _EXPRESSION = compile_lazily(r"\{\{.*?\}\}")
+_VARIABLE = compile_lazily(r"\$\{[^{}]*\}|\$\([^()]*\)|\$\w+")
 _GENERATED_PATH = compile_lazily(r"\{\{ *\.?path(?:\.path)? *\}\}")
 
 
-def find_deliveries(data: bytes, path: Path, root: Path) -> Iterator[Delivery]:
+def find_deliveries(
+    data: bytes, path: Path, root: Path, charts: Mapping[Path, str] | None = None
+) -> Iterator[Delivery]:
     """Yield the deployments that the objects of a file declare. Templates and external charts are ignored. Raises
-    TextError for invalid YAML."""
+    TextError for invalid YAML. `charts`: folder -> name of the charts that the repository may publish."""
     if not may_declare_deliveries(data):
         return
     try:
@@ -51,13 +59,43 @@ def find_deliveries(data: bytes, path: Path, root: Path) -> Iterator[Delivery]:
         release
         for document in documents
         for obj in (*objects(document, _NO_FILE), *applications_in_document(document, _NO_FILE))
-        for release in (*releases(obj, []), *_find_flux_kustomization(obj))
+        for release in (
+            *(_locate_published(item, charts or {}, root) for item in releases(obj, [])),
+            *_find_flux_kustomization(obj),
+        )
         if release.path
     ]:
         relative = normpath(release.path.lstrip("/"))
         parents = [] if relative.startswith("..") else [root, *_list_folders_between(root, path)]
         repository = next((folder for folder in parents if (folder / relative / CHART_FILE).is_file()), root)
         yield from _build_deliveries(release, relative, repository, path, root)
+
+
+def _locate_published(release: Release, charts: Mapping[Path, str], root: Path) -> Release:
+    """Return a release with the folder of its chart, if Argo CD installs it from the registry of the repository's
+    owner, and with the values files that it takes from this repository."""
+    folders = [folder for folder, name in charts.items() if name and name == release.chart]
+    if release.path or len(folders) != 1 or (top := files.git_root(root)) is None:
+        return release
+    remote = (git_info(top).remote or "").lower()
+    sources = [source for _, _, source in deployed_sources(release.object)]
+    address = next((item.text_at("repoURL") for item in sources if item.text_at("chart") == release.chart), "")
+    owner = remote.partition("/")[2].partition("/")[0]
+    if not owner or owner not in re.split(r"[/.]", address.lower()):
+        return release
+    own = tuple(
+        f"${item.text_at('ref')}/" for item in sources if remote_name(item.text_at("repoURL")).lower() == remote
+    )
+    layers = [
+        (
+            kind,
+            build_node("/" + node.text.partition("/")[2], node)
+            if kind == "inside" and node.text.startswith(own)
+            else node,
+        )
+        for kind, node in release.layers
+    ]
+    return replace(release, path=folders[0].relative_to(root).as_posix(), layers=layers)
 
 
 def _list_folders_between(root: Path, path: Path) -> list[Path]:
@@ -73,12 +111,18 @@ def _find_flux_kustomization(obj: Object) -> Iterator[Release]:
 
 
 def _build_deliveries(
-    release: Release, folder: str, repository: Path, declared_in: Path, root: Path
+    release: Release, written: str, repository: Path, declared_in: Path, root: Path
 ) -> Iterator[Delivery]:
     """Yield the deployments of a release: for an ApplicationSet, one for each production parameter set."""
     is_set = release.object.kind == "ApplicationSet"
     ignores_missing = _ignores_missing_values(release.object)
-    for parameters in _find_parameters(release, folder, repository) if is_set else [{}]:
+    generated = _generate_folders(release, written, repository) if is_set else []
+    patterns = (
+        [] if generated and _is_generated_from_files(release.object) else _folder_patterns(release.object, written)
+    )
+    fallback: list[dict[str, str]] = [{}] if patterns else []
+    for parameters in (generated or _find_parameters(release, written, repository) or fallback) if is_set else [{}]:
+        folder = normpath(_fill_template(written, parameters)) if generated else written
         application = _fill_template(release.name if is_set else release.object.name, parameters)
         layers, unread_files = (
             _apply_argocd_overrides(release.layers, repository / folder, application)
@@ -125,8 +169,9 @@ def _build_deliveries(
             "" if "{{" in namespace else namespace,
             declared_in,
             production,
-            _folder_patterns(release.object, folder),
+            patterns,
             _is_recursive(release),
+            is_object=True,
         )
 
 
@@ -153,8 +198,14 @@ def _deploys_pull_requests(obj: Object) -> bool:
 
 def _folder_patterns(obj: Object, path: str) -> list[str]:
     """Return globs for a path with expressions. `**` stands for any text, `*` for a part of a name."""
+    if obj.node.get("spec", "templatePatch") is not None or any(
+        node.get("template") is not None
+        for generator in obj.node.children("spec", "generators")
+        for node in nodes(generator)
+    ):
+        return ["**"]
     if "{{" not in path:
-        return []
+        return [_VARIABLE.sub("**", path)] if "$" in path else []
     generators = list(obj.node.children("spec", "generators"))
     directories = [generator.get("git", "directories") for generator in generators]
     if _GENERATED_PATH.fullmatch(path) and generators and None not in directories:
@@ -247,12 +298,34 @@ def _find_parameters(release: Release, folder: str, repository: Path) -> list[di
     values_files = _list_values_files(release, folder)
     if production := _find_production_parameters(values_files, repository):
         return production
+    return _generate_values(release, values_files, repository)[:MAX_PARAMETERS]
+
+
+def _generate_folders(release: Release, path: str, repository: Path) -> list[dict[str, str]]:
+    """Return the values of the expressions in an ApplicationSet for each folder that its generators select. Return none
+    if a path is unknown or outside the repository."""
+    generated = _generate_values(release, [], repository) if "{{" in path else []
+    folders = (normpath(_fill_template(path, parameters)) for parameters in generated)
+    return [] if any("{{" in folder or folder.startswith(("/", "..")) for folder in folders) else generated
+
+
+def _is_generated_from_files(obj: Object) -> bool:
+    """Return whether lists and folders alone determine the Applications of an ApplicationSet."""
+    return obj.node.get("spec", "templatePatch") is None and all(
+        kind in {"list", "git"} and all(options.get(key) is None for key in ("template", "elementsYaml", "files"))
+        for generator in obj.node.children("spec", "generators")
+        for kind, options in generator.pairs()
+    )
+
+
+def _generate_values(release: Release, paths: list[str], repository: Path) -> list[dict[str, str]]:
+    """Return the values of the expressions for each generated Application in which these paths are known."""
     expressions = {found for node in nodes(release.object.node) for found in _EXPRESSION.findall(node.text)}
     return [
         {expression: fill(expression, parameters) for expression in sorted(expressions)}
         for parameters in generate_parameters(release.object, repository)
-        if all("{{" not in fill(file, parameters) for file in values_files)
-    ][:MAX_PARAMETERS]
+        if all("{{" not in fill(path, parameters) for path in paths)
+    ]
 
 
 def _find_production_parameters(files: list[str], repository: Path) -> list[dict[str, str]]:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from collections.abc import Collection, Mapping
 from pathlib import Path
@@ -23,8 +22,7 @@ MIN_SIBLINGS = 2
 def find_unused_charts(
     charts: Collection[Path], deliveries: Collection[Delivery], helmfiles: Mapping[Path, HelmfileListing], root: Path
 ) -> set[Path]:
-    """Return the charts that are deployed only to other environments or as previews, and those that nothing refers to
-    although the charts beside them are deployed one by one.
+    """Return the charts that are deployed only to other environments or as previews, and copies of external charts.
 
     `charts`: charts without a known deployment that may be production.
     """
@@ -37,7 +35,6 @@ def find_unused_charts(
     unlisted = [chart for chart in charts if chart not in listed | deployed and siblings[chart.parent] >= MIN_SIBLINGS]
     return (
         (uninstalled & set(charts) - deployed)
-        | find_unreferenced(unlisted, root, listings=helmfiles)
         | _find_copies(unlisted, helmfiles.values(), root)
         | _only_in_other_environments([chart for chart in charts if chart in deployed], deliveries, root)
     )
@@ -56,16 +53,10 @@ def _only_in_other_environments(charts: list[Path], deliveries: Collection[Deliv
     """Return the charts that only their known deployments refer to. If the repository deploys nothing to production, or
     a chart has values for production, another repository may deploy the chart there."""
     others = [delivery for delivery in deliveries if delivery.production is not False]
-    patterns = [
-        re.compile(".*".join(re.escape(part).replace(r"\*", "[^/]*") for part in pattern.split("**")))
-        for delivery in others
-        for pattern in delivery.patterns
-    ]
     candidates = [
         chart
         for chart in (charts if others else ())
-        if not find_production_values(chart, root)
-        and not any(pattern.fullmatch(chart.relative_to(root).as_posix()) for pattern in patterns)
+        if not find_production_values(chart, root) and not any(delivery.may_generate(chart) for delivery in others)
     ]
     listings = {delivery.declared_in for delivery in deliveries}
     return find_unreferenced(candidates, root, listings=listings, ignores_loops=True)

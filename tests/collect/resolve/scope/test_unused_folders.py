@@ -49,7 +49,7 @@ def entries(root: Path, files: dict[str, str]) -> list[dict[str, object]]:
             False,
         ),
         (HELMFILE + "  - name: c\n    chart: charts/{{ .Values.chart }}\n", {}, False),
-        (HELMFILE.replace("  - {name: b, chart: charts/b}\n", ""), {}, False),
+        (HELMFILE.replace("  - {name: b, chart: charts/b}\n", ""), {}, True),
         (HELMFILE + IN_DEV, {"deploy.sh": "helm upgrade jobs charts/jobs\n"}, False),
         (HELMFILE, {"deploy.sh": "for chart in charts/*; do ./install $chart; done\n"}, False),
         (HELMFILE, {"deploy.sh": "helm upgrade $NAME $CHART\n"}, False),

@@ -28,6 +28,7 @@ from auditor.collectors.kubernetes.manifests.delivery.delivered_folders import (
     Delivery,
     deliveries,
     deploys_previews,
+    find_preview_kustomizations,
 )
 from auditor.collectors.kubernetes.manifests.delivery.substitution import Variables
 from auditor.collectors.kubernetes.manifests.delivery.suspension import find_suspension
@@ -75,6 +76,7 @@ class DeliveredFolders(AppliedFolders):
         self._lost: list[tuple[Step, list[Path]]] = []
         """Possible changes to images by files that could not be read, with the affected folders."""
         self._commented: set[Path] = set()
+        self._previews: list[Object] = []
         delivering = list(self._objects(paths))
         if delivering or any(obj.kind == CHART for obj in build.found.objects):
             from auditor.collectors.kubernetes.manifests.chart_objects import add_rendered_objects
@@ -86,6 +88,9 @@ class DeliveredFolders(AppliedFolders):
         for delivery in deliveries(delivering, build.context, sorted(folders)):
             self._of.setdefault(delivery.folder, []).append(delivery)
             build.found.applied.setdefault(delivery.by.at(), []).append(delivery.folder)
+        for delivery in deliveries([*self._previews, *self._sources], build.context, ()):
+            self._of.setdefault(delivery.folder, []).append(delivery)
+            self._other_names[delivery] = True
         self._unapplied = UnappliedFolders(self._of, self._commented, build)
         built = {path.absolute(): path for path in build.done}
         for folder in self._of:
@@ -126,6 +131,7 @@ class DeliveredFolders(AppliedFolders):
                 self._record_unread(path, data)
                 continue
             for obj in objects:
+                self._previews += find_preview_kustomizations(obj)
                 if obj.kind in DELIVERING:
                     self._add_image_sources(build.ways.get(path, ()))
                     yield from (

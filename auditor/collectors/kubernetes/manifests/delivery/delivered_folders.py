@@ -12,9 +12,11 @@ from pathlib import Path
 from msgspec import Struct
 
 from auditor.analysis.kubernetes.generators import expression_name, fill, generate_parameters
+from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.releases import deployed_sources
 from auditor.analysis.kubernetes.values import items
+from auditor.collectors.kubernetes.read_objects import read_objects
 from auditor.evidence.context import CollectContext
 from auditor.readers.git.remotes import remote_name
 from auditor.readers.text.files import Unreadable
@@ -34,6 +36,7 @@ _FLUX_FIELDS = {
     "images": "images",
     "targetNamespace": "namespace",
 }
+_PULL_REQUEST_LISTS = frozenset({"ListGithubPullRequests", "ListGitlabMergeRequests"})
 OWN_CLUSTER = frozenset({"in-cluster", "https://kubernetes.default.svc"})
 UNREAD = "lost"
 """Key for a file of overrides that could not be read. It may set any image."""
@@ -64,6 +67,15 @@ def deploys_previews(obj: Object) -> bool:
         any(part.get("pullRequest") is not None for part in (generator, *items(generator, "matrix", "generators")))
         for generator in generators
     )
+
+
+def find_preview_kustomizations(obj: Object) -> list[Object]:
+    """Return the Flux Kustomizations that an ObjectTemplate of Kluctl creates for each pull request."""
+    inputs = items(obj.node, "spec", "matrix") if obj.is_a("templates.kluctl.io", "ObjectTemplate") else ()
+    if not any(item.text_at("object", "ref", "kind") in _PULL_REQUEST_LISTS for item in inputs):
+        return []
+    templates = (node for node in nodes(obj.node) if node.text_at("apiVersion").startswith(FLUX))
+    return [inner for node in templates for inner in read_objects(node, obj.document)]
 
 
 def deliveries(objects: Iterable[Object], context: CollectContext, folders: Iterable[Path]) -> Iterator[Delivery]:

@@ -1,0 +1,89 @@
+"""Merges the values of a release, as far as they can be read."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from os.path import normpath
+from pathlib import Path
+
+from auditor.analysis.kubernetes.helmfile import skips_missing_files
+from auditor.analysis.kubernetes.installation import CHART
+from auditor.analysis.kubernetes.partial_templates import render
+from auditor.analysis.kubernetes.releases import Release, nested_mapping
+from auditor.analysis.kubernetes.values import is_open
+from auditor.collectors.kubernetes.manifests.kustomize.listed_files import exists
+from auditor.evidence.context import CollectContext
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.node_builder import build_node, merge_values, with_source
+from auditor.readers.text.yaml import Node, TextError, decode, parse
+
+
+def read_values(release: Release, context: CollectContext) -> tuple[Node, list[tuple[Node, str]]]:
+    """Return the values without secrets, and each entry whose file could not be read, with the reason."""
+    obj = release.object
+    values, unread = build_node({}, obj.node), list[tuple[Node, str]]()
+    for kind, node in release.layers:
+        layers = [node] if kind == "values" else [nested_mapping(node)] if kind == "set" else []
+        if kind == "beside" and is_open(node.text):
+            unread.append((node, "an expression sets its name"))
+        elif kind == "beside":
+            path = Path(normpath((context.root / obj.document.uri).parent / node.text))
+            try:
+                layers = list(_read_file(path, release, context))
+            except (Unreadable, TextError) as error:
+                if not skips_missing_files(obj.node) or exists(path):
+                    unread.append((node, str(error)))
+        values = _merge(values, layers)
+    return values, unread
+
+
+def read_dependency_values(release: Release, chart: Path, context: CollectContext) -> Iterator[tuple[Node, bool]]:
+    """Yield the values that a chart of the repository passes to each enabled external dependency if Argo CD installs
+    it, and whether they are final. The collector `helm` reports a chart that cannot be read."""
+    try:
+        declared = [
+            dependency
+            for node in (_read_file(chart / CHART, release, context) if exists(chart / CHART) else ())
+            for dependency in node.children("dependencies")
+            if not dependency.text_at("repository").startswith("file:") and dependency.text_at("repository")
+        ]
+    except (Unreadable, TextError):
+        return
+    if not declared:
+        return
+    values, is_final = build_node({}, release.object.node), not any(chart.glob(".argocd-source*"))
+    defaults = [("inside", build_node("values.yaml", values))] if exists(chart / "values.yaml") else []
+    for kind, node in (*defaults, *release.layers):
+        layers = [node] if kind == "values" else [nested_mapping(node)] if kind == "set" else []
+        try:
+            if kind == "inside":
+                folder = context.place_of(chart).root if node.text.startswith("/") else chart
+                layers = list(_read_file(Path(normpath(folder / node.text.lstrip("/"))), release, context))
+            elif kind == "text":
+                layers = [build_node(document.plain(), node) for document in parse(node.text)]
+            elif kind == "lost" and node.get("path") is None:  # a generated path is known here
+                is_final = False
+        except (Unreadable, TextError):
+            is_final = False
+        values = _merge(values, layers)
+    for dependency in declared:
+        own = values.get(dependency.text_at("alias") or dependency.text_at("name"))
+        if own is not None and not (
+            is_final and values.text_at(*dependency.text_at("condition").split(".")) == "false"
+        ):
+            yield own, is_final
+
+
+def _merge(values: Node, layers: Iterable[Node | None]) -> Node:
+    for layer in layers:
+        values = (merge_values(values, layer) or values) if layer is not None and layer.kind == "map" else values
+    return values
+
+
+def _read_file(path: Path, release: Release, context: CollectContext) -> list[Node]:
+    document, environment = context.document(path), release.object.environment
+    if path.suffix == ".gotmpl" and environment is not None:
+        documents = render(decode(document.data), environment.template_data(release.object.node)).documents
+    else:
+        documents = parse(document.data)
+    return [with_source(node, document.source) for node in documents]
