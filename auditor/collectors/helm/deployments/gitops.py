@@ -14,7 +14,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.applications_in_values import applications_in_document
 from auditor.analysis.kubernetes.definitions import parse_manifest
-from auditor.analysis.kubernetes.generators import fill, generate_parameters
+from auditor.analysis.kubernetes.generators import deploys_previews, fill, generate_parameters
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Object, objects
 from auditor.analysis.kubernetes.releases import Layer, Release, deployed_sources, releases
@@ -147,7 +147,7 @@ def _build_deliveries(
         production = (
             False
             if any(map(ends_with_other_environment if is_product else names_other_environment, names))
-            or _deploys_pull_requests(release.object)
+            or deploys_previews(release.object)
             else any(map(names_production, (*names, *paths)))
             or (False if any(map(ends_with_other_environment, folders)) else None)
         )
@@ -178,21 +178,11 @@ def _build_deliveries(
 def _is_recursive(release: Release) -> bool:
     """Return whether Flux applies the folder, or Argo CD does with `recurse` and without a filter."""
     obj = release.object
-    spec = obj.node.get("spec", "template", "spec") or obj.node.get("spec") or obj.node
     return obj.kind == "Kustomization" or any(
         text_of(source, "path") == release.path
         and text_of(source, "directory", "recurse") == "true"
         and not any(text_of(source, "directory", key) for key in ("include", "exclude"))
-        for source in (spec.get("source"), *spec.children("sources"))
-    )
-
-
-def _deploys_pull_requests(obj: Object) -> bool:
-    """Return whether an ApplicationSet creates only previews of pull requests."""
-    generators = list(obj.node.children("spec", "generators"))
-    return bool(generators) and all(
-        any(node.get("pullRequest") is not None for node in (generator, *generator.children("matrix", "generators")))
-        for generator in generators
+        for _, _, source in deployed_sources(obj)
     )
 
 
@@ -270,12 +260,7 @@ def _resolve_values_file(path: str, release: Release, chart: str) -> str:
     # upstream: argoproj/argo-cd util/io/path/resolved.go, since 2.6
     reference, _, rest = path.partition("/")
     if reference.startswith("$"):
-        spec = (
-            release.object.node.get("spec", "template", "spec")
-            or release.object.node.get("spec")
-            or release.object.node
-        )
-        sources = list((spec.get("sources") or spec).children())
+        sources = [source for _, _, source in deployed_sources(release.object)]
         same_repository = {source.text_at("repoURL") for source in sources if source.text_at("path") == release.path}
         return (
             normpath(rest)

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from contextlib import suppress
 from operator import ne
-from os.path import isdir, isfile, normpath, realpath
+from os.path import isfile, lexists, normpath, realpath
 from pathlib import Path
 
 from msgspec import Struct
@@ -47,7 +47,7 @@ class Roots(Struct, frozen=True):
         unlisted = self._find_unlisted_manifests()
         applied = [item for item in self.deliveries if item.declared_in not in unlisted]
         deployed = {
-            Path(realpath(item.folder)) for item in applied if item.production is not False and isdir(item.folder)
+            Path(realpath(item.folder)) for item in applied if item.production is not False and lexists(item.folder)
         }
         reached = {chart for chart in self.charts if chart.resolve() in deployed or self._is_in_command(chart)}
         if not deployed and not reached:

@@ -9,6 +9,7 @@ from pathlib import Path
 from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.definitions import parse_manifest
+from auditor.analysis.kubernetes.generators import deploys_previews
 from auditor.analysis.kubernetes.installation import CHART
 from auditor.analysis.kubernetes.names import possible_paths
 from auditor.analysis.kubernetes.objects import WORKLOADS, Object
@@ -27,7 +28,6 @@ from auditor.collectors.kubernetes.manifests.delivery.delivered_folders import (
     UNREAD,
     Delivery,
     deliveries,
-    deploys_previews,
     find_preview_kustomizations,
 )
 from auditor.collectors.kubernetes.manifests.delivery.substitution import Variables

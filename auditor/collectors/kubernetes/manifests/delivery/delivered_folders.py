@@ -60,15 +60,6 @@ class Delivery(Struct, frozen=True, eq=False):
     """Name or address of the cluster, "" for the one in which Argo CD or Flux runs."""
 
 
-def deploys_previews(obj: Object) -> bool:
-    """Return whether an object is an ApplicationSet that only generates Applications for pull requests."""
-    generators = list(items(obj.node, "spec", "generators")) if obj.kind == "ApplicationSet" else []
-    return bool(generators) and all(
-        any(part.get("pullRequest") is not None for part in (generator, *items(generator, "matrix", "generators")))
-        for generator in generators
-    )
-
-
 def find_preview_kustomizations(obj: Object) -> list[Object]:
     """Return the Flux Kustomizations that an ObjectTemplate of Kluctl creates for each pull request."""
     inputs = items(obj.node, "spec", "matrix") if obj.is_a("templates.kluctl.io", "ObjectTemplate") else ()
