@@ -151,7 +151,7 @@ def test_a_post_renderer_may_pin_the_image_instead_of_a_value(tmp_path):
 
 def test_the_image_in_a_remote_chart(tmp_path):
     write(tmp_path, {"prod/a.yaml": release(TAG).replace("./charts/shop", "shop")})
-    assert "/newTag" in repr(auditing.consistent_evidence(tmp_path).fetched)
+    assert "/newTag" in repr([*auditing.consistent_evidence(tmp_path).fetched.values()])
 
 
 @pytest.mark.parametrize(("option", "status"), [("", "pass"), ("--post-renderer ./x", "unknown")])

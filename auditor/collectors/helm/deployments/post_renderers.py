@@ -56,9 +56,7 @@ class PostRenderers:
         return self._users.get(path, []) + [
             item.declared_in
             for item in deliveries
-            if item.folder == path.parent
-            or (item.is_recursive and item.folder in parents)
-            or (item.patterns and item.repository in parents)
+            if item.folder == path.parent or (item.is_recursive and item.folder in parents) or item.may_generate(path)
         ]
 
     @cached_property
