@@ -12,6 +12,7 @@ from functools import partial
 from msgspec import UNSET
 from msgspec.structs import replace
 
+from auditor.analysis.kubernetes.generators import deploys_previews
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import is_open
 from auditor.analysis.scope.declared import is_other_environment, matches_any
@@ -20,7 +21,6 @@ from auditor.collectors.kubernetes.gitops.contents import Contents
 from auditor.collectors.kubernetes.gitops.images import Images
 from auditor.collectors.kubernetes.gitops.neighbors import Cluster, Neighbors, find_cluster
 from auditor.collectors.kubernetes.gitops.origins import Origin, Origins
-from auditor.collectors.kubernetes.manifests.delivery.delivered_folders import deploys_previews
 from auditor.collectors.kubernetes.ownership import Ownership
 from auditor.collectors.kubernetes.workloads import is_own_image
 from auditor.evidence.context import CollectContext
