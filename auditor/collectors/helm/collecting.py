@@ -13,6 +13,7 @@ from msgspec.structs import replace
 
 from auditor.analysis import rollouts
 from auditor.analysis.kinds import ROLLOUT_KINDS
+from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.rollouts import rollout_mode
 from auditor.collectors.helm import DEFAULT_NAMESPACE, KINDS, PLACEHOLDER_DIGEST, ChartSpec, Config
 from auditor.collectors.helm import chart as charts
@@ -42,7 +43,7 @@ from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import is_first_party, tag_and_digest
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.yaml import TextError, parse
+from auditor.readers.text.yaml import TextError
 from auditor.words import sentence
 
 _ROLLOUT = compile_lazily(rb"^kind: *[\"']?Rollout\b", re.MULTILINE)
@@ -400,7 +401,7 @@ def _find_containers(
     render to a Kubernetes object."""
     for path, text in rendering.manifests:
         try:
-            documents = parse(text)
+            documents = parse_manifest(text.encode(errors="replace"))
             chart_containers = list(find_containers(documents))
         except TextError as error:
             raise ChartError(

@@ -13,6 +13,7 @@ from typing import Any
 
 from msgspec.structs import replace
 
+from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.rollouts import is_supported
 from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm.chart import ChartFiles
@@ -143,7 +144,7 @@ def relevant_output(rendering: RenderResult) -> list[object]:
     """Return the parts of a rendering that controls evaluate: images of containers, and rollouts."""
     output: list[object] = []
     for _, text in rendering.manifests:
-        documents = parse(text)
+        documents = parse_manifest(text.encode(errors="replace"))
         output += [(item.object, item.name, item.role, item.image) for item in find_containers(documents)]
         for item in find_objects(documents):
             if is_supported(item.group, item.kind):

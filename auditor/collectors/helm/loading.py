@@ -20,7 +20,7 @@ from auditor.workers.limits import usable_jobs
 MAX_PROCESSES = 4
 CHARTS_PER_PROCESS = 4
 """Fewest charts for each process, because each process must load Helm."""
-_ROLLOUT_GROUPS = (b"argoproj.io/", b"flagger.app/")
+_ROLLOUT_MARKS = (b"Rollout", b"AnalysisTemplate", b"flagger.app/")
 
 
 class Installation(Struct, frozen=True):
@@ -72,7 +72,7 @@ def _load(item: Installation, context: CollectContext) -> LoadedChart | Unreadab
     except Unreadable as error:
         return error
     if chart.is_library or (
-        item.is_unused and not any(group in data for _, data in chart.all_files() for group in _ROLLOUT_GROUPS)
+        item.is_unused and not any(mark in data for _, data in chart.all_files() for mark in _ROLLOUT_MARKS)
     ):
         return LoadedChart(chart, document, None)
     try:

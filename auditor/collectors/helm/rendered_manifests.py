@@ -6,6 +6,7 @@ from pathlib import Path
 
 from msgspec.structs import replace
 
+from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.collectors.helm import ChartSpec
 from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm.prepare import ChartError, prepare
@@ -15,7 +16,7 @@ from auditor.evidence.context import ChartInstallation, CollectContext
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.node_builder import with_lines
-from auditor.readers.text.yaml import Node, TextError, parse
+from auditor.readers.text.yaml import Node, TextError
 
 
 def render_objects(installation: ChartInstallation, context: CollectContext) -> list[tuple[Document, Node]]:
@@ -49,4 +50,8 @@ def _parse_manifest(
     document = context.document(source, within=root)
     template = chart.files[file].decode("utf-8", "replace") if is_readable else ""
     lines = map_lines(template, text) if template else []
-    return [(document, with_lines(node, lines)) for node in parse(text) if not node.is_null]
+    return [
+        (document, with_lines(node, lines))
+        for node in parse_manifest(text.encode(errors="replace"))
+        if not node.is_null
+    ]

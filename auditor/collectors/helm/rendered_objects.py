@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 
+from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.rollouts import Item, is_rollout, is_supported, rollout_target
 from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm.chart import ChartFiles
@@ -12,7 +13,7 @@ from auditor.collectors.helm.template_lines import map_lines
 from auditor.collectors.helm.workloads import ManifestObject, find_objects
 from auditor.model.facts.charts import RenderedObject
 from auditor.model.place import At
-from auditor.readers.text.yaml import Node, parse
+from auditor.readers.text.yaml import Node
 
 Locate = Callable[[str, int], At]
 """Returns the location of a line in a file of the chart."""
@@ -52,7 +53,9 @@ def _locate_objects(
 ) -> Iterator[tuple[ManifestObject, Callable[[Node], At]]]:
     for path, text in rendering.manifests:
         relevant = [
-            item for item in find_objects(parse(text)) if item.kind in WORKLOADS or is_supported(item.group, item.kind)
+            item
+            for item in find_objects(parse_manifest(text.encode(errors="replace")))
+            if item.kind in WORKLOADS or is_supported(item.group, item.kind)
         ]
         if not relevant:
             continue

@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from msgspec.structs import replace
 
 from auditor.analysis.helm_values import PUBLIC_VALUES
+from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.rollouts import is_rollout
 from auditor.collectors.helm import ChartSpec
 from auditor.collectors.helm.chart import flatten_values
@@ -65,7 +66,7 @@ def _find_rollouts(rendering: RenderResult) -> set[str]:
     names: set[str] = set()
     for _, text in rendering.manifests:
         try:
-            documents = parse(text)
+            documents = parse_manifest(text.encode(errors="replace"))
         except TextError:
             continue
         names |= {f"{item.kind}/{item.name}" for item in find_objects(documents) if is_rollout(item.group, item.kind)}

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from os.path import normpath
 from pathlib import Path
 
 from auditor.analysis.kubernetes.helmfile import skips_missing_files
-from auditor.analysis.kubernetes.installation import CHART
+from auditor.analysis.kubernetes.installation import CHART, is_disabled
+from auditor.analysis.kubernetes.objects import Manifests
 from auditor.analysis.kubernetes.partial_templates import render
 from auditor.analysis.kubernetes.releases import Release, nested_mapping
 from auditor.analysis.kubernetes.values import is_open
+from auditor.collectors.kubernetes.manifests.chart_values import Layers
 from auditor.collectors.kubernetes.manifests.kustomize.listed_files import exists
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.files import Unreadable
@@ -33,51 +35,29 @@ def read_values(release: Release, context: CollectContext) -> tuple[Node, list[t
             except (Unreadable, TextError) as error:
                 if not skips_missing_files(obj.node) or exists(path):
                     unread.append((node, str(error)))
-        values = _merge(values, layers)
+        for layer in layers:
+            values = (merge_values(values, layer) or values) if layer is not None and layer.kind == "map" else values
     return values, unread
 
 
 def read_dependency_values(release: Release, chart: Path, context: CollectContext) -> Iterator[tuple[Node, bool]]:
     """Yield the values that a chart of the repository passes to each enabled external dependency if Argo CD installs
     it, and whether they are final. The collector `helm` reports a chart that cannot be read."""
+    layers = Layers(Manifests(), context)
     try:
-        declared = [
-            dependency
-            for node in (_read_file(chart / CHART, release, context) if exists(chart / CHART) else ())
-            for dependency in node.children("dependencies")
-            if not dependency.text_at("repository").startswith("file:") and dependency.text_at("repository")
-        ]
+        metadata = layers.file(chart / CHART) if exists(chart / CHART) else None
     except (Unreadable, TextError):
         return
-    if not declared:
-        return
-    values, is_final = build_node({}, release.object.node), not any(chart.glob(".argocd-source*"))
-    defaults = [("inside", build_node("values.yaml", values))] if exists(chart / "values.yaml") else []
-    for kind, node in (*defaults, *release.layers):
-        layers = [node] if kind == "values" else [nested_mapping(node)] if kind == "set" else []
-        try:
-            if kind == "inside":
-                folder = context.place_of(chart).root if node.text.startswith("/") else chart
-                layers = list(_read_file(Path(normpath(folder / node.text.lstrip("/"))), release, context))
-            elif kind == "text":
-                layers = [build_node(document.plain(), node) for document in parse(node.text)]
-            elif kind == "lost" and node.get("path") is None:  # a generated path is known here
-                is_final = False
-        except (Unreadable, TextError):
-            is_final = False
-        values = _merge(values, layers)
-    for dependency in declared:
-        own = values.get(dependency.text_at("alias") or dependency.text_at("name"))
-        if own is not None and not (
-            is_final and values.text_at(*dependency.text_at("condition").split(".")) == "false"
-        ):
-            yield own, is_final
-
-
-def _merge(values: Node, layers: Iterable[Node | None]) -> Node:
-    for layer in layers:
-        values = (merge_values(values, layer) or values) if layer is not None and layer.kind == "map" else values
-    return values
+    defaults = [("inside", build_node("values.yaml", release.object.node))] if exists(chart / "values.yaml") else []
+    given = [layer for layer in release.layers if layer[0] != "lost" or layer[1].get("path") is None]  # it is `chart`
+    for dependency in metadata.children("dependencies") if metadata is not None else ():
+        if dependency.text_at("repository").partition(":")[0] not in {"", "file"}:
+            values = layers.merge_values([*defaults, *given], release.object, chart)
+            is_final = values.whole and not any(chart.glob(".argocd-source*"))
+            known = values if values.whole else layers.merge_values(defaults, release.object, chart)
+            own = known.node.get(dependency.text_at("alias") or dependency.text_at("name"))
+            if own is not None and not (is_final and is_disabled(dependency, values.node)):
+                yield own, is_final
 
 
 def _read_file(path: Path, release: Release, context: CollectContext) -> list[Node]:

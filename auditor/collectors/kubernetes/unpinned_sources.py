@@ -385,7 +385,8 @@ def _dependency_images(manifests: Manifests, context: CollectContext) -> Iterato
             for found in read_dependency_values(release, folder, context)
         ):
             for reference, where in _images_in_values(values):
-                for use in _image(reference, obj.at(where)) if where.source else ():  # `_images` has inline values
+                is_inline = obj.at(where).source == obj.document.source  # see `_images`
+                for use in () if is_inline else _image(reference, obj.at(where)):
                     moves = use.moves if is_final else None
                     if (use.at, moves) not in seen:
                         seen.add((use.at, moves))

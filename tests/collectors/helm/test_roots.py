@@ -129,7 +129,7 @@ def test_a_chart_gets_the_values_of_its_root(tmp_path, more):
 
 @needs_helm
 def test_another_system_may_deploy_any_chart(tmp_path):
-    configuration = "version: 1\nservices: {my-org/a: {deployed_by: Spinnaker}}\n"
+    configuration = "services: {my-org/a: {deployed_by: Spinnaker}}\n"
     remote = {".git/config": '[remote "origin"]\nurl = https://github.com/my-org/a.git\n'}
     report = auditing.audit(tree(tmp_path, **BASE | GIT | remote | {"auditor.yaml": configuration}))
     assert len([row for row in report.results if row.control == RENDERS and row.status == "fail"]) == 2
@@ -175,6 +175,7 @@ def test_a_folder_that_a_template_applies_for_pull_requests(tmp_path, kind, stat
     head = "apiVersion: templates.kluctl.io/v1alpha1\nkind: ObjectTemplate\nmetadata: {name: a}\nspec:\n"
     files = {
         "sync/a.yaml": f"{head}  matrix: [{{object: {{ref: {{kind: {kind}}}}}}}]\n  templates:\n  - object:{inner}",
-        "apps/ui/a.yaml": deployment("ui"),
+        "apps/ui/a.yaml": deployment("ui", "").replace("my-org/ui:1", "other/ui:latest"),
+        "web/a.yaml": deployment("web"),
     }
-    assert results(tmp_path, files, "digests.workloads_by_digest").get("ui") == status
+    assert results(tmp_path, files, FIXED).get("ui") == status

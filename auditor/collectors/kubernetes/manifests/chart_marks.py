@@ -62,10 +62,18 @@ def installs_policy_chart(data: bytes, path: Path, root: Path) -> bool:
 
 
 def chart_texts(folder: Path) -> Iterator[bytes]:
-    """Yield the files of a chart that can contain objects."""
+    """Yield the files of a chart that can contain objects. A manifest beside Chart.yaml, such as the Application of the
+    chart, counts only if a template reads files."""
+    manifests, reads_files = list[bytes](), False
     for entry in walk(folder):
         if isinstance(entry, Path) and entry.name.endswith(_SUFFIXES):
             try:
-                yield files.read(entry, root=folder)
+                data = files.read(entry, root=folder)
             except files.Unreadable:
                 continue
+            reads_files = reads_files or b".Files" in data
+            if entry.parent == folder and b"\nkind:" in data and not any(mark in data for mark in POLICY_MARKS):
+                manifests.append(data)
+            else:
+                yield data
+    yield from manifests if reads_files else ()

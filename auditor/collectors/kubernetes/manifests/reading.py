@@ -11,7 +11,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.kinds import ADMISSION_KINDS, ROLLOUT_KINDS
-from auditor.analysis.kubernetes import embedded_applications
+from auditor.analysis.kubernetes import embedded_applications, generators
 from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.installation import (
     CHART,
@@ -31,7 +31,7 @@ from auditor.collectors.kubernetes.manifests.chart_marks import (
     may_declare_releases,
 )
 from auditor.collectors.kubernetes.manifests.clusters import is_policy
-from auditor.collectors.kubernetes.manifests.delivery import delivered_changes, delivered_folders
+from auditor.collectors.kubernetes.manifests.delivery import delivered_changes
 from auditor.collectors.kubernetes.manifests.delivery.applied_folders import AppliedFolders, list_possible_deliveries
 from auditor.collectors.kubernetes.manifests.kustomize import replacement_sources, set_images
 from auditor.collectors.kubernetes.manifests.kustomize.building import Build, Step, Way, parse_file
@@ -308,7 +308,7 @@ class _File(Struct, frozen=True):
                 _add_undecided(obj, variable, manifests)
             else:
                 built = obj if applied.delivers(ways) else self.skaffold.with_built_images(obj, path, ways[0].root)
-                if built.kind == "ApplicationSet" and delivered_folders.deploys_previews(built):
+                if built.kind == "ApplicationSet" and generators.deploys_previews(built):
                     built = replace(built, other_environment=True)
                 if not built.other_environment and id(built.node) not in unchanged:
                     manifests.set_images += set_images.images_of_custom_resource(built)
