@@ -29,7 +29,7 @@ def count_builds(folder, monkeypatch):
     ("edits", "builds"),
     [
         ({"shop/api": UNPIN}, 1),
-        ({"shop/web": ("name: web", "name: site")}, 1),
+        ({"shop/web": ("name: web", "name: site")}, 2),  # the patch loses its object
         ({"plain": ("namespace: prod", "namespace: dev")}, 1),
         ({"plain": ("name: app", "name: app\n          env: [{name: PASSWORD, value: x8Kq2mVz7Lp4}]")}, 1),
         ({"plain": SECOND, "shop/mail": ("${PIN}", ":1")}, 1),
