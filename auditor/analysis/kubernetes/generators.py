@@ -57,6 +57,15 @@ def expression_name(expression: str) -> str:
     return name.removeprefix(".")
 
 
+def deploys_previews(obj: Object) -> bool:
+    """Return whether an object is an ApplicationSet that only generates Applications for pull requests."""
+    generators = list(items(obj.node, "spec", "generators")) if obj.kind == "ApplicationSet" else []
+    return bool(generators) and all(
+        any(part.get("pullRequest") is not None for part in (generator, *items(generator, "matrix", "generators")))
+        for generator in generators
+    )
+
+
 def generate_parameters(obj: Object, home: Path) -> list[Parameters]:
     """Return the parameters of each Application that an ApplicationSet generates. `home`: the root of the repository
     that its generators read. Parameters that only a cluster or server knows are missing."""

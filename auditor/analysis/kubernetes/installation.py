@@ -79,7 +79,8 @@ def may_fetch_charts(data: bytes) -> bool:
 
 def applies_folders(data: bytes) -> bool:
     """Return whether a manifest contains an object through which Flux applies a folder."""
-    return b"kustomize.toolkit.fluxcd.io/" in data and b"apiVersion" in data and not is_template(data)
+    has_object = b"kustomize.toolkit.fluxcd.io/" in data and b"apiVersion" in data
+    return has_object and (b"templates.kluctl.io/" in data or not is_template(data))
 
 
 def is_helmfile(data: bytes) -> bool:

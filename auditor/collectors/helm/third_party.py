@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
+from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.collectors.helm import dependencies
 from auditor.collectors.helm.render import RenderResult, Request
 from auditor.collectors.helm.workloads import find_containers
@@ -16,6 +17,18 @@ _DEFINITIONS = compile_lazily(r"(?:^|-)crds?$")
 """Matches the names of charts that contain only CustomResourceDefinitions."""
 _IMAGE_KEYS = ("image", "repository", "registry")
 """Ends of the keys whose values name an image or a part of it."""
+_ROLLOUT_WORD = compile_lazily(r"(?i)rollout|canary|argoproj\.io/v|flagger")
+
+
+def may_render_rollouts(request: Request, names: Collection[str], owner: str) -> bool:
+    """Return whether missing dependencies may render a rollout or an analysis. For the charts of other publishers, the
+    values or Chart.yaml must mention one. Their workloads stay unknown."""
+    texts = [request.chart.files.get(name, b"").decode(errors="replace") for name in ("values.yaml", "Chart.yaml")]
+    return any(map(_ROLLOUT_WORD.search, (*texts, *request.values, *map("=".join, request.settings)))) or any(
+        not location.startswith(("http", "oci:")) or is_first_party(_address(location, name), owner) is not False
+        for name, _, location in dependencies.list_declared(request.chart)
+        if name in names
+    )
 
 
 def repository_owner(request: Request, context: CollectContext) -> str:
@@ -57,7 +70,7 @@ def runs_only_third_party_images(rendering: RenderResult, templates: tuple[str, 
         container.image
         for path, text in rendering.manifests
         if path.startswith(templates)
-        for container in find_containers(parse(text))
+        for container in find_containers(parse_manifest(text.encode(errors="replace")))
     ]
     return bool(images) and all(is_first_party(image, owner) is False for image in images)
 

@@ -1,14 +1,18 @@
-"""Merges the values that helmfile gives a release, as far as they can be read."""
+"""Merges the values of a release, as far as they can be read."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from os.path import normpath
 from pathlib import Path
 
 from auditor.analysis.kubernetes.helmfile import skips_missing_files
+from auditor.analysis.kubernetes.installation import CHART, is_disabled
+from auditor.analysis.kubernetes.objects import Manifests
 from auditor.analysis.kubernetes.partial_templates import render
 from auditor.analysis.kubernetes.releases import Release, nested_mapping
 from auditor.analysis.kubernetes.values import is_open
+from auditor.collectors.kubernetes.manifests.chart_values import Layers
 from auditor.collectors.kubernetes.manifests.kustomize.listed_files import exists
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.files import Unreadable
@@ -34,6 +38,26 @@ def read_values(release: Release, context: CollectContext) -> tuple[Node, list[t
         for layer in layers:
             values = (merge_values(values, layer) or values) if layer is not None and layer.kind == "map" else values
     return values, unread
+
+
+def read_dependency_values(release: Release, chart: Path, context: CollectContext) -> Iterator[tuple[Node, bool]]:
+    """Yield the values that a chart of the repository passes to each enabled external dependency if Argo CD installs
+    it, and whether they are final. The collector `helm` reports a chart that cannot be read."""
+    layers = Layers(Manifests(), context)
+    try:
+        metadata = layers.file(chart / CHART) if exists(chart / CHART) else None
+    except (Unreadable, TextError):
+        return
+    defaults = [("inside", build_node("values.yaml", release.object.node))] if exists(chart / "values.yaml") else []
+    given = [layer for layer in release.layers if layer[0] != "lost" or layer[1].get("path") is None]  # it is `chart`
+    for dependency in metadata.children("dependencies") if metadata is not None else ():
+        if dependency.text_at("repository").partition(":")[0] not in {"", "file"}:
+            values = layers.merge_values([*defaults, *given], release.object, chart)
+            is_final = values.whole and not any(chart.glob(".argocd-source*"))
+            known = values if values.whole else layers.merge_values(defaults, release.object, chart)
+            own = known.node.get(dependency.text_at("alias") or dependency.text_at("name"))
+            if own is not None and not (is_final and is_disabled(dependency, values.node)):
+                yield own, is_final
 
 
 def _read_file(path: Path, release: Release, context: CollectContext) -> list[Node]:
