@@ -452,7 +452,7 @@ def test_a_script_among_tests_keeps_a_chart_in_use(tmp_path: Path, script: str, 
     texts = {f"c/{name}/Chart.yaml": "name: c\n" for name in ("a", "b", "spare")} | {"tests/run.sh": script}
     texts |= {f"{name}.yaml": APPLICATION % f"c/{name}" for name in "ab"}
     charts = discover.DiscoveryResult(tree(tmp_path, **texts)).by_collector["helm"]
-    assert [chart.name for chart in charts._unused] == unused
+    assert [chart.name for chart in charts._unreached] == unused
 
 
 def test_references_lead_from_one_skipped_folder_to_the_next(tmp_path: Path) -> None:

@@ -56,7 +56,7 @@ def _only_in_other_environments(charts: list[Path], deliveries: Collection[Deliv
     candidates = [
         chart
         for chart in (charts if others else ())
-        if not find_production_values(chart, root) and not any(delivery.may_generate(chart) for delivery in others)
+        if not find_production_values(chart, root) and not any(delivery.may_generate(chart) for delivery in deliveries)
     ]
     listings = {delivery.declared_in for delivery in deliveries}
     return find_unreferenced(candidates, root, listings=listings, ignores_loops=True)
