@@ -12,7 +12,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps.context import Actions, UnknownList
 from auditor.analysis.steps.images.digest_origin import UNNAMED_PUSH
-from auditor.analysis.steps.images.images import UNNAMED_IMAGE
+from auditor.analysis.steps.images.images import PUSHING_ACTION, UNNAMED_IMAGE
 from auditor.analysis.vocabulary.secrets import is_for_image_registry
 from auditor.model.facts.actions import Touch
 from auditor.model.gap import Gap, gap_at
@@ -144,9 +144,13 @@ def _find_detail_gaps(actions: Actions, identity: str) -> Iterator[Gap]:
     unnamed = next((item for item in untagged if is_reference(item.image)), None)
     if unnamed is not None:
         reason = f"the tag of the image `{unnamed.image}` is set by a value that the files do not contain"
-        if unnamed.image == UNNAMED_IMAGE:
+        hint = "Write the tag into the command."
+        if action := actions.current.get(f"{PUSHING_ACTION}{unnamed.at}"):
+            reason = f"the action `{action}` is not recognized, so the tags that it pushes are unknown"
+            hint = "Describe the action under `tools` in auditor.yaml."
+        elif unnamed.image == UNNAMED_IMAGE:
             reason = "the tag of the pushed image is not specified in the pipeline"
-        yield job_gap(identity, "publishes.tag", reason, "Write the tag into the command.", unnamed.at)
+        yield job_gap(identity, "publishes.tag", reason, hint, unnamed.at)
     elif possible := _find_possible_tag(actions):
         yield job_gap(identity, "publishes.tag", possible.message, possible.hint, possible.at)
     script = next((touch for touch in actions.touches if touch.command is None), None)

@@ -441,11 +441,17 @@ class Scan(Record, frozen=True, kw_only=True):
     at: At
 
 
+SignatureFormat = Literal["legacy", "bundle", "notation", "unknown"]
+
+
 class Sign(Record, frozen=True, kw_only=True):
     """An image signature that the job creates."""
 
     tool: str
     """Tool that signs, such as `cosign`."""
+    format: SignatureFormat | UnsetType = UNSET
+    """How the signature is stored. `legacy`: under a tag, the default before cosign 3; `bundle`: as a Sigstore bundle;
+    `unknown`: the pipeline does not show the version of cosign."""
     image: str
     """Image name without tag and digest."""
     target: Trace
@@ -473,6 +479,8 @@ class Attest(Record, frozen=True, kw_only=True):
 
     tool: str
     """Tool that signs the attestation, such as `cosign`."""
+    format: SignatureFormat | UnsetType = UNSET
+    """How the attestation is stored, as in `signs`."""
     image: str
     """Image name without tag and digest."""
     target: Trace

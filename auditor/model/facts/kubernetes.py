@@ -233,6 +233,8 @@ class VerifyEntry(Record, frozen=True, kw_only=True):
     """Whether images without a digest are rejected."""
     attestations: list[str]
     """Required predicate types."""
+    formats: list[str] | UnsetType = UNSET
+    """Formats of signatures and attestations that the entry reads: `legacy`, `bundle`, `notation` or `notaryv1`."""
     at: At
 
 

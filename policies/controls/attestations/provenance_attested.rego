@@ -11,6 +11,8 @@
 #   - Provenance from BuildKit (`--provenance=mode=max`) is not signed.
 #   - In GitHub Actions, `actions/attest` stores attestations in the registry only with `push-to-registry:
 #     true`. Otherwise, admission policies do not find them.
+#   - An index that combines the images of several platforms needs an attestation of its own.
+#   - An admission policy that requires the attestation must read its format: Sigstore bundle or legacy.
 #   - If a pipeline builds an image to deploy it to production, the image counts as released. It does not need
 #     a release tag.
 #   - The result is unknown if a job only adds a tag, and another pipeline attests images with this name.
@@ -46,6 +48,10 @@
 #     - absent job.touches
 #     - absent job.after
 #     - absent pipeline.starts
+#     - absent verify_rule
+#     - absent attestor
+#     - absent admission_policy.engine
+#     - absent admission_coverage
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC8.1]
@@ -231,6 +237,13 @@ failures contains {"subject": resource, "message": message, "at": attest.at, "ab
 	])
 }
 
+failures contains {
+	"subject": each.resource, "message": each.message, "at": each.at, "fix": each.fix,
+	"absent": array.concat(_absent, each.absent),
+} if {
+	some each in data.lib.proofs.unusable("provenance", data.lib.proofs.attestations("provenance"))
+}
+
 _absent := ["job.attests", "job.pipeline"]
 
 _missing contains image if {
@@ -252,19 +265,7 @@ _asked(required, image) if {
 
 # The rule covers production namespaces, but none of those that the repository of the pipeline deploys to.
 _applies_elsewhere(required, pipeline) if {
-	repository := data.lib.scope.repository_of(pipeline)
-	jobs := [job | some id, job in input.job; data.lib.scope.repository_of(id) == repository]
-	count([job | some job in jobs; not is_array(job.touches)]) == 0
-	targets := {touch.namespace |
-		some job in jobs
-		some touch in job.touches
-		touch.verb == "deploy"
-		not data.lib.jobs.on_stage(touch)
-	}
-	count(targets & {null, ""}) == 0
-	count(targets & _namespaces) > 0
-	count(_covered_by(required)) > 0
-	count(targets & _covered_by(required)) == 0
+	data.lib.proofs.deploys_elsewhere(pipeline, _covered_by(required), _namespaces)
 }
 
 _namespaces := {coverage.namespace | some coverage in input.attestation_coverage}

@@ -10,6 +10,8 @@
 #     `image` and `format` to get a CycloneDX SBOM of the image.
 #   - Both the document's format and the attestation's type must be CycloneDX. Admission policies do not find
 #     attestations of other types, such as `custom`.
+#   - An index that combines the images of several platforms needs an attestation of its own.
+#   - An admission policy that requires the attestation must read its format: Sigstore bundle or legacy.
 #   - If a pipeline builds an image to deploy it to production, the image counts as released. It does not need
 #     a release tag.
 #   - The result is unknown if a job only adds a tag, and another pipeline attests images with this name.
@@ -37,6 +39,10 @@
 #     - absent job.touches
 #     - absent job.after
 #     - absent pipeline.starts
+#     - absent verify_rule
+#     - absent attestor
+#     - absent admission_policy.engine
+#     - absent admission_coverage
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC7.1]
@@ -195,6 +201,13 @@ failures contains {"subject": resource, "message": message, "at": attest.at, "ab
 		made.job,
 		concat(", ", missing),
 	])
+}
+
+failures contains {
+	"subject": each.resource, "message": each.message, "at": each.at, "fix": each.fix,
+	"absent": array.concat(_absent, each.absent),
+} if {
+	some each in data.lib.proofs.unusable("sbom", data.lib.proofs.attestations("sbom"))
 }
 
 _absent := ["job.attests", "job.pipeline"]

@@ -8,6 +8,8 @@
 #   - The control fails if the job can succeed without the signature, for example because of `|| true` or a
 #     condition.
 #   - The image must be scanned before it is signed, and signed before a job publishes its release tag.
+#   - An enforced admission policy for the image and its kind of signer must read the signature's format.
+#     cosign 3 writes Sigstore bundles, and earlier versions write the legacy format.
 #   - If a pipeline builds an image to deploy it to production, the image counts as released. It does not need
 #     a release tag. The control fails if the deployment builds the image itself, as `flyctl deploy` or
 #     `docker compose up --build` on a server does.
@@ -39,6 +41,10 @@
 #     - absent job.digest_checks
 #     - absent job.touches
 #     - absent pipeline.starts
+#     - absent verify_rule
+#     - absent attestor
+#     - absent admission_policy.engine
+#     - absent admission_coverage
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC6.8]
@@ -162,20 +168,11 @@ failures contains {
 	])
 }
 
-failures contains {"subject": resource, "message": message, "at": publish.at, "absent": _absent} if {
-	some publication in data.lib.releases.publications
-	publish := publication.publish
-	publish.joined == true
-	pipeline := publication.pipeline
-	name := data.lib.releases.copied(publication)
-	some resource in data.lib.releases.resources(pipeline, publish.source, name)
-	count(_signers(pipeline, data.lib.releases.origin(publication), name)) > 0
-	signs := [sign | some job in data.lib.pipelines.jobs(pipeline); some sign in job.signs]
-	count([sign | some sign in signs; not data.lib.traces.of_other_build(sign.target, publication.id)]) == 0
-	message := sprintf(
-		"Only the images of each platform are signed, not the image `%v` that combines them.",
-		[data.lib.releases.reference(publish)],
-	)
+failures contains {
+	"subject": each.resource, "message": each.message, "at": each.at, "fix": each.fix,
+	"absent": array.concat(_absent, each.absent),
+} if {
+	some each in data.lib.proofs.unusable("signature", data.lib.proofs.signatures)
 }
 
 # If another job scans the image, the signature needs a job after it, as in the remediation.

@@ -13,10 +13,12 @@ from auditor.analysis.steps.effects import sboms
 from auditor.analysis.steps.effects.predicate_types import COSIGN_TYPES
 from auditor.analysis.steps.files.storage import Sbom
 from auditor.analysis.steps.images.digest_origin import NOTHING, covers, locate_file
-from auditor.model.facts.actions import Attest, Body, Sign, Trace
+from auditor.model.facts.actions import Attest, Body, Sign, SignatureFormat, Trace
 from auditor.model.place import At
 from auditor.readers.text.images import split
 
+COSIGN_VERSION = "cosign version"
+"""Key in `Actions.current` for the version of cosign that the job has installed."""
 _BODIES: dict[str, Body] = {"cyclonedx": "cyclonedx", "spdx": "spdx"}
 
 
@@ -33,6 +35,7 @@ class SigningMethod(Struct, frozen=True):
     """Why a failure does not fail the job, "" if it does."""
     where: Literal["registry", "github"] = "registry"
     """Where the attestation is stored."""
+    format: SignatureFormat = "legacy"
 
 
 class Predicate(Struct, frozen=True):
@@ -57,6 +60,7 @@ def _list_signing_fields(signing: SigningMethod, image: str, trace: Trace) -> di
     return {
         "image": remove_marks(split(image)[0]),
         "target": trace,
+        "format": signing.format,
         "fails": not signing.why,
         "why": signing.why,
         **method,

@@ -189,7 +189,8 @@ def _pipe_origin(inner: str, context: JobContext, files: Files, depth: int) -> T
         if reads_registry(words) or registry_lookups.is_push(words):
             is_id = registry_lookups.selects_image_id(inner)
             return _trace("other", inner) if is_id else _registry_origin(words, context, files, depth)
-        if words[1:4] == ["buildx", "imagetools", "create"] and context.actions.publishes:
+        creates_index = words[1:3] in (["index", "append"], ["push", "from-args"])
+        if (creates_index or words[1:4] == ["buildx", "imagetools", "create"]) and context.actions.publishes:
             return _published_origin(context.actions.publishes[-1], context, is_local=True)
         if name in {"ko", "kaniko", "executor", "buildah"} or words[:2] == ["docker", "build"]:
             return _trace("build", inner, context.identity)

@@ -26,6 +26,8 @@ UNNAMED_BUILD = "unnamed build"
 """Key in `Actions.current` after a command has built images whose names it does not show, such as `docker compose build`."""
 TAG_SOURCE = "source of "
 """Prefix of the keys in `Actions.current` for the source of `docker tag`."""
+PUSHING_ACTION = "action that pushes at "
+"""Prefix of the keys in `Actions.current` for an action whose inputs are not understood. Its location follows."""
 UNNAMED_IMAGE = "${image}"
 """The name of a pushed image that the files do not contain."""
 _LITERAL_TAG = compile_lazily(r"[A-Za-z0-9][\w.-]*")

@@ -6,6 +6,7 @@ lookups:
   crane: digest manifest
   docker: inspect images
   gcrane: digest manifest
+  manifest-tool: inspect
   nerdctl: inspect
   oras: resolve manifest
   podman: inspect

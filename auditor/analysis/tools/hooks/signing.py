@@ -6,6 +6,7 @@ from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.effects import sboms
 from auditor.analysis.steps.effects.attesting import (
+    COSIGN_VERSION,
     SigningMethod,
     describe_sbom,
     predicate_uri,
@@ -15,6 +16,7 @@ from auditor.analysis.steps.effects.attesting import (
 )
 from auditor.analysis.steps.images.digest_origin import image_origin
 from auditor.analysis.tools.loading import find_options, require_program
+from auditor.model.facts.actions import SignatureFormat
 from auditor.readers.shell.state import Command
 
 _COSIGN = require_program("cosign").options
@@ -27,7 +29,9 @@ def cosign(command: Command, context: JobContext) -> None:
     if verb not in {"sign", "attest"} or arguments.is_off("--upload") or arguments.is_on("--no-upload"):
         return
     key, secret = _signing_key(arguments.last("--key"), command, context)
-    signing = SigningMethod("cosign", key, secret, command.at, command.weakness)
+    signing = SigningMethod(
+        "cosign", key, secret, command.at, command.weakness, format=_find_format(arguments, context)
+    )
     for image in images:
         trace = image_origin(image, context, command.files)
         if verb == "sign":
@@ -37,6 +41,16 @@ def cosign(command: Command, context: JobContext) -> None:
             content = read_predicate(predicate, context, command.files, command.stdin)
             kind = predicate_uri(arguments.last("--type"))
             record_attestation(context, signing, image, trace, predicate, kind, content)
+
+
+def _find_format(arguments: options.Arguments, context: JobContext) -> SignatureFormat:
+    """Return the format that cosign writes. Bundles are the default since version 3."""
+    if "$" in arguments.last("--new-bundle-format"):
+        return "unknown"
+    if arguments.has("--new-bundle-format"):
+        return "bundle" if arguments.is_on("--new-bundle-format") else "legacy"
+    major = context.actions.current.get(COSIGN_VERSION, "").removeprefix("v").partition(".")[0]
+    return "legacy" if major in {"1", "2"} else "bundle" if major.isdecimal() else "unknown"
 
 
 def _signing_key(reference: str, command: Command, context: JobContext) -> tuple[str, str]:
@@ -64,7 +78,7 @@ def notation(command: Command, context: JobContext) -> None:
     arguments = options.parse(command.words[1:], find_options("notation"))
     if arguments.verb == "sign":
         key = "kms" if arguments.has("--plugin") else "file"
-        signing = SigningMethod("notation", key, "", command.at, command.weakness)
+        signing = SigningMethod("notation", key, "", command.at, command.weakness, format="notation")
         for image in arguments.positional[1:]:
             record_signature(context, signing, image, image_origin(image, context, command.files))
 
@@ -77,7 +91,7 @@ def syft(command: Command, context: JobContext) -> None:
         return
     arguments, sbom = options.parse(command.words[1:], sboms.SYFT), created[1]
     key, secret = _signing_key(arguments.last("--key"), command, context)
-    signing = SigningMethod("syft", key, secret, command.at, command.weakness)
+    signing = SigningMethod("syft", key, secret, command.at, command.weakness, format=_find_format(arguments, context))
     uri = predicate_uri("cyclonedx" if sbom.form == "cyclonedx" else "spdxjson")
     predicate = describe_sbom(sbom, context.identity)
     record_attestation(context, signing, arguments.positional[-1], sbom.source, "", uri, predicate)

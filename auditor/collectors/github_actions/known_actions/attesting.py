@@ -4,7 +4,13 @@ from __future__ import annotations
 
 from typing import Literal
 
-from auditor.analysis.steps.effects.attesting import Predicate, SigningMethod, read_predicate, record_attestation
+from auditor.analysis.steps.effects.attesting import (
+    COSIGN_VERSION,
+    Predicate,
+    SigningMethod,
+    read_predicate,
+    record_attestation,
+)
 from auditor.analysis.steps.images.digest_origin import NOTHING, digest_origin, locate_file
 from auditor.analysis.steps.scripts.origins import SOUND
 from auditor.collectors.github_actions.known_actions.artifacts import upload_sbom
@@ -17,6 +23,12 @@ from auditor.readers.text.regex import compile_lazily
 _FILE_CHECKSUMS = compile_lazily(r"(?i)sha\d*sum|checksums\.txt$")
 _PROVENANCE = "https://slsa.dev/provenance/v1"
 _SBOM_TYPES = {"cyclonedx": "https://cyclonedx.org/bom", "spdx": "https://spdx.dev/Document/v2.3"}
+
+
+def install_cosign(step: ActionStep) -> None:
+    """Record the version of cosign, which decides the format of signatures. Version 4 of the action installs cosign 3."""
+    default = "" if step.version is None else "3" if step.version >= 4 else "2"
+    step.context.actions.current[COSIGN_VERSION] = step.value("cosign-release", default)
 
 
 def create_sbom(step: ActionStep) -> None:
@@ -52,7 +64,7 @@ def _record(step: ActionStep, predicate: str, predicate_type: str, content: Pred
     do not find them."""
     where: Literal["registry", "github"] = "registry" if step.is_enabled("push-to-registry") else "github"
     at = step.input_location("subject-digest", "subject-checksums")
-    signing = SigningMethod("actions/attest", "keyless", "", at, step.why, where)
+    signing = SigningMethod("actions/attest", "keyless", "", at, step.why, where, "bundle")
     subjects = _find_subjects(step)
     if subjects and where == "github" and not step.value("subject-digest"):
         # `push-to-registry` would be no fix, because the action then rejects a list with several digests

@@ -176,8 +176,12 @@ def build_dev_container(step: ActionStep) -> None:
 
 def create_manifest(step: ActionStep) -> None:
     """Record an action that joins the images of several platforms, as `docker buildx imagetools create` does."""
-    for tag in step.items("tags") if not step.is_enabled("dry-run") else []:
+    joined = len(step.items("sources")) > 1
+    pushes = step.is_enabled("push", default=True) and not step.is_enabled("dry-run")
+    for tag in step.items("tags") if pushes else []:
         name, label, _ = split(tag)
         at = step.input_location("tags")
-        record_publication(step.context, name, label or "latest", at, by="promotion", defaulted=not label)
+        record_publication(
+            step.context, name, label or "latest", at, by="promotion", defaulted=not label, joined=joined
+        )
     step.outputs["digest"] = Trace(kind="promotion", job=step.context.identity, text="digest")

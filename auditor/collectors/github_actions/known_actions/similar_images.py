@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from auditor.analysis.steps.images.digest_origin import UNNAMED_PUSH
 from auditor.analysis.steps.images.images import (
+    PUSHING_ACTION,
     UNNAMED_IMAGE,
     record_builds,
     record_copy,
@@ -80,6 +81,7 @@ def record_similar_build(step: ActionStep) -> bool:
     has_target = has_login or bool(tags or _find_input(step, "registry", "image", "imagename"))
     if not references and is_named and has_target and (builds or _find_input(step, *_IMAGE_INPUTS)):
         record_unnamed_push(command, step.context)
+        step.context.actions.current[f"{PUSHING_ACTION}{command.at}"] = step.name
         return True
     if references and (builds or not step.context.actions.builds):
         record_builds(command, references, step.context, pushes=True)

@@ -286,5 +286,6 @@ def _entry(configuration: Configuration, rule: Rule) -> VerifyEntry:
         mutate_digest=rule.pins,
         verify_digest=rule.pins,
         attestations=[],
+        formats=["legacy" if rule.kind == "cosign" else rule.kind],
         at=configuration.at(rule.option("mode") or rule.node),
     )

@@ -115,8 +115,16 @@ def _entry(policy: Policy, entry: Entry, mutates: bool) -> VerifyEntry:
         attestations=[
             text for a in entry.attestations if (text := (a.get("type") or a.get("predicateType") or a).text)
         ],
+        formats=[{"SigstoreBundle": "bundle", "Notary": "notation"}.get(entry.kind, "legacy")],
         at=policy.at(entry.node),
     )
+
+
+def _list_formats(policy: ImagePolicy, kyverno: Kyverno) -> list[str]:
+    """Return the formats that the attestors read. Kyverno detects bundles since version 1.17."""
+    cosign = ["legacy"] if kyverno.version is not None and kyverno.version < (1, 17) else ["bundle", "legacy"]
+    attestors = policy.object.node.children("spec", "attestors")
+    return sorted({name for each in attestors for name in (cosign if each.get("notary") is None else ["notation"])})
 
 
 def image_rule_fact(policy: ImagePolicy, identity: str, reaches: Applicability, kyverno: Kyverno) -> Iterator[Yielded]:
@@ -146,6 +154,7 @@ def image_rule_fact(policy: ImagePolicy, identity: str, reaches: Applicability, 
         mutate_digest=mutate,
         verify_digest=verify,
         attestations=sorted({a.type for a in policy.attestations}),
+        formats=_list_formats(policy, kyverno),
         at=policy.at(
             policy.spec("validationConfigurations") or policy.spec("matchImageReferences") or policy.object.node
         ),

@@ -92,5 +92,12 @@ def _entry(policy: ImagePolicy) -> VerifyEntry:
         attestations=list(
             dict.fromkeys(verifying.full_predicate_type(node) for a in policy.authorities for node in a.attestations)
         ),
+        formats=sorted(
+            {
+                "bundle" if a.node.text_at("signatureFormat") == "bundle" else "legacy"
+                for a in policy.authorities
+                if not a.denies
+            }
+        ),
         at=policy.at(policy.spec("images")),
     )

@@ -92,7 +92,6 @@ actions:
   redhat-actions/openshift-tools-installer: none
   rust-lang/crates-io-auth-action: none
   shimataro/ssh-key-action: none
-  sigstore/cosign-installer: none
   sigstore/scaffolding/actions/setup: none
   sliteteam/github-action-git-crypt-unlock: none
   slsa-framework/slsa-verifier/actions/installer: none

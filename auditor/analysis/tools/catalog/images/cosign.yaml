@@ -6,5 +6,9 @@ values:
     --certificate-identity-regexp --certificate-oidc-issuer --certificate-oidc-issuer-regexp --fulcio-url
     --identity-token --key --oidc-issuer --output --output-certificate --output-signature --payload --policy --predicate
     --registry-password --registry-username --rekor-url --slot --timeout --type -a -o -t
+actions:
+  sigstore/cosign-installer: {hook: attesting.install_cosign}
 examples:
   cosign sign --yes acme/shop:1: {effect: sign}
+action_examples:
+  - {uses: sigstore/cosign-installer@v4, effects: {}}

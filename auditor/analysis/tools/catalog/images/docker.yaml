@@ -26,7 +26,7 @@ actions:
     hook: image_tags.name_images
     lists: {priorities: schedule=1000 semver=900 pep440=900 match=800 edge=700 ref=600 raw=200 sha=100}
   docker/login-action, azure/docker-login: {hook: logging_in.log_in_to_registry, credentials: "{password} {registry-auth}"}
-  kphrx/docker-buildx-imagetools-action: {hook: building.create_manifest}
+  int128/docker-manifest-create-action, kphrx/docker-buildx-imagetools-action: {hook: building.create_manifest}
   azure/acr-build, kciter/aws-ecr-action, whoan/docker-build-with-cache-action: {traits: [pushes_image]}
   alex-ac/github-action-ssh-docker-compose: {platform: other, waits: never}
 examples:
@@ -59,6 +59,9 @@ action_examples:
       builds: [{image: "${image}", tags: [latest], pushes: true}]
       publishes: [{image: "${image}", by: build}]
       checks: [{of: build, blocks: true}]
+  - uses: int128/docker-manifest-create-action@v2
+    with: {sources: "ghcr.io/my-org/shop:amd64\nghcr.io/my-org/shop:arm64", tags: "ghcr.io/my-org/shop:v1.4.0"}
+    effects: {publishes: [{image: ghcr.io/my-org/shop, tag: v1.4.0, by: promotion}]}
   - uses: kphrx/docker-buildx-imagetools-action@v0.1.2
     with: {sources: "ghcr.io/my-org/shop:candidate", tags: "ghcr.io/my-org/shop:v1.4.0"}
     effects: {publishes: [{image: ghcr.io/my-org/shop, tag: v1.4.0, by: promotion}]}

@@ -4,5 +4,8 @@ hook: docker.images.crane
 values:
   other: --authfile --creds --dest-creds --dest-tls-verify --digestfile --format --jobs --multi-arch --platform
     --retry-times --src-creds --src-tls-verify -j
+lists:
+  options of index: --add --annotation --artifact-type --digest --manifest --media-type --output --platform --ref --remove
+    --tag -a -m -t
 examples:
   crane ls acme/shop: {effect: none}

@@ -69,9 +69,8 @@ def docker(command: Command, context: JobContext, run_tool: RunTool | None = Non
             record_copy(command, sources[0] if sources else "", tag, context, joined=joined)
     elif verb == "buildx bake" and "--push" in operands and "--print" not in operands:
         _bake(command, operands, context)
-    elif verb == "manifest push":
-        arguments = options.parse(operands, frozenset())
-        record_push(command, arguments.positional[-1] if arguments.positional else "", context)
+    elif verb in {"manifest create", "manifest add", "manifest push"}:
+        _manifest(command, verb, operands, context)
     elif verb in {"exec", "run"}:
         _run_container(command, verb, operands, context, run_tool)
     elif verb == "compose" and operands[:1] in (["exec"], ["run"]):
@@ -86,6 +85,56 @@ def docker(command: Command, context: JobContext, run_tool: RunTool | None = Non
         text = f"{command.name} {verb} {' '.join(operands[:2])}"
         message = f"the target of `{text}` is not specified in the pipeline"
         context.add_unknown_effect(message, command.at, text, "containers")
+
+
+def _manifest(command: Command, verb: str, words: list[str], context: JobContext) -> None:
+    """Record a command that assembles or pushes an index. An index of local images is the result of their build."""
+    arguments, actions = (
+        options.parse(words, _COPY | {"--annotation", "--arch", "--os", "--variant", "-f"}),
+        context.actions,
+    )
+    names = [name.removeprefix("docker://") for name in arguments.positional] or [""]
+    key = f"member of {names[0]}"
+    if verb != "manifest push":
+        actions.current[key] = "".join(names[1:2])
+        return
+    source = actions.current.get(key, "")
+    is_local = source in actions.local_images and source not in actions.pushed_references
+    is_joined = bool(source) and not is_local
+    actions.digest_files |= dict.fromkeys(arguments.all("--digestfile"), "promotion" if is_joined else "build")
+    if is_joined:
+        record_copy(command, source, names[-1], context, joined=True)
+    else:
+        record_push(command, names[-1], context)
+
+
+def manifest_tool(command: Command, context: JobContext) -> None:
+    """Record the index that `manifest-tool push` assembles."""
+    arguments = options.parse(command.words[1:], require_program("manifest-tool").options)
+    if target := arguments.last("--target"):
+        others = [f"{split(target)[0]}:{tag}" for value in arguments.all("--tags") for tag in value.split(",")]
+        for reference in (target, *others):
+            record_copy(command, arguments.last("--template"), reference, context, joined=True)
+    elif "push" in arguments.positional:
+        context.add_unknown_call(command)
+
+
+def _record_index(command: Command, context: JobContext) -> None:
+    """Record `crane index`, `regctl index` and `oras manifest index`."""
+    arguments = options.parse(command.words[command.words.index("index") + 1 :], find_options("crane", "index"))
+    operands = arguments.positional[1:]
+    target = arguments.last("-t", "--tag") or "".join(operands[:1])
+    if not target or arguments.verb not in {"add", "append", "create", "filter", "update"} or arguments.has("--output"):
+        return
+    name = split(target.partition(",")[0])[0]
+
+    def complete(text: str) -> str:
+        is_whole = "/" in text or text.startswith(name)
+        return text if is_whole else f"{name}{'@' if text.startswith('sha256:') else ':'}{text}"
+
+    sources = arguments.all("-m", "--manifest", "--ref", "--add") or operands[1:] or operands or [target]
+    for reference in target.split(","):
+        record_copy(command, complete(sources[0]), complete(reference), context, joined=True)
 
 
 def _bake(command: Command, words: list[str], context: JobContext) -> None:
@@ -191,7 +240,9 @@ def crane(command: Command, context: JobContext) -> None:
     words = [word for word in command.words[1:] if not (command.name == "regctl" and word == "image")]
     arguments = options.parse(words, _COPY | {"-t", "--tag", "-f", "--new_layer", "--base"})
     verb, operands = arguments.verb, arguments.positional[1:]
-    if verb in {"copy", "cp", "sync"} and len(operands) > 1:
+    if "index" in arguments.positional[:2] and verb in {"index", "manifest"}:
+        _record_index(command, context)
+    elif verb in {"copy", "cp", "sync"} and len(operands) > 1:
         for target in operands[1:]:
             record_copy(command, operands[0], target, context)
         context.actions.digest_files |= dict.fromkeys(arguments.all("--digestfile"), "promotion")

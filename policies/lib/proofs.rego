@@ -1,0 +1,208 @@
+package lib.proofs
+
+import future.keywords.not
+
+# Signatures and attestations that a pipeline creates, but that a verifier does not find.
+
+# Pipeline -> its signatures.
+signatures[job.pipeline] contains sign if {
+	some job in data.lib.jobs.signing
+	is_array(job.signs)
+	some sign in job.signs
+}
+
+# Pipeline -> its attestations of a predicate (`sbom`, `provenance`).
+attestations(predicate) := object.get(_attestations, predicate, {})
+
+_attestations[predicate][made.pipeline] contains made.attest if {
+	some predicate, all_made in data.lib.releases.attestations
+	some made in all_made
+}
+
+# The findings for a kind of proof (`signature`, `sbom`, `provenance`).  `made`: pipeline -> these proofs.
+unusable(kind, made) := {finding |
+	some pipeline, proofs in made
+	some finding in (_missing_on_index(kind, pipeline, proofs) | _in_other_format(kind, pipeline, proofs))
+}
+
+# An index has a digest of its own, so the proofs of the images that it combines do not apply to it.
+_missing_on_index(kind, pipeline, proofs) := {finding |
+	some index in _indexes[pipeline]
+	name := data.lib.releases.copied(index)
+	count([each | some each in proofs; _may_cover(each, index)]) == 0
+	some proof in proofs
+	not data.lib.traces.of_other_build(proof.target, data.lib.releases.origin(index))
+	not data.lib.releases.other_image(proof.image, name)
+	some resource in _narrow(data.lib.releases.resources(pipeline, index.publish.source, name), index.id)
+	finding := {
+		"resource": resource, "at": index.publish.at,
+		"absent": data.lib.releases.unread({"resource": resource, "pipeline": pipeline}, kind),
+		"message": sprintf("Only the images of each platform %v, not the image `%v` that combines them.", [
+			{"signature": "are signed", "sbom": "have an SBOM", "provenance": "have provenance"}[kind],
+			data.lib.releases.reference(index.publish),
+		]),
+		"fix": sprintf("%v the digest of the index that job `%v` creates.", [
+			object.get({"signature": "Sign"}, kind, "Attest"),
+			index.job.name,
+		]),
+	}
+}
+
+_indexes[job.pipeline] contains {"id": id, "job": job, "publish": publish} if {
+	some id, job in data.lib.jobs.with_publishes
+	some publish in job.publishes
+	publish.joined == true
+	not publish.for_stage
+	_is_main_tag(job, publish)
+}
+
+# An index with a release tag is reported only under this tag.
+_is_main_tag(job, publish) if {
+	data.lib.pipelines.released(publish)
+} else if {
+	count([tag | some tag in job.publishes; tag.source == publish.source; data.lib.pipelines.released(tag)]) == 0
+}
+
+_narrow(resources, id) := {id} if {
+	id in resources
+} else := resources
+
+_may_cover(proof, index) if {
+	not proof.target.kind == "build"
+	not _is_from_builder(proof.target, index)
+	not _is_of_other_index(proof, index)
+}
+
+_is_from_builder(trace, index) if {
+	trace.kind == "artifact"
+	trace.job != index.id
+	data.lib.jobs.with_builds[trace.job]
+}
+
+_is_of_other_index(proof, index) if {
+	data.lib.releases.other_image(proof.image, index.publish.image)
+	indexes := _indexes[index.job.pipeline]
+	sources := {each.publish.source | some each in indexes; each.publish.image == proof.image}
+	count(sources) > 0
+	not index.publish.source in sources
+}
+
+_in_other_format(kind, pipeline, proofs) := {finding |
+	some [id, entry] in _entries
+	some proof in proofs
+	not proof.format in entry.formats
+	_requires(entry, kind, proof)
+	_selects(entry, proof.image)
+	not _is_overridden(id, proof.image)
+	not _is_for_other_signers(id, proof)
+	written := {other.format |
+		some other in proofs
+		_requires(entry, kind, other)
+		not data.lib.releases.other_image(other.image, proof.image)
+	}
+	not _reads(entry, written)
+	not deploys_elsewhere(pipeline, _covered_by(id), {each.namespace | some each in input.admission_coverage})
+	some resource in data.lib.releases.resources(pipeline, proof.target, proof.image)
+	finding := {
+		"resource": resource, "at": proof.at, "fix": _fix(proof, entry),
+		"absent": ["unread origins" | "unknown" in written; entry.formats[0] in {"bundle", "legacy"}],
+		"message": sprintf("%v does not find the %v of `%v`. It reads %v, but `%v` writes %v.", [
+			data.lib.admission.policy(id), replace(kind, "sbom", "SBOM"), proof.image,
+			concat(" and ", [_formats[name] | some name in entry.formats]), proof.tool, _formats[proof.format],
+		]),
+	}
+}
+
+_entries contains [id, entry] if {
+	some id, rule in input.verify_rule
+	rule.reaches_production == true
+	[rule.action, rule.overrides] != ["Audit", []]
+	some entry in rule.entries
+	_formats[entry.formats[0]]
+}
+
+_requires(entry, "signature", _) if entry.signatures == true
+
+_requires(entry, kind, proof) if {
+	kind != "signature"
+	proof.where != "github"
+	proof.predicate_type in entry.attestations
+}
+
+_selects(entry, image) if {
+	_matches(entry.references, image)
+	not _matches(entry.skips, image)
+}
+
+_matches(patterns, image) if {
+	is_array(patterns)
+	some pattern in patterns
+	some end in ["", ":v1", "@sha256:0"]
+	glob.match(pattern, null, concat("", [image, end]))
+}
+
+# Connaisseur applies only its most specific rule.
+_is_overridden(id, image) if {
+	rule := input.verify_rule[id]
+	input.admission_policy[rule.policy].engine == "connaisseur"
+	some other in input.verify_rule
+	other.policy == rule.policy
+	count(other.rule) > count(rule.rule)
+	_selects(other.entries[0], image)
+}
+
+# The rule trusts only keys and the proof is keyless, or the reverse.  Another format would not change that.
+_is_for_other_signers(id, proof) if {
+	proof.format != "notation"
+	not "notary" in _forms[id]
+	{keyless | some form in _forms[id]; keyless := form == "keyless"} == {proof.key != "keyless"}
+}
+
+_forms[attestor.rule] contains attestor.form if some attestor in input.attestor
+
+_reads(entry, written) if {
+	some name in entry.formats
+	name in written
+} else if {
+	"unknown" in written
+	"bundle" in entry.formats
+	"legacy" in entry.formats
+}
+
+_covered_by(id) := {coverage.namespace |
+	some coverage in input.admission_coverage
+	is_array(coverage.covered_by)
+	id in coverage.covered_by
+}
+
+# The repository of the pipeline deploys to some of the `namespaces`, but to none of the `covered` ones.
+deploys_elsewhere(pipeline, covered, namespaces) if {
+	repository := data.lib.scope.repository_of(pipeline)
+	jobs := [job | some id, job in input.job; data.lib.scope.repository_of(id) == repository]
+	count([job | some job in jobs; not is_array(job.touches)]) == 0
+	targets := {touch.namespace |
+		some job in jobs
+		some touch in job.touches
+		touch.verb == "deploy"
+		not data.lib.jobs.on_stage(touch)
+	}
+	count(targets & {null, ""}) == 0
+	count(targets & namespaces) > 0
+	count(covered) > 0
+	count(targets & covered) == 0
+}
+
+_formats := {
+	"bundle": "Sigstore bundles", "legacy": "the legacy format of cosign", "notation": "Notation signatures",
+	"notaryv1": "Notary v1 signatures", "unknown": "a format that depends on the version of cosign",
+}
+
+_fix(proof, entry) := "Use the same signing tool in the pipeline and in the policy." if {
+	count({proof.format, entry.formats[0]} & {"notation", "notaryv1"}) > 0
+} else := "Set `cosign-release` in `sigstore/cosign-installer`, or pass `--new-bundle-format` to cosign." if {
+	proof.format == "unknown"
+} else := "Sign with cosign 3, or remove `type: SigstoreBundle` or `signatureFormat` from the policy." if {
+	proof.format == "legacy"
+} else := "Pass `--new-bundle-format=false --use-signing-config=false` to cosign." if {
+	proof.tool == "cosign"
+} else := "Set `type: SigstoreBundle` (Kyverno) or `signatureFormat: bundle` (policy-controller)."

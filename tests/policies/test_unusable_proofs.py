@@ -1,0 +1,132 @@
+"""A signature or an attestation counts only for the released digest, and in a format that the admission policy reads."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+
+from tests import auditing
+from tests.workflows import job, write, write_file
+
+IMAGE = "ghcr.io/acme/shop"
+TAG, AMD, ARM = (f"{IMAGE}:{tag}" for tag in ("$GITHUB_REF_NAME", "$GITHUB_SHA-amd64", "$GITHUB_SHA-arm64"))
+RELEASE = {"push": {"tags": ["v*"]}}
+BUILD = {
+    "id": "it",
+    "uses": "docker/build-push-action@v6",
+    "with": {"push": True, "tags": IMAGE + ":${{ github.sha }}"},
+}
+DIGEST = "${{ steps.it.outputs.digest }}"
+PINNED = f"{IMAGE}@{DIGEST}"
+SIGN = {"run": f"cosign sign --yes {PINNED}"}
+ATTEST = {
+    "uses": "actions/attest@v4",
+    "with": {"subject-name": IMAGE, "subject-digest": DIGEST, "push-to-registry": True},
+}
+SBOM = {"run": f"syft {PINNED} -o cyclonedx-json=s.json\ncosign attest --type cyclonedx --predicate s.json {PINNED}"}
+PROMOTE = {"run": f"crane copy {PINNED} {TAG}"}
+CONTROLS = ("signatures.release_signs_digest", "attestations.provenance_attested", "attestations.sbom_attested")
+IDENTITY = {"issuer": "https://token.actions.githubusercontent.com", "subject": "https://github.com/acme/shop/x"}
+ATTESTORS = [{"entries": [{"keyless": {**IDENTITY, "rekor": {"url": "https://rekor.sigstore.dev"}}}]}]
+PROVENANCE = {"attestors": [], "attestations": [{"type": "https://slsa.dev/provenance/v1", "attestors": ATTESTORS}]}
+
+
+@pytest.mark.parametrize("covers_index", [False, True])
+@pytest.mark.parametrize(
+    "command",
+    [
+        f"docker buildx imagetools create -t {TAG} {AMD} {ARM}",
+        f"docker manifest create {TAG} --amend {AMD} --amend {ARM}\ndocker manifest push {TAG}",
+        f"buildah manifest create all\nbuildah manifest add all docker://{AMD}\nbuildah manifest push all docker://{TAG}",
+        f"crane index append -m {AMD} -m {ARM} -t {TAG}",
+        f"regctl index create {TAG} --ref {AMD} --ref {ARM}",
+        f"oras manifest index create {TAG} $GITHUB_SHA-amd64 $GITHUB_SHA-arm64",
+        f"manifest-tool push from-args --platforms linux/amd64 --template {IMAGE}:$GITHUB_SHA-ARCH --target {TAG}",
+    ],
+    ids=lambda command: " ".join(command.split()[:2]),
+)
+def test_an_index_needs_proofs_of_its_own(tmp_path, command, covers_index):
+    create = {"id": "it", "run": f'{command}\necho "digest=$(crane digest {TAG})" >> "$GITHUB_OUTPUT"'}
+    index = job(create, *([SIGN, ATTEST, SBOM] if covers_index else []), needs="platform")
+    write(tmp_path, {"platform": job(BUILD, SIGN, ATTEST, SBOM), "index": index}, RELEASE)
+    results = [each for each in auditing.audit(tmp_path).results if each.control in CONTROLS]
+    failed = {each.control for each in results if each.status == "fail" and "that combines them" in repr(each)}
+    assert failed == (set() if covers_index else set(CONTROLS))
+    assert not covers_index or {each.status for each in results if each.control in CONTROLS[1:]} == {"pass"}
+
+
+def test_an_unread_job_may_attest_the_index(tmp_path):
+    index = job({"run": f"docker buildx imagetools create -t {TAG} {AMD} {ARM}"}, needs="platform")
+    later = {"uses": "other/ci/.github/workflows/attest.yml@v1", "needs": "index", "secrets": "inherit"}
+    write(tmp_path, {"platform": job(BUILD, ATTEST), "index": index, "attest": later}, RELEASE)
+    results = auditing.audit(tmp_path).results
+    assert [each.status for each in results if each.control == CONTROLS[1] and "/index" in each.subject] == ["unknown"]
+
+
+def kyverno(**keys) -> dict:
+    entry = {"imageReferences": ["ghcr.io/acme/*"], "failureAction": "Enforce", "attestors": ATTESTORS, **keys}
+    rule = {"name": "signed", "match": {"any": [{"resources": {"kinds": ["Pod"]}}]}, "verifyImages": [entry]}
+    return {"apiVersion": "kyverno.io/v1", "kind": "ClusterPolicy", "spec": {"rules": [rule]}}
+
+
+def sigstore(**keys) -> dict:
+    authority = {"keyless": {"url": "https://fulcio.sigstore.dev", "identities": [IDENTITY]}, **keys}
+    spec = {"images": [{"glob": "ghcr.io/acme/**"}], "authorities": [authority]}
+    return {"apiVersion": "policy.sigstore.dev/v1beta1", "kind": "ClusterImagePolicy", "spec": spec}
+
+
+def install(version: str, release: str = "") -> dict:
+    return {"uses": f"sigstore/cosign-installer@{version}", "with": {"cosign-release": release}}
+
+
+@pytest.mark.parametrize(
+    ("policy", "steps", "status"),
+    [
+        (kyverno(), [install("v4"), SIGN], "fail"),
+        (kyverno(), [install("v3"), SIGN], "pass"),
+        (kyverno(), [install("v4", "v2.6.1"), SIGN], "pass"),
+        (kyverno(), [install("v4"), SIGN, {"run": f"cosign sign --new-bundle-format=false {PINNED}"}], "pass"),
+        (kyverno(), [SIGN], "unknown"),
+        (kyverno(), [{"run": f"notation sign {PINNED}"}], "fail"),
+        (kyverno(skipImageReferences=[f"{IMAGE}*"]), [install("v4"), SIGN], "pass"),
+        (kyverno(type="SigstoreBundle"), [install("v3"), SIGN], "fail"),
+        (kyverno(type="SigstoreBundle"), [install("v4"), SIGN], "pass"),
+        (kyverno(**PROVENANCE), [ATTEST], "fail"),
+        (kyverno(**PROVENANCE, type="SigstoreBundle"), [ATTEST], "pass"),
+        (sigstore(), [install("v4"), SIGN], "fail"),
+        (sigstore(), [install("v3"), SIGN], "pass"),
+        (sigstore(signatureFormat="bundle"), [install("v3"), SIGN], "fail"),
+    ],
+)
+def test_the_policy_must_read_the_format(tmp_path, policy, steps, status):
+    write_file(tmp_path, "cluster/policy.yaml", json.dumps({**policy, "metadata": {"name": "signed"}}))
+    metadata = {"name": "prod", "labels": {"policy.sigstore.dev/include": "true"}}
+    write_file(
+        tmp_path, "cluster/prod.yaml", json.dumps({"apiVersion": "v1", "kind": "Namespace", "metadata": metadata})
+    )
+    assert audit_release(tmp_path, steps) == {status}
+
+
+def audit_release(root, steps: list[dict]) -> set[str]:
+    write(root, {"image": job(BUILD, *steps, PROMOTE)}, RELEASE)
+    sources = {"github_actions": {"path": ".github/workflows"}, "kubernetes": {"manifests": ["cluster/"]}}
+    scope = {"production": {"namespaces": ["prod"], "images": ["ghcr.io/acme/*"]}}
+    write_file(root, "auditor.yaml", json.dumps({"organization": "acme", "scope": scope, "sources": sources}))
+    return {each.status for each in auditing.audit(root).results if each.control == CONTROLS[ATTEST in steps]}
+
+
+@pytest.mark.parametrize("keys", [{}, {"strategy": {"matrix": {"app": ["shop", "pay"]}}}])
+def test_an_unknown_build_action_is_the_reason_for_unknown_tags(tmp_path, keys):
+    inputs = {"image-name": "acme/${{ matrix.app }}", "docker-file": "Dockerfile", "metadata-tags": "type=sha"}
+    write(tmp_path, {"image": job({"uses": "other/actions/docker-build-push@v1", "with": inputs}, **keys)})
+    [gap] = [gap for gap in auditing.collect(tmp_path).gaps if gap.kind == "job.publishes.tag"]
+    assert "`other/actions/docker-build-push` is not recognized" in gap.reason
+
+
+@pytest.mark.parametrize(("version", "status"), [("v3", "pass"), ("v4", "fail")])
+def test_connaisseur_reads_the_legacy_format(tmp_path, version, status):
+    for path in (Path(__file__).parents[2] / "fixtures/base/connaisseur/cluster").iterdir():
+        write_file(tmp_path, f"cluster/{path.name}", path.read_text().replace("my-org", "acme"))
+    assert audit_release(tmp_path, [install(version), {"run": f"cosign sign --key awskms:///k {PINNED}"}]) == {status}
