@@ -106,9 +106,9 @@ _in_other_format(kind, pipeline, proofs) := {finding |
 	finding := {
 		"resource": resource, "at": proof.at, "fix": _fix(proof, entry),
 		"absent": ["unread origins" | "unknown" in written; entry.formats[0] in {"bundle", "legacy"}],
-		"message": sprintf("%v does not find the %v of `%v`. It reads %v, but `%v` writes %v.", [
+		"message": sprintf("%v reads the %v of `%v` only as %v, but `%v` writes %v.", [
 			data.lib.admission.policy(id), replace(kind, "sbom", "SBOM"), proof.image,
-			concat(" and ", [_formats[name] | some name in entry.formats]), proof.tool, _formats[proof.format],
+			concat(" or ", [_formats[name] | some name in entry.formats]), proof.tool, _formats[proof.format],
 		]),
 	}
 }
@@ -193,8 +193,8 @@ deploys_elsewhere(pipeline, covered, namespaces) if {
 }
 
 _formats := {
-	"bundle": "Sigstore bundles", "legacy": "the legacy format of cosign", "notation": "Notation signatures",
-	"notaryv1": "Notary v1 signatures", "unknown": "a format that depends on the version of cosign",
+	"bundle": "a Sigstore bundle", "legacy": "a legacy cosign tag", "notation": "a Notation signature",
+	"notaryv1": "a Notary v1 signature", "unknown": "a format that depends on the version of cosign",
 }
 
 _fix(proof, entry) := "Use the same signing tool in the pipeline and in the policy." if {

@@ -60,6 +60,7 @@ def test_an_index_needs_proofs_of_its_own(tmp_path, command, covers_index):
 def test_an_unread_job_may_attest_the_index(tmp_path):
     index = job({"run": f"docker buildx imagetools create -t {TAG} {AMD} {ARM}"}, needs="platform")
     later = {"uses": "other/ci/.github/workflows/attest.yml@v1", "needs": "index", "secrets": "inherit"}
+    later |= {"with": {"image": IMAGE}, "permissions": {"id-token": "write", "packages": "write"}}
     write(tmp_path, {"platform": job(BUILD, ATTEST), "index": index, "attest": later}, RELEASE)
     results = auditing.audit(tmp_path).results
     assert [each.status for each in results if each.control == CONTROLS[1] and "/index" in each.subject] == ["unknown"]

@@ -1,0 +1,100 @@
+package lib.proofs_test
+
+import future.keywords.not
+
+_job := "o/r#deploy.yml/deploy"
+
+_types := ["https://slsa.dev/provenance/v1", "https://cyclonedx.org/bom"]
+
+_proof := object.union(data.lib.sample_test.sign, {
+	"target": data.lib.sample_test.source("build", _job),
+	"tool": "cosign", "format": "bundle", "key": "keyless", "where": "registry",
+})
+
+_tag := data.lib.sample_test.publish("v1.0.0", "release", "build")
+
+_release(proof, indexes) := data.lib.github_sample_test.deploying({
+	"builds": [data.lib.sample_test.build], "publishes": array.concat([_tag], indexes), "signs": [proof],
+	"attests": [object.union(proof, {"predicate_type": name}) | some name in _types],
+})
+
+_rule(pattern, formats) := {
+	"policy": "c/Policy/p", "rule": pattern, "reaches_production": true, "action": "Enforce", "overrides": [],
+	"entries": [{
+		"references": [pattern], "skips": [], "signatures": true, "attestations": _types,
+		"formats": formats,
+	}],
+}
+
+_document(changes, formats) := object.union(_release(object.union(_proof, changes), []), {
+	"verify_rule": {"c/Policy/p#a": _rule("*", formats)},
+	"admission_coverage": {"c/prod": {"namespace": "prod", "covered_by": ["c/Policy/p#a"]}},
+})
+
+_fixes := {each.fix | some each in data.lib.proofs.unusable("signature", data.lib.proofs.signatures)}
+
+_has_fix(findings, start) if {
+	some finding in findings
+	startswith(finding.fix, start)
+}
+
+test_fail_each_format_has_its_fix if {
+	cases := [
+		[{}, "legacy", "Pass"],
+		[{}, "notation", "Use the same"],
+		[{"tool": "actions/attest"}, "legacy", "Set `type"],
+		[{"format": "unknown"}, "legacy", "Set `cosign-release"],
+		[{"format": "legacy"}, "bundle", "Sign with cosign 3"],
+	]
+	every case in cases {
+		doc := _document(case[0], [case[1]])
+		_has_fix(data.controls.signatures.release_signs_digest.failures, case[2]) with input as doc
+		_has_fix(data.controls.attestations.provenance_attested.failures, case[2]) with input as doc
+		_has_fix(data.controls.attestations.sbom_attested.failures, case[2]) with input as doc
+	}
+}
+
+test_pass_policy_reads_both_formats if {
+	doc := _document({"format": "unknown"}, ["bundle", "legacy"])
+	count(_fixes) == 0 with input as doc
+}
+
+test_pass_release_writes_both_formats if {
+	signs := [_proof, object.union(_proof, {"format": "legacy"})]
+	doc := object.union(_document({}, ["legacy"]), {"job": {_job: {"signs": signs}}})
+	count(_fixes) == 0 with input as doc
+}
+
+test_pass_rule_for_other_signers if {
+	doc := object.union(_document({}, ["legacy"]), {"attestor": {"a": {"rule": "c/Policy/p#a", "form": "key"}}})
+	count(_fixes) == 0 with input as doc
+}
+
+test_pass_more_specific_rule_of_connaisseur if {
+	doc := object.union(_document({"format": "legacy"}, ["notation"]), {
+		"admission_policy": {"c/Policy/p": {"engine": "connaisseur"}},
+		"verify_rule": {"c/Policy/p#b": _rule("ghcr.io/*", ["legacy"])},
+	})
+	count(_fixes) == 0 with input as doc
+}
+
+_index(image) := object.union(data.lib.sample_test.publish("abc", "commit", "promotion"), {
+	"image": image, "joined": true,
+	"source": {"kind": "tag", "job": "", "text": concat(":", [image, "amd64"])},
+})
+
+test_fail_only_one_of_two_indexes_is_signed if {
+	proof := object.union(_proof, {"target": {"kind": "promotion"}})
+	one := _release(proof, [_index(proof.image)])
+	count(_fixes) == 0 with input as one
+	two := _release(proof, [_index(proof.image), _index("ghcr.io/my-org/other")])
+	count(_fixes) == 1 with input as two
+}
+
+test_fail_digest_from_a_file_of_the_build if {
+	proof := object.union(_proof, {"target": {"kind": "artifact"}})
+	fields := {"publishes": [_index(proof.image)]}
+	joining := data.lib.github_sample_test.with_job("deploy.yml", "join", [_job], fields)
+	doc := object.union(joining, _release(proof, []))
+	count(_fixes) == 1 with input as doc
+}
