@@ -8,6 +8,7 @@ admission_coverage.near_misses: {survives: 'it is told beside a finding, and dec
 admission_coverage.pattern: {survives: 'it names the fact or one that it belongs to, and decides nothing'}
 admission_coverage.tag_escapes:
   fails: [signatures.admission_policy]
+admission_policy.engine: {survives: 'it counts only if a release signs in a format that the policy does not read'}
 admission_policy.failure_policy:
   fails: [signatures.fail_closed]
 admission_policy.kind: {survives: 'it names the fact or one that it belongs to, and decides nothing'}
@@ -408,8 +409,11 @@ tag_rule.tags:
 two_factor_coverage.complete: {survives: it only explains an unknown result, silent: a finding stays with an incomplete list}
 two_factor_coverage.organization: {survives: 'it is told beside a finding, and decides nothing'}
 two_factor_coverage.without: {survives: the demo already has an account without a second factor; traps show it}
+verify_rule.action: {survives: 'it counts only if a release signs in a format that the policy does not read'}
 verify_rule.entries:
   fails: [signatures.required_and_pinned]
+verify_rule.overrides: {survives: 'it counts only if a release signs in a format that the policy does not read'}
+verify_rule.policy: {survives: 'it counts only if a release signs in a format that the policy does not read'}
 verify_rule.reaches_production: {survives: 'it decides who is asked: without it nobody is, with it the same'}
 verify_rule.rule: {survives: 'it names the fact or one that it belongs to, and decides nothing'}
 workload.containers:

@@ -57,10 +57,11 @@ def test_an_index_needs_proofs_of_its_own(tmp_path, command, covers_index):
     assert not covers_index or {each.status for each in results if each.control in CONTROLS[1:]} == {"pass"}
 
 
-def test_an_unread_job_may_attest_the_index(tmp_path):
+def test_an_attestation_of_unknown_images_may_cover_the_index(tmp_path):
     index = job({"run": f"docker buildx imagetools create -t {TAG} {AMD} {ARM}"}, needs="platform")
-    later = {"uses": "other/ci/.github/workflows/attest.yml@v1", "needs": "index", "secrets": "inherit"}
-    later |= {"with": {"image": IMAGE}, "permissions": {"id-token": "write", "packages": "write"}}
+    later = job(
+        {"uses": "actions/attest@v4", "with": {"subject-checksums": "list", "push-to-registry": True}}, needs="index"
+    )
     write(tmp_path, {"platform": job(BUILD, ATTEST), "index": index, "attest": later}, RELEASE)
     results = auditing.audit(tmp_path).results
     assert [each.status for each in results if each.control == CONTROLS[1] and "/index" in each.subject] == ["unknown"]

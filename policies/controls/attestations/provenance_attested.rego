@@ -48,10 +48,17 @@
 #     - absent job.touches
 #     - absent job.after
 #     - absent pipeline.starts
-#     - absent verify_rule
-#     - absent attestor
+#     - absent verify_rule.action
+#     - absent verify_rule.entries
+#     - absent verify_rule.overrides
+#     - absent verify_rule.policy
+#     - absent verify_rule.reaches_production
+#     - absent verify_rule.rule
+#     - absent attestor.form
+#     - absent attestor.rule
 #     - absent admission_policy.engine
-#     - absent admission_coverage
+#     - absent admission_coverage.covered_by
+#     - absent admission_coverage.namespace
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC8.1]
