@@ -105,7 +105,10 @@ _in_other_format(kind, pipeline, proofs) := {finding |
 	some resource in data.lib.releases.resources(pipeline, proof.target, proof.image)
 	finding := {
 		"resource": resource, "at": proof.at, "fix": _fix(proof, entry),
-		"absent": ["unread origins" | "unknown" in written; entry.formats[0] in {"bundle", "legacy"}],
+		"absent": array.concat(
+			["unread origins" | "unknown" in written; entry.formats[0] in {"bundle", "legacy"}],
+			["verify_rule.action" | input.verify_rule[id].action == null],
+		),
 		"message": sprintf("%v reads the %v of `%v` only as %v, but `%v` writes %v.", [
 			data.lib.admission.policy(id), replace(kind, "sbom", "SBOM"), proof.image,
 			concat(" or ", [_formats[name] | some name in entry.formats]), proof.tool, _formats[proof.format],
@@ -116,7 +119,7 @@ _in_other_format(kind, pipeline, proofs) := {finding |
 _entries contains [id, entry] if {
 	some id, rule in input.verify_rule
 	rule.reaches_production == true
-	[rule.action, rule.overrides] != ["Audit", []]
+	not [rule.action, rule.overrides] in {["Audit", []], ["Audit", null]}
 	some entry in rule.entries
 	_formats[entry.formats[0]]
 }

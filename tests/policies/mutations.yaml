@@ -409,10 +409,14 @@ tag_rule.tags:
 two_factor_coverage.complete: {survives: it only explains an unknown result, silent: a finding stays with an incomplete list}
 two_factor_coverage.organization: {survives: 'it is told beside a finding, and decides nothing'}
 two_factor_coverage.without: {survives: the demo already has an account without a second factor; traps show it}
-verify_rule.action: {survives: 'it counts only if a release signs in a format that the policy does not read'}
+verify_rule.action:
+  survives: 'it counts only if a release signs in a format that the policy does not read'
+  silent: the formats of the service and the policy agree
 verify_rule.entries:
   fails: [signatures.required_and_pinned]
-verify_rule.overrides: {survives: 'it counts only if a release signs in a format that the policy does not read'}
+verify_rule.overrides:
+  survives: 'it counts only if a release signs in a format that the policy does not read'
+  silent: the formats of the service and the policy agree
 verify_rule.policy: {survives: 'it counts only if a release signs in a format that the policy does not read'}
 verify_rule.reaches_production: {survives: 'it decides who is asked: without it nobody is, with it the same'}
 verify_rule.rule: {survives: 'it names the fact or one that it belongs to, and decides nothing'}
