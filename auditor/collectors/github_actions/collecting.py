@@ -165,7 +165,10 @@ def _analyze_files(
         analysis.add(workflow.path, result)
         yield from _file_facts(file, file_id, result.pipelines[0][0] if result.pipelines else "", document)
         for identity, pipeline, jobs in result.pipelines:
-            yield identity, _pipeline_fact(pipeline, jobs, workflow, repository.name)
+            fact = _pipeline_fact(pipeline, jobs, workflow, repository.name)
+            yield identity, fact
+            if not fact.notifications:
+                yield from _notification_gaps(identity, jobs)
 
 
 def _analyze_workflow(
@@ -345,6 +348,13 @@ def _remarks(diagnostics: list[Diagnostic]) -> list[Remark]:
     return [Remark(message=diagnostic.message, at=diagnostic.at) for diagnostic in diagnostics]
 
 
+def _notification_gaps(identity: str, jobs: list[AnalyzedJob]) -> Iterator[Gap]:
+    for code in [code for job in jobs for code in job.reader.notifications.possible][:1]:
+        reason = f"`{code.command}` was not read, and may send a notification after a failure."
+        hint = "Send the message with `curl` in the workflow, or check the code and add a waiver."
+        yield gap_at(code.at, "pipeline.notifications", identity, reason, hint=hint)
+
+
 def _pipeline_fact(pipeline: Pipeline, jobs: list[AnalyzedJob], workflow: Workflow, repository: str) -> facts.Pipeline:
     notifications = [notification for job in jobs for notification in job.reader.notifications]
     starts: list[facts.Start] = []
@@ -359,7 +369,7 @@ def _pipeline_fact(pipeline: Pipeline, jobs: list[AnalyzedJob], workflow: Workfl
         file=f"{repository}/{workflow.path}",
         starts=starts,
         stages=[],
-        notifications=notifications,
+        notifications=notifications or (None if any(job.reader.notifications.possible for job in jobs) else []),
     )
 
 

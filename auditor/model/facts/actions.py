@@ -303,6 +303,10 @@ class Touch(Record, frozen=True, kw_only=True):
     `auditor.yaml` lists the job; `named`: a name in or around the command indicates production; `assumed`: the
     events and credentials of the job do. Missing in all other cases. A gap for this field asks whether a job changes
     production, although nothing suggests this and other jobs deploy there."""
+    later_script: str | UnsetType = UNSET
+    """A script that was not read, and runs after this deployment with its credentials. It may wait, test or roll back."""
+    failure_script: str | UnsetType = UNSET
+    """Such a script that runs only after a failure."""
     production_reason: ProductionReason | UnsetType = UNSET
     """Why the action is a change of production or not. It only explains the other fields. Missing in the evidence of
     earlier versions."""

@@ -22,7 +22,7 @@
 #     A login in a command for `ssh` must not contain it either.
 #     Variables such as `DB_PASSWORD` count as fetched if the job uses a secret manager or writes `.env`.
 #   - Only shell scripts and the programs that PowerShell starts are checked. The result is unknown if a
-#     workflow that was not read receives a secret.
+#     workflow that was not read, or a script that is not in the repository, receives a secret.
 #   - GitHub Actions inserts `${{ secrets.NAME }}` into the command before it runs, so the secret is visible.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/secrets/

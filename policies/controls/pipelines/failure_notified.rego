@@ -7,6 +7,7 @@
 #     project, which are stored on the gocdnext server.
 #   - In GitHub Actions, a step or job with `if: failure()` or `if: always()` must send the notification. The
 #     emails of GitHub do not count, because only the person who started the run receives them.
+#   - The result is unknown if code that was not read runs after a failure, and receives a secret for a chat.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow

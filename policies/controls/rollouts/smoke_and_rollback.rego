@@ -121,7 +121,7 @@ failures contains {
 	count(data.lib.rollouts.smokes(deployment)) == 0
 	count(data.lib.rollouts.possible_smokes(deployment)) == 0
 	job := input.job[deployment.job]
-	doubts := ["unread tests" | _has_later_rollback(deployment)]
+	doubts := ["unread tests" | _may_test_later(deployment)]
 	message := sprintf(
 		"Job `%v` deploys to production, and no smoke test follows%v.",
 		[data.lib.fixes.name(deployment.job), _later_workflow(deployment)],
@@ -147,6 +147,10 @@ _titles[key][id] := title if {
 	key := [data.lib.scope.repository_of(id), split(title, ", ")[1]]
 }
 
+_may_test_later(deployment) if {
+	is_string(deployment.touch.later_script)
+} else if _has_later_rollback(deployment)
+
 _has_later_rollback(deployment) if {
 	some follower in _followers[input.job[deployment.job].pipeline]
 	some job in data.lib.pipelines.jobs(follower)
@@ -161,6 +165,8 @@ _later_workflow(deployment) := " in its workflow. A later workflow may test it a
 } else := sprintf(" in its workflow. No rollback was found in %v, which the workflow starts", [names]) if {
 	followers := _followers[input.job[deployment.job].pipeline]
 	names := data.lib.words.code({input.pipeline[id].name | some id in followers})
+} else := sprintf(", unless `%v` contains one. This script was not read", [script]) if {
+	script := deployment.touch.later_script
 } else := ""
 
 # Without a rollback, it does not matter whether the step is a smoke test.
@@ -274,6 +280,9 @@ _unread_rollback(found, deployment) := ["unread rollbacks"] if {
 } else := ["unread rollbacks"] if {
 	found.smoke.fails == true
 	found.smoke.may_roll_back == true
+} else := ["unread rollbacks"] if {
+	[found.job, found.smoke.fails, found.smoke.rolls_back] == [deployment.job, true, false]
+	is_string(deployment.touch.failure_script)
 } else := []
 
 # It runs after the job or command that waits for the rollout, if there is one.

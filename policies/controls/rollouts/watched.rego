@@ -33,6 +33,7 @@
 #     step reads its output and can fail, the result is unknown.
 #   - In GitHub Actions, a command does not count if `cancel-in-progress` stops it when the next run starts.
 #     This also applies to a deployment command that waits by itself, except on a hosting platform.
+#   - The result is unknown if a later script that was not read has the credentials of the deployment.
 #   - A command needs no timeout. It can wait until the job times out.
 # related_resources:
 #   - ref: https://argo-rollouts.readthedocs.io/en/stable/generated/kubectl-argo-rollouts/kubectl-argo-rollouts_status/
@@ -280,6 +281,8 @@ _doubt(deployment) := sprintf("%v, and it is unknown whether this waits", [_prog
 	not _has_rollout(deployment)
 } else := sprintf("%v, and it is unknown whether `%v` waits for it", [_program(deployment), tool]) if {
 	tool := _waiting_tests(deployment)[0].smoke.tool
+} else := sprintf("%v, and it is unknown whether `%v` waits for it", [_program(deployment), script]) if {
+	script := deployment.touch.later_script
 }
 
 _program(deployment) := data.lib.platforms.program(deployment.touch)

@@ -31,7 +31,7 @@ from auditor.analysis.steps.images.digest_origin import (
     output_origin,
 )
 from auditor.analysis.steps.inputs.downloads import record_downloads
-from auditor.analysis.steps.scripts import origins, possible_effects, tasks
+from auditor.analysis.steps.scripts import origins, possible_effects, tasks, unread_scripts
 from auditor.analysis.steps.scripts.origins import Origin
 from auditor.model.facts.actions import Trace
 from auditor.model.place import At
@@ -109,7 +109,10 @@ def run_script(
     if error is not None or state.unparsed_task:
         _doubt_arguments(text, state, context)
     context.actions.evaluated_commands = state.steps
+    unknown_count = len(context.actions.unknown_effects)
     _record_script(state, context)
+    if context.secrets:
+        unread_scripts.doubt_missing_scripts(state, context, text, unknown_count, locate(0))
     nested_count, context.actions.evaluated_commands = context.actions.evaluated_commands - state.steps, 0
     if nested_count > 0:
         note_work(nested_count)

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.collectors.github_actions.events.events import MAX_CASES, Event
+from auditor.collectors.github_actions.parsing.workflow import Step
 from auditor.collectors.github_actions.values.lookup import Lookup, RunContext
 from auditor.readers.github_expressions import Prefix, Value, known
 from auditor.readers.github_expressions.evaluate import apply_test
@@ -35,9 +36,12 @@ class _Test(Struct, frozen=True):
     text: str
 
 
-def list_run_cases(lookup: Lookup) -> list[Event]:
-    """Divide the events of a job by the values that its environment can depend on. Return [] if nothing is divided."""
-    tests = dict.fromkeys(test for text in _list_texts(lookup.node) for test in _list_tests(text))
+def list_run_cases(lookup: Lookup, steps: Sequence[Step] = ()) -> list[Event]:
+    """Divide the events of a job by the values that its environment, or the conditions of some steps, can depend on.
+    Return [] if nothing is divided."""
+    texts = [*_list_texts(lookup.node), *(step.condition.text for step in steps if step.condition is not None)]
+    texts += [text.text for layer in lookup.env for text in layer.values()] if steps else []
+    tests = dict.fromkeys(test for text in texts for test in _list_tests(text))
     divided = list[Event]()
     for event in lookup.run.events:
         cases = list(event.cases) or [event]

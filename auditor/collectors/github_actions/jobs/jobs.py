@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
+from functools import partial
 from typing import Any
 
 from msgspec import UNSET
@@ -28,6 +29,7 @@ from auditor.analysis.steps.images.repository_images import PushedImages, add_re
 from auditor.analysis.steps.images.third_party_images import mark_third_party
 from auditor.analysis.steps.inputs.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.job_fields import Publication, action_fields, job_gap, remove_duplicates
+from auditor.analysis.steps.scripts.unread_scripts import note_possible_work
 from auditor.analysis.vocabulary.secrets import is_for_infrastructure, names_messages, only_reports
 from auditor.collectors.github_actions import PRODUCT
 from auditor.collectors.github_actions.calls.calls import UNUSED_FIELDS, call_facts, find_other_workflow
@@ -143,18 +145,24 @@ def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> l
             from auditor.collectors.github_actions.values.paired_outputs import select_commits
 
             select_commits(node, identity, earlier)
-        for legs in groups:
-            job = _analyze(legs, lookup, pipeline, identity, repository, earlier, visits)
-            if legs.stage or (len(groups) > 1 and node.job.environment is not None):
-                job.id = job.signs.identity = f"{job.id} ({legs.stage or legs.environment or 'no environment'})"
-            _complete_changes(job, repository)
-            jobs.append(job)
+        analyze = partial(
+            _analyze,
+            lookup=lookup,
+            pipeline=pipeline,
+            identity=identity,
+            repository=repository,
+            done=earlier,
+            visits=visits,
+        )
+        parts = _analyze_groups(groups, analyze, repository)
+        jobs += parts
+        job = parts[-1]
         if job.actions.publishes:
             pushes[name] = len({publish.at for publish in job.actions.publishes})
         if pushes and (deployments := {touch.at for touch in job.actions.touches if touch.verb == "deploy"}):
             images = sum(pushes.get(other, 0) for other in (name, *pipeline.graph.preceding_jobs(name)))
             pipeline.graph.run.budget.add_image_pairs(len(deployments) * images)
-        variants = [(job.actions, job.variants) for job in jobs[-len(groups) :]]
+        variants = [(job.actions, job.variants) for job in parts]
         done[keys[name]] = combine_variants(node, keys[name], variants)
         has_commit_cases |= bool(done[keys[name]].commit_cases)
         entries[name] = keys[name], done[keys[name]]
@@ -162,6 +170,32 @@ def analyze_jobs(pipeline: Pipeline, identity: str, repository: Repository) -> l
     repository.analyzed.setdefault(path, []).extend(jobs)
     if any(event.cause != "pull_request" for event in pipeline.events):
         repository.finished.setdefault(path, []).extend(done.values())
+    return jobs
+
+
+def _analyze_groups(
+    groups: list[EnvironmentLegs], analyze: Callable[[EnvironmentLegs], AnalyzedJob], repository: Repository
+) -> list[AnalyzedJob]:
+    """Return a job for each environment or stage. The conditions of its steps can divide a single group further."""
+
+    def complete(legs: EnvironmentLegs) -> AnalyzedJob:
+        job = analyze(legs)
+        if legs.stage or (len(groups) > 1 and job.node.job.environment is not None):
+            job.id = job.signs.identity = f"{job.id} ({legs.stage or legs.environment or 'no environment'})"
+        _complete_changes(job, repository)
+        return job
+
+    jobs = list(map(complete, groups))
+    has_changes = len(jobs) == 1 and any(touch.verb != "observe" for touch in jobs[0].actions.touches)
+    if (
+        has_changes
+        and any(step.condition for step in jobs[0].node.job.steps)
+        and not find_job_declaration(jobs[0].id, repository.scope)
+    ):
+        from auditor.collectors.github_actions.jobs.branch_stages import divide_by_branch, separate_stages
+
+        jobs = list(map(complete, divide_by_branch(jobs[0], groups[0]))) or jobs
+        separate_stages(*jobs)
     return jobs
 
 
@@ -231,6 +265,7 @@ def _analyze(
     if node.problem:
         reader.accounts.add_call(lookup, context)
         record_unread_call(lookup, signs, scope)
+        reader.notifications.add_call(lookup, names, context.actions.unread_code)
     variants, own_clusters = list[Variant](), list[bool]()
     effects: list[LegEffects] = []
     call_effects = context.actions.unknown_effects
@@ -271,6 +306,9 @@ def _complete_changes(job: AnalyzedJob, repository: Repository) -> None:
     steps = apply_call_declaration(steps, context, job.lookup)
     if (question := record_unread_steps(steps, job.signs)) is not None:
         context.mark_unknown(("touches",), question.reason, question.at, question.hint)
+    if actions.unknown_effects:
+        has_cosign = any(image.name.endswith("/cosign-installer") for image in job.reader.images)
+        note_possible_work(context, list(job.reader.effects.values()), has_cosign=has_cosign)
     note_possible_tags(job.signs, job.node)
     has_login = any(not login.cloud for login in job.reader.credentials.registries)
     if has_login or any(login.target == "registry" for login in actions.logins):

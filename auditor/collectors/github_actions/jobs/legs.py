@@ -39,7 +39,7 @@ class EnvironmentLegs(Struct, frozen=True):
     run: RunContext
     """All runs of the pipeline. A variant has only those that select the environment."""
     stage: str = ""
-    """The stage that the matrix names, if the job has no environment and this stage is not production."""
+    """The stage that the matrix or the branch names, if this stage is not production."""
 
     def combine_inputs(self) -> Lookup:
         """Return the contexts of the first variant, with the chosen inputs of all variants."""

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 
 from msgspec import Struct
 
 from auditor.analysis.steps.effects.messages import is_message
+from auditor.analysis.steps.scripts.unread_scripts import find_script
 from auditor.analysis.tools.loading import find_action_row
+from auditor.analysis.vocabulary.secrets import is_for_infrastructure, is_for_registry, names_messages
+from auditor.collectors.github_actions.credentials.secrets import find_secrets
 from auditor.collectors.github_actions.parsing.workflow import Step
 from auditor.collectors.github_actions.values.conditions import (
     SUCCEEDED,
@@ -16,7 +19,7 @@ from auditor.collectors.github_actions.values.conditions import (
     reacts_to_failure,
 )
 from auditor.collectors.github_actions.values.lookup import Lookup
-from auditor.model.facts.actions import Touch
+from auditor.model.facts.actions import Touch, UnknownCommand
 from auditor.model.facts.pipelines import Notification
 from auditor.model.place import At
 from auditor.readers.shell.run import run
@@ -34,6 +37,8 @@ _CALL = compile_lazily(r"\.(?:createComment|createCommitComment|createReview|iss
 class StepNotifications(Struct):
     """The notifications of a job. A level is the number of composite actions that contain a step."""
 
+    possible: list[UnknownCommand] = []
+    """The unread code that runs after a failure, and has a secret with which it may send a message."""
     _sent: dict[int, list[tuple[Notification, Counts]]] = {}
     """Level -> the notifications of the job (0) or of the current composite action."""
     _inner_steps: dict[int, list[Step]] = {}
@@ -41,6 +46,23 @@ class StepNotifications(Struct):
 
     def __iter__(self) -> Iterator[Notification]:
         return (notification for notification, _ in self._sent.get(0, ()))
+
+    def add_unread(self, step: Step, lookup: Lookup, code: UnknownCommand) -> None:
+        """Record a step of the job with code that was not read. A script can use any secret without a known purpose."""
+        if not ((step.condition is not None and reacts_to_failure(step, lookup)) or _is_failure_job(lookup)):
+            return
+        settings = (each for table in (*lookup.env, step.inputs) for each in table.items())
+        names = [name for key, text in settings for each in find_secrets(text.text, lookup) for name in (key, each)]
+        own = [name for text in step.texts for name in find_secrets(text, lookup)]
+        is_unexplained = not all(is_for_infrastructure(name) or is_for_registry(name) for name in own)
+        if any(map(names_messages, names + own)) or (is_unexplained and find_script(code.command)):
+            self.possible.append(code)
+
+    def add_call(self, lookup: Lookup, secrets: Collection[str], code: list[UnknownCommand]) -> None:
+        """Record the call of a workflow that was not read. It can also report the failure of its own jobs."""
+        job = lookup.node.job
+        if any(map(names_messages, secrets)) or (job.inherits_secrets and _is_failure_job(lookup)):
+            self.possible += code
 
     def add(self, step: Step, lookup: Lookup, level: int, touches: list[Touch], before: Counts) -> None:
         """Record the notifications of an evaluated step. The steps of its composite action must be added first."""
@@ -66,6 +88,11 @@ class StepNotifications(Struct):
         for each in (step, *inner_steps):
             if notification := _read_notification(each, is_always=is_always):
                 self._sent.setdefault(level, []).append((notification, before))
+
+
+def _is_failure_job(lookup: Lookup) -> bool:
+    condition = lookup.node.job.condition
+    return condition is not None and follows_failure(condition, lookup)
 
 
 def _read_notification(step: Step, *, is_always: bool) -> Notification | None:

@@ -132,6 +132,8 @@ class StepReader(Struct, kw_only=True):
     """The first unknown action whose name indicates a scan."""
     effects: dict[At, list[At]] = {}
     """Step of the job -> the locations of its changes, images, unknown commands and dispatches."""
+    supporting_steps: set[At] = set()
+    """The steps that log in, publish an image or test a service."""
     has_upstream_files: bool = False
     """Whether a step extracts an artifact of the run that started the workflow into the workspace."""
     chosen_ref: str = ""
@@ -201,9 +203,15 @@ class StepReader(Struct, kw_only=True):
                 evaluated.append((step, inner))
                 counts.append(count_actions(actions))
                 unknown_count, dispatch_count = len(actions.unknown_effects), len(actions.dispatches)
-                script_count = len(actions.called_scripts)
+                script_count, declared_count = len(actions.called_scripts), len(actions.declared_effects)
+                support = len(actions.logins), len(actions.publishes), len(actions.probes)
                 self._run_step(step, inner, level, ordered[position + 1 :], counts[-1])
                 whole = include_scripts(step, actions.called_scripts[script_count:])
+                if support != (len(actions.logins), len(actions.publishes), len(actions.probes)):
+                    self.supporting_steps.add(step.at)
+                unread = actions.unknown_effects[unknown_count:] + actions.declared_effects[declared_count:]
+                if unread and not level:
+                    self.notifications.add_unread(step, inner, unread[0])
                 self.notifications.add(whole, inner, level, actions.touches, (counts[-1]["touches"], unknown_count))
                 if not level:
                     self._count_changes(budget, counts[-1]["touches"])

@@ -54,6 +54,13 @@ def find_image_values(chart: str, context: JobContext) -> dict[str, str]:
     return parts
 
 
+def list_images(chart: str, context: JobContext) -> list[str]:
+    """Return the text after each `image:` in the templates of a chart. Raises Unreadable."""
+    folder = _find_folder(chart, context)
+    texts = _read_templates(folder, context) if folder is not None else []
+    return [line.partition(" image:")[2] for text in texts for line in text.splitlines() if " image:" in line]
+
+
 def _find_folder(chart: str, context: JobContext) -> str | None:
     """Return the folder of a chart, None if it is not in the repository."""
     if not chart or "$" in chart or "://" in chart:

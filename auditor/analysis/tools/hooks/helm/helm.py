@@ -62,6 +62,10 @@ def record_command(command: Command, context: JobContext) -> None:
         settings = helm_settings.rollout_switches(arguments, context)
         release = Release(chart="", written=remove_marks(located), settings=settings, values=values, at=command.at)
         context.actions.releases.append(release)
+    if effect == "deploy" and not images and arguments.is_on("--reuse-values"):
+        from auditor.analysis.tools.hooks.helm.reused_values import keeps_images
+
+        effect = "change" if keeps_images(command, arguments, context, chart) else effect
     name = operands[0] if name_count and operands else ""
     record_deployment(command, context, arguments, effect, "helm", images=images, name=name, waits=waits)
 

@@ -1,0 +1,85 @@
+"""Record what a script that was not read may do with the credentials that it receives."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from msgspec.structs import replace
+
+from auditor.analysis.steps.context import Clues, JobContext, remove_marks
+from auditor.analysis.steps.credentials.leaked_secrets import mentions_secret
+from auditor.model.facts.actions import Touch
+from auditor.model.place import At
+from auditor.readers.shell.state import State
+from auditor.readers.text.regex import compile_lazily
+from auditor.words import clip
+
+_FILE = r"(?:\$\{\{[^{}]*\}\}|[\w$~{}./-])++(?<=\w)"
+_CALL = compile_lazily(
+    rf"(?:(bash|bun|node|perl|pwsh|python[\d.]*|ruby|sh|tsx|zsh)(?: -[a-bd-lnu-z]+)* )?({_FILE})(?: |$)"
+)
+_SUFFIX = compile_lazily(r"\.(?:(?:ba|z)?sh|[cm]?[jt]s|pl|ps1|py|rb)$")
+_PROGRAM = compile_lazily(r"(?:^|/)(?:build|dist|node_modules|target|vendor|\.?venv)/|/(?:gradlew|mvnw)$")
+"""Programs that a job builds or installs."""
+
+
+def find_script(command: str) -> str:
+    """Return the file that a command runs as a script, "" if it runs another kind of program."""
+    match = _CALL.match(command)
+    if match is None or (_PROGRAM.search(match[2]) and not match[2].endswith(".sh")):
+        return ""
+    is_relative = "/" in match[2] and match[2][0] not in "/~$"
+    return match[2] if is_relative or _SUFFIX.search(match[2]) else ""
+
+
+def doubt_missing_scripts(state: State, context: JobContext, text: str, first: int, at: At) -> None:
+    """Record a gap for the arguments in a script that is not in the repository and can read a secret. `first`: the number
+    of unknown effects before the calling script, whose `text` starts `at`."""
+    calls = [(find_script(each.command), each.at) for each in context.actions.unknown_effects[first:]]
+    calls += [(remove_marks(path), at) for path in state.sourced_files if path.endswith(".sh") and path[0] not in "/~$"]
+    for path, place in calls:
+        if path and _is_missing(path, state, context) and mentions_secret([text, *_list_values(context)], context):
+            reason = f"`{clip(path)}` can read a secret, and was not found in the repository"
+            hint = "Commit the script and call it by its path, or do not pass secrets to it."
+            context.mark_unknown(("disclosures",), reason, place, hint)
+
+
+def _list_values(context: JobContext) -> Iterator[str]:
+    yield from (value for values in context.variables.values() for value in values)
+    yield from (f"${{{name}}}" for name in context.secrets if context.exports_secrets)
+
+
+def _is_missing(path: str, state: State, context: JobContext) -> bool:
+    """Return whether a file is in none of the folders that the calling script uses."""
+    folders = [each.words[1] for each in state.commands if each.name == "cd" and each.words[1:]]
+    paths = (path, context.resolve_path(path), *(f"{folder}/{path}" for folder in (state.folder, *folders) if folder))
+    return not any(own and context.workspace.path(own) for own in map(context.find_own_path, paths))
+
+
+def note_possible_work(context: JobContext, steps: Sequence[list[At]], *, has_cosign: bool) -> None:
+    """Record the scripts that may sign an image, or wait for, test or roll back a deployment. `steps`: the locations of
+    the effects of each step, in order."""
+    actions = context.actions
+    explained = {touch.at for touch in actions.touches} | {probe.at for probe in actions.probes}
+    positions = {at: number for number, places in enumerate(steps) for at in places}
+    for effect in actions.unknown_effects:
+        if effect.at not in positions or effect.at in explained or not (path := clip(find_script(effect.command))):
+            continue
+        clues = actions.clues.get(effect.at) or Clues()
+        can_sign = (has_cosign and actions.has_identity) or any("COSIGN" in name for name in clues.credentials)
+        if can_sign and not (actions.signs or actions.attests or clues.handles_failure):
+            reason = f"`{path}` was not read, and may sign or attest an image"
+            context.mark_unknown(("signs", "attests"), reason, effect.at, "Run `cosign` directly in the workflow.")
+        for index, touch in enumerate(actions.touches):
+            distance = positions[effect.at] - positions.get(touch.at, len(steps))
+            is_later = (distance or touch.at.source != effect.at.source or effect.at.line - touch.at.line) > 0
+            if touch.verb != "deploy" or not is_later or not _has_access(clues, touch):
+                continue
+            if clues.handles_failure:
+                actions.touches[index] = replace(touch, failure_script=path)
+            elif not clues.why:
+                actions.touches[index] = replace(touch, later_script=path)
+
+
+def _has_access(clues: Clues, deployment: Touch) -> bool:
+    return deployment.credential in clues.credentials if deployment.credential else bool(clues.roles)

@@ -1,0 +1,82 @@
+"""Divide a job that serves several branches, if some of its steps run only for the branch of another stage."""
+
+from __future__ import annotations
+
+from msgspec.structs import replace
+
+from auditor.analysis.vocabulary.purposes import stages_of_name
+from auditor.analysis.vocabulary.stages import names_stage
+from auditor.collectors.github_actions.credentials.secrets import find_secrets
+from auditor.collectors.github_actions.events.environment_cases import list_run_cases
+from auditor.collectors.github_actions.events.events import Event
+from auditor.collectors.github_actions.jobs.analyzed import AnalyzedJob
+from auditor.collectors.github_actions.jobs.legs import EnvironmentLegs, can_run
+from auditor.collectors.github_actions.parsing.workflow import Step
+from auditor.collectors.github_actions.values.conditions import may_run
+from auditor.collectors.github_actions.values.lookup import RunContext
+
+
+def divide_by_branch(job: AnalyzedJob, legs: EnvironmentLegs) -> list[EnvironmentLegs]:
+    """Return the runs that may be for production, followed by those of each other stage with steps of its own. Return []
+    if there is no such stage. `job`: the effects of all runs."""
+    steps = [step for step in job.node.job.steps if step.condition is not None and _affects_deployment(step, job)]
+    first, cases = legs.lookups[0], dict[str, list[Event]]()
+    for case in list_run_cases(first, steps) if steps else ():
+        if any(map(can_run, _select(legs, [case]).lookups)):
+            cases.setdefault(_find_stage(case, first.run), []).append(case)
+    if not (remaining := cases.pop("", [])):
+        return []
+    steps = [step for step in steps if not _runs(step, _select(legs, remaining))]
+    groups = []
+    for stage, events in cases.items():
+        group = replace(_select(legs, events), stage=stage)
+        if any(_runs(step, group) for step in steps):
+            groups.append(group)
+        else:
+            remaining += events
+    return [_select(legs, remaining), *groups] if groups else []
+
+
+def separate_stages(production: AnalyzedJob, *others: AnalyzedJob) -> None:
+    """Remove the job's environment from the changes that only other stages make, if production has a deployment with
+    another command."""
+    touches = production.actions.touches
+    commands = [production.signs.clues(touch.at).arguments for touch in touches]
+    for job in others if any(touch.verb == "deploy" for touch in touches) else ():
+        for index, touch in enumerate(job.actions.touches):
+            is_shared = job.signs.clues(touch.at).arguments in commands or any(
+                each.at == touch.at or (each.namespace and each.namespace == touch.namespace) for each in touches
+            )
+            if touch.environment == job.environment and not is_shared:
+                job.actions.touches[index] = replace(touch, environment="")
+
+
+def _affects_deployment(step: Step, job: AnalyzedJob) -> bool:
+    """Return whether a step changes, awaits or tests an environment, publishes, logs in, or receives a deployment key."""
+    places = job.reader.effects.get(step.at, ())
+    secrets = (name for text in step.texts for name in find_secrets(text, job.lookup))
+    return (
+        step.at in job.reader.supporting_steps
+        or any(touch.at in places for touch in job.actions.touches)
+        or any(map(job.signs.context.is_for_infrastructure, secrets))
+    )
+
+
+def _find_stage(case: Event, run: RunContext) -> str:
+    """Return the branch of some runs if it names another stage, otherwise "". A default branch such as `develop` can be
+    production."""
+    if case.name == "workflow_run":
+        names = run.select(case).github(("event", "workflow_run", "head_branch")).texts or ()
+    else:
+        names = case.refs.texts or ()
+    branch = names[0].removeprefix("refs/heads/") if len(names) == 1 else ""
+    is_possible = branch.startswith("refs/") or (branch == run.default_branch and not names_stage(branch))
+    return branch.replace("/", "-") if stages_of_name(branch) == {"other"} and not is_possible else ""
+
+
+def _select(legs: EnvironmentLegs, events: list[Event]) -> EnvironmentLegs:
+    return replace(legs, lookups=tuple(each.enter(each.run.select(*events)) for each in legs.lookups))
+
+
+def _runs(step: Step, legs: EnvironmentLegs) -> bool:
+    return any(may_run(step, replace(each, env=(step.env, *each.env))) for each in legs.lookups)

@@ -1,0 +1,46 @@
+"""The steps that a job runs only for the branch of another stage are not production."""
+
+import pytest
+
+from tests import auditing
+from tests.workflows import job, statuses, step, write
+
+BOTH = {"push": {"branches": ["main", "staging"]}}
+MAIN, STAGING = ({"if": f"github.ref == 'refs/heads/{name}'"} for name in ("main", "staging"))
+DEPLOY = step("kubectl set image deploy/web web=shop:1 -n prod", "KUBECONFIG")
+OTHER = step("kubectl set image deploy/web web=shop:1 -n blue", "KUBECONFIG")
+
+
+@pytest.mark.parametrize("keys", [{}, {"environment": "production"}])
+@pytest.mark.parametrize(
+    "condition",
+    [STAGING["if"], "github.ref_name != 'main'", "env.BRANCH == 'staging'", "endsWith(github.ref, '/staging')"],
+)
+def test_a_step_for_staging_is_not_production(tmp_path, condition, keys):
+    write(
+        tmp_path,
+        {"go": job(DEPLOY | MAIN, OTHER | {"if": condition}, env={"BRANCH": "${{ github.ref_name }}"}, **keys)},
+        BOTH,
+    )
+    assert statuses(tmp_path) == {"go": "named", "go (staging)": "no"}
+
+
+@pytest.mark.parametrize("other", [step("echo staging", "") | STAGING, OTHER | {"if": STAGING["if"] + " || vars.ALL"}])
+def test_a_job_without_a_deployment_step_for_staging_stays_whole(tmp_path, other):
+    write(tmp_path, {"go": job(DEPLOY, other)}, BOTH)
+    assert statuses(tmp_path) == {"go": "named"}
+
+
+@pytest.mark.parametrize("deploy", [DEPLOY, step("flyctl deploy -a shop", "FLY_API_TOKEN")])
+def test_the_target_counts_more_than_the_branch(tmp_path, deploy):
+    write(tmp_path, {"go": job(deploy | MAIN, deploy | STAGING, environment="production")}, BOTH)
+    assert statuses(tmp_path)["go (staging)"] == "named"
+
+
+@pytest.mark.parametrize(("condition", "expected"), [(STAGING, "fail"), (MAIN, "pass")])
+def test_production_needs_its_own_wait(tmp_path, condition, expected):
+    wait = step("kubectl rollout status deploy/web -n prod", "KUBECONFIG")
+    write(tmp_path, {"go": job(DEPLOY | MAIN, wait | condition)}, BOTH)
+    assert [each.status for each in auditing.audit(tmp_path).results if each.control == "rollouts.watched"] == [
+        expected
+    ]
