@@ -22,19 +22,19 @@ def test_a_step_for_staging_is_not_production(tmp_path, condition, keys):
         {"go": job(DEPLOY | MAIN, OTHER | {"if": condition}, env={"BRANCH": "${{ github.ref_name }}"}, **keys)},
         BOTH,
     )
-    assert statuses(tmp_path) == {"go": "named", "go (staging)": "no"}
+    assert statuses(tmp_path) == {"go": "scope", "go (staging)": "no"}
 
 
 @pytest.mark.parametrize("other", [step("echo staging", "") | STAGING, OTHER | {"if": STAGING["if"] + " || vars.ALL"}])
 def test_a_job_without_a_deployment_step_for_staging_stays_whole(tmp_path, other):
     write(tmp_path, {"go": job(DEPLOY, other)}, BOTH)
-    assert statuses(tmp_path) == {"go": "named"}
+    assert statuses(tmp_path) == {"go": "scope"}
 
 
 @pytest.mark.parametrize("deploy", [DEPLOY, step("flyctl deploy -a shop", "FLY_API_TOKEN")])
 def test_the_target_counts_more_than_the_branch(tmp_path, deploy):
     write(tmp_path, {"go": job(deploy | MAIN, deploy | STAGING, environment="production")}, BOTH)
-    assert statuses(tmp_path)["go (staging)"] == "named"
+    assert statuses(tmp_path)["go (staging)"] == "scope"
 
 
 @pytest.mark.parametrize(("condition", "expected"), [(STAGING, "fail"), (MAIN, "pass")])
