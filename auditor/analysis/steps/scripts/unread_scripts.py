@@ -36,12 +36,18 @@ def doubt_missing_scripts(state: State, context: JobContext, text: str, first: i
     """Record a gap for the arguments in a script that is not in the repository and can read a secret. `first`: the number
     of unknown effects before the calling script, whose `text` starts `at`."""
     calls = [(find_script(each.command), each.at) for each in context.actions.unknown_effects[first:]]
-    calls += [(remove_marks(path), at) for path in state.sourced_files if path.endswith(".sh") and path[0] not in "/~$"]
+    calls += [(remove_marks(path), at) for path in state.sourced_files if _may_be_code(path, state)]
     for path, place in calls:
         if path and _is_missing(path, state, context) and mentions_secret([text, *_list_values(context)], context):
             reason = f"`{clip(path)}` can read a secret, and was not found in the repository"
             hint = "Commit the script and call it by its path, or do not pass secrets to it."
             context.mark_unknown(("disclosures",), reason, place, hint)
+
+
+def _may_be_code(path: str, state: State) -> bool:
+    """Return whether a file for `source` is a script of the workspace. Files that the job writes usually set variables."""
+    name = path.removeprefix("./")
+    return path.endswith(".sh") and path[0] not in "/~$" and state.files.keys().isdisjoint({name, f"./{name}"})
 
 
 def _list_values(context: JobContext) -> Iterator[str]:
