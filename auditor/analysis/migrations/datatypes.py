@@ -74,8 +74,6 @@ def fits(old: Type, new: Type) -> bool | None:
         return True
     if not old.name or not new.name or (old.name != new.name and (old.is_class or new.is_class)):
         return None
-    if old.name != new.name and any(each.name.endswith("field") for each in (old, new)):
-        return None  # the class of a custom Django field selects its column type
     if old.name.endswith("[]") and new.name.endswith("[]"):
         return fits(Type(old.name[:-2], old.sizes), Type(new.name[:-2], new.sizes))
     if old.name in _REAL and new.name in _REAL:

@@ -13,7 +13,6 @@ from msgspec.structs import replace
 
 from auditor.analysis import rollouts
 from auditor.analysis.kinds import ROLLOUT_KINDS
-from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.rollouts import rollout_mode
 from auditor.collectors.helm import DEFAULT_NAMESPACE, KINDS, PLACEHOLDER_DIGEST, ChartSpec, Config
 from auditor.collectors.helm import chart as charts
@@ -33,7 +32,7 @@ from auditor.collectors.helm.rollout_switches import find_rollout_switches
 from auditor.collectors.helm.template_lines import find_image_line
 from auditor.collectors.helm.templates import KINDS_WITHOUT_PODS
 from auditor.collectors.helm.third_party import may_render_rollouts, only_third_party, repository_owner
-from auditor.collectors.helm.workloads import Container, find_containers
+from auditor.collectors.helm.workloads import Container, find_containers, parse_output
 from auditor.evidence.context import CollectContext
 from auditor.model import At, Fact, Gap
 from auditor.model.facts.charts import Chart, ChartContainer, RenderedObject
@@ -401,7 +400,7 @@ def _find_containers(
     render to a Kubernetes object."""
     for path, text in rendering.manifests:
         try:
-            documents = parse_manifest(text.encode(errors="replace"))
+            documents = parse_output(text)
             chart_containers = list(find_containers(documents))
         except TextError as error:
             raise ChartError(

@@ -13,12 +13,11 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.rollouts import is_supported
 from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm.chart import ChartFiles
 from auditor.collectors.helm.render import RenderError, RenderResult, Request, render
-from auditor.collectors.helm.workloads import find_containers, find_objects
+from auditor.collectors.helm.workloads import find_containers, find_objects, parse_output
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
@@ -144,7 +143,7 @@ def relevant_output(rendering: RenderResult) -> list[object]:
     """Return the parts of a rendering that controls evaluate: images of containers, and rollouts."""
     output: list[object] = []
     for _, text in rendering.manifests:
-        documents = parse_manifest(text.encode(errors="replace"))
+        documents = parse_output(text)
         output += [(item.object, item.name, item.role, item.image) for item in find_containers(documents)]
         for item in find_objects(documents):
             if is_supported(item.group, item.kind):

@@ -6,12 +6,12 @@ from pathlib import Path
 
 from msgspec.structs import replace
 
-from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.collectors.helm import ChartSpec
 from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm.prepare import ChartError, prepare
 from auditor.collectors.helm.render import RenderError, render
 from auditor.collectors.helm.template_lines import map_lines
+from auditor.collectors.helm.workloads import parse_output
 from auditor.evidence.context import ChartInstallation, CollectContext
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
@@ -50,8 +50,4 @@ def _parse_manifest(
     document = context.document(source, within=root)
     template = chart.files[file].decode("utf-8", "replace") if is_readable else ""
     lines = map_lines(template, text) if template else []
-    return [
-        (document, with_lines(node, lines))
-        for node in parse_manifest(text.encode(errors="replace"))
-        if not node.is_null
-    ]
+    return [(document, with_lines(node, lines)) for node in parse_output(text) if not node.is_null]

@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 
-from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.rollouts import Item, is_rollout, is_supported, rollout_target
 from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm.chart import ChartFiles
 from auditor.collectors.helm.render import RenderResult
 from auditor.collectors.helm.template_lines import map_lines
-from auditor.collectors.helm.workloads import ManifestObject, find_objects
+from auditor.collectors.helm.workloads import ManifestObject, find_objects, parse_output
 from auditor.model.facts.charts import RenderedObject
 from auditor.model.place import At
 from auditor.readers.text.yaml import Node
@@ -54,7 +53,7 @@ def _locate_objects(
     for path, text in rendering.manifests:
         relevant = [
             item
-            for item in find_objects(parse_manifest(text.encode(errors="replace")))
+            for item in find_objects(parse_output(text))
             if item.kind in WORKLOADS or is_supported(item.group, item.kind)
         ]
         if not relevant:

@@ -9,13 +9,12 @@ from collections.abc import Iterator
 from msgspec.structs import replace
 
 from auditor.analysis.helm_values import PUBLIC_VALUES
-from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.rollouts import is_rollout
 from auditor.collectors.helm import ChartSpec
 from auditor.collectors.helm.chart import flatten_values
 from auditor.collectors.helm.prepare import resolve_path
 from auditor.collectors.helm.render import RenderError, RenderResult, Request, render
-from auditor.collectors.helm.workloads import find_objects
+from auditor.collectors.helm.workloads import find_objects, parse_output
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, parse
@@ -66,7 +65,7 @@ def _find_rollouts(rendering: RenderResult) -> set[str]:
     names: set[str] = set()
     for _, text in rendering.manifests:
         try:
-            documents = parse_manifest(text.encode(errors="replace"))
+            documents = parse_output(text)
         except TextError:
             continue
         names |= {f"{item.kind}/{item.name}" for item in find_objects(documents) if is_rollout(item.group, item.kind)}

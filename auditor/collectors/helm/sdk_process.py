@@ -104,7 +104,7 @@ def render_folder(packages: Path, folder: Path) -> None:
 
 
 def _take_idle(packages: Path | None) -> _SdkProcess | None:
-    """Return an unused process with the SDK in `packages`, and end those before it with another SDK."""
+    """Return an unused process with the SDK in `packages`, and end those before it with another SDK. None ends all."""
     with contextlib.suppress(IndexError):
         while True:
             process = _idle.pop()

@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.collectors.helm import dependencies
 from auditor.collectors.helm.render import RenderResult, Request
-from auditor.collectors.helm.workloads import find_containers
+from auditor.collectors.helm.workloads import find_containers, parse_output
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.images import is_first_party
 from auditor.readers.text.regex import compile_lazily
@@ -70,7 +69,7 @@ def runs_only_third_party_images(rendering: RenderResult, templates: tuple[str, 
         container.image
         for path, text in rendering.manifests
         if path.startswith(templates)
-        for container in find_containers(parse_manifest(text.encode(errors="replace")))
+        for container in find_containers(parse_output(text))
     ]
     return bool(images) and all(is_first_party(image, owner) is False for image in images)
 

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from msgspec import Struct
 
+from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.readers.text.yaml import Node
 
 _ROLES = (("containers", "container"), ("initContainers", "init"), ("ephemeralContainers", "ephemeral"))
@@ -44,6 +45,11 @@ class ManifestObject(Struct, frozen=True):
     """Empty if it is that of the release."""
     name: str
     node: Node
+
+
+def parse_output(text: str) -> list[Node]:
+    """Return the documents that a template renders. Each CustomResourceDefinition is null. Raises TextError."""
+    return parse_manifest(text.encode(errors="replace"))
 
 
 def find_containers(documents: list[Node]) -> Iterator[Container]:

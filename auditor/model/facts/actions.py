@@ -267,7 +267,8 @@ class Touch(Record, frozen=True, kw_only=True):
     read. `promote --full` for a rollout, `set image`, `restart` or `wait` for `kubectl`, `load` for an image that a
     server loads from an archive, `rollout` if a server replaces the instances gradually, `poll` for a
     loop that waits only for the deployments with its own client or secret, `upload` for a new version of a
-    Cloudflare Worker whose name shows no other stage than production."""
+    Cloudflare Worker whose name shows no other stage than production, `push branch` for an action that pushes a site to
+    the GitHub Pages branch of the job's repository."""
     disabled_timeouts: list[Remark] = []
     """Lock or statement timeouts that a migration disables."""
     waits: Literal["", "rollout", "deployment", "release", "application", "unknown"] = ""

@@ -82,6 +82,7 @@ _advice(holds, suffix) := object.get(_index_fixes, suffix, _index_fixes.js) if {
 	contains(holds, "NULL")
 } else := "First, add the column without the default. Fill the column in batches, and then set the default."
 
+# The keys are values of `schema_change.holds`, from `analysis/migrations/sql/postgres.py`.
 _sql_fixes := {
 	"builds the index of a constraint without USING INDEX": concat(" ", [
 		"Run `CREATE UNIQUE INDEX CONCURRENTLY` outside a transaction.",

@@ -87,9 +87,8 @@ class ChartReferences:
                 return set()
             data = _OTHER_SEARCH.sub(b"", _IGNORED.sub(b"", b"\n" + data))
             declares = any(mark in data for mark in _TOOLS)
-            if (declares and file.parent.name != "templates" and _ANY_CHART.search(data)) or _OTHER_HELM_CALL.search(
-                data
-            ):
+            has_variable_chart = declares and file.parent.name != "templates" and _ANY_CHART.search(data)
+            if has_variable_chart or _OTHER_HELM_CALL.search(data):
                 return set(among)
             is_object = b"\napiVersion:" in data and b"\nmetadata:" in data and b"helm " not in data
             deploys = declares or (not is_object and _INSTALLS.search(data) is not None)
