@@ -43,7 +43,7 @@ def cosign(command: Command, context: JobContext) -> None:
             record_attestation(context, signing, image, trace, predicate, kind, content)
 
 
-def _find_format(arguments: options.Arguments, context: JobContext) -> SignatureFormat:
+def _find_format(arguments: options.Options, context: JobContext) -> SignatureFormat:
     """Return the format that cosign writes. Bundles are the default since version 3."""
     if "$" in arguments.last("--new-bundle-format"):
         return "unknown"
