@@ -18,7 +18,7 @@ from auditor.reports.common.words import escape_controls, one_line
 from auditor.reports.text import hints, job_question, unread_settings
 from auditor.reports.text.fitting import SPACE, Need, Part, height
 from auditor.reports.text.lines import EMPTY, Line
-from auditor.words import plural
+from auditor.words import more_lines, plural
 
 _MOST_OPEN, _MOST_NAMED, _MOST_ROWS = 3, 8, 7
 """Maximum number of open questions and of other entries on the first screen, and of rows that one of them can claim."""
@@ -65,7 +65,7 @@ def _basis(entries: Sequence[Entry], explain: str) -> Part:
     part: Part = []
     for count in range(1, len(lines) + 1):
         rest = len(entries) - count
-        more = [Line(Text(f"and {rest:,} more (all: -v)", "dim"), 2)] * bool(rest)
+        more = [Line(Text(f"{text} (all: -v)", "dim"), 2) for text in more_lines(rest)]
         part.append((Need.ANSWER if count == 1 else Need.PATHS, lines[:count] + more))
     if first := next((each for each in entries if each.state == "assumed"), None):
         hint = Line(Text(f"To confirm one: {hints.command(explain, first.label)}"), 2)

@@ -248,7 +248,7 @@ def test_a_role_for_a_namespace_of_aks_is_recorded(tmp_path):
 def test_the_fix_that_adds_an_environment_names_the_new_subject(tmp_path, has_role):
     files = workflow([*WITH_ROLE * has_role, *WITH_SECRET]) | trust("*")
     text = " ".join(fix.text for fix in collect(tmp_path, files, github()).service[PAY].fixes)
-    assert "required reviewers" in text
+    assert "set `environment` in the job" in text
     assert ("`repo:my-org/pay:environment:NAME`" in text) is has_role
 
 
