@@ -98,7 +98,7 @@ _has_placeholder(_, container) if {
 default _fix(_, _) := ""
 
 # Locations in templates have no pointer.
-_fix(chart, container) := "This setting replaces the image of the chart. Add the digest here, or remove it." if {
+_fix(chart, container) := "This setting replaces the chart's image. Add the digest here, or remove it." if {
 	object.get(container.at, "pointer", "") != ""
 } else := sprintf("Add the digest of the image. To find it, run `crane digest %v`.", [
 	container.image,
