@@ -42,7 +42,8 @@ def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | No
     """Record the deployments of unknown commands. Return the question about a command that may deploy."""
     context = job.context
     for step in steps:
-        note_command_hint(step.effect, context)
+        if not step.effect.command.startswith(BRANCH_PUSH):  # Git needs no description
+            note_command_hint(step.effect, context)
     if not any(step.deploys for step in steps):
         mark_named_deployment(job)
     for effect, credentials, deploys in steps:

@@ -46,7 +46,8 @@
 #     either, because authors can remove `needs`.
 #   - If production is a branch for GitHub Pages, jobs that build, test or run unread commands must not have
 #     `contents: write`. The result is unknown if production pushes with a stored key, because rules can then
-#     protect the branch. Default permissions count only if production pushes with them.
+#     protect the branch. Default permissions count only if production pushes with them. The result is also
+#     unknown if it is an open question whether `git push` to `gh-pages` changes production.
 #   - The result is unknown if a job changes an unnamed target with a key for staging.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
@@ -333,11 +334,12 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ab
 	data.lib.scope.repository_of(id) == repository
 	not data.lib.jobs.production[id] # its change of production is a failure already
 	[job.checks, job.unread, object.get(job, "unread_tasks", [])] != [[], [], []]
-	[keys, user] := min(pushes)
-	defaults := {"default" | keys == 0; "default" in input.job[user].token_writes}
+	[doubts, user] := min(pushes)
+	user != id
+	defaults := {"default" | doubts == 0; "default" in input.job[user].token_writes}
 	some scope in job.token_writes
 	scope in ({"*", "contents"} | defaults)
-	absent := array.concat(data.lib.pipelines.unreviewed_unless(job), ["unread targets" | keys > 0])
+	absent := array.concat(data.lib.pipelines.unreviewed_unless(job), ["unread targets" | doubts > 0])
 	message := sprintf("%v has a token that can push to the GitHub Pages branch, which job `%v` deploys.", [
 		_title(id, job), regex.replace(user, `^[^#]*#`, ""),
 	])
@@ -347,7 +349,7 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ab
 	])
 }
 
-# Repository -> the number of stored keys and the ID of each job that pushes the production site to it.
+# Repository -> the number of doubts, such as stored keys, and the ID of each job that pushes its production site.
 _site_pushes[repository] contains [keys, id] if {
 	some id, job in data.lib.jobs.production
 	some touch in job.touches
@@ -357,6 +359,26 @@ _site_pushes[repository] contains [keys, id] if {
 	keys := count([key | some key in touch.access; key.kind == "key"])
 	_pushes_own_branch(touch, keys)
 	repository := data.lib.scope.repository_of(id)
+}
+
+_site_pushes[repository] contains [doubts, id] if {
+	some id, job in input.job
+	some push in job.unread
+	push.command == "git push to gh-pages"
+	data.lib.ci.is_github(job)
+	keys := [use | some use in object.get(job, "accounts", []); use.at == push.at; use.secret]
+	doubts := count(keys) + _doubts_about_site(id, job)
+	repository := data.lib.scope.repository_of(id)
+}
+
+_doubts_about_site(id, job) := 0 if {
+	data.lib.jobs.production[id]
+	some touch in job.touches
+	touch.tool == "git"
+	touch.commits == []
+	data.lib.jobs.on_production(touch)
+} else := 1 if {
+	job.touches == null
 }
 
 _pushes_own_branch(touch, _) if touch.command == "push branch"
