@@ -20,6 +20,7 @@ from auditor.model.evidence import Assumed
 from auditor.model.facts.reviews import HeldAccount, Leaver
 from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
+from auditor.model.question import Topic
 from auditor.policy.waivers import person
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.leavers import Row, read_leavers
@@ -80,7 +81,7 @@ def describe_leavers(
         leaver, unread = _observe(earlier, current, renamed)
         leaver, unread_secrets = secrets.check(leaver)
         doubts = [
-            (f"Earlier runs were not searched for `{clip(leaver.name)}`. {trouble}" if trouble else "", STORE_HINT),
+            (f"Earlier runs were not searched for leavers. {trouble}" if trouble else "", STORE_HINT),
             _doubt_identity(leaver, current, similar, is_declared=not names.keys().isdisjoint(leaver.names)),
             (unread, UNREAD_HINT),
             unread_secrets,
@@ -89,7 +90,10 @@ def describe_leavers(
         reason, hint = next((doubt for doubt in doubts if doubt[0]), ("", ""))
         yield identity, replace(leaver, complete=None if reason else True)
         if reason:
-            yield gap_at(leaver.at, "leaver.complete", identity, reason, hint=hint, unconfigured=runs.is_optional)
+            gap = gap_at(leaver.at, "leaver.complete", identity, reason, hint=hint, unconfigured=runs.is_optional)
+            yield (
+                replace(gap, topic=Topic(id="#leavers/earlier-runs", known=reason, is_hidden=True)) if trouble else gap
+            )
 
 
 def _describe_future(

@@ -7,7 +7,7 @@ from auditor import evidence as documents
 from auditor.errors import ConfigurationError
 from auditor.policy import evaluation
 from auditor.runs.anonymize import anonymize
-from tests import auditing
+from tests import auditing, workflows
 from tests.runs.access.results import outcome
 from tests.servers.github import compliant, history, settings
 from tests.servers.github.world import Key
@@ -203,3 +203,12 @@ def test_dropping_or_postponing_one_leaver_weakens_the_rules(organization, file)
     assert list_causes("11-22", ada="2026-10-01", **{"Bo Elm": "2026-11-01"}) == []
     [(text, *_)] = list_causes("11-23", ada="2026-11-02", bo="2026-12-31")
     assert text.startswith("`ada`, `Bo Elm` were removed")
+
+
+def test_a_missing_run_store_is_one_question(tmp_path):
+    workflows.write(tmp_path, {"test": workflows.job({"run": "pytest"})})
+    (tmp_path / "auditor.yaml").write_text(
+        "organization: my-org\nsources: {github_actions: {path: .github/workflows}}\n"
+        "scope:\n  leavers:\n    kim: 2020-01-01\n    lee: 2020-01-02\n"
+    )
+    assert [len(each.results) for each in auditing.audit(tmp_path).questions if "Earlier runs" in each.text] == [2]
