@@ -38,7 +38,13 @@ def test_the_target_counts_more_than_the_branch(tmp_path, deploy):
 
 
 @pytest.mark.parametrize(("condition", "expected"), [(STAGING, "fail"), (MAIN, "pass")])
-def test_production_needs_its_own_wait(tmp_path, condition, expected):
+@pytest.mark.parametrize("is_listed", [False, True])
+def test_production_needs_its_own_wait(tmp_path, condition, expected, is_listed):
+    if is_listed:
+        (tmp_path / "auditor.yaml").write_text(
+            "organization: my-org\nsources: {github_actions: {path: .github/workflows}}\n"
+            "scope: {production: {jobs: [main.yml/go]}}\n"
+        )
     wait = step("kubectl rollout status deploy/web -n prod", "KUBECONFIG")
     write(tmp_path, {"go": job(DEPLOY | MAIN, wait | condition)}, BOTH)
     assert [each.status for each in auditing.audit(tmp_path).results if each.control == "rollouts.watched"] == [

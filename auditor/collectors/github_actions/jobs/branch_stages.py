@@ -51,6 +51,15 @@ def separate_stages(production: AnalyzedJob, *others: AnalyzedJob) -> None:
                 job.actions.touches[index] = replace(touch, environment="")
 
 
+def lacks_check(production: AnalyzedJob, whole: AnalyzedJob) -> bool:
+    """Return whether only the runs for other stages wait for a deployment or test it."""
+
+    def waits(job: AnalyzedJob) -> bool:
+        return any(touch.verb == "observe" and touch.waits for touch in job.actions.touches)
+
+    return (waits(whole) and not waits(production)) or bool(whole.actions.probes and not production.actions.probes)
+
+
 def _affects_deployment(step: Step, job: AnalyzedJob) -> bool:
     """Return whether a step changes, awaits or tests an environment, publishes, logs in, or receives a deployment key."""
     places = job.reader.effects.get(step.at, ())
