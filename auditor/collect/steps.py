@@ -246,6 +246,8 @@ def resolve_credentials(context: CollectContext, gathered: EvidenceBuilder, cach
         items = derived.resolve_production_credentials(cache, facts, context.scope)
     gathered.replace_facts(items)
     resolve.join_job_questions(gathered.gaps)
+    assumed = resolve.assume_separate_roles(facts["job"], facts["stored_names"])
+    gathered.assumed.extend([each for each in assumed if each not in gathered.assumed])
 
 
 def resolve_services(

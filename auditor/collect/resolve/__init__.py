@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     from auditor.collect.resolve.production_credentials import join_job_questions, resolve_production_credentials
     from auditor.collect.resolve.pull_request_trusts import resolve_pull_request_trusts
     from auditor.collect.resolve.role_exposures import resolve_role_exposures
+    from auditor.collect.resolve.separate_roles import assume_separate_roles
     from auditor.collect.resolve.server_gates import resolve_server_gates
     from auditor.collect.resolve.services.audit import Audit
     from auditor.collect.resolve.services.counting import resolve_services
@@ -33,6 +34,7 @@ __all__ = [
     "Audit",
     "AuditedRepositories",
     "Hosting",
+    "assume_separate_roles",
     "connect_charts",
     "connect_images",
     "deployments_of",
@@ -63,6 +65,7 @@ _MODULES = {
     "AuditedRepositories": "audited",
     "Hosting": "hosting",
     "connect_charts": "charts",
+    "assume_separate_roles": "separate_roles",
     "connect_images": "images",
     "deployments_of": "charts",
     "find_called_pipelines": "called_workflows",

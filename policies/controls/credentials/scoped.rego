@@ -42,6 +42,7 @@
 #     different secret. For a key, this is unknown if the production job has no environment, or if the name
 #     of the key shows production. A token counts as the same if both jobs push to the same branch with it.
 #   - Two environments share a secret or role if GitHub's lists show that neither has its own value for it.
+#     Without these lists, the report states the assumption that their roles differ.
 #   - A job without an environment gets the secret of the repository. The result is unknown if production and
 #     another stage use this name in their environments. It is a failure if the name ends with the ID of a
 #     resource, or if this value publishes the production image.

@@ -12,7 +12,7 @@ from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
 from auditor.readers.http.response_store import ResponseStore
 from auditor.runs.bundle import replay
-from tests import auditing
+from tests import auditing, workflows
 from tests.collect.resolve.services.organization import PAY, WITH_ROLE, WITH_SECRET, trust, workflow
 from tests.collectors.github.job_settings import PLAIN, VALUE, github, read  # noqa: F401 (fixtures)
 from tests.servers.github.wire import Fault
@@ -155,3 +155,15 @@ def test_environments_share_a_role_that_only_the_repository_stores(read, world, 
     assert [each.same for each in evidence.job[f"{PAY}#deploy.yml/stage"].production_credentials or ()] == expected
     results = [result for result in auditing.judge(evidence).results if result.control == "credentials.scoped"]
     assert any(result.status == "fail" for result in results) == bool(expected)
+    assert not any("AWS_ROLE_ARN" in each.value for each in evidence.assumed)
+
+
+@pytest.mark.parametrize(("name", "expected"), [("ROLE", ["assumed"]), ("OTHER", [])])
+def test_separate_roles_are_an_assumption_without_the_lists(tmp_path, name, expected):
+    def deploy(environment, secret):
+        login = {**WITH_ROLE[0], "with": {"role-to-assume": f"${{{{ secrets.{secret} }}}}"}}
+        upgrade = {"run": f"helm upgrade pay chart -n {environment}"}
+        return workflows.job(login, upgrade, environment=environment, permissions={"id-token": "write"})
+
+    workflows.write(tmp_path, {"first": deploy("staging", name), "second": deploy("production", "ROLE")})
+    assert [each.state for each in auditing.audit(tmp_path).questions if "`ROLE`" in each.text] == expected
