@@ -31,6 +31,7 @@ from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap
 from auditor.model.record import ORGANIZATION, Fact
 from auditor.readers.http.response_store import ResponseStore
+from auditor.readers.text.files import git_root
 from auditor.readers.text.flow_style import flow_style
 
 if TYPE_CHECKING:
@@ -86,7 +87,7 @@ def with_detected_sources(
     the same as in `assume_hosted`.
     """
     if not configuration.omits_sources:
-        return configuration, []
+        return _complete_charts(configuration), []
     root, scope = configuration.root, configuration.scope
     answers = answers if configuration.detects_servers else None
     found, assumed = _search(root, scope, answers, always=always)
@@ -96,6 +97,24 @@ def with_detected_sources(
     detected = _configuration(root, found, answers, declared=scope, tools=configuration.tools)
     scope = config.complete_scope(scope, detected.scope)
     return replace(configuration, sources=detected.sources, scope=scope), [*_scope_assumptions(scope), *assumed]
+
+
+def _complete_charts(configuration: Configuration) -> Configuration:
+    """Add the deployments and post-renderers of the configured charts, which may be newer than `auditor.yaml`."""
+    root, entries = Path(os.path.normpath(configuration.root.absolute())), configuration.sources
+    charts = {
+        Path(os.path.normpath(root / chart.text_at("path")))
+        for entry in entries
+        if entry.collector == "helm"
+        for chart in entry.options.children("charts")
+    }
+    for folder in sorted({root if chart.is_relative_to(root) else git_root(chart) or root for chart in charts}):
+        found = DiscoveryResult(folder, root, only="helm").by_collector["helm"]
+        entries = [
+            replace(entry, options=found.complete(entry.options)) if entry.collector == "helm" else entry
+            for entry in entries
+        ]
+    return replace(configuration, sources=entries)
 
 
 def _search(

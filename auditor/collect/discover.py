@@ -22,10 +22,10 @@ class DiscoveryResult:
     """The sources in a folder.
 
     `base`: folder to which the paths in `sources` are relative (default: `root`). `repository`: treat the folder as a
-    repository, whatever it contains.
+    repository, whatever it contains. `only`: the name of the only collector to search for.
     """
 
-    def __init__(self, root: Path, base: Path | None = None, *, repository: bool = False) -> None:
+    def __init__(self, root: Path, base: Path | None = None, *, repository: bool = False, only: str = "") -> None:
         self.tree = Tree(root, base or root)
         self.by_collector: dict[str, Discovery] = {
             collector.name: collector.discover(self.tree)
@@ -33,13 +33,15 @@ class DiscoveryResult:
             if collector.discover is not None
         }
         with mark_searches("sources"):
-            self._search()
+            self._search(only)
         self.tree.require_used_files()
         if repository:
             self.tree.repositories.add(root)
 
-    def _search(self) -> None:
+    def _search(self, only: str) -> None:
         files, unlisted = _list_files(self.tree, self.by_collector.values())
+        if only:
+            self.by_collector = {only: self.by_collector[only]}
         skipped = _skip_unused_folders(self.tree, files)
         discoveries = self.by_collector.values()
         _show_files(files, unlisted, discoveries)

@@ -23,7 +23,7 @@ from auditor.readers.git.missing import submodule_names
 from auditor.readers.git.placeholders import mark_search
 from auditor.readers.text import files
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.yaml import TextError, decode
+from auditor.readers.text.yaml import Node, TextError, decode
 
 MAX_FILE = 2 * 1024 * 1024
 """Maximum size of a file in bytes."""
@@ -354,6 +354,10 @@ class Discovery:
         """Return the options that read all files in use, or a list of options for several entries. None if there are no
         files."""
         return self.options([self.tree.relative(path) for path in sorted(self.found)]) if self.found else None
+
+    def complete(self, options: Node) -> Node:
+        """Return options from `auditor.yaml`, which may be invalid, with what the files in the folder add to them."""
+        return options
 
     def notes(self) -> Iterable[Assumed]:
         """Return assumptions that were made during the search."""

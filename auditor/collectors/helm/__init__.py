@@ -49,8 +49,8 @@ class ChartSpec(Record, frozen=True, kw_only=True):
     chart has no such value, `auditor` uses all similar values, such as `web.image.digest`."""
     production: bool | Literal["if_deployed", "unknown"] = True
     """Whether the chart is deployed to production. With `if_deployed` or `unknown`, the chart counts as production if a
-    pipeline deploys it to production. If no pipeline does, `if_deployed` skips the chart, and `unknown` gives unknown
-    results."""
+    pipeline deploys it to production. If no pipeline does, `unknown` gives unknown results, and `if_deployed` skips
+    the chart, unless a file such as an Application deploys it. The values of that file then apply."""
     release: str = "release-name"
     """Name of the release that the chart is rendered for."""
     namespace: str = DEFAULT_NAMESPACE
@@ -59,7 +59,8 @@ class ChartSpec(Record, frozen=True, kw_only=True):
     """API versions of the cluster that are not part of Kubernetes, such as `argoproj.io/v1alpha1`."""
     changed_by: list[str] = []
     """Manifests that change the output of Helm: first the file with the HelmRelease or `helmCharts`, then the
-    kustomizations and files of Argo CD or Flux that apply it. Paths are relative to the folder of the configuration."""
+    kustomizations and files of Argo CD or Flux that apply it. Paths are relative to the folder of the configuration.
+    Those that `auditor` finds are added. `[]` declares that plugins and other programs change no image or rollout."""
     rendered: str = ""
     """Saved output of Helm, for machines without Helm. The path is resolved like those in `values`."""
 

@@ -18,6 +18,7 @@ from auditor.analysis.rollouts import rollout_mode
 from auditor.collectors.helm import DEFAULT_NAMESPACE, KINDS, PLACEHOLDER_DIGEST, ChartSpec, Config
 from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm.chart import ChartFiles
+from auditor.collectors.helm.configured_charts import find_charts
 from auditor.collectors.helm.deployments.deployed_values import (
     clear_exposure,
     list_deployed_variants,
@@ -38,7 +39,6 @@ from auditor.evidence.context import CollectContext
 from auditor.model import At, Fact, Gap
 from auditor.model.facts.charts import Chart, ChartContainer, RenderedObject
 from auditor.model.place import source_id
-from auditor.readers.text import globs
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import is_first_party, tag_and_digest
@@ -58,7 +58,7 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
     seen: set[str] = set()
     items: list[Installation] = []
     for spec in (*config.charts, *_unlisted_entries(config, context)):
-        folders = _find_charts(context.root, spec.path)
+        folders = find_charts(context.root, spec.path)
         if not folders:
             reason, hint = f"There is no chart at {spec.path}.", HINT_PATH
             for kind in KINDS:
@@ -92,7 +92,7 @@ def _unlisted_entries(config: Config, context: CollectContext) -> Iterator[Chart
     """Yield further entries for the values files that deployments pass, but the configuration does not list."""
     by_folder: dict[Path, list[ChartSpec]] = {}
     for spec in config.charts:
-        for folder in _find_charts(context.root, spec.path):
+        for folder in find_charts(context.root, spec.path):
             by_folder.setdefault(folder, []).append(msgspec.structs.replace(spec, path=context.uri(folder)))
     for folder, specs in by_folder.items():
         yield from list_unlisted_values(specs, folder, context)
@@ -104,7 +104,7 @@ def divide(config: Config, context: CollectContext) -> list[tuple[str, Config]]:
     parts: list[tuple[str, Config]] = []
     by_identity: dict[str, Config] = {}
     for spec in config.charts:
-        folders = _find_charts(context.root, spec.path)
+        folders = find_charts(context.root, spec.path)
         if not folders:
             parts.append(("", Config(charts=[spec])))
         for folder in folders:
@@ -114,12 +114,6 @@ def divide(config: Config, context: CollectContext) -> list[tuple[str, Config]]:
                 parts.append((context.place_of(folder).name, by_identity[identity]))
             by_identity[identity].charts.append(msgspec.structs.replace(spec, path=str(folder).removeprefix(start)))
     return parts
-
-
-def _find_charts(root: Path, path: str) -> list[Path]:
-    if not globs.has_pattern(path, root):
-        return [(root / path).absolute()]
-    return [folder.absolute() for folder in globs.find(path, root) if (folder / "Chart.yaml").is_file()]
 
 
 def _chart_facts(

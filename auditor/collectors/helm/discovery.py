@@ -15,6 +15,7 @@ from auditor.analysis.kubernetes.data_files import is_json_data
 from auditor.analysis.kubernetes.installation import is_helmfile
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, folder_contents
 from auditor.collectors.helm import VARIABLES
+from auditor.collectors.helm.configured_charts import complete_charts
 from auditor.collectors.helm.defaults import default_entries, parse_file
 from auditor.collectors.helm.deployments import gitops, kustomize_charts
 from auditor.collectors.helm.deployments.app_of_apps import find_rendered_deliveries, renders_deployments
@@ -23,13 +24,13 @@ from auditor.collectors.helm.deployments.deliveries import CHART_FILE, Delivery,
 from auditor.collectors.helm.deployments.post_renderers import PostRenderers
 from auditor.collectors.helm.deployments.roots import Roots
 from auditor.collectors.helm.deployments.unused_charts import HelmfileListing, find_unused_charts
-from auditor.collectors.helm.value_entries import ONE_OF, UNREAD_VALUES
+from auditor.collectors.helm.value_entries import ONE_OF, POST_RENDERED, UNREAD_VALUES
 from auditor.discovery.base import MANIFEST_SUFFIXES, Discovery, File, Tree
 from auditor.model.evidence import Assumed
 from auditor.readers.folders import is_below, parents_of
 from auditor.readers.text.files import TERRAFORM
 from auditor.readers.text.flow_style import flow_style
-from auditor.readers.text.yaml import TextError
+from auditor.readers.text.yaml import Node, TextError
 from auditor.words import and_more
 
 _UNREACHED = "none, because no applied file refers to the chart; it is evaluated only if a job deploys it"
@@ -282,6 +283,8 @@ class Charts(Discovery):
         production = [delivery for delivery in deliveries if delivery.production]
         others = [delivery for delivery in deliveries if delivery.production is None]
         known = [delivery for delivery in others if not any("{{" in file or "$" in file for file in delivery.values)]
+        if known:
+            known += [delivery for delivery in others if any(file.endswith(POST_RENDERED) for file in delivery.values)]
         return production or known or [delivery for delivery in others if delivery.values[0].startswith(UNREAD_VALUES)]
 
     def unreadable_files(self, chart: Path) -> list[Path]:
@@ -316,6 +319,15 @@ class Charts(Discovery):
         for variable, example in VARIABLES.items():
             text = re.sub(rf'(?<=[":@]){re.escape(example)}(?=")', variable, text)
         return json.loads(text)
+
+    def complete(self, options: Node) -> Node:
+        declared = {delivery.folder for delivery in self._deliveries}
+
+        def discover(chart: Path, with_commands: bool) -> list[dict[str, object]]:
+            is_known = chart in declared or (with_commands and chart in self.found)
+            return self._entries(chart, self.tree.base) if is_known and self.production_deliveries(chart) else []
+
+        return complete_charts(options, self.tree.base, discover)
 
     def _entries(self, chart: Path, base: Path) -> list[dict[str, object]]:
         return default_entries(

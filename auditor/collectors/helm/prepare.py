@@ -115,7 +115,7 @@ def read_values(path: str, chart: ChartFiles, context: CollectContext) -> str:
     if path.endswith(POST_RENDERED):
         raise ChartError(
             f"{path.removeprefix(UNREAD_VALUES).removesuffix(POST_RENDERED)} changes the chart after it is rendered",
-            "If this changes no image and no rollout, set `values` of this chart in `sources.helm.charts`.",
+            "If this changes no image and no rollout, set `values` and `changed_by: []` in `sources.helm.charts`.",
         )
     resolved = resolve_path(context.root, chart.folder, path)
     try:

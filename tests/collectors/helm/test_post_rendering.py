@@ -96,6 +96,7 @@ CASES = {
     "unknown transformer": (INFLATED | overlays({"transformers": ["missing.yaml"]}, {}), None),
     "images of Argo CD": (INFLATED | {"argo/a.yaml": argo(path="app", kustomize={"images": [LATEST]})}, LATEST),
     "images of Flux": (INFLATED | {"flux/a.yaml": flux(TAG)}, LATEST),
+    "plugin of Argo CD": ({"a.yaml": argo(path="charts/shop", plugin={})}, None),
     "helmfile": ({"helmfile.yaml": {"releases": [HELMFILE | {"postRenderer": "./x"}]}}, None),
     "defaults of helmfile": ({"helmfile.yaml": {"helmDefaults": {"postRenderer": "x"}, "releases": [HELMFILE]}}, None),
     "arguments of helmfile": (
@@ -128,6 +129,61 @@ def test_the_final_image(title, tmp_path):
     files, image = CASES[title]
     charts = collect(tmp_path, files).chart.values()
     assert {chart.containers[0].image if chart.containers else None for chart in charts} == {image}
+
+
+def configure(**entry):
+    charts = [{"path": "charts/shop", **entry}]
+    return {"auditor.yaml": {"organization": "my-org", "sources": {"helm": {"charts": charts}}}}
+
+
+PLUGIN = CASES["plugin of Argo CD"][0]
+APPLICATION = {"a.yaml": argo(path="charts/shop", helm={"valuesObject": {"reference": LATEST}})}
+
+
+@pytest.mark.parametrize(
+    ("files", "images"),
+    [
+        (configure() | {"a.yaml": release(TAG)}, [LATEST]),
+        (configure(path="charts/*", changed_by=[]) | {"a.yaml": release(TAG)}, [LATEST]),
+        (configure() | {"a.yaml": release(TAG, name="shop-staging")}, [PINNED]),
+        (configure(production=False) | {"a.yaml": release(TAG)}, []),
+        (configure(release="shop") | {"a.yaml": release(), "b.yaml": release(TAG, name="b")}, [PINNED, LATEST]),
+        (configure(changed_by=["app/a.yaml"]) | BASE | overlays(ADD, {}), [LATEST]),
+        (configure() | INFLATED | overlays(TAG, {}), [LATEST]),
+        (configure() | CASES["option"][0], [None]),
+        (configure() | PLUGIN, [None]),
+        (configure(changed_by=["renamed.yaml"]) | {"a.yaml": release(TAG)}, [LATEST]),
+        (configure(changed_by=[]) | PLUGIN, [PINNED]),
+        (PLUGIN | {"b.yaml": release()}, [None, PINNED]),
+        (configure(production="if_deployed"), []),
+        (configure(production="if_deployed") | APPLICATION, [LATEST]),
+    ],
+)
+def test_a_deployment_that_is_added_later(files, images, tmp_path):
+    charts = [chart for chart in collect(tmp_path, files).chart.values() if chart.production]
+    assert [chart.containers[0].image if chart.containers else None for chart in charts] == images
+
+
+REPLACE = patch("Deployment", op="replace", path=IMAGE, value=LATEST)
+MERGE = manifest("apps/v1", "Deployment", {"template": {"spec": {"containers": [{"name": "a", "image": LATEST}]}}})
+
+
+@pytest.mark.parametrize(
+    ("renderers", "has_tag"),
+    [
+        ([REPLACE], True),
+        ([{"patches": [{"patch": MERGE}]}], True),
+        ([{"patchesStrategicMerge": [yaml.safe_load(MERGE)]}], True),
+        ([patch("Deployment", op="add", path="/spec/template/spec/containers/-", value={"image": LATEST})], True),
+        ([PIN, REPLACE], True),
+        ([REPLACE | PIN], False),
+        ([REPLACE, patch("Deployment", op="replace", path=IMAGE, value=PINNED)], False),
+        ([patch("Deployment", op="test", path=IMAGE, value=LATEST)], False),
+    ],
+)
+def test_a_patch_of_a_chart_in_another_repository(renderers, has_tag, tmp_path):
+    write(tmp_path, {"prod/a.yaml": release(*renderers)})
+    assert ("latest" in repr([*auditing.consistent_evidence(tmp_path).fetched.values()])) == has_tag
 
 
 def test_the_finding_shows_the_post_renderer(tmp_path):
@@ -166,3 +222,9 @@ def test_the_post_renderer_of_a_job(option, status, tmp_path):
     job = {"runs-on": "ubuntu-latest", "environment": "production", "steps": steps}
     write(tmp_path, {".github/workflows/a.yaml": yaml.dump({"on": "push", "jobs": {"deploy": job}})})
     assert "digests.deploy_by_digest" in auditing.controls_with(auditing.audit(tmp_path), status)
+
+
+def test_a_configured_chart_in_another_checkout(tmp_path):
+    collect(tmp_path / "shop", {"a.yaml": release(TAG), ".git/HEAD": "ref: refs/heads/main\n"})
+    (chart,) = collect(tmp_path / "audit", configure(path="../shop/charts/shop")).chart.values()
+    assert chart.containers[0].image == LATEST

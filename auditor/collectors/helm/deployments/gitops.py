@@ -25,6 +25,7 @@ from auditor.analysis.vocabulary.stages import (
     names_production,
 )
 from auditor.collectors.helm.deployments.deliveries import CHART_FILE, EXTERNAL_FILE, Delivery, may_declare_deliveries
+from auditor.collectors.helm.value_entries import POST_RENDERED, UNREAD_VALUES
 from auditor.readers.folders import is_below, parents_of
 from auditor.readers.git.remotes import remote_name
 from auditor.readers.git.repository import git_info
@@ -160,6 +161,8 @@ def _build_deliveries(
             values.append(
                 f"$values of {object_name}, a template"
             )  # a missing file makes the values of production unknown
+        if _uses_plugin(release):
+            values.insert(0, f"{UNREAD_VALUES}the Argo CD plugin in {declared_in.name}{POST_RENDERED}")
         yield Delivery(
             repository / folder,
             repository,
@@ -173,6 +176,14 @@ def _build_deliveries(
             _is_recursive(release),
             is_object=True,
         )
+
+
+def _uses_plugin(release: Release) -> bool:
+    """Return whether Argo CD leaves the rendering of the folder to a plugin."""
+    return any(
+        source.text_at("path") == release.path and (plugin := source.get("plugin")) is not None and not plugin.is_null
+        for _, _, source in deployed_sources(release.object)
+    )
 
 
 def _is_recursive(release: Release) -> bool:

@@ -329,7 +329,7 @@ class _File(Struct, frozen=True):
                 if not built.other_environment and id(built.node) not in unchanged:
                     manifests.set_images += set_images.images_of_custom_resource(built)
                 if not built.other_environment:
-                    manifests.set_images += set_images.images_of_post_renderers(built)
+                    manifests.set_images += set_images.images_of_post_renderers(built, path)
                 suspension = applied.find_suspension(built, ways) if _may_enforce(built) else ""
                 _add_object(built.suspend(suspension), changes, unsure, manifests, build.context.scope)
 

@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from os.path import isfile
 from pathlib import Path
 
 from auditor.analysis.kubernetes.installation import CHARTS
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.releases import releases
-from auditor.collectors.kubernetes.manifests.kustomize.building import Way
+from auditor.collectors.kubernetes.manifests.kustomize.building import Step, Way
 from auditor.collectors.kubernetes.manifests.kustomize.transforming import image_change
 from auditor.collectors.kubernetes.workloads import ROLES, is_workload
 from auditor.model.place import At
 from auditor.readers.text.images import split
-from auditor.readers.text.node_builder import build_node
+from auditor.readers.text.node_builder import build_node, parse_embedded
+from auditor.readers.text.yaml import Node, TextError
 
 
 def images_of_way(way: Way) -> Iterator[tuple[str, At]]:
@@ -29,12 +31,49 @@ def images_of_way(way: Way) -> Iterator[tuple[str, At]]:
             yield image.text, location
 
 
-def images_of_post_renderers(obj: Object) -> Iterator[tuple[str, At]]:
-    """Yield the images that the post-renderers of a HelmRelease set in a chart from a registry or Helm repository."""
+def images_of_post_renderers(obj: Object, file: Path) -> Iterator[tuple[str, At]]:
+    """Yield the images that the post-renderers of a HelmRelease in a file set in a chart outside the repository."""
     renderers = list(obj.node.children("spec", "postRenderers"))
-    if renderers and not any(release.path for release in releases(obj, [])):
-        entries = [entry for renderer in renderers for entry in renderer.children("kustomize", "images")]
-        yield from images_of_way(Way(tuple((obj.document, image_change(entry)) for entry in entries), Path()))
+    if not renderers or any(
+        release.path and isfile(folder / release.path.lstrip("/") / "Chart.yaml")  # noqa: PTH113 - raises no error
+        for release in releases(obj, [])
+        for folder in file.parents
+    ):
+        return
+    steps: list[Step] = []
+    patched: dict[tuple[str, ...], Node] = {}
+    for renderer in renderers:
+        patched.update(_images_of_patches(renderer, obj))
+        for change in map(image_change, renderer.children("kustomize", "images")):
+            steps.append((obj.document, change))
+            if change.replacing is not None and change.replacing.readable:
+                patched = {key: change.replacing.replace_image(image) for key, image in patched.items()}
+    yield from images_of_way(Way(tuple(steps), Path()))
+    yield from ((image.text, obj.at(image)) for image in patched.values() if image.text)
+
+
+def _images_of_patches(renderer: Node, obj: Object) -> Iterator[tuple[tuple[str, ...], Node]]:
+    """Yield each image in the patches of a post-renderer, after a key that identifies its container."""
+    keys = ("patches", "patchesStrategicMerge", "patchesJson6902")
+    for entry in (entry for key in keys for entry in renderer.children("kustomize", key)):
+        patch, target = entry.get("patch") or entry, entry.get("target")
+        try:
+            documents = parse_embedded(patch, obj.document) if patch.text else [patch]
+        except TextError:  # Flux then installs nothing
+            continue
+        for part in (part for document in documents for part in document.items or [document]):
+            if part.text_at("op") in {"test", "remove"}:
+                continue
+            selected = repr(target.plain() if target else (part.text_at("kind"), part.text_at("metadata", "name")))
+            path, value = part.text_at("path"), part.get("value")
+            containers = [item for node in nodes(part) for role in ROLES for item in node.children(role)]
+            if value is not None and any(name in ROLES for name in path.split("/")):
+                containers += value.items or [value]
+                if path.endswith("/image"):
+                    yield (selected, path), value
+            for container in containers:
+                if (image := container.get("image")) is not None:
+                    yield (selected, path, container.text_at("name")), image
 
 
 def images_of_custom_resource(obj: Object) -> Iterator[tuple[str, At]]:
