@@ -227,4 +227,4 @@ def test_the_post_renderer_of_a_job(option, status, tmp_path):
 def test_a_configured_chart_in_another_checkout(tmp_path):
     collect(tmp_path / "shop", {"a.yaml": release(TAG), ".git/HEAD": "ref: refs/heads/main\n"})
     (chart,) = collect(tmp_path / "audit", configure(path="../shop/charts/shop")).chart.values()
-    assert chart.containers[0].image == LATEST
+    assert chart.containers is None  # manifests outside the audited folder are not evaluated
