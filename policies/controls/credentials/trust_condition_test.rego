@@ -309,3 +309,13 @@ test_fail_the_fix_lists_the_subjects_of_production_jobs if {
 	some [_, list] in _fixes(object.union(fields, {"cloud": "aws"}))
 	list == `["repo:o/r:environment:prod", "repo:o/s:environment:prod"]`
 }
+
+test_fail_a_rejected_job_needs_the_claims_of_the_template if {
+	id := "o/r#deploy.yml/deploy"
+	trust := _trusting({"product": "GitHub Actions", "resource": "role", "rejected": [_user(id, true)]})
+	every claim, text in {"ref": "the repository's template: repo, ref.", "context": "Accept the subject"} {
+		doc := object.union(trust, {"job": {id: {"cloud_logins": [{"subject": {"claims": ["repo", claim]}}]}}})
+		some failure in data.controls.credentials.trust_condition.failures with input as doc
+		contains(failure.fix, text)
+	}
+}

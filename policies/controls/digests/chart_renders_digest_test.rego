@@ -144,3 +144,14 @@ test_fail_placeholders_are_not_shown_as_names if {
 	endswith(failure.message, "in Deployment/RELEASE-app uses an image without a digest.")
 	failure.example == ""
 }
+
+test_fail_a_later_setting_replaces_the_image if {
+	examples := {"/images/0/newTag": "digest: FILL_IN_DIGEST", "/patches/0/patch": "app:v1@FILL_IN_DIGEST"}
+	every pointer, example in examples {
+		container := object.union(_container(""), {"image": "app:v1", "at": {"pointer": pointer}})
+		doc := _with_fact("chart", "o/r/charts/my-app", {"containers": [container]})
+		some failure in data.controls.digests.chart_renders_digest.failures with input as doc
+		startswith(failure.fix, "This setting replaces the image of the chart.")
+		failure.example == example
+	}
+}

@@ -118,3 +118,14 @@ test_pass_reviewed_needs_no_reviewers if {
 test_fail_reviewed_every_branch_deploys if {
 	_reviewed_failures({"reviews": [], "unrestricted": [{"at": _at, "message": "any branch"}]}) == 1
 }
+
+_messages_with_apps(apps) := {failure.message | some failure in found} if {
+	setting := {"actions_setting": {"o/r#actions/gates/prod": {"apps": apps}}}
+	doc := object.union(_document({"name": "Prod", "reviews": []}), setting)
+	found := data.controls.duties.environments_guarded.failures with input as doc
+}
+
+test_fail_only_an_app_approves if {
+	_messages_with_apps(["guard"]) == {"Environment `Prod` waits only for an App, which is not a person: guard."}
+	_messages_with_apps([]) == {"Workflows can deploy to environment `Prod` without an approval."}
+}

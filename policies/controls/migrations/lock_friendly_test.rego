@@ -49,3 +49,9 @@ test_fail_with_a_fix_for_source_code if {
 		contains(failure.fix, text)
 	}
 }
+
+test_fail_with_a_fix_for_the_sql_statement if {
+	doc := _document({"holds": "runs a blocking REINDEX"})
+	some failure in data.controls.migrations.lock_friendly.failures with input as doc
+	failure.fix == "Run `REINDEX` with `CONCURRENTLY`, outside a transaction."
+}

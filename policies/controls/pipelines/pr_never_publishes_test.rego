@@ -440,3 +440,31 @@ test_fail_reviewed_fixes_need_no_reviewers if {
 	fix := data.controls.pipelines.pr_never_publishes._stop_change("o/r#p/j", job, "staging") with input as doc
 	not contains(fix, "reviewers")
 }
+
+# The doubts of each finding, given the token permissions of the pull request's job and of the deployment.
+_pages_doubts(fields, request, production) := {failure.absent | some failure in found} if {
+	push := object.union({"tool": "github-pages", "command": "push branch", "access": []}, fields)
+	deployment := {"touches": [object.union(_deploy("prod", _built), push)], "token_writes": production}
+	doc := object.union(
+		data.lib.github_sample_test.testing({"token_writes": request}),
+		{"job": {"o/r#deploy.yml/deploy": deployment}},
+	)
+	failures := data.controls.pipelines.pr_never_publishes.failures with input as doc
+	found := {each | some each in failures; contains(each.message, "can push to the GitHub Pages branch")}
+}
+
+test_fail_token_can_push_to_the_pages_branch if {
+	_pages_doubts({}, ["contents"], ["contents"]) == {[]}
+	_pages_doubts({}, ["default"], ["default"]) == {[]}
+	_pages_doubts({"tool": "mkdocs", "command": "gh-deploy"}, ["*"], ["contents"]) == {[]}
+}
+
+test_pass_token_cannot_change_the_site if {
+	_pages_doubts({}, ["pull-requests"], ["contents"]) == set()
+	_pages_doubts({}, ["default"], ["contents"]) == set()
+	_pages_doubts({"command": "deploy"}, ["contents"], ["pages"]) == set()
+}
+
+test_unknown_stored_key_pushes_the_site if {
+	_pages_doubts({"access": [{"kind": "key", "name": "SITE_KEY"}]}, ["contents"], []) == {["unread targets"]}
+}
