@@ -83,6 +83,7 @@ branch_rule.branch: {survives: 'the branch has two rules, and the other one asks
 branch_rule.checks:
   fails: [branches.required_checks]
 branch_rule.force_pushers: {survives: 'the branch has two rules, and the other one asks for it too; traps show it'}
+branch_rule.inherited_from: {survives: 'no policy reads it; it only selects the endpoint for the commands of a plan'}
 branch_rule.linear_history: {survives: 'the branch has two rules, and the other one asks for it too; traps show it'}
 branch_rule.merge_queue: {survives: 'the branch has two rules, and the other one asks for it too; traps show it'}
 branch_rule.name: {survives: 'it is told beside a finding, and decides nothing'}
