@@ -98,8 +98,9 @@ _has_placeholder(_, container) if {
 default _fix(_, _) := ""
 
 # Locations in templates have no pointer.
-_fix(chart, container) := "This setting replaces the image of the chart. Add the digest here, or remove it." if {
+_fix(chart, container) := fix if {
 	object.get(container.at, "pointer", "") != ""
+	fix := "This setting replaces the image of the chart. Add the digest here, or remove it."
 } else := sprintf("Add the digest of the image. To find it, run `crane digest %v`.", [
 	container.image,
 ]) if {
