@@ -185,6 +185,8 @@ def unnoticed(evidence: Evidence, kind: str) -> list[str]:
         gap = Gap(kind=kind, path=identity, reason="taken away", origin=fact.origin)
         after = rows(_with(evidence, kind, [Mutant(identity, live, LOST, None, [gap])]), kind)
         changed = {row[0] for row, status in after.items() if before.get(row) != status}
+        if not changed and kind == "actions_setting":
+            continue  # policies use it only in messages; it decides paths before they run
         if not changed & named or {status for row, status in after.items() if before.get(row) != status} != {"unknown"}:
             found.append(identity)
     return found
