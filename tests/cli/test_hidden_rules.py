@@ -158,7 +158,7 @@ def test_a_bypass_is_not_confirmed_without_its_control(team):
 
 def test_the_confirmation_for_a_ruleset_of_the_organization_gives_no_pass_after_a_change(team, monkeypatch):
     team.organization.rulesets, team.pay.rulesets = team.pay.rulesets, []
-    assert "Ask an owner of my-org" in " ".join(team.run("app")[1].split())
+    assert "Ask an owner of the organization my-org" in " ".join(team.run("app")[1].split())
     team.owner_token.scopes += ("admin:org",)
     team.paste_from_owner()
     team.assert_passes("app")

@@ -92,7 +92,7 @@ def test_actors_without_a_number(collected, actor, called):
 @pytest.mark.parametrize(
     ("above", "step"),
     [
-        ("Organization", "Ask an owner of my-org"),
+        ("Organization", "Ask an owner of the organization my-org"),
         ("Enterprise", "Ask an owner of the enterprise"),
     ],
 )

@@ -91,7 +91,10 @@ def list_answers(repository: GithubRepository, level: str, needs: str) -> tuple[
     who = f"an administrator of {repository.name}" if level == "Repository" else ENTERPRISE_OWNER
     command = f"`{AUDIT}`"
     if level == "Organization":
-        who, needs = f"an owner of {repository.name.partition('/')[0]}", f"{needs} (of the organization)"
+        who, needs = (
+            f"an owner of the organization {repository.name.partition('/')[0]}",
+            f"{needs} (of the organization)",
+        )
         command = AS_OWNER
     texts = [f"Ask {who} to run {command}. It prints findings, or a confirmation to paste."]
     texts += [f"Use a GitHub App with the permission {needs}."] * (who != ENTERPRISE_OWNER)
