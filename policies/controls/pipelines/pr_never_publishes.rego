@@ -349,7 +349,7 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ab
 	])
 }
 
-# Repository -> the number of doubts, such as stored keys, and the ID of each job that pushes its production site.
+# Repository -> the number of doubts, such as stored keys, and the ID of each job that pushes its site.
 _site_pushes[repository] contains [keys, id] if {
 	some id, job in data.lib.jobs.production
 	some touch in job.touches

@@ -468,3 +468,22 @@ test_pass_token_cannot_change_the_site if {
 test_unknown_stored_key_pushes_the_site if {
 	_pages_doubts({"access": [{"kind": "key", "name": "SITE_KEY"}]}, ["contents"], []) == {["unread targets"]}
 }
+
+_git_push_doubts(touches, accounts) := {failure.absent | some failure in found} if {
+	push := {"command": "git push to gh-pages", "at": {"source": "s", "line": 9}}
+	uses := [object.union(account, {"at": push.at}) | some account in accounts]
+	doc := object.union(
+		data.lib.github_sample_test.testing({"token_writes": ["contents"]}),
+		{"job": {"o/r#deploy.yml/deploy": {"touches": touches, "unread": [push], "accounts": uses}}},
+	)
+	failures := data.controls.pipelines.pr_never_publishes.failures with input as doc
+	found := {each | some each in failures; contains(each.message, "can push to the GitHub Pages branch")}
+}
+
+test_fail_git_pushes_the_site if {
+	touch := object.union(_deploy("prod", _built), {"tool": "git", "commits": []})
+	_git_push_doubts([touch], []) == {[]}
+	_git_push_doubts([touch], [{"secret": "SITE_TOKEN"}]) == {["unread targets"]}
+	_git_push_doubts(null, []) == {["unread targets"]}
+	_git_push_doubts([], []) == set()
+}

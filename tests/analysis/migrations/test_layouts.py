@@ -66,7 +66,8 @@ def test_databases_are_told_apart_by_the_names_of_files(collect):
     facts, gaps = collect(files)
     assert gaps == []
     assert [fact.order for fact in facts.values() if type(fact).__name__ == "Migration"] == [0, 1, 0, 1]
-    assert not [fact for fact in facts.values() if type(fact).__name__ == "SchemaChange"]
+    changes = [(fact.migration, fact.change) for fact in facts.values() if type(fact).__name__ == "SchemaChange"]
+    assert changes == [("o/r/migrations/2_b.postgres.up.sql", "lock")]
 
 
 @pytest.mark.parametrize(

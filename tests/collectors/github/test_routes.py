@@ -9,8 +9,9 @@ from tests.servers.github import server
 
 NOT_COLLECTED = re.compile(
     r"/installation\b|/pulls\b|/issues/|/code-scanning/|/(check-runs|status|commits)$|^/orgs/\{}/rulesets(/\{})?$"
+    r"|/teams/\{}$|/environments/\{}(/secrets/.+)?$"
 )
-"""Routes of the tests' GitHub that are used to sign in or to publish, or only by tests."""
+"""Routes of the tests' GitHub that are used to sign in or to publish, by the commands of plans, or only by tests."""
 
 
 def without_names(route):

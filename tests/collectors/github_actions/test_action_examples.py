@@ -110,6 +110,9 @@ def collect_effects(collect_jobs, tmp_path, monkeypatch):
         monkeypatch.setattr(known_actions, "record_call", record_with_logins)
         job = msgspec.to_builtins(collect_jobs(workflow(row))[-1])
         effects = {name: job[name] and [state_entry(entry, COMPARED[name]) for entry in job[name]] for name in COMPARED}
+        effects["formats"] = [
+            each["format"] for each in job["signs"] or () if each.get("format") in {"bundle", "legacy"}
+        ]
         return {name: entries for name, entries in (effects | {"logins": logins}).items() if entries != []}
 
     return collect_effects

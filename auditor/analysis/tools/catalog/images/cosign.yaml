@@ -11,4 +11,6 @@ actions:
 examples:
   cosign sign --yes acme/shop:1: {effect: sign}
 action_examples:
-  - {uses: sigstore/cosign-installer@v4, effects: {}}
+  - uses: sigstore/cosign-installer@v4
+    after: [{run: "cosign sign --yes ghcr.io/my-org/shop:v1.4.0"}]
+    effects: {signs: [{target: tag, key: keyless}], formats: [bundle]}
