@@ -70,8 +70,11 @@ WRONG_ANYWHERE = {
     "rollouts.canary_steps": [ROLLOUT],  # no labels in its template: refused
     "rollouts.watched": ["my-org#prod/deploy-prod"],  # `get rollout --watch` does not end when it degrades
 }
+# The smoke test receives a secret, and its script is not in the repository.
+MISSING_SCRIPT = {"credentials.not_on_argv": ["my-org#prod/smoke-prod"]}
 # require-sbom-and-slsa has a block in braces: no YAML, so what else it would have held, or changed, is not known.
 UNREAD_POLICY = {
+    **MISSING_SCRIPT,
     "credentials.no_direct_access": ["default"],
     "digests.versions_fixed": ["default"],
     "digests.workloads_by_digest": ["default"],
@@ -248,7 +251,7 @@ def test_without_the_broken_policy_only_the_key_is_wrong():
         "documented",
         ("prod-cluster/kyverno-attestations-required.yaml", "{ publicKeys: |- ... }", "{ publicKeys: x }"),
     )
-    assert subjects(found, "unknown") == {}
+    assert subjects(found, "unknown") == MISSING_SCRIPT
     anchors = subjects(found, "fail").pop("signatures.trust_anchor")
     assert [anchor.split("/")[2].split("#")[0] for anchor in anchors] == [
         "require-cosign-signature",
@@ -340,7 +343,8 @@ def test_the_nearest_form_that_0_93_honours():
     }  # medium: the recipe's older way
     assert subjects(found, "error") == {}
     assert subjects(found, "unknown") == {
-        "duties.author_excluded": ["my-org#prod/deploy-prod", "my-org#prod/smoke-prod"]
+        **MISSING_SCRIPT,
+        "duties.author_excluded": ["my-org#prod/deploy-prod", "my-org#prod/smoke-prod"],
     }
     migrations = [
         control for control in auditing.library().controls if control.startswith("migrations.")

@@ -51,6 +51,20 @@ def separate_stages(production: AnalyzedJob, *others: AnalyzedJob) -> None:
                 job.actions.touches[index] = replace(touch, environment="")
 
 
+def differ_only_in_logins(production: AnalyzedJob, *others: AnalyzedJob) -> bool:
+    """Return whether all branches make the same changes with their own logins. They remain one job, whose logins
+    show their branches."""
+
+    def list_effects(job: AnalyzedJob) -> object:
+        touches = [(each.at, each.namespace, each.cluster) for each in job.actions.touches]
+        return touches, [each.at for each in job.actions.publishes], len(job.actions.probes)
+
+    return all(
+        list_effects(job) == list_effects(production) and job.actions.logins != production.actions.logins
+        for job in others
+    )
+
+
 def lacks_check(production: AnalyzedJob, whole: AnalyzedJob) -> bool:
     """Return whether only the runs for other stages wait for a deployment or test it."""
 

@@ -188,9 +188,16 @@ def _analyze_groups(
     jobs = list(map(complete, groups))
     has_changes = len(jobs) == 1 and any(touch.verb != "observe" for touch in jobs[0].actions.touches)
     if has_changes and any(step.condition for step in jobs[0].node.job.steps):
-        from auditor.collectors.github_actions.jobs.branch_stages import divide_by_branch, lacks_check, separate_stages
+        from auditor.collectors.github_actions.jobs.branch_stages import (
+            differ_only_in_logins,
+            divide_by_branch,
+            lacks_check,
+            separate_stages,
+        )
 
         parts = list(map(complete, divide_by_branch(jobs[0], groups[0]))) or jobs
+        if differ_only_in_logins(*parts):
+            return jobs
         if find_job_declaration(jobs[0].id, repository.scope):  # the declaration applies to every part
             return parts if lacks_check(parts[0], jobs[0]) else jobs
         separate_stages(*parts)

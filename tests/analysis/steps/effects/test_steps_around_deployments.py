@@ -122,7 +122,8 @@ def test_a_workflow_for_titles_cannot_be_the_missing_check(tmp_path, file, expec
 
 def test_the_first_screen_lists_the_deployment_before_maintenance(tmp_path):
     restart = job(step("kubectl -n prod delete pod cache-0", "KUBECONFIG"))
-    write(tmp_path, {"cache": restart, "ship": PRODUCTION})
+    gate = {"environment": "production"}
+    write(tmp_path, {"cache": restart | gate, "ship": PRODUCTION | gate})
     text = screen(auditing.audit(tmp_path)).partition("2 jobs deploy")[2]
     assert text.index("main.yml/ship") < text.index("main.yml/cache")
 
