@@ -14,7 +14,7 @@ from auditor.readers.shell.state import State
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
-_FILE = r"(?:\$\{\{[^{}]*\}\}|[\w$~{}./-])++(?<=\w)"
+_FILE = r"(?>\$\{\{[^{}]*\}\}|[\w$~{}./-])++(?<=\w)"
 _CALL = compile_lazily(
     rf"(?:(bash|bun|node|perl|pwsh|python[\d.]*|ruby|sh|tsx|zsh)(?: -[a-bd-lnu-z]+)* )?({_FILE})(?: |$)"
 )
