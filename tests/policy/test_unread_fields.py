@@ -25,8 +25,6 @@ OTHER = ("evidence/chunks.py", "runs/anonymize.py", "runs/store/")
 FOR_READERS = {
     "what takes part in a verdict": {
         "workload_refusal.refused_by",
-        "verify_rule.overrides",
-        "verify_rule.entries.skips",
         "exemption.dormant_reason",
         "job.inputs.selects_request",
         "deployed_branch.inputs.selects_request",
@@ -34,6 +32,8 @@ FOR_READERS = {
     "what the questions of a report are built from": {
         "service.assumptions.topic.can_confirm",
         "service.assumptions.topic.is_step",
+        "service.assumptions.topic.part_of",
+        "hosted_repository.personal",
     },
     "which part of a file or cloud a fact is about": {
         "job.smokes.host",
