@@ -44,6 +44,9 @@ def test_a_sound_repository_under_0_93(auditor, here, folder):  # noqa: F811
     if folder is NEAREST:
         real.needs_helm()
     copy = here(folder)
+    if folder is NEAREST:  # the recipe names this script, but does not contain it
+        (copy / "tests").mkdir(exist_ok=True)
+        (copy / "tests/smoke-prod.sh").write_text("#!/bin/sh\ncurl -fsS https://my-app.example.com/healthz\n")
     got = auditor("audit", "--format", "json")
     assert (got.code, unknown(got.out)) == (3, {"duties.author_excluded", PEOPLE_CONTROL})
     assert auditor("audit", "--allow-unknown=duties.author_excluded").code == 0
