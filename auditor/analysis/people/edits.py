@@ -69,7 +69,7 @@ def set_rules(branch: Branch, control: str, text: str, **rules: Any) -> Edit:
 
 
 def _with_rules(branch: Branch, rules: dict[str, Any]) -> Branch:
-    """Return a branch with new values. Whoever can bypass the approvals of a rule can also bypass that of the last
+    """Return a branch with new values. Actors that can bypass the approvals of a rule can also bypass that of the last
     push, if it is added to this rule."""
     if "last_push" not in rules or not branch.setting or branch.setting.rule == "new ruleset":
         return replace(branch, **rules)

@@ -1,5 +1,5 @@
 """The problems of a report in their order: the steps of each service's plan, then by how directly a problem lets
-somebody change production. `same_fix` decides which findings are one problem."""
+someone change production. `same_fix` decides which findings are one problem."""
 
 from __future__ import annotations
 
