@@ -18,7 +18,7 @@ from auditor.readers.text.yaml import Node, TextError, parse
 Parameters = dict[str, str]
 """Name in an expression, such as `path.basename` -> value."""
 MAX_PARAMETERS = 2_000
-_EXPRESSION = compile_lazily(r"\{\{([^{}]*)\}\}")
+EXPRESSION = compile_lazily(r"\{\{([^{}]*)\}\}")
 _INDEX = compile_lazily(r"index\s+\.?([\w.]+)\s+\"?(\w+)\"?")
 _BRACKETS = compile_lazily(r"^path(?:\.segments)?\[(\d+)\]$")
 _NOT_NORMAL = compile_lazily(r"[^-a-z0-9.]")
@@ -26,7 +26,7 @@ _NOT_NORMAL = compile_lazily(r"[^-a-z0-9.]")
 
 def fill(text: str, parameters: Mapping[str, str]) -> str:
     """Return a text with the known expressions replaced."""
-    return _EXPRESSION.sub(lambda match: _evaluate(match, parameters), text)
+    return EXPRESSION.sub(lambda match: _evaluate(match, parameters), text)
 
 
 def _evaluate(expression: re.Match[str], parameters: Mapping[str, str]) -> str:
@@ -76,6 +76,15 @@ def generate_parameters(obj: Object, home: Path) -> list[Parameters]:
     ]
 
 
+def has_unread_generator(obj: Object, home: Path) -> bool:
+    """Return whether a cluster or server adds Applications to those of `generate_parameters`, other than previews."""
+    return any(
+        all(generator.get(kind) is None for kind in ("list", "git", "pullRequest"))
+        and not any(_generate(generator, home, {}))
+        for generator in items(obj.node, "spec", "generators")
+    )
+
+
 # upstream: argoproj/argo-cd applicationset/generators, since 2.3
 def _generate(generator: Node, home: Path, known: Parameters) -> Iterator[Parameters]:
     """Return the parameters of one generator. `known`: those of the generators before it in a matrix."""
@@ -83,7 +92,7 @@ def _generate(generator: Node, home: Path, known: Parameters) -> Iterator[Parame
         yield dict(_flatten(element))
     git = generator.get("git")
     if git is not None:
-        yield from _folders(git, home, known)
+        yield from generate_folders(git, home, known)
         yield from _files(git, home, known)
     for kind in ("matrix", "merge"):
         children = list(items(generator, kind, "generators"))
@@ -107,7 +116,7 @@ def _combine(children: list[Node], home: Path, known: Parameters, merge_keys: li
         yield merged
 
 
-def _folders(git: Node, home: Path, known: Parameters) -> Iterator[Parameters]:
+def generate_folders(git: Node, home: Path, known: Parameters) -> Iterator[Parameters]:
     """Return the parameters of each folder that matches `directories`."""
     patterns = [
         (fill(entry.text_at("path"), known).strip("/"), entry.text_at("exclude") == "true")

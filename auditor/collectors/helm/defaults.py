@@ -12,11 +12,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from os.path import relpath
 from pathlib import Path
 
+from auditor.analysis.kubernetes.applied.sources import EXTERNAL_FILE
 from auditor.analysis.kubernetes.values_names import SUFFIXES, VALUES_FOLDERS, is_named_like_values
 from auditor.analysis.scope.first_party import official_images
 from auditor.analysis.vocabulary.stages import ends_with_other_environment, names_production
 from auditor.collectors.helm.deployments import gitops
-from auditor.collectors.helm.deployments.deliveries import CHART_FILE, EXTERNAL_FILE, Delivery
+from auditor.collectors.helm.deployments.deliveries import CHART_FILE, Delivery
 from auditor.collectors.helm.value_entries import MAX_VALUES_SIZE, ONE_OF
 from auditor.readers.text import files
 from auditor.readers.text.regex import compile_lazily

@@ -10,8 +10,8 @@ from contextlib import suppress
 from itertools import filterfalse
 from pathlib import Path
 
-from auditor.analysis.kubernetes import generators
 from auditor.analysis.kubernetes.applications_in_values import has_applications
+from auditor.analysis.kubernetes.applied.sources import read_sources
 from auditor.analysis.kubernetes.data_files import has_top_level_object, is_audit_log, is_json_data
 from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.installation import (
@@ -56,7 +56,7 @@ from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import TERRAFORM
 from auditor.readers.text.regex import compile_lazily
-from auditor.readers.text.yaml import Node, TextError, is_template, text_of
+from auditor.readers.text.yaml import Node, TextError, is_template
 
 _MARKS = (b"argoproj.io/", b"flagger.app/", *(f"{group}/".encode() for group in POLICY_GROUPS))
 _POLICY_MARKS = (b"kyverno.io/", b"sigstore.dev/", b"AdmissionPolicy", b"connaisseur")
@@ -341,10 +341,7 @@ class Manifests(Discovery):
             with suppress(files.Unreadable, TextError):
                 for document in parse_manifest(files.read(path, root=self.tree.root, limit=MAX_FILE)):
                     for obj in read_objects(document, Document("", "", b"")):
-                        template = obj.node.get("spec", "template", "spec") or obj.node.get("spec") or obj.node
-                        namespace = template.get("destination", "namespace") or template.get("targetNamespace")
-                        for parameters in generators.generate_parameters(obj, self.tree.repository_of(path)) or [{}]:
-                            yield generators.fill(text_of(namespace), parameters)
+                        yield from (item.namespace for item in read_sources(obj, path, self.tree.repository_of(path)))
 
     def _add_deployed_namespaces(self) -> None:
         live = {path: data for path, data in self._kustomizations.items() if self.tree.in_use(path)}

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import cached_property
-from os.path import normpath
 from pathlib import Path
 from typing import NamedTuple
 
-from auditor.analysis.kubernetes import generators
+from auditor.analysis.kubernetes.applied.sources import FLUX, AppliedSource, read_sources
+from auditor.analysis.kubernetes.applied.walk import find_reachable
 from auditor.analysis.kubernetes.definitions import parse_manifest
+from auditor.analysis.kubernetes.generators import deploys_previews
 from auditor.analysis.kubernetes.installation import CHART
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, listed_files
 from auditor.analysis.kubernetes.objects import WORKLOADS, Object
@@ -24,7 +25,7 @@ from auditor.analysis.vocabulary.stages import (
 )
 from auditor.collectors.kubernetes.read_objects import read_objects
 from auditor.discovery.base import MAX_FILE, Tree
-from auditor.readers.folders import is_below, parents_of, shared_path
+from auditor.readers.folders import is_below, parents_of
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.yaml import Node, TextError
@@ -40,34 +41,15 @@ class _Entry(NamedTuple):
     """Namespace of the objects that have none."""
 
 
-class _Delivery(NamedTuple):
-    """A source that an Application or a Flux Kustomization applies."""
-
-    entries: list[_Entry]
-    unread_namespace: str
-    """Namespace of a chart, or of other content without manifests in this repository."""
-    is_folder: bool
-    is_other: bool
-    """Whether its names indicate another environment than production."""
-    is_production: bool
-    """Whether it applies a folder that has the name of production, and no other name contradicts this."""
-
-
-def _folder(repository: Path, path: str) -> Path:
-    """Return a folder of a repository, or its root if the path leads outside."""
-    folder = shared_path(normpath(repository / path.lstrip("/")))
-    return folder if folder.is_relative_to(repository) else repository
-
-
-def _flux_folder(obj: Object, path: Path, repository: Path) -> Path:
-    """Return the folder that a Flux Kustomization in a file applies. An artifact can contain a folder around the file
-    instead of the whole repository."""
-    written = obj.node.text_at("spec", "path")
-    folder = _folder(repository, written)
-    if folder.is_dir() or obj.node.text_at("spec", "sourceRef", "kind") in {"", "GitRepository"}:
-        return folder
-    candidates = (_folder(parent, written) for parent in reversed(parents_of(path)) if repository in parent.parents)
-    return next(filter(Path.is_dir, candidates), folder)
+def _list_names(source: AppliedSource, path: Path) -> list[str]:
+    """Return the names that can show the environment of a source in a file."""
+    return [
+        path.stem,
+        source.name,
+        source.cluster,
+        source.namespace,
+        *(Path(file).stem for file in source.values_files),
+    ]
 
 
 class ProductionFolders:
@@ -91,25 +73,30 @@ class ProductionFolders:
         for path in sorted(kustomizations, key=lambda path: KUSTOMIZATIONS.index(path.name)):
             self._kustomizations_in.setdefault(parents_of(path)[0], []).append(path)
         self._documents: dict[Path, list[Node]] = {}
-        self._deliveries: dict[Path, list[_Delivery]] = {}
+        self._sources: dict[Path, dict[AppliedSource, bool]] = {}
 
     def named_namespaces(self) -> set[str]:
         """Return the namespaces that the folders of production deploy to, except those of cluster components."""
         paths = filter(self._is_production, {*self._kustomizations, *self._manifests})
         roots = [path for path in paths if path in self._delivering or not self._is_part_of_kustomization(path)]
-        deliveries = [item for path in self._delivering for item in self._find_deliveries(path) if item.is_production]
-        entries = [*map(_Entry, roots), *(entry for delivery in deliveries for entry in delivery.entries)]
-        return self._namespaces(entries)
+        sources = [
+            item
+            for path in self._delivering
+            for item in self._read_sources(path)
+            if self._applies_production(item, path)
+        ]
+        return self._namespaces([*map(_Entry, roots), *self._entries(sources)])
 
     def applied_namespaces(self) -> set[str]:
         """Return the namespaces that Argo CD and Flux deploy to without naming an environment, except those of cluster
         components. There are none if no folder is applied, or if production has its own Applications or Kustomizations."""
-        delivering = [path for path in self._delivering if self._find_deliveries(path)]
+        delivering = [path for path in self._delivering if self._read_sources(path)]
         if any(map(self._is_production, delivering)):
             return set()
         roots = [path for path in delivering if path not in self._applied_elsewhere]
-        deliveries = [delivery for path in roots for delivery in self._find_deliveries(path) if not delivery.is_other]
-        return self._namespaces(map(_Entry, roots)) if any(delivery.is_folder for delivery in deliveries) else set()
+        sources = (source for path in roots for source in self._select_sources(path))
+        has_folder = any(any(self._entries([item])) if item.by.group == FLUX else item.path for item in sources)
+        return self._namespaces(map(_Entry, roots)) if has_folder else set()
 
     def namespaces_by_file(self) -> dict[str, set[str]]:
         """Return the namespaces that each file deploys to, by its path in its repository. Other environments and
@@ -128,25 +115,18 @@ class ProductionFolders:
     @cached_property
     def _applied_elsewhere(self) -> set[Path]:
         """Return the files that other environments get. They count only if production gets them too."""
-        deliveries = [delivery for path in self._delivering for delivery in self._find_deliveries(path)]
-        roots = [entry for delivery in deliveries if delivery.is_other for entry in delivery.entries]
-        return {entry.path for entry in self._follow(roots)}
+        sources = (source for path in self._delivering for source in self._select_sources(path, is_other=True))
+        return {entry.path for entry in self._follow(self._entries(sources))}
 
     def _follow(self, roots: Iterable[_Entry]) -> set[_Entry]:
         """Return the files that are applied with these, without those for other environments."""
-        pending, seen = list(roots), set()
-        while pending:
-            entry = pending.pop()
-            if entry in seen:
-                continue
-            seen.add(entry)
-            if entry.path in self._kustomizations:
-                inner = entry._replace(namespace=self._kustomization_namespace(entry))
-                pending += [inner._replace(path=file) for file in self._listed_by(entry.path)]
-            elif entry.path in self._delivering:
-                deliveries = self._find_deliveries(entry.path)
-                pending += [inner for delivery in deliveries if not delivery.is_other for inner in delivery.entries]
-        return seen
+        return find_reachable(roots, self._applied_by)
+
+    def _applied_by(self, entry: _Entry) -> Iterable[_Entry]:
+        if entry.path not in self._kustomizations:
+            return self._entries(self._select_sources(entry.path))
+        namespace = self._kustomization_namespace(entry)
+        return [_Entry(file, namespace, entry.fallback) for file in self._listed_by(entry.path)]
 
     def _listed_by(self, kustomization: Path) -> list[Path]:
         targets = listed_files({kustomization: self._kustomizations[kustomization]}, [kustomization])
@@ -167,63 +147,47 @@ class ProductionFolders:
                 yield obj.node.text_at("spec", "targetNamespace") or entry.namespace or obj.namespace or entry.fallback
             elif obj.kind in WORKLOADS:
                 yield entry.namespace or obj.namespace or entry.fallback
-        if entry.path in self._delivering:
-            yield from (item.unread_namespace for item in self._find_deliveries(entry.path) if not item.is_other)
+        yield from map(self._unread_namespace, self._select_sources(entry.path))
 
     def _kustomization_namespace(self, entry: _Entry) -> str:
         return entry.namespace or "".join(node.text_at("namespace") for node in self._parse(entry.path)[:1])
 
-    def _find_deliveries(self, path: Path) -> list[_Delivery]:
-        if path not in self._deliveries:
-            self._deliveries[path] = [item for obj in self._objects(path) for item in self._read_deliveries(path, obj)]
-        return self._deliveries[path]
+    def _read_sources(self, path: Path) -> dict[AppliedSource, bool]:
+        """Return each source that a file applies -> whether it belongs to another environment than production."""
+        if path in self._delivering and path not in self._sources:
+            self._sources[path] = {
+                source: deploys_previews(obj) or self._is_other(_list_names(source, path), path.parent, source.folder)
+                for obj in self._objects(path)
+                if obj.kind != "HelmRelease"  # a kustomization can set its namespace
+                for source in read_sources(obj, path, self._tree.repository_of(path))
+            }
+        return self._sources.get(path, {})
 
-    def _read_deliveries(self, path: Path, obj: Object) -> Iterator[_Delivery]:
-        repository = self._tree.repository_of(path)
-        if obj.is_a("kustomize.toolkit.fluxcd.io", "Kustomization"):
-            folder, namespace = _flux_folder(obj, path, repository), obj.node.text_at("spec", "targetNamespace")
-            entries = [_Entry(file, namespace) for file in self._contents(folder)]
-            names = [path.stem, obj.name]
-            is_other = self._is_other(names, path.parent, folder)
-            is_tenant = obj.node.get("spec", "serviceAccountName") is not None
-            unread = (
-                ""
-                if entries or (folder.is_dir() and folder != repository)
-                else namespace or (obj.namespace if is_tenant else "")
-            )
-            yield _Delivery(entries, unread, bool(entries), is_other, self._applies_production(names, path, folder))
-        elif obj.is_a("argoproj.io", "Application", "ApplicationSet"):
-            application = obj.node.get("spec", "template") or obj.node
-            sources = [*filter(None, [application.get("spec", "source")]), *application.children("spec", "sources")]
-            for parameters in generators.generate_parameters(obj, repository) or [{}]:
-                namespace, cluster, name = (
-                    generators.fill(application.text_at(*keys), parameters)
-                    for keys in (
-                        ("spec", "destination", "namespace"),
-                        ("spec", "destination", "name"),
-                        ("metadata", "name"),
-                    )
-                )
-                for source in sources:
-                    written = generators.fill(source.text_at("path"), parameters)
-                    folder = _folder(repository, written)
-                    contents = self._contents(folder) if written and not (folder / CHART).is_file() else []
-                    values = [
-                        Path(generators.fill(file, parameters)).stem for file in source.texts_at("helm", "valueFiles")
-                    ]
-                    names = [path.stem, name, cluster, namespace, *values]
-                    yield _Delivery(
-                        [_Entry(file, fallback=namespace) for file in contents],
-                        namespace if not contents and (written or source.get("chart") is not None) else "",
-                        bool(written),
-                        self._is_other(names, path.parent, folder),
-                        self._applies_production(names, path, folder),
-                    )
+    def _select_sources(self, path: Path, *, is_other: bool = False) -> list[AppliedSource]:
+        return [source for source, other in self._read_sources(path).items() if other == is_other]
 
-    def _applies_production(self, names: list[str], path: Path, folder: Path) -> bool:
+    def _entries(self, sources: Iterable[AppliedSource]) -> Iterator[_Entry]:
+        """Yield the files that sources apply directly."""
+        for source in sources:
+            is_flux = source.by.group == FLUX
+            if source.path and not source.path.startswith("..") and (is_flux or not (source.folder / CHART).is_file()):
+                for file in self._contents(source.folder):
+                    yield _Entry(file, source.namespace) if is_flux else _Entry(file, fallback=source.namespace)
+
+    def _unread_namespace(self, source: AppliedSource) -> str:
+        """Return the namespace of a chart, or of other content without manifests in this repository."""
+        if any(self._entries([source])):
+            return ""
+        if source.by.group != FLUX:
+            return source.namespace if source.release.chart else ""
+        if is_below(source.folder, source.repository) and source.folder.is_dir():
+            return ""
+        return source.namespace or (source.by.namespace if source.node.get("serviceAccountName") is not None else "")
+
+    def _applies_production(self, source: AppliedSource, path: Path) -> bool:
         """Return whether the object in a file applies a folder such as `shop/prod` to production."""
-        is_named = is_below(folder, self._root) and ends_with_production(folder.name)
-        return is_named and not self._is_other(names, path.parent)
+        is_named = is_below(source.folder, self._root) and ends_with_production(source.folder.name)
+        return is_named and not self._is_other(_list_names(source, path), path.parent)
 
     def _is_other(self, names: list[str], *folders: Path) -> bool:
         """Return whether names and folders indicate another environment, and none of them indicates production."""

@@ -8,12 +8,9 @@ from pathlib import Path
 from msgspec import Struct
 
 from auditor.analysis.kubernetes.applications_in_values import has_applications
-from auditor.readers.text.regex import compile_lazily
 
 CHART_FILE = "Chart.yaml"
 _API_GROUPS = (b"argoproj.io/", b"toolkit.fluxcd.io/")
-EXTERNAL_FILE = compile_lazily(r"\$|\w+://")
-"""Matches the beginning of a values file in another repository or on a server."""
 
 
 class Delivery(Struct, frozen=True):
@@ -40,8 +37,6 @@ class Delivery(Struct, frozen=True):
     """Whether all subfolders are deployed if the folder has neither a kustomization nor a chart."""
     changed_by: list[Path] = []
     """The manifests that change the output of the chart."""
-    is_object: bool = False
-    """Whether an object of Argo CD or Flux declares the deployment, which has no effect unless it is applied."""
 
     def may_generate(self, path: Path) -> bool:
         """Return whether one of the `patterns` matches a path or a folder around it."""

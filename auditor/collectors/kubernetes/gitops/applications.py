@@ -10,13 +10,14 @@ from typing import Literal
 from msgspec import Struct
 from msgspec.structs import replace
 
+from auditor.analysis.kubernetes.applied.sources import FLUX
 from auditor.analysis.kubernetes.generators import fill, generate_parameters
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.releases import Layer, deployed_sources, releases
 from auditor.analysis.kubernetes.values import is_open, items
 from auditor.collectors.kubernetes.gitops.origins import ANY_TAG, Origin, Origins, parse_revision, unknown
-from auditor.collectors.kubernetes.manifests.delivery.delivered_folders import FLUX, find_folder, repository_root
+from auditor.collectors.kubernetes.manifests.delivery.delivered_folders import find_folder, repository_root
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 

@@ -18,6 +18,7 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
+from auditor.analysis.kubernetes.applied.sources import OWN_CLUSTER
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import is_open, items
@@ -25,7 +26,6 @@ from auditor.analysis.scope.declared import is_other_environment, matches_any
 from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.collectors.kubernetes.gitops.applications import Application, Applications
 from auditor.collectors.kubernetes.gitops.origins import Origins, unknown
-from auditor.collectors.kubernetes.manifests.delivery.delivered_folders import OWN_CLUSTER
 from auditor.collectors.kubernetes.resources import RBAC
 from auditor.model.facts.kubernetes import DeployedInput
 from auditor.readers.text.yaml import Node

@@ -8,6 +8,8 @@ from pathlib import Path
 
 from msgspec.structs import replace
 
+from auditor.analysis.kubernetes.applied.sources import AppliedSource
+from auditor.analysis.kubernetes.applied.walk import find_applied_parents
 from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.generators import deploys_previews
 from auditor.analysis.kubernetes.installation import CHART
@@ -26,9 +28,9 @@ from auditor.collectors.kubernetes.manifests.delivery.applied_folders import (
 )
 from auditor.collectors.kubernetes.manifests.delivery.delivered_folders import (
     UNREAD,
-    Delivery,
     deliveries,
     find_preview_kustomizations,
+    read_edits,
 )
 from auditor.collectors.kubernetes.manifests.delivery.substitution import Variables
 from auditor.collectors.kubernetes.manifests.delivery.suspension import find_suspension
@@ -52,7 +54,6 @@ from auditor.collectors.kubernetes.manifests.kustomize.changes import Change
 from auditor.collectors.kubernetes.manifests.kustomize.kustomization import read_kustomization
 from auditor.collectors.kubernetes.manifests.kustomize.transforming import NAMESPACED
 from auditor.collectors.kubernetes.read_objects import read_objects
-from auditor.readers.folders import parents_of
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.yaml import TextError
@@ -65,14 +66,14 @@ class DeliveredFolders(AppliedFolders):
     def __init__(self, build: Build, paths: list[Path]) -> None:
         super().__init__(build)
         self._root = build.context.root.absolute()
-        self._of: dict[Path, list[Delivery]] = {}
-        self._applying: dict[Path, list[Delivery]] = {}
-        self._edits: dict[Delivery, list[Step]] = {}
+        self._of: dict[Path, list[AppliedSource]] = {}
+        self._applying: dict[Path, list[AppliedSource]] = {}
+        self._edits: dict[AppliedSource, list[Step]] = {}
         self._variables = VariableSources(build.pending, build.context)
-        self._substitutions: dict[Delivery, list[Step]] = {}
-        self._other_names: dict[Delivery, bool | None] = {}
-        self._aside: dict[Delivery, bool] = {}
-        self._clusters: dict[Delivery, frozenset[Cluster]] = {}
+        self._substitutions: dict[AppliedSource, list[Step]] = {}
+        self._other_names: dict[AppliedSource, bool | None] = {}
+        self._aside: dict[AppliedSource, bool] = {}
+        self._clusters: dict[AppliedSource, frozenset[Cluster]] = {}
         self._lost: list[tuple[Step, list[Path]]] = []
         """Possible changes to images by files that could not be read, with the affected folders."""
         self._commented: set[Path] = set()
@@ -83,12 +84,11 @@ class DeliveredFolders(AppliedFolders):
 
             delivering = add_rendered_objects(delivering, build.found, build.context)
         self._sources = [obj for obj in delivering if obj.kind == "GitRepository"]
-        self._suspensions: dict[Delivery, str] = {}
-        folders = {path.parent.absolute() for path in (*build.done, *build.pending)} if delivering else set[Path]()
-        for delivery in deliveries(delivering, build.context, sorted(folders)):
+        self._suspensions: dict[AppliedSource, str] = {}
+        for delivery in deliveries(delivering, build.context):
             self._of.setdefault(delivery.folder, []).append(delivery)
             build.found.applied.setdefault(delivery.by.at(), []).append(delivery.folder)
-        for delivery in deliveries([*self._previews, *self._sources], build.context, ()):
+        for delivery in deliveries([*self._previews, *self._sources], build.context):
             self._of.setdefault(delivery.folder, []).append(delivery)
             self._other_names[delivery] = True
         self._unapplied = UnappliedFolders(self._of, self._commented, build)
@@ -201,7 +201,7 @@ class DeliveredFolders(AppliedFolders):
         production = [way for way in ways if not way.other_environment] or ways
         return find_suspension(obj, self._sources) or next((way.suspension for way in production if way.suspension), "")
 
-    def _suspension_of(self, delivery: Delivery) -> str:
+    def _suspension_of(self, delivery: AppliedSource) -> str:
         """Return why a delivery is not reconciled. Objects that apply it in turn can be suspended, or suspend it with a
         patch."""
         if delivery not in self._suspensions:
@@ -242,7 +242,7 @@ class DeliveredFolders(AppliedFolders):
                 clusters=self._cluster_in_path(way.root),
             )
 
-    def _clusters_of(self, delivery: Delivery) -> frozenset[Cluster]:
+    def _clusters_of(self, delivery: AppliedSource) -> frozenset[Cluster]:
         """Return the clusters to which a delivery applies a folder: its destination, or the clusters that get the
         delivering object itself."""
         if delivery.destination:
@@ -253,22 +253,21 @@ class DeliveredFolders(AppliedFolders):
             self._clusters[delivery] = frozenset(cluster for way in outer for cluster in way.clusters)
         return self._clusters[delivery]
 
-    def _deliveries(self, root: Path, *, is_listed: bool) -> list[Delivery]:
+    def _deliveries(self, root: Path, *, is_listed: bool) -> list[AppliedSource]:
         """Return the deliveries that apply a folder, as a kustomization or as separate files."""
         if not self._of or (not is_listed and self._build.kustomization_of(root) is not None):
             return []
         if root not in self._applying:
             above = [
                 delivery
-                for folder in parents_of(root)
-                if folder in self._of and kustomization_of(folder) is None
+                for folder in find_applied_parents(root, self._of)
                 for delivery in self._of[folder]
-                if delivery.below
+                if delivery.is_recursive
             ]
             self._applying[root] = [*self._of.get(root, ()), *above]
         return self._applying[root]
 
-    def _with_edits(self, way: Way, delivery: Delivery) -> Steps:
+    def _with_edits(self, way: Way, delivery: AppliedSource) -> Steps:
         """Return the changes of a way together with those that the delivery adds to the kustomization.
 
         Only replacements and transformers follow the images. An added entry of `images` replaces one with the same name,
@@ -295,7 +294,7 @@ class DeliveredFolders(AppliedFolders):
         names = sorted(images) if new_images and delivery.by.kind != "Kustomization" else list(images)
         return (*steps, *(images[name] for name in names), *last, *self._substitution(delivery))
 
-    def _substitution(self, delivery: Delivery) -> list[Step]:
+    def _substitution(self, delivery: AppliedSource) -> list[Step]:
         """Return the replacement of variables, which is Flux's last change."""
         if delivery not in self._substitutions:
             self._substitutions[delivery] = []  # ends the recursion if the object applies itself
@@ -305,7 +304,7 @@ class DeliveredFolders(AppliedFolders):
             self._substitutions[delivery] = [(delivery.by.document, change)] if variables is not None else []
         return self._substitutions[delivery]
 
-    def _variables_of(self, delivery: Delivery) -> Variables | None:
+    def _variables_of(self, delivery: AppliedSource) -> Variables | None:
         """Return the variables of a Kustomization, after the changes by the Kustomizations that apply it in turn. If
         these are unknown, they may define more variables."""
         ways = self._outer_edits(delivery)
@@ -315,7 +314,7 @@ class DeliveredFolders(AppliedFolders):
         variables = self._variables.variables(delivery.by)
         return None if variables is None else replace(variables, complete=False)
 
-    def _outer_edits(self, delivery: Delivery) -> list[Way]:
+    def _outer_edits(self, delivery: AppliedSource) -> list[Way]:
         """Return the changes to a delivering object by the deliveries of production that apply it in turn."""
         file = self._build.context.root / delivery.by.document.uri
         return [
@@ -325,16 +324,17 @@ class DeliveredFolders(AppliedFolders):
             if outer.by is not delivery.by and not self._is_other_environment(outer, way)
         ]
 
-    def _kustomization_edits(self, delivery: Delivery) -> list[Step]:
+    def _kustomization_edits(self, delivery: AppliedSource) -> list[Step]:
         """Return the changes that a delivery adds to the kustomization."""
         if delivery not in self._edits:
             document, context = delivery.by.document, self._build.context
             file = delivery.folder / "kustomization.yaml"
-            edits = read_kustomization(file, document, [delivery.edits], context)
+            fields = read_edits(delivery, context)
+            edits = read_kustomization(file, document, [fields], context)
             steps = [step for folder in edits.components for step in self._build.component_steps(folder, file)]
             self._add_image_sources([Way(tuple(steps), delivery.folder)])
             steps += [(document, change) for change in edits.changes if not change.adds_objects]
-            unread_file = delivery.edits.get(UNREAD)
+            unread_file = fields.get(UNREAD)
             if unread_file is not None:
                 reason = "it may set images, and it could not be read"
                 steps.append(
@@ -343,19 +343,25 @@ class DeliveredFolders(AppliedFolders):
                         Change(reason, 0, WORKLOADS, only_images=True),
                     )
                 )
-            if delivery.namespace:
+            if delivery.default_namespace:
                 reason = f"{delivery.by.kind} `{delivery.by.name}` sets the namespace"
                 line = delivery.by.node.line
                 steps.append(
                     (
                         document,
-                        Change(reason, line, NAMESPACED, new_namespace=delivery.namespace, only_without_namespace=True),
+                        Change(
+                            reason,
+                            line,
+                            NAMESPACED,
+                            new_namespace=delivery.default_namespace,
+                            only_without_namespace=True,
+                        ),
                     )
                 )
             self._edits[delivery] = steps
         return self._edits[delivery]
 
-    def _has_other_names(self, delivery: Delivery) -> bool | None:
+    def _has_other_names(self, delivery: AppliedSource) -> bool | None:
         """Return whether a delivery itself shows another environment than production, None if it shows none."""
         if delivery not in self._other_names:
             names = [name for name in delivery.names if not may_be_product_name(name)]
@@ -364,7 +370,7 @@ class DeliveredFolders(AppliedFolders):
             )
         return self._other_names[delivery]
 
-    def _is_deployed_like_original(self, delivery: Delivery, folder: Path) -> bool:
+    def _is_deployed_like_original(self, delivery: AppliedSource, folder: Path) -> bool:
         """Return whether a folder such as `dev-portal` beside `portal` is another application instead of a copy: an
         object of production applies it, or it goes to the same cluster and namespace as the other folder."""
         environments = self._build.environments
@@ -372,17 +378,17 @@ class DeliveredFolders(AppliedFolders):
         if not copies:
             return False
         if environments.is_other((self._build.context.root / delivery.by.document.uri).parent) is False:
-            return not names_other_environment(delivery.namespace)
+            return not names_other_environment(delivery.default_namespace)
         originals = [original.absolute() for copy in copies if (original := environments.original_of(copy))]
-        return delivery.namespace != "" and any(
-            (other.destination, other.namespace) == (delivery.destination, delivery.namespace)
+        return delivery.default_namespace != "" and any(
+            (other.destination, other.default_namespace) == (delivery.destination, delivery.default_namespace)
             and not self._has_other_names(other)
             for applied, others in self._of.items()
             if any(map(applied.is_relative_to, originals))
             for other in others
         )
 
-    def _is_other_environment(self, delivery: Delivery, way: Way) -> bool:
+    def _is_other_environment(self, delivery: AppliedSource, way: Way) -> bool:
         """Return whether a delivery belongs to another environment than production. This depends on its names, those of
         the folder, and the object that deploys the delivery itself."""
         build = self._build

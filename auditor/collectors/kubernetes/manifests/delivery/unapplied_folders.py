@@ -14,7 +14,8 @@ from operator import ne
 from os.path import normpath
 from pathlib import Path
 
-from auditor.collectors.kubernetes.manifests.delivery import delivered_folders
+from auditor.analysis.kubernetes.applied.sources import FLUX, AppliedSource
+from auditor.analysis.kubernetes.applied.walk import find_applied_parents
 from auditor.collectors.kubernetes.manifests.delivery.named_paths import NamedPaths
 from auditor.collectors.kubernetes.manifests.kustomize.building import Build, kustomization_of
 from auditor.discovery.references import find_unreferenced
@@ -45,7 +46,7 @@ class UnappliedFolders:
     """The evidence that a folder is not deployed. All paths are absolute."""
 
     def __init__(
-        self, applied: Mapping[Path, Sequence[delivered_folders.Delivery]], commented: Collection[Path], build: Build
+        self, applied: Mapping[Path, Sequence[AppliedSource]], commented: Collection[Path], build: Build
     ) -> None:
         self._applied, self._build, self._context = applied, build, build.context
         self._commented = {
@@ -58,10 +59,7 @@ class UnappliedFolders:
         self._bootstrapped = {
             self._context.place_of(folder).root.absolute()
             for folder, deliveries in applied.items()
-            if any(
-                item.by.is_a(delivered_folders.FLUX, "Kustomization") and item.by.name == "flux-system"
-                for item in deliveries
-            )
+            if any(item.by.is_a(FLUX, "Kustomization") and item.by.name == "flux-system" for item in deliveries)
         }
 
     def is_unnamed(self, folder: Path) -> bool:
@@ -122,11 +120,7 @@ class UnappliedFolders:
 
     def _is_reached(self, folder: Path) -> bool:
         """Return whether a folder is in an applied folder without a kustomization, or an applied one lists it."""
-        return (
-            folder in self._applied
-            or folder in self._listed
-            or any(parent in self._applied and kustomization_of(parent) is None for parent in parents_of(folder))
-        )
+        return folder in self._applied or folder in self._listed or bool(find_applied_parents(folder, self._applied))
 
     @cached_property
     def _listed(self) -> set[Path]:

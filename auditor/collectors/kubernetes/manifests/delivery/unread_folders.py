@@ -6,6 +6,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from pathlib import Path
 
 from auditor.analysis.kinds import ADMISSION_KINDS
+from auditor.analysis.kubernetes.applied.sources import AppliedSource
 from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.installation import CHART, ENGINES, controller_of_chart
 from auditor.analysis.kubernetes.names import TESTS
@@ -13,7 +14,7 @@ from auditor.analysis.kubernetes.objects import Manifests, Object, Trouble
 from auditor.analysis.kubernetes.releases import releases
 from auditor.collectors.kubernetes.engines import configures_controller, is_any_controller
 from auditor.collectors.kubernetes.manifests.chart_marks import DELIVERY_MARKS, POLICY_MARKS
-from auditor.collectors.kubernetes.manifests.delivery.delivered_folders import Delivery, deliveries
+from auditor.collectors.kubernetes.manifests.delivery.delivered_folders import deliveries
 from auditor.collectors.kubernetes.manifests.kustomize.building import Build, kustomization_of
 from auditor.collectors.kubernetes.manifests.unread_file import facts_hidden_by_file
 from auditor.collectors.kubernetes.policy_kinds import find_kind
@@ -34,10 +35,10 @@ _Contents = dict[Path, list[Object] | None]
 
 
 def unread_policies(
-    applied: Iterable[Delivery],
+    applied: Iterable[AppliedSource],
     repositories: Collection[Object],
     configured: Iterable[Path],
-    is_other_environment: Callable[[Delivery], bool],
+    is_other_environment: Callable[[AppliedSource], bool],
     context: CollectContext,
 ) -> Iterator[Trouble]:
     """Yield a gap for each applied folder with a policy or an admission controller in a file that is not configured.
@@ -49,7 +50,7 @@ def unread_policies(
     pending = list(applied)
     for delivery in pending:  # grows, because the objects in a folder can apply further folders
         is_other = is_other_environment(delivery)
-        if (key := (delivery.folder, delivery.below, is_other)) in seen:
+        if (key := (delivery.folder, delivery.is_recursive, is_other)) in seen:
             continue
         seen.add(key)
         contents = _unread_contents(delivery, read, context)
@@ -57,10 +58,10 @@ def unread_policies(
         if deciding:
             yield _gap(delivery, deciding[0], context, other_environment=is_other)
         inner = [obj for objects in contents.values() for obj in objects or ()]
-        pending += deliveries([*repositories, *inner], context, ()) if inner else ()
+        pending += deliveries([*repositories, *inner], context) if inner else ()
 
 
-def _gap(delivery: Delivery, file: Path, context: CollectContext, *, other_environment: bool) -> Trouble:
+def _gap(delivery: AppliedSource, file: Path, context: CollectContext, *, other_environment: bool) -> Trouble:
     by = delivery.by
     return Trouble(
         f"{by.kind} `{by.name}` applies {context.uri(file)}, which may affect admission but is not configured",
@@ -73,7 +74,7 @@ def _gap(delivery: Delivery, file: Path, context: CollectContext, *, other_envir
     )
 
 
-def _unread_contents(delivery: Delivery, read: Collection[Path], context: CollectContext) -> _Contents:
+def _unread_contents(delivery: AppliedSource, read: Collection[Path], context: CollectContext) -> _Contents:
     """Return the files that a delivery applies and that are not read, except tests, examples and archives. Charts are
     rendered separately."""
     folder, kustomization = delivery.folder, kustomization_of(delivery.folder)
@@ -91,11 +92,11 @@ def _unread_contents(delivery: Delivery, read: Collection[Path], context: Collec
     }
 
 
-def _files(delivery: Delivery) -> list[Path]:
+def _files(delivery: AppliedSource) -> list[Path]:
     """Return the files in a folder without a kustomization."""
     folder = delivery.folder
     try:
-        entries = walk(folder) if delivery.below else sorted(folder.iterdir())
+        entries = walk(folder) if delivery.is_recursive else sorted(folder.iterdir())
     except OSError:
         return []
     paths = [path for path in entries if isinstance(path, Path)]
