@@ -19,6 +19,7 @@ from auditor.model.evidence import Assumed, Evidence, Period
 from auditor.policy.library import Library
 from auditor.readers.http.response_store import ResponseStore, default_folder
 from auditor.workers import Workers
+from auditor.workers.limits import usable_jobs
 
 if TYPE_CHECKING:
     from auditor.collect.access.snapshots import StoredRuns
@@ -83,6 +84,7 @@ def _context(
             "configuration": [] if configuration.path is None else _configuration_files(configuration),
         },
         tools=settings.declared_tools(configuration),
+        jobs=usable_jobs() if workers.scheduler else workers.jobs,
         period=_audit_period(tasks, as_of),
         products=frozenset(task.collector.PRODUCT for task in tasks),
         older=bool(settings.parameter(settings.OLDER_PARAMETER, configuration.resolved, library)),

@@ -347,6 +347,7 @@ class UnpackedRepositories:
             progress=context.progress,
             products=self.products,
             older=context.older,
+            jobs=context.jobs,
             render_chart=context.render_chart,
             post_render=context.post_render,
         )

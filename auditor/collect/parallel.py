@@ -151,7 +151,7 @@ def read_parts(
 def for_workers(context: CollectContext) -> CollectContext:
     """Return the context without the connections, credentials and responses of this process."""
     answers = ResponseStore(context.answers.folder, replay=context.answers.replay, offline=context.answers.offline)
-    return replace(context.separate(), file_server=None, read_labels=None, answers=answers)
+    return replace(context.separate(), file_server=None, read_labels=None, answers=answers, jobs=1)
 
 
 def _read_batch(

@@ -228,6 +228,8 @@ class CollectContext(Struct, frozen=True):
     """Beginning of a source's URI -> its address in a browser."""
     answers: ResponseStore = field(default_factory=lambda: ResponseStore(default_folder()))
     """Recorded responses of servers."""
+    jobs: int = 1
+    """Number of processes that a collector may run at the same time."""
     workers_download: bool = False
     """Whether workers on other machines download the archives of repositories."""
     file_server: FileServer | None = None

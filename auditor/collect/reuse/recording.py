@@ -29,7 +29,7 @@ _CODE = (
     *(f"{folder}/" for folder in sys.path if folder.endswith(("site-packages", "dist-packages"))),
 )
 """Folders with the data files of this build and its libraries."""
-_NOT_INPUTS = {"root", "ledger", "collector", "progress", "render_chart", "post_render", "deployed"}
+_NOT_INPUTS = {"root", "ledger", "collector", "progress", "render_chart", "post_render", "deployed", "jobs"}
 _INPUT_FIELDS = frozenset(name for name in CollectContext.__struct_fields__ if name[0] != "_") - _NOT_INPUTS
 _CONSTANT_QUERIES = frozenset({"field", "place"})
 """Their values cannot change while a collector runs."""

@@ -237,8 +237,13 @@ class Charts(Discovery):
         self._deliveries = [delivery for delivery in self._deliveries if delivery.folder not in self._unused]
         commands = [item for item in self._commands if self._root(item.file) == root]
         if len(self._names.get(root, ())) + len(deliveries) > 1:
+            kustomizations = {
+                file.path: file.data or b""
+                for file in (self._others if deliveries else ())
+                if file.name in KUSTOMIZATIONS and not file.skipped_folder and is_below(file.path, root)
+            }
             apps = {chart: is_rendered for chart, is_rendered in self._app_charts.items() if self._root(chart) == root}
-            roots = Roots(root, self._names.get(root, {}), deliveries, commands, helmfiles, apps)
+            roots = Roots(root, self._names.get(root, {}), deliveries, commands, helmfiles, kustomizations, apps)
             if unreached := roots.find_unreached():
                 for chart in self._not_deployed(unreached, self._skipped_commands, root):
                     self._unreached[chart] = unreached[chart]

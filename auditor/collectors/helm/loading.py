@@ -15,7 +15,6 @@ from auditor.collectors.helm.render import render_ahead
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
-from auditor.workers.limits import usable_jobs
 
 MAX_PROCESSES = 4
 CHARTS_PER_PROCESS = 4
@@ -46,8 +45,8 @@ class LoadedChart(Struct, frozen=True):
 
 def load_charts(items: Sequence[Installation], context: CollectContext) -> Iterator[LoadedChart | Unreadable]:
     """Yield the chart of each installation, in order."""
-    processes = min(MAX_PROCESSES, len(items) // CHARTS_PER_PROCESS)
-    if processes < 2 or (processes := min(processes, usable_jobs())) < 2:
+    processes = min(MAX_PROCESSES, context.jobs, len(items) // CHARTS_PER_PROCESS)
+    if processes < 2:
         yield from (_load(item, context) for item in items)
         return
     waiting = deque[LoadedChart | Unreadable]()

@@ -8,8 +8,9 @@ import pytest
 
 from auditor.collect.discover import DiscoveryResult, notes, sources
 from auditor.collectors.helm import loading, render
+from auditor.workers import Workers
 from tests import auditing
-from tests.collect.resolve.scope.gitops import deployment, flux, results
+from tests.collect.resolve.scope.gitops import DIGESTS, deployment, flux, results
 from tests.collect.resolve.scope.repositories import GIT
 from tests.discovery.trees import tree
 
@@ -56,6 +57,7 @@ RELEASE = "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {
         {"apps/web.yaml": application("path: 'charts/{{a}}'", generator="{list: {elements: [{a: web}]}}")},
         {"apps/web.yaml": "", "deploy.sh": "helm upgrade web charts/web\n"},
         {"apps/web.yaml": RELEASE % "./charts/web"},
+        LISTED,
         UMBRELLA | {"lint.sh": "helm lint charts/spare\n"},
         UMBRELLA | {"apps/web.yaml": "", "deploy.sh": "cd charts/web\nhelm upgrade web .\n"},
     ],
@@ -91,9 +93,11 @@ def test_an_unreached_chart_is_listed(tmp_path, more):
         {"charts/spare/Makefile": "a:\n\thelm upgrade a .\n"},
         {"charts/spare/Makefile": "a:\n\thelm template . | kubectl apply -f -\n"},
         {"deploy.sh": "helm template $1 | kubectl apply -f -\n"},
-        {"deploy.py": "run(['helm', 'upgrade', name, path])\n"},
-        LISTED,
         {"deploy-lock.sh": "./install charts/spare\n"},
+        {"deploy.py": "run(['helm', 'upgrade', name, path])\n"},
+        LISTED | {"deploy.sh": "kubectl apply -f apps/spare.yaml\n"},
+        LISTED | {"deploy.sh": "kubectl apply -f apps\n"},
+        LISTED | {"apps/spare.yaml": "", "bootstrap/a.yaml": SPARE},
         UMBRELLA | {"apps/spare.yaml": SPARE},
         UMBRELLA | {"deploy.sh": "cd charts/spare\nhelm upgrade a .\n"},
         UMBRELLA | {"deploy.sh": "helm template charts/spare | kubectl apply -f -\n"},
@@ -134,7 +138,8 @@ def test_another_system_may_deploy_any_chart(tmp_path):
 
 
 @needs_helm
-def test_only_applied_charts_are_rendered_and_in_the_background(tmp_path, monkeypatch):
+@pytest.mark.parametrize("jobs", [1, 2])
+def test_only_applied_charts_are_rendered_and_in_the_background(tmp_path, monkeypatch, jobs):
     rendered, original = set(), render._render_uncached
 
     def record(request):
@@ -143,10 +148,10 @@ def test_only_applied_charts_are_rendered_and_in_the_background(tmp_path, monkey
 
     monkeypatch.setattr(render, "_render_uncached", record)
     monkeypatch.setattr(loading, "CHARTS_PER_PROCESS", 1)
-    monkeypatch.setattr(loading, "usable_jobs", lambda: 2)
+    monkeypatch.setattr(Workers, "jobs", jobs)
     broken = chart("bad") | {"charts/bad/templates/a.yaml": "{{ a }}", "apps/bad.yaml": application("path: charts/bad")}
     assert results(tmp_path, BASE | broken, RENDERS) == {"web": "fail", "bad": "unknown"}
-    assert rendered == {("web", False), ("bad", False)}
+    assert rendered == {("web", jobs == 1), ("bad", jobs == 1)}
 
 
 @pytest.mark.parametrize(
@@ -177,3 +182,38 @@ def test_a_folder_that_a_template_applies_for_pull_requests(tmp_path, kind, stat
         "web/a.yaml": deployment("web"),
     }
     assert results(tmp_path, files, FIXED).get("ui") == status
+
+
+@pytest.mark.parametrize(
+    "generator",
+    [
+        "{git: {directories: [{path: charts/*}]}}",
+        "{matrix: {generators: [{clusters: {}}, {git: {directories: [{path: charts/*}]}}]}}",
+    ],
+)
+def test_charts_manifests_and_namespaces_follow_the_same_applications(tmp_path, generator):
+    root = application("path: '{{path}}'", generator=generator)
+    files = chart("spare") | {
+        "apps/a.yaml": root.replace("namespace: shop", "namespace: '{{path.basename}}'"),
+        "charts/ui/a.yaml": deployment("ui", ""),
+    }
+    assert [entry.get("namespace") for entry in entries(tmp_path, files | GIT)] == ["spare"]
+    assert set(DiscoveryResult(tmp_path).tree.mentions.applied_namespaces) == {"spare", "ui"}
+    assert [workload.namespace for workload in auditing.collect(tmp_path).workload.values()] == ["ui"]
+
+
+def test_a_list_generator_sets_the_values_of_a_fixed_chart(tmp_path):
+    source = "path: charts/spare, helm: {parameters: [{name: tag, value: '{{tag}}'}]}"
+    root = application(source, generator="{list: {elements: [{tag: v1}, {tag: latest}]}}")
+    found = entries(tmp_path, BASE | {"apps/a.yaml": root})
+    assert [entry["set"] for entry in found] == [{"tag": "v1"}, {"tag": "latest"}]
+
+
+@needs_helm
+@pytest.mark.parametrize(("plugin", "status"), [("null", "pass"), ("{}", "unknown")])
+@pytest.mark.parametrize(("folder", "control"), [("charts/web", RENDERS), ("web", DIGESTS)])
+def test_an_unnamed_plugin_may_replace_images(tmp_path, folder, control, plugin, status):
+    files = chart("web") if control == RENDERS else {"web/a.yaml": deployment("web")}
+    files = {name: text.replace("web:1", f"web@sha256:{'a' * 64}") for name, text in files.items()}
+    files["apps/web.yaml"] = application(f"path: {folder}, plugin: {plugin}")
+    assert set(results(tmp_path, files, control).values()) == {status}

@@ -72,20 +72,21 @@ class ChartReferences:
     def find_unreferenced(
         self, paths: Collection[Path], parts: Collection[Path], listings: Collection[Path]
     ) -> set[Path]:
-        """Return the charts that no file except `listings` may deploy. For `parts`, which are evaluated
+        """Return the charts and manifests that no file except `listings` may deploy. For `parts`, which are evaluated
         in their umbrella charts, only declarations of deployments count."""
         patterns = {path: self._build_patterns(path) for path in paths if path != self._root}
         names = {
-            path: (path.name.encode(errors="replace"), self._names[path].encode(errors="replace")) for path in patterns
+            path: (path.name.encode(errors="replace"), self._names.get(path, path.parent.name).encode(errors="replace"))
+            for path in patterns
         }
 
         def find_referenced(file: Path, data: bytes, among: Collection[Path]) -> set[Path]:
             if file.name == "fleet.yaml" and file.parent in among:
                 return {file.parent}
-            data = _OTHER_SEARCH.sub(b"", _IGNORED.sub(b"", b"\n" + data))
-            declares = any(mark in data for mark in _TOOLS)
             if b"lockfileVersion" in data[:1000]:  # the packages of npm or pnpm
                 return set()
+            data = _OTHER_SEARCH.sub(b"", _IGNORED.sub(b"", b"\n" + data))
+            declares = any(mark in data for mark in _TOOLS)
             has_variable_chart = declares and file.parent.name != "templates" and _ANY_CHART.search(data)
             if has_variable_chart or _OTHER_HELM_CALL.search(data):
                 return set(among)
@@ -95,10 +96,10 @@ class ChartReferences:
             found = set()
             for path in among:
                 is_inside = is_below(file, path)
-                if not declares and (is_inside or path in parts):
+                if not declares and (is_inside or path in parts or (path not in self._names and not deploys)):
                     continue
                 by_path, by_name, by_glob = patterns[path]
-                is_distinct = deploys or self._folder_names[path.name] == 1
+                is_distinct = self._folder_names[path.name] == 1 or (deploys and file.parent == path.parent)
                 is_open = not is_inside and file not in self._understood
                 if (any(name in data for name in names[path]) and by_path.search(data)) or (
                     is_open
@@ -110,10 +111,12 @@ class ChartReferences:
         return search_references(patterns, self._root, find_referenced, listings)
 
     def _build_patterns(self, path: Path) -> tuple[re.Pattern[bytes], ...]:
-        """Return the patterns for the path or package of a chart, for the name of its folder, and for globs."""
+        """Return the patterns for the path or package of a chart, for the name of its folder, and for globs. A manifest
+        can also be applied with its folder."""
         parts = path.relative_to(self._root).parts
-        exact = [rf"{re.escape('/'.join(parts[-2:]))}(?![\w-])"]
-        if name := re.escape(self._names[path]):
+        ends = [parts[-2:]] if path in self._names else [parts[-3:], parts[-3:-1]]
+        exact = [rf"{re.escape('/'.join(end))}(?![\w-]{'' if path in self._names else '|/[a-z]'})" for end in ends]
+        if name := re.escape(self._names.get(path, "")):
             exact.append(
                 rf"""(?:chart["']?[ \t]*[:=][ \t]*["']?(?:[\w./-]{{1,200}}/)?|oci://\S{{1,200}}/){name}(?![\w/-])"""
             )

@@ -37,6 +37,8 @@ class Delivery(Struct, frozen=True):
     """Whether all subfolders are deployed if the folder has neither a kustomization nor a chart."""
     changed_by: list[Path] = []
     """The manifests that change the output of the chart."""
+    is_object: bool = False
+    """Whether an object of Argo CD or Flux declares the deployment, which has no effect unless it is applied."""
 
     def may_generate(self, path: Path) -> bool:
         """Return whether one of the `patterns` matches a path or a folder around it."""

@@ -130,6 +130,7 @@ def _build_delivery(source: AppliedSource, declared_in: Path, root: Path) -> Del
         production,
         source.patterns,
         source.is_recursive and not any(source.node.text_at("directory", key) for key in ("include", "exclude")),
+        is_object=True,
     )
 
 

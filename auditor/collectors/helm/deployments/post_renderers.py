@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Sequence
 from functools import cached_property
 from os.path import normpath
 from pathlib import Path
 
+from auditor.analysis.kubernetes.applied.walk import find_reachable
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, nodes, possible_paths
 from auditor.collectors.helm.deployments.deliveries import Delivery, may_declare_deliveries
 from auditor.readers.text.regex import compile_lazily
@@ -40,13 +41,13 @@ class PostRenderers:
         is_inflated = declared_in in self._inflating
         if not is_inflated and not self._flux:
             return []
-        paths = _reachable([declared_in], lambda path: self._find_users(path, deliveries))
+        paths = find_reachable([declared_in], lambda path: self._find_users(path, deliveries))
         if is_inflated:
             folders = {path.parent for path in paths}
             changes = any(_CHANGES.search(data) for path, data in self._texts.items() if path.parent in folders)
         else:
             is_release = declared_in in self._flux or b"HelmRelease" in self._texts.get(declared_in, b"")
-            patches = _reachable(paths, lambda path: self._named_files(path, frozenset({"resources", "bases"})))
+            patches = find_reachable(paths, lambda path: self._named_files(path, frozenset({"resources", "bases"})))
             changes = is_release and not self._flux.isdisjoint(patches)
         return [declared_in, *sorted(paths - {declared_in})] if changes else []
 
@@ -76,12 +77,3 @@ class PostRenderers:
             words = possible_paths(data)
         targets = (Path(normpath(path.parent / word)) for word in words)
         return [next((file for name in KUSTOMIZATIONS if (file := to / name) in self._texts), to) for to in targets]
-
-
-def _reachable(start: Iterable[Path], neighbors: Callable[[Path], list[Path]]) -> set[Path]:
-    reached, pending = set[Path](), list(start)
-    while pending:
-        if (path := pending.pop()) not in reached:
-            reached.add(path)
-            pending += neighbors(path)
-    return reached

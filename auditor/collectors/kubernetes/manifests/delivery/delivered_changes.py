@@ -343,6 +343,9 @@ class DeliveredFolders(AppliedFolders):
                         Change(reason, 0, WORKLOADS, only_images=True),
                     )
                 )
+            if (plugin := delivery.plugin) is not None and not plugin.text_at("name"):
+                reason = f"{delivery.by.kind} `{delivery.by.name}` uses an Argo CD plugin without `name`, which may set images"
+                steps.append((document, Change(reason, plugin.line, WORKLOADS, only_images=True)))
             if delivery.default_namespace:
                 reason = f"{delivery.by.kind} `{delivery.by.name}` sets the namespace"
                 line = delivery.by.node.line
