@@ -41,7 +41,8 @@ class ChartSpec(Record, frozen=True, kw_only=True):
     """Values files, relative to the folder of the configuration or of the chart."""
     values_assumed: bool = False
     """Whether `values` is only a guess from file names. If it is a guess, `auditor` prefers the values files that a
-    pipeline uses to deploy to production."""
+    pipeline uses to deploy to production. The values of an Application or HelmRelease always apply. If it lacks some of
+    this entry, the chart is also evaluated without them, unless you write `values_assumed: false`."""
     set: dict[str, str] = {}
     """Values as with `--set`. `${TAG}` and `${DIGEST}` stand for a tag and a digest that the pipeline sets."""
     digest_value: str | None = None

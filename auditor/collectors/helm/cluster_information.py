@@ -9,13 +9,14 @@ from msgspec.structs import replace
 
 from auditor.collectors.helm.dependencies import relevant_output
 from auditor.collectors.helm.render import RenderError, RenderResult, Request, render
-from auditor.collectors.helm.templates import is_template
+from auditor.collectors.helm.templates import has_no_workload, is_template
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError
 
 MAX_TRIES = 6
 _ARGUMENT = rb'(?:"[^"\n]{1,200}"|`[^`\n]{1,200}`)'
 _API_VERSION = compile_lazily(rb"\$?\.Capabilities\.APIVersions\.Has[ \t]+" + _ARGUMENT)
+_SHARES_RESULTS = compile_lazily(rb"[{(|=]-?\s*(?:define|block|set|unset|merge\w*|mustMerge\w*)\s")
 _REPLACEMENTS = (
     (compile_lazily(rb"\$?\.Release\.IsUpgrade\b"), b"true"),
     (compile_lazily(rb"\$?\.Release\.IsInstall\b"), b"false"),
@@ -48,13 +49,18 @@ def changes_output(request: Request, rendering: RenderResult, template: str) -> 
 
 def _change_information(request: Request) -> Iterator[Request]:
     """Yield the request with other information about the cluster, as far as templates use it."""
-    files = {path: data for path, data in request.chart.files.items() if is_template(path)}
+    files = {path: data for path, data in request.chart.files.items() if is_template(path) and _may_affect_pods(data)}
     lookups = sorted({lookup for data in files.values() for lookup in _API_VERSION.findall(data)})
     for changed in [[lookup] for lookup in lookups] + ([lookups] if len(lookups) > 1 else []):
         yield _with_templates(request, {path: _set_true(data, changed) for path, data in files.items()})
     for pattern, other_result in _REPLACEMENTS:
         if any(pattern.search(data) for data in files.values()):
             yield _with_templates(request, {path: pattern.sub(other_result, data) for path, data in files.items()})
+
+
+def _may_affect_pods(template: bytes) -> bool:
+    """Return whether a template can render a workload, or pass something to other templates."""
+    return bool(_SHARES_RESULTS.search(template)) or not has_no_workload(template.decode(errors="replace"))
 
 
 def _set_true(data: bytes, lookups: list[bytes]) -> bytes:

@@ -15,6 +15,7 @@ from auditor.readers.text.yaml import Node
 
 _DEPLOYMENT_KEYS = ("release", "namespace", "values", "set")
 """The keys that tell the deployments of a chart apart, the most reliable first."""
+Discover = Callable[[Path, bool], list[dict[str, object]]]
 
 
 def find_charts(root: Path, path: str) -> list[Path]:
@@ -24,14 +25,14 @@ def find_charts(root: Path, path: str) -> list[Path]:
     return [folder.absolute() for folder in globs.find(path, root) if (folder / "Chart.yaml").is_file()]
 
 
-def complete_charts(options: Node, root: Path, discover: Callable[[Path, bool], list[dict[str, object]]]) -> Node:
+def complete_charts(options: Node, root: Path, discover: Discover) -> Node:
     """Return the options of `sources.helm` with what the files of the repository add. `discover` returns the entries
     for the production deployments of a chart, with or without those of commands."""
     configured = list(options.children("charts"))
     charts: list[Node] = []
     changing: dict[str, Node] = {}
     matched: set[str] = set()
-    for entry in configured:
+    for entry in _update_values(configured, root, discover):
         path, is_open = entry.text_at("path"), entry.text_at("production") == "if_deployed"
         folders = find_charts(root, path) if path else []
         versions: dict[Path, list[Node]] = {}
@@ -50,10 +51,49 @@ def complete_charts(options: Node, root: Path, discover: Callable[[Path, bool], 
             charts.append(entry)
             continue
         for folder in folders:
-            name = folder.relative_to(root) if folder.is_relative_to(root) else folder
-            charts += [_update(item, {"path": name.as_posix()}) for item in versions.get(folder, [entry])]
+            charts += [_update(item, {"path": _relative(folder, root)}) for item in versions.get(folder, [entry])]
     charts += [item for text, item in changing.items() if text not in matched]
     return options if charts == configured else _update(options, {"charts": charts})
+
+
+def _update_values(entries: list[Node], root: Path, discover: Discover) -> Iterator[Node]:
+    """Yield the entries with the values of their deployments. Further entries come last, so that IDs stay the same."""
+    from auditor.collectors.helm.configured_values import Changes, compare_values
+
+    paths = [find_charts(root, entry.text_at("path")) if _is_valid(entry) else [] for entry in entries]
+    folders = [[Path(normpath(path)) for path in group] for group in paths]
+    changes: list[dict[Path, list[Changes]]] = [{} for _ in entries]
+    for folder in dict.fromkeys(folder for group in folders for folder in group):
+        numbers = [number for number, group in enumerate(folders) if folder in group]
+        own = [entries[number] for number in numbers]
+        found = [build_node(item, own[0]) for item in discover(folder, False)]
+        for number, versions in zip(numbers, compare_values(own, found, folder, root), strict=True):
+            changes[number][folder] = versions
+    further: list[Node] = []
+    for entry, by_folder in zip(entries, changes, strict=True):
+        if not any(map(any, by_folder.values())):
+            yield entry
+            continue
+        for folder, versions in by_folder.items():
+            first, *others = (_update(entry, item | {"path": _relative(folder, root)}) for item in versions)
+            yield first
+            further += others
+    yield from further
+
+
+def _is_valid(entry: Node) -> bool:
+    """Return whether an entry has a path and well-formed values. Others stay unchanged, so that validation fails."""
+    values, settings = entry.get("values"), entry.get("set")
+    return (
+        bool(entry.text_at("path"))
+        and (values is None or values.items is not None)
+        and (settings is None or settings.entries is not None)
+        and all(node.kind == "scalar" for node in (*entry.children("values"), *dict(entry.pairs("set")).values()))
+    )
+
+
+def _relative(folder: Path, root: Path) -> str:
+    return (folder.relative_to(root) if folder.is_relative_to(root) else folder).as_posix()
 
 
 def _find_closest(entry: Node, found: list[Node]) -> list[Node]:

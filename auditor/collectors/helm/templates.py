@@ -90,7 +90,7 @@ def find_doubts(templates: dict[str, str], api_versions: frozenset[str]) -> list
             results.append(Doubt(path, 1, "the template is too large to evaluate"))
             continue
         template_doubts = _collect_doubts(bodies[path], definitions, bodies)
-        if template_doubts and not _has_no_workload(text):
+        if template_doubts and not has_no_workload(text):
             results.append(Doubt(path, *min(bodies[path].doubts, default=(1, *template_doubts[0][1:]))))
     return results
 
@@ -179,7 +179,7 @@ def _collect_doubts(
     return doubts
 
 
-def _has_no_workload(text: str) -> bool:
+def has_no_workload(text: str) -> bool:
     """Return whether the template contains only kinds without containers. Their names must be literal text."""
     kinds = [kind.strip(" \t\r\"'") for kind in _KIND.findall(text)]
     return bool(kinds) and not _TOP_LEVEL_INCLUDE.search(text) and KINDS_WITHOUT_PODS.issuperset(kinds)

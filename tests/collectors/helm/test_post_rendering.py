@@ -228,3 +228,65 @@ def test_a_configured_chart_in_another_checkout(tmp_path):
     collect(tmp_path / "shop", {"a.yaml": release(TAG), ".git/HEAD": "ref: refs/heads/main\n"})
     (chart,) = collect(tmp_path / "audit", configure(path="../shop/charts/shop")).chart.values()
     assert chart.containers is None  # manifests outside the audited folder are not evaluated
+
+
+def application(**helm):
+    return {"a.yaml": argo(path="charts/shop", helm=helm)}
+
+
+UNPINNED = {"charts/shop/values.yaml": {"reference": LATEST}, "charts/shop/pin.yaml": {"reference": PINNED}}
+COPY = {"release": "shop", "set": {"reference": PINNED}}
+
+
+@pytest.mark.parametrize(
+    ("files", "images"),
+    [
+        (configure(**COPY) | APPLICATION, [LATEST]),
+        (configure(**COPY) | {"a.yaml": release(reference=LATEST)}, [LATEST]),
+        (configure(**COPY) | {"a.yaml": release(reference=PINNED)}, [PINNED]),
+        (configure(**COPY) | {"a.yaml": release(reference="${IMAGE}")}, [PINNED]),
+        (configure(**COPY) | {"a.yaml": release(reference=PINNED), "b.yaml": release(name="b")}, [PINNED, LATEST]),
+        (configure(**COPY) | application(), [PINNED, LATEST]),
+        (configure(**COPY, values_assumed=False) | application(), [PINNED]),
+        (configure(**COPY) | application(valueFiles=["$other/a.yaml"]), [PINNED]),
+        (configure(**COPY, production=False) | APPLICATION, []),
+        (configure(release="shop", set={"host": "a"}) | application(valueFiles=["pin.yaml"]), [PINNED]),
+        (configure(path="charts/*", values=["pin.yaml"]) | application(valueFiles=["pin.yaml"]), [PINNED]),
+        (configure(values=["pin.yaml"]) | application(), [PINNED]),
+        (configure(release="shop", values=["pin.yaml"]) | application(), [PINNED, LATEST]),
+    ],
+)
+def test_values_that_change_later(files, images, tmp_path):
+    charts = [chart for chart in collect(tmp_path, UNPINNED | files).chart.values() if chart.production]
+    assert [chart.containers[0].image for chart in charts] == images
+
+
+@pytest.mark.parametrize(
+    ("changes", "files", "has_tag"),
+    [
+        (REPLACE, {}, True),
+        ({"patches": [{"path": "b.yaml"}]}, {"app/b.yaml": MERGE}, True),
+        (REPLACE | PIN, {}, False),
+        (PIN, overlays(REPLACE, {}), True),
+        ({}, overlays({}, REPLACE), False),
+        (REPLACE, overlays(patch("Deployment", op="replace", path=IMAGE, value=PINNED), {}), False),
+        ({}, {"flux/a.yaml": flux(REPLACE)}, True),
+    ],
+)
+def test_a_patch_of_a_remote_chart_of_kustomize(changes, files, has_tag, tmp_path):
+    chart = {"name": "web", "repo": "https://charts.example.com", "version": "1.0.0"}
+    files = {"app/kustomization.yaml": {"helmCharts": [chart], **changes}, **files}
+    write(tmp_path, {name: data if isinstance(data, str) else yaml.dump(data) for name, data in files.items()})
+    assert ("latest" in repr([*auditing.consistent_evidence(tmp_path).fetched.values()])) == has_tag
+
+
+@pytest.mark.parametrize(("action", "is_known"), [("", True), ('{{ $_ := set .Values "reference" "a" }}', False)])
+def test_a_secret_that_keeps_its_password(action, is_known, tmp_path):
+    lookup = '{{ $old := lookup "v1" "Secret" "a" "b" }}\n'
+    secret = 'kind: Secret\ndata:\n  a: {{ if $old }}{{ index $old.data "a" }}' + action + "{{ end }}\n"
+    files = {
+        "charts/shop/templates/deployment.yaml": lookup + TEMPLATE,
+        "charts/shop/templates/s.yaml": lookup + secret,
+    }
+    (chart,) = collect(tmp_path, files).chart.values()
+    assert (chart.containers is not None) == is_known

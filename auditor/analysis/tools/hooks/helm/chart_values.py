@@ -43,9 +43,9 @@ def unused_value(chart: str, key: str, context: JobContext) -> str:
 def find_image_values(chart: str, context: JobContext) -> dict[str, str]:
     """Return the values that the templates of a chart use in `image:`, each with its part: `tag`, `digest` or `image`
     for the whole reference. Raises Unreadable."""
-    folder = _find_folder(chart, context) or _find_packaged_folder(chart, context)
+    folder = find_folder(chart, context) or _find_packaged_folder(chart, context)
     parts: dict[str, str] = {}
-    for text in _read_templates(folder, context) if folder is not None else ():
+    for text in read_templates(folder, context) if folder is not None else ():
         for before, action in _IMAGE_END.findall(text):
             is_tag = before.endswith(":") or _FORMATTED_TAG.match(action)
             part = "digest" if before.endswith(("@", "@sha256:")) else "tag" if is_tag else "" if before else "image"
@@ -56,12 +56,12 @@ def find_image_values(chart: str, context: JobContext) -> dict[str, str]:
 
 def list_images(chart: str, context: JobContext) -> list[str]:
     """Return the text after each `image:` in the templates of a chart. Raises Unreadable."""
-    folder = _find_folder(chart, context)
-    texts = _read_templates(folder, context) if folder is not None else []
+    folder = find_folder(chart, context)
+    texts = read_templates(folder, context) if folder is not None else []
     return [line.partition(" image:")[2] for text in texts for line in text.splitlines() if " image:" in line]
 
 
-def _find_folder(chart: str, context: JobContext) -> str | None:
+def find_folder(chart: str, context: JobContext) -> str | None:
     """Return the folder of a chart, None if it is not in the repository."""
     if not chart or "$" in chart or "://" in chart:
         return None
@@ -77,7 +77,7 @@ def _find_packaged_folder(chart: str, context: JobContext) -> str | None:
     return paths[0].rpartition("/")[0] if len(paths) == 1 else None
 
 
-def _read_templates(folder: str, context: JobContext) -> list[str]:
+def read_templates(folder: str, context: JobContext) -> list[str]:
     """Return the templates of a chart, or none if they exceed the limits."""
     files = context.workspace.files(f"{folder}/templates")
     if not files or len(files) > MAX_TEMPLATES:
@@ -89,14 +89,14 @@ def _read_templates(folder: str, context: JobContext) -> list[str]:
 def _template_words(chart: str, context: JobContext) -> frozenset[str] | None:
     """Return all words in the templates of a chart. Returns None if the chart is not in the repository, has
     dependencies, or passes all its values on."""
-    name = _find_folder(chart, context)
+    name = find_folder(chart, context)
     if name is None:
         return None
     if "dependencies:" in (context.workspace.text(f"{name}/Chart.yaml", {}) or "") or any(
         context.workspace.path(f"{name}/{entry}") for entry in ("charts", "requirements.yaml")
     ):
         return None
-    texts = _read_templates(name, context)
+    texts = read_templates(name, context)
     if not texts or any(_WHOLE.search(text) for text in texts):
         return None
     words = [word for text in texts for word in _WORD.findall(text)]

@@ -5,14 +5,18 @@ from __future__ import annotations
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.files import file_text, manifests
 from auditor.analysis.steps.options import Options
-from auditor.analysis.tools.hooks.helm import chart_values, helm_settings
+from auditor.analysis.tools.hooks.helm import chart_values, chart_versions, helm_settings
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.yaml import TextError
 
 _OTHER_SOURCES = ("--post-renderer", "--reset-values", "--set-file", "--set-json", "--set-literal", "--version")
 _IMAGE_KEY = compile_lazily(r"(?i)\$|image|tag$|digest|version|repository|registry")
 _LIST = compile_lazily(r"(?m)^\s*-|\[")
+_WORKFLOWS = ".github/workflows"
+_INSTALLATION = compile_lazily(r"\bhelm (?:upgrade|install) (?:\\\n|\n *--|.)*")
+_ASSIGNED = compile_lazily(r"""[ ,="']([\w.-]+)=(?=["']?[\w$])""")
 
 
 def keeps_images(command: Command, arguments: Options, context: JobContext, chart: str) -> bool:
@@ -29,10 +33,33 @@ def keeps_images(command: Command, arguments: Options, context: JobContext, char
                 return False
             settings += values.items()
         images = chart_values.list_images(chart, context)
-    except Unreadable:
+        return (
+            bool(settings)
+            and all(_is_setting(key, value, images) for key, value in settings)
+            and not _chart_selects_image(chart, arguments.positional[1], context)
+        )
+    except (Unreadable, TextError):
         return False
-    has_own_tag = any(".Chart." in (tag := image.rpartition(":")[2]) and ".Values" not in tag for image in images)
-    return bool(settings) and not has_own_tag and all(_is_setting(key, value, images) for key, value in settings)
+
+
+def _chart_selects_image(chart: str, release: str, context: JobContext) -> bool:
+    """Return whether a newer version of the chart can replace an image. Helm reuses the values, but not the chart."""
+    folder = chart_values.find_folder(chart, context)
+    given = _find_installed_values(release, context)
+    if folder is None:
+        return not any(key.lower().endswith(("tag", "digest", "image")) for key in given)
+    return chart_versions.selects_image(folder, given, context)
+
+
+def _find_installed_values(release: str, context: JobContext) -> set[str]:
+    """Return the values that every installation of a release in the workflows sets on its command line."""
+    installations = [
+        set(_ASSIGNED.findall(command))
+        for name in context.workspace.files(_WORKFLOWS)
+        for command in _INSTALLATION.findall(context.workspace.text(f"{_WORKFLOWS}/{name}", {}) or "")
+        if release in command.split() and "--reuse-values" not in command
+    ]
+    return set.intersection(*installations) if installations else set()
 
 
 def _is_setting(key: str, value: str, images: list[str]) -> bool:

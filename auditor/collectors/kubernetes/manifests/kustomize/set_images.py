@@ -11,12 +11,17 @@ from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.releases import releases
 from auditor.collectors.kubernetes.manifests.kustomize.building import Step, Way
+from auditor.collectors.kubernetes.manifests.kustomize.changes import Change
+from auditor.collectors.kubernetes.manifests.kustomize.selecting import named_target, read_target
 from auditor.collectors.kubernetes.manifests.kustomize.transforming import image_change
 from auditor.collectors.kubernetes.workloads import ROLES, is_workload
 from auditor.model.place import At
 from auditor.readers.text.images import split
 from auditor.readers.text.node_builder import build_node, parse_embedded
 from auditor.readers.text.yaml import Node, TextError
+
+_SELECTING = ("kind", "name", "labelSelector", "annotationSelector")
+"""Parts of a target that tell the objects of two patches apart."""
 
 
 def images_of_way(way: Way) -> Iterator[tuple[str, At]]:
@@ -29,6 +34,7 @@ def images_of_way(way: Way) -> Iterator[tuple[str, At]]:
                 image, location = changed, later_document.at(changed)
         if location is not None and any(split(image.text)[1:]):
             yield image.text, location
+    yield from _images_of_patches(way)
 
 
 def images_of_post_renderers(obj: Object, file: Path) -> Iterator[tuple[str, At]]:
@@ -41,19 +47,14 @@ def images_of_post_renderers(obj: Object, file: Path) -> Iterator[tuple[str, At]
     ):
         return
     steps: list[Step] = []
-    patched: dict[tuple[str, ...], Node] = {}
     for renderer in renderers:
-        patched.update(_images_of_patches(renderer, obj))
-        for change in map(image_change, renderer.children("kustomize", "images")):
-            steps.append((obj.document, change))
-            if change.replacing is not None and change.replacing.readable:
-                patched = {key: change.replacing.replace_image(image) for key, image in patched.items()}
+        changes = [*_read_patches(renderer, obj), *map(image_change, renderer.children("kustomize", "images"))]
+        steps += [(obj.document, change) for change in changes]
     yield from images_of_way(Way(tuple(steps), Path()))
-    yield from ((image.text, obj.at(image)) for image in patched.values() if image.text)
 
 
-def _images_of_patches(renderer: Node, obj: Object) -> Iterator[tuple[tuple[str, ...], Node]]:
-    """Yield each image in the patches of a post-renderer, after a key that identifies its container."""
+def _read_patches(renderer: Node, obj: Object) -> Iterator[Change]:
+    """Yield the patches of a post-renderer."""
     keys = ("patches", "patchesStrategicMerge", "patchesJson6902")
     for entry in (entry for key in keys for entry in renderer.children("kustomize", key)):
         patch, target = entry.get("patch") or entry, entry.get("target")
@@ -61,19 +62,43 @@ def _images_of_patches(renderer: Node, obj: Object) -> Iterator[tuple[tuple[str,
             documents = parse_embedded(patch, obj.document) if patch.text else [patch]
         except TextError:  # Flux then installs nothing
             continue
-        for part in (part for document in documents for part in document.items or [document]):
-            if part.text_at("op") in {"test", "remove"}:
-                continue
-            selected = repr(target.plain() if target else (part.text_at("kind"), part.text_at("metadata", "name")))
-            path, value = part.text_at("path"), part.get("value")
-            containers = [item for node in nodes(part) for role in ROLES for item in node.children(role)]
-            if value is not None and any(name in ROLES for name in path.split("/")):
-                containers += value.items or [value]
-                if path.endswith("/image"):
-                    yield (selected, path), value
-            for container in containers:
-                if (image := container.get("image")) is not None:
-                    yield (selected, path, container.text_at("name")), image
+        for body in documents:
+            selected = read_target(target) if target else named_target(body)
+            yield Change("the post-renderer patches objects", entry.line, target=selected, patch=body)
+
+
+def _images_of_patches(way: Way) -> Iterator[tuple[str, At]]:
+    """Yield the images that the patches of a way set, as they are after the last change."""
+    patched: dict[tuple[str, ...], dict[tuple[str, str], tuple[Node, At]]] = {}
+    for document, change in way.steps:
+        parts = change.target.parts if change.target is not None else {}
+        if change.patch is not None and parts.get("kind") not in CHARTS:
+            images = patched.setdefault(tuple(parts.get(key, "").replace("\\", "") for key in _SELECTING), {})
+            if change.patch.text_at("$patch") == "delete":
+                images.clear()
+            images.update((key, (image, document.at(image))) for key, image in _list_images(change.patch))
+        elif change.replacing is not None and change.replacing.readable:
+            for images in patched.values():
+                for key, (image, _) in images.items():
+                    if (changed := change.replacing.replace_image(image)) is not image:
+                        images[key] = changed, document.at(changed)
+    yield from ((image.text, at) for images in patched.values() for image, at in images.values() if image.text)
+
+
+def _list_images(patch: Node) -> Iterator[tuple[tuple[str, str], Node]]:
+    """Yield each image in a patch, after the path and name that identify its container."""
+    for part in patch.items or [patch]:
+        if part.text_at("op") in {"test", "remove"}:
+            continue
+        path, value = part.text_at("path"), part.get("value")
+        containers = [item for node in nodes(part) for role in ROLES for item in node.children(role)]
+        if value is not None and any(name in ROLES for name in path.split("/")):
+            containers += value.items or [value]
+            if path.endswith("/image"):
+                yield (path, ""), value
+        for container in containers:
+            if (image := container.get("image")) is not None:
+                yield (path, container.text_at("name")), image
 
 
 def images_of_custom_resource(obj: Object) -> Iterator[tuple[str, At]]:
