@@ -63,12 +63,17 @@ def _combine(entry: Node, item: Node, chart: Path, root: Path) -> tuple[Changes,
     if known != [name for name in listed if name in known]:
         merged |= {"values": [*further_files, *known], "values_assumed": None}
     is_declared = entry.text_at("values_assumed").lower() == "false"
+    if not is_declared and known == files and item.get("digest_value") and not entry.get("digest_value"):
+        merged["digest_value"] = ""
     if is_declared or known != files or not (merged or entry.text_at("release")):
         return merged, None
     kept = _keep_required(configured, chart) | settings
     if not further_files and kept.keys() >= configured.keys():
         return merged, None
-    return merged, {"values": known, "set": kept, "values_assumed": None}
+    deployed = merged | {"values": known, "set": kept, "values_assumed": None}
+    if any(key.endswith("digest") for key in configured.keys() - kept.keys()):
+        deployed["digest_value"] = ""
+    return merged, deployed
 
 
 def _keep_required(settings: dict[str, str], chart: Path) -> dict[str, str]:

@@ -16,8 +16,9 @@ from auditor.analysis.kubernetes.applied.sources import EXTERNAL_FILE
 from auditor.analysis.kubernetes.values_names import SUFFIXES, VALUES_FOLDERS, is_named_like_values
 from auditor.analysis.scope.first_party import official_images
 from auditor.analysis.vocabulary.stages import ends_with_other_environment, names_production
+from auditor.collectors.helm.chart import flatten_values
 from auditor.collectors.helm.deployments import gitops
-from auditor.collectors.helm.deployments.deliveries import CHART_FILE, Delivery
+from auditor.collectors.helm.deployments.deliveries import CHART_FILE, Delivery, may_declare_deliveries
 from auditor.collectors.helm.value_entries import MAX_VALUES_SIZE, ONE_OF
 from auditor.readers.text import files
 from auditor.readers.text.regex import compile_lazily
@@ -80,6 +81,8 @@ def default_entries(
             "changed_by": [relpath(file, base) for file in source.changed_by],
         }
         entry = {"path": path} | {key: value for key, value in options.items() if value}
+        if _is_from_gitops(source) and _omits_digest(chart, source):
+            entry["digest_value"] = ""
         keys = tuple(options) if source.changed_by else ("values", "set", "changed_by")
         existing = next((other for other in entries if all(other.get(key) == entry.get(key) for key in keys)), None)
         if existing is None:
@@ -87,6 +90,28 @@ def default_entries(
         else:
             existing.update(entry | existing)
     return entries
+
+
+def _is_from_gitops(delivery: Delivery) -> bool:
+    """Return whether Argo CD or Flux deploys a chart, so that no command line adds values."""
+    try:
+        return may_declare_deliveries(files.read(delivery.declared_in, root=delivery.declared_in.parent))
+    except files.Unreadable:
+        return False
+
+
+def _omits_digest(chart: Path, delivery: Delivery) -> bool:
+    """Return whether a deployment sets a tag and leaves the digest beside it empty. An example digest would hide this."""
+    paths = [delivery.repository / name for name in delivery.values if not EXTERNAL_FILE.match(name)]
+    given = _read_settings(paths) | delivery.settings
+    digests = [key.removesuffix("tag") + "digest" for key in given if f".{key}".endswith(".image.tag")]
+    values = _read_settings([chart / "values.yaml"] if digests else []) | given
+    return any(values.get(key, "") in {"", "null"} for key in digests)
+
+
+def _read_settings(paths: Iterable[Path]) -> dict[str, str]:
+    documents = (document for path in paths for document in parse_file(path)[:1])
+    return {key: node.text for document in documents for key, node in flatten_values(document, "", 0)}
 
 
 def _default_production(chart: Path, unread: Sequence[Path], root: Path, *, is_unused: bool) -> str:

@@ -290,3 +290,25 @@ def test_a_secret_that_keeps_its_password(action, is_known, tmp_path):
     }
     (chart,) = collect(tmp_path, files).chart.values()
     assert (chart.containers is not None) == is_known
+
+
+@pytest.mark.parametrize(
+    ("configuration", "image", "status"),
+    [
+        ({}, {"tag": "v2"}, "fail"),
+        ({}, {"tag": "v2", "digest": DIGEST}, "pass"),
+        (configure(), {"tag": "v2"}, "fail"),
+        (configure(digest_value="image.digest"), {"tag": "v2"}, "pass"),
+        (configure(release="shop", set={"image.digest": DIGEST}), {"tag": "v2"}, "fail"),
+        (configure(release="shop", set={"image.digest": DIGEST}), {}, "fail"),
+        (configure(release="shop", set={"image.digest": DIGEST}), {"digest": DIGEST.replace("ab", "cd")}, "pass"),
+    ],
+)
+def test_an_example_digest_does_not_hide_a_tag(configuration, image, status, tmp_path):
+    reference = NAME + ":{{ .Values.image.tag }}{{ with .Values.image.digest }}@{{ . }}{{ end"
+    files = {
+        "charts/shop/values.yaml": {"image": {"tag": "v1", "digest": ""}},
+        "charts/shop/templates/deployment.yaml": TEMPLATE.replace("{{ .Values.reference", reference),
+    }
+    report = auditing.judge(collect(tmp_path, files | configuration | application(valuesObject={"image": image})))
+    assert [result.status for result in report.results if result.control == "digests.chart_renders_digest"] == [status]

@@ -131,7 +131,7 @@ def test_files_beside_a_chart_say_instead_how_argo_cd_deploys_it(
     """One for all Applications, or for one by its name; parameters take the place of all others."""
     source = "source: {path: c, helm: {values: 'a: 1', parameters: [{name: image.tag, value: v1}]}}"
     texts = {"apps/a.yaml": APPLICATION % ("web-prod", source), f"c/.argocd-source{name}.yaml": text}
-    said = {"set": {"a": "1", "image.tag": "v1"}, "release": "web-prod", "namespace": "shop"}
+    said = {"set": {"a": "1", "image.tag": "v1"}, "release": "web-prod", "namespace": "shop", "digest_value": ""}
     assert entries(tmp_path, **texts) == [{"path": "c"} | said | expected]
 
 
