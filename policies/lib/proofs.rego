@@ -22,7 +22,7 @@ _attestations[predicate][made.pipeline] contains made.attest if {
 # The findings for a kind of proof (`signature`, `sbom`, `provenance`).  `made`: pipeline -> these proofs.
 unusable(kind, made) := {finding |
 	some pipeline, proofs in made
-	some finding in (_missing_on_index(kind, pipeline, proofs) | _in_other_format(kind, pipeline, proofs))
+	some finding in (_missing_on_index(kind, pipeline, proofs) | _rejected(kind, pipeline, made))
 }
 
 # An index has a digest of its own, so the proofs of the images that it combines do not apply to it.
@@ -87,33 +87,61 @@ _is_of_other_index(proof, index) if {
 	not index.publish.source in sources
 }
 
-_in_other_format(kind, pipeline, proofs) := {finding |
+_rejected(kind, pipeline, made) := {finding |
 	some [id, entry] in _entries
-	some proof in proofs
-	not proof.format in entry.formats
+	some proof in made[pipeline]
 	_requires(entry, kind, proof)
 	_selects(entry, proof.image)
 	not _is_overridden(id, proof.image)
-	not _is_for_other_signers(id, proof)
-	written := {other.format |
-		some other in proofs
-		_requires(entry, kind, other)
-		not data.lib.releases.other_image(other.image, proof.image)
-	}
-	not _reads(entry, written)
+	check := {"rule": id, "entry": entry, "kind": kind, "pipeline": pipeline}
+	reason := _reason(check, proof, made)
 	not deploys_elsewhere(pipeline, _covered_by(id), {each.namespace | some each in input.admission_coverage})
 	some resource in data.lib.releases.resources(pipeline, proof.target, proof.image)
-	finding := {
-		"resource": resource, "at": proof.at, "fix": _fix(proof, entry),
-		"absent": array.concat(
-			["unread origins" | "unknown" in written; entry.formats[0] in {"bundle", "legacy"}],
-			["verify_rule.action" | input.verify_rule[id].action == null],
-		),
+	finding := object.union(reason, {
+		"resource": resource, "at": proof.at,
+		"absent": array.concat(reason.absent, ["verify_rule.action" | input.verify_rule[id].action == null]),
+	})
+}
+
+# Why an entry accepts no proof of the image.  One proof must have both a trusted signer and the right format.
+_reason(check, proof, made) := reason if {
+	_is_for_other_signers(check, proof)
+	count(_trusted(check, proof.image, made[check.pipeline])) == 0
+	[trusted, used, fix] := _signer_texts[proof.key == "keyless"]
+	reason := {
+		"fix": fix,
+		"absent": ["unread origins" | some proofs in made; count(_trusted(check, proof.image, proofs)) > 0],
+		"message": sprintf("%v trusts only %v for the %v of `%v`, but `%v` signs %v.", [
+			data.lib.admission.policy(check.rule), trusted, replace(check.kind, "sbom", "SBOM"),
+			proof.image, proof.tool, used,
+		]),
+	}
+} else := reason if {
+	entry := check.entry
+	not proof.format in entry.formats
+	not _is_for_other_signers(check, proof)
+	written := {other.format | some other in _trusted(check, proof.image, made[check.pipeline])}
+	not _reads(entry, written)
+	reason := {
+		"fix": _fix(proof, entry),
+		"absent": ["unread origins" | "unknown" in written; entry.formats[0] in {"bundle", "legacy"}],
 		"message": sprintf("%v reads the %v of `%v` only as %v, but `%v` writes %v.", [
-			data.lib.admission.policy(id), replace(kind, "sbom", "SBOM"), proof.image,
+			data.lib.admission.policy(check.rule), replace(check.kind, "sbom", "SBOM"), proof.image,
 			concat(" or ", [_formats[name] | some name in entry.formats]), proof.tool, _formats[proof.format],
 		]),
 	}
+}
+
+_signer_texts := {
+	true: ["keys", "without a key", "Trust the pipeline's identity in the policy, or use cosign with `--key`."],
+	false: ["keyless identities", "with a key", "Trust the public key in the policy, or sign without a key."],
+}
+
+_trusted(check, image, proofs) := {proof |
+	some proof in proofs
+	_requires(check.entry, check.kind, proof)
+	not data.lib.releases.other_image(proof.image, image)
+	not _is_for_other_signers(check, proof)
 }
 
 _entries contains [id, entry] if {
@@ -154,14 +182,29 @@ _is_overridden(id, image) if {
 	_selects(other.entries[0], image)
 }
 
-# The rule trusts only keys and the proof is keyless, or the reverse.  Another format would not change that.
-_is_for_other_signers(id, proof) if {
-	proof.format != "notation"
-	not "notary" in _forms[id]
-	{keyless | some form in _forms[id]; keyless := form == "keyless"} == {proof.key != "keyless"}
+# The entry trusts only keys and the proof is keyless, or the reverse.  A certificate chain can verify both.
+_is_for_other_signers(check, proof) if {
+	proof.tool != "notation"
+	forms := {attestor.form |
+		some attestor in _attestors[check.rule]
+		_verifies(attestor, check.kind)
+		not _is_of_other_entry(attestor, check)
+	}
+	count(forms) > 0
+	count(forms - {true: {"key", "kms", "secret"}, false: {"keyless"}}[proof.key == "keyless"]) == 0
 }
 
-_forms[attestor.rule] contains attestor.form if some attestor in input.attestor
+_attestors[attestor.rule] contains attestor if some attestor in input.attestor
+
+# In an ImageValidatingPolicy, an attestor with both purposes is recorded for the signature.
+_verifies(attestor, kind) if {
+	attestor.purpose == object.get({"signature": "signature"}, kind, "attestation")
+} else if {
+	kind != "signature"
+	endswith(input.admission_policy[attestor.policy].kind, "ImageValidatingPolicy")
+}
+
+_is_of_other_entry(attestor, check) if input.verify_rule[check.rule].entries[attestor.entry] != check.entry
 
 _reads(entry, written) if {
 	some name in entry.formats

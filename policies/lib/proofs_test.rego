@@ -65,9 +65,42 @@ test_pass_release_writes_both_formats if {
 	count(_fixes) == 0 with input as doc
 }
 
-test_pass_rule_for_other_signers if {
-	doc := object.union(_document({}, ["legacy"]), {"attestor": {"a": {"rule": "c/Policy/p#a", "form": "key"}}})
+_trusting(form, changes) := object.union(_document(changes, ["bundle"]), {"attestor": {"a": {
+	"policy": "c/Policy/p", "rule": "c/Policy/p#a", "form": form, "purpose": "signature", "entry": 0,
+}}})
+
+test_fail_rule_for_other_signers if {
+	cases := [["key", "keyless", 1], ["keyless", "kms", 1], ["kms", "file", 0], ["certificate", "keyless", 0]]
+	every case in cases {
+		doc := _trusting(case[0], {"key": case[1]})
+		count(_fixes) == case[2] with input as doc
+	}
+}
+
+test_pass_evidence_without_formats if {
+	doc := _trusting("key", {})
+	old := json.patch(doc, [{"op": "remove", "path": ["verify_rule", "c/Policy/p#a", "entries", 0, "formats"]}])
+	count(_fixes) == 0 with input as old
+}
+
+test_pass_attestor_of_another_entry if {
+	entries := [_rule(pattern, ["bundle"]).entries[0] | some pattern in ["other/*", "*"]]
+	doc := object.union(_trusting("key", {}), {"verify_rule": {"c/Policy/p#a": {"entries": entries}}})
 	count(_fixes) == 0 with input as doc
+}
+
+test_fail_attestor_with_both_purposes if {
+	doc := _trusting("key", {})
+	not _has_fix(data.controls.attestations.sbom_attested.failures, "Trust") with input as doc
+	both := object.union(doc, {"admission_policy": {"c/Policy/p": {"kind": "ImageValidatingPolicy"}}})
+	_has_fix(data.controls.attestations.sbom_attested.failures, "Trust") with input as both
+}
+
+test_unknown_another_pipeline_has_a_trusted_signer if {
+	doc := _trusting("key", {})
+	made := {doc.job[_job].pipeline: {_proof}, "other": {object.union(_proof, {"key": "kms"})}}
+	findings := data.lib.proofs.unusable("signature", made) with input as doc
+	{each.absent | some each in findings} == {["unread origins"]}
 }
 
 test_pass_more_specific_rule_of_connaisseur if {

@@ -30,6 +30,11 @@ PROMOTE = {"run": f"crane copy {PINNED} {TAG}"}
 CONTROLS = ("signatures.release_signs_digest", "attestations.provenance_attested", "attestations.sbom_attested")
 IDENTITY = {"issuer": "https://token.actions.githubusercontent.com", "subject": "https://github.com/acme/shop/x"}
 ATTESTORS = [{"entries": [{"keyless": {**IDENTITY, "rekor": {"url": "https://rekor.sigstore.dev"}}}]}]
+KEYS = [{"entries": [{"keys": {"kms": "awskms:///k"}}]}]
+SIGN_WITH_KEY = {"run": f"cosign sign --key awskms:///k {PINNED}"}
+PROVENANCE_BY_KEY = [{"type": "https://slsa.dev/provenance/v1", "attestors": KEYS}]
+OTHER_IMAGES = {"imageReferences": ["ghcr.io/other/*"], "failureAction": "Enforce", "attestors": KEYS}
+ONLY_DIGESTS = {"imageReferences": ["*"], "failureAction": "Enforce", "required": False}
 PROVENANCE = {"attestors": [], "attestations": [{"type": "https://slsa.dev/provenance/v1", "attestors": ATTESTORS}]}
 
 
@@ -67,9 +72,9 @@ def test_an_attestation_of_unknown_images_may_cover_the_index(tmp_path):
     assert [each.status for each in results if each.control == CONTROLS[1] and "/index" in each.subject] == ["unknown"]
 
 
-def kyverno(**keys) -> dict:
+def kyverno(*others, **keys) -> dict:
     entry = {"imageReferences": ["ghcr.io/acme/*"], "failureAction": "Enforce", "attestors": ATTESTORS, **keys}
-    rule = {"name": "signed", "match": {"any": [{"resources": {"kinds": ["Pod"]}}]}, "verifyImages": [entry]}
+    rule = {"name": "signed", "match": {"any": [{"resources": {"kinds": ["Pod"]}}]}, "verifyImages": [*others, entry]}
     return {"apiVersion": "kyverno.io/v1", "kind": "ClusterPolicy", "spec": {"rules": [rule]}}
 
 
@@ -97,12 +102,21 @@ def install(version: str, release: str = "") -> dict:
         (kyverno(type="SigstoreBundle"), [install("v4"), SIGN], "pass"),
         (kyverno(**PROVENANCE), [ATTEST], "fail"),
         (kyverno(**PROVENANCE, type="SigstoreBundle"), [ATTEST], "pass"),
+        (kyverno(attestors=KEYS), [SIGN], "fail"),
+        (kyverno(attestors=KEYS), [install("v3"), {**SIGN, "env": {"COSIGN_KEY": "awskms:///k"}}], "pass"),
+        (kyverno(attestors=KEYS), [install("v3"), SIGN, SIGN_WITH_KEY], "pass"),
+        (kyverno(attestors=KEYS), [install("v3"), SIGN, install("v4"), SIGN_WITH_KEY], "fail"),
+        (kyverno(), [install("v3"), SIGN_WITH_KEY], "fail"),
+        (kyverno(ONLY_DIGESTS, OTHER_IMAGES), [install("v3"), SIGN_WITH_KEY], "fail"),
+        (kyverno(ONLY_DIGESTS, OTHER_IMAGES), [install("v3"), SIGN], "pass"),
+        (kyverno(attestations=PROVENANCE_BY_KEY, type="SigstoreBundle"), [ATTEST], "fail"),
+        (sigstore(), [install("v3"), SIGN_WITH_KEY], "fail"),
         (sigstore(), [install("v4"), SIGN], "fail"),
         (sigstore(), [install("v3"), SIGN], "pass"),
         (sigstore(signatureFormat="bundle"), [install("v3"), SIGN], "fail"),
     ],
 )
-def test_the_policy_must_read_the_format(tmp_path, policy, steps, status):
+def test_the_policy_must_accept_the_signer_and_the_format(tmp_path, policy, steps, status):
     write_file(tmp_path, "cluster/policy.yaml", json.dumps({**policy, "metadata": {"name": "signed"}}))
     metadata = {"name": "prod", "labels": {"policy.sigstore.dev/include": "true"}}
     write_file(
@@ -131,4 +145,4 @@ def test_an_unknown_build_action_is_the_reason_for_unknown_tags(tmp_path, keys):
 def test_connaisseur_reads_the_legacy_format(tmp_path, version, status):
     for path in (Path(__file__).parents[2] / "fixtures/base/connaisseur/cluster").iterdir():
         write_file(tmp_path, f"cluster/{path.name}", path.read_text().replace("my-org", "acme"))
-    assert audit_release(tmp_path, [install(version), {"run": f"cosign sign --key awskms:///k {PINNED}"}]) == {status}
+    assert audit_release(tmp_path, [install(version), SIGN_WITH_KEY]) == {status}

@@ -47,7 +47,11 @@
 #     - absent verify_rule.rule
 #     - absent attestor.form
 #     - absent attestor.rule
+#     - absent attestor.entry
+#     - absent attestor.policy
+#     - absent attestor.purpose
 #     - absent admission_policy.engine
+#     - absent admission_policy.kind
 #     - absent admission_coverage.covered_by
 #     - absent admission_coverage.namespace
 #   per: repository

@@ -8,7 +8,7 @@
 #   - The control fails if the job can succeed without the signature, for example because of `|| true` or a
 #     condition.
 #   - The image must be scanned before it is signed, and signed before a job publishes its release tag.
-#   - An enforced admission policy for the image and its kind of signer must read the signature's format.
+#   - An enforced admission policy for the image must accept the signer (key or keyless) and the format.
 #     cosign 3 writes Sigstore bundles, and earlier versions write the legacy format.
 #   - If a pipeline builds an image to deploy it to production, the image counts as released. It does not need
 #     a release tag. The control fails if the deployment builds the image itself, as `flyctl deploy` or
@@ -49,7 +49,11 @@
 #     - absent verify_rule.rule
 #     - absent attestor.form
 #     - absent attestor.rule
+#     - absent attestor.entry
+#     - absent attestor.policy
+#     - absent attestor.purpose
 #     - absent admission_policy.engine
+#     - absent admission_policy.kind
 #     - absent admission_coverage.covered_by
 #     - absent admission_coverage.namespace
 #   per: repository

@@ -6,7 +6,7 @@ from __future__ import annotations
 import base64
 import binascii
 
-from msgspec import Struct
+from msgspec import UNSET, Struct, UnsetType
 from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.objects import Object
@@ -33,6 +33,7 @@ class TrustedAttestor(Struct, frozen=True):
     alternatives: int = 0
     unread: str = ""
     """Why the key could not be read."""
+    entry: int | UnsetType = UNSET
 
 
 class KeyLookup:

@@ -170,5 +170,6 @@ def attestor_fact(policy: AnyPolicy, rule: str, trusted: TrustedAttestor) -> Ite
             pinned_leaf=trusted.pinned_leaf,
             alternatives=trusted.alternatives,
             purpose=cast("Any", trusted.purpose),
+            entry=trusted.entry,
         ),
     )

@@ -3,8 +3,10 @@ match."""
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Iterator
 
+from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.values import items
@@ -29,15 +31,17 @@ def rule_attestors(rule: Rule, lookup: KeyLookup) -> Iterator[TrustedAttestor]:
     """Return the attestors in all entries of a rule. An entry that requires verification without attestors and
     attestations has one with the form `none`."""
     number = 0
+    positions = itertools.count()
     for entry in rule.entries:
+        position = next(positions) if len(rule.entries) > 1 and not entry.only_digests else UNSET
         if not entry.attestors and not entry.attestations:
             number += 1
             if not entry.only_digests:
-                yield TrustedAttestor(str(number), entry.node, "signature", "none")
+                yield TrustedAttestor(str(number), entry.node, "signature", "none", entry=position)
         for purpose, attestor_set in _sets(entry):
             for trusted in _set_attestors(attestor_set, rule, entry, lookup, 0):
                 number += 1
-                yield from (replace(t, path=f"{number}{t.path}", purpose=purpose) for t in trusted)
+                yield from (replace(t, path=f"{number}{t.path}", purpose=purpose, entry=position) for t in trusted)
 
 
 def _sets(entry: Entry) -> Iterator[tuple[str, Node]]:
