@@ -42,7 +42,6 @@ FOR_READERS = {
         "access_review.access_sha256",
         "admission_policy.timeout_seconds",
         "attestor.alternatives",
-        "attestor.purpose",
         "code_owners.unspecified",
         "gate.timeout",
         "job.tag_creations.forced",

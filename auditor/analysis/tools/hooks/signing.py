@@ -28,7 +28,7 @@ def cosign(command: Command, context: JobContext) -> None:
     verb, images = arguments.verb, arguments.positional[1:]
     if verb not in {"sign", "attest"} or arguments.is_off("--upload") or arguments.is_on("--no-upload"):
         return
-    key, secret = _signing_key(arguments.last("--key"), command, context)
+    key, secret = _signing_key(arguments.last("--key") or command.variable("COSIGN_KEY"), command, context)
     signing = SigningMethod(
         "cosign", key, secret, command.at, command.weakness, format=_find_format(arguments, context)
     )
