@@ -6,8 +6,9 @@ import csv
 import io
 import re
 import unicodedata
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from datetime import date, timedelta
+from functools import lru_cache
 from typing import NamedTuple
 
 from auditor.model.configuration import LeaversFile
@@ -204,7 +205,8 @@ def _with_dates(rows: list[Row], order: str, problems: list[Problem]) -> Iterato
             )
 
 
-def _list_dates(written: str, configured: str = "") -> dict[str, str]:
+@lru_cache(maxsize=4096)
+def _list_dates(written: str, configured: str = "") -> Mapping[str, str]:
     """Return the days that a text can mean, by the order of its parts: `DMY`, `MDY`, `YMD`, or "" if it is certain."""
     text = _WEEKDAY.sub("", _TIME.sub("", written.lower()))
     if re.fullmatch(r"[3-6]\d{4}([.,]\d+)?", text):  # spreadsheets count days
