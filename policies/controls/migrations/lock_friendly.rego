@@ -8,11 +8,12 @@
 #     PostgreSQL then rewrites the whole table.
 #   - In SQL, it fails for a new check or foreign key without `NOT VALID`, and for a new unique or primary
 #     key without `USING INDEX`. It also fails for `REINDEX` without `CONCURRENTLY`, and for `VACUUM FULL`,
-#     `CLUSTER`, `SET TABLESPACE` and `SET LOGGED` on a table.
+#     `CLUSTER`, `SET TABLESPACE` and `SET LOGGED`, and for a new exclusion constraint.
 #   - It fails for SQL that converts a column between common types, such as `int` and `bigint`. Other types,
-#     and columns that no migration created, are not evaluated.
+#     the precision of timestamps, and columns that no migration created, are not evaluated.
 #   - It fails for `ATTACH PARTITION`, unless the key cannot be NULL and has a validated `CHECK` constraint.
 #     The result is unknown if this constraint has other values than the bounds. Operators are not compared.
+#     A default partition is not evaluated.
 #   - The result is unknown if such a statement is in a schema builder whose database is unknown.
 #   - Migrations that were released before the audit period are not evaluated.
 # related_resources:
@@ -88,6 +89,7 @@ _sql_fixes := {
 		"Run `CREATE UNIQUE INDEX CONCURRENTLY` outside a transaction.",
 		"Then add the constraint with `USING INDEX`.",
 	]),
+	"builds the index of an exclusion constraint": "Add the constraint in a maintenance window.",
 	"checks all rows for a constraint without NOT VALID": concat(" ", [
 		"Add the constraint with `ADD CONSTRAINT` and `NOT VALID`.",
 		"Run `VALIDATE CONSTRAINT` in a later migration.",

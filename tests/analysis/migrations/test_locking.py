@@ -2,12 +2,9 @@
 
 import pytest
 
-from auditor.model.facts.migrations import SchemaChange
+from tests.analysis.migrations.locks import ATTACH, CHECK, VALID, list_locks
 
 TABLES = "CREATE TABLE p (id bigserial, n int) PARTITION BY RANGE (n); CREATE TABLE t (id bigint, n int, s varchar(9));"
-ATTACH = "ALTER TABLE p ATTACH PARTITION t FOR VALUES FROM (0) TO (9);"
-CHECK = "ALTER TABLE t ADD CONSTRAINT c CHECK (n IS NOT NULL AND n >= 0 AND n < 9) NOT VALID;"
-VALID = CHECK + "ALTER TABLE t VALIDATE CONSTRAINT c;"
 
 
 @pytest.mark.parametrize(
@@ -37,7 +34,5 @@ VALID = CHECK + "ALTER TABLE t VALIDATE CONSTRAINT c;"
     ],
 )
 def test_statement_locks_a_table_in_use(collect, earlier, statement, expected):
-    files = {"migrations/001_a.sql": TABLES + earlier, "migrations/002_b.sql": statement}
-    facts, _ = collect({**files, "releases.yaml": "v1.0.0: [migrations/001_a.sql]\n"})
-    locks = [fact for fact in facts.values() if isinstance(fact, SchemaChange) and fact.change == "lock"]
+    locks = list_locks(collect, TABLES + earlier, statement)
     assert [lock.holds and True for lock in locks] == expected

@@ -1,4 +1,4 @@
-"""The rules of datatypes.py and schema.py, asked of a PostgreSQL that is started for it on a socket of its own."""
+"""The rules of datatypes.py, schema.py and locking.py, compared with a temporary PostgreSQL server."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ import pytest
 
 from auditor.analysis.migrations.datatypes import fits
 from auditor.analysis.migrations.sql.postgres import read
+from tests.analysis.migrations.locks import ATTACH, CHECK, VALID, list_locks
 from tests.analysis.migrations.losses import USERS, lost
 
 pytestmark = pytest.mark.skipif(shutil.which("initdb") is None, reason="initdb is not there: install PostgreSQL")
@@ -92,7 +93,9 @@ def test_types_that_fit(sql):
             EXCEPTION WHEN others THEN INSERT INTO said VALUES ('{old}', '{new}', false); END $$;"""
         )
     answers = sql(
-        "SET client_min_messages = error; CREATE TABLE said (a text, b text, c bool);" + "".join(asked) + "TABLE said;"
+        f"{EMPTY} SET client_min_messages = error; CREATE TABLE said (a text, b text, c bool);"
+        + "".join(asked)
+        + "TABLE said;"
     )
     wrong = []
     for old, new, kept in (line.split("|") for line in answers):
@@ -131,8 +134,92 @@ def test_types_that_fit(sql):
 def test_old_code_on_the_new_schema(sql, change, old_code):
     """A change is told to take something away where PostgreSQL refuses a statement of the release before, and only there."""
     try:
-        sql(f"BEGIN; {USERS} {change}; {old_code}; ROLLBACK;")
+        sql(f"{EMPTY} BEGIN; {USERS} {change}; {old_code}; ROLLBACK;")
         refused = False
     except subprocess.CalledProcessError:
         refused = True
     assert bool(lost(USERS, change)) is refused
+
+
+LOCK_TABLES = """CREATE TABLE p (id bigint, n int, s varchar(9)) PARTITION BY RANGE (n);
+CREATE TABLE t (id bigint, n int, s varchar(9)); CREATE UNIQUE INDEX i ON t (n); INSERT INTO t VALUES (1, 1, 'a');
+CREATE TABLE r (n serial PRIMARY KEY); INSERT INTO r VALUES (1);"""
+EMPTY = "DROP SCHEMA public CASCADE; CREATE SCHEMA public;"
+REMEMBER = """CREATE TEMP TABLE earlier AS SELECT oid, relfilenode, pg_stat_get_xact_numscans(oid) AS scans
+FROM pg_class WHERE relnamespace = 'public'::regnamespace;"""
+BLOCKED = """SELECT bool_or(e.relfilenode <> c.relfilenode OR pg_stat_get_xact_numscans(oid) > scans AND oid IN (
+SELECT relation FROM pg_locks WHERE mode IN ('ShareLock', 'ShareRowExclusiveLock', 'AccessExclusiveLock')))
+FROM earlier e JOIN pg_class c USING (oid)"""
+"""Whether a table or index was rewritten, or was read under a lock that blocks writes."""
+REQUIRE = "ALTER TABLE t ALTER n SET NOT NULL;"
+
+
+@pytest.mark.parametrize(
+    ("earlier", "statement"),
+    [
+        *((earlier, statement) for earlier in ("", CHECK, VALID) for statement in (ATTACH, REQUIRE)),
+        *((earlier, "ALTER TABLE t ADD PRIMARY KEY USING INDEX i") for earlier in ("", REQUIRE)),
+        *((earlier + VALID.replace("n IS NOT NULL AND", ""), ATTACH) for earlier in ("", REQUIRE)),
+        (REQUIRE + CHECK, REQUIRE),
+        ("ALTER TABLE t ADD CHECK (n IS NOT NULL) NOT VALID; ALTER TABLE t VALIDATE CONSTRAINT t_n_check;", REQUIRE),
+        (VALID + "ALTER TABLE t DROP CONSTRAINT c;", ATTACH),
+        (VALID, "ALTER TABLE t RENAME TO u;" + ATTACH.replace(" t ", " u ")),
+        ("", "CREATE TABLE u (LIKE p);" + ATTACH.replace(" t ", " u ")),
+        (CHECK, "ALTER TABLE t VALIDATE CONSTRAINT c"),
+        ("ALTER TABLE t SET UNLOGGED;", "ALTER TABLE t SET LOGGED"),
+        ("ALTER TABLE t ADD CHECK (s <> '');", "ALTER TABLE t ALTER s TYPE text"),
+        (
+            "CREATE ACCESS METHOD other TYPE TABLE HANDLER heap_tableam_handler;",
+            "ALTER TABLE t SET ACCESS METHOD other",
+        ),
+        ("SET allow_in_place_tablespaces = on; CREATE TABLESPACE x LOCATION '';", "ALTER TABLE t SET TABLESPACE x"),
+        *(
+            ("", f"ALTER TABLE t {command}")
+            for command in (
+                "ADD CHECK (n > 0)",
+                "ADD CHECK (n > 0) NOT VALID",
+                "ADD FOREIGN KEY (n) REFERENCES r",
+                "ADD FOREIGN KEY (n) REFERENCES r NOT VALID",
+                "ADD PRIMARY KEY (id)",
+                "ADD UNIQUE (id)",
+                "ADD UNIQUE USING INDEX i",
+                "ADD EXCLUDE (id WITH =)",
+                "ADD m int UNIQUE",
+                "ADD m int CHECK (m > 0)",
+                "ADD m int REFERENCES r",
+                "ADD m int DEFAULT 1 REFERENCES r",
+                "ADD m int DEFAULT NULL REFERENCES r",
+                "ALTER s TYPE text USING s::text",
+                "ALTER s TYPE text USING lower(s)",
+                "SET UNLOGGED",
+            )
+        ),
+        *(("", f"VACUUM {option} t") for option in ("", "FULL", "(FULL false)", "(FULL 0)", "(FULL 1)")),
+        *(("", f"REINDEX {what}") for what in ("INDEX i", "TABLE t", "TABLE CONCURRENTLY t", "SCHEMA public")),
+        ("", "REINDEX (CONCURRENTLY 0) TABLE t"),
+        ("", "VACUUM FULL"),
+        ("", "CLUSTER t USING i"),
+    ],
+)
+def test_long_locks(sql, collect, earlier, statement):
+    begin = "" if statement.startswith(("VACUUM", "REINDEX")) else "BEGIN;"
+    [blocked] = sql(f"{EMPTY} {LOCK_TABLES} {earlier} {begin} {REMEMBER} {statement}; {BLOCKED};")
+    assert any(lock.holds != "" for lock in list_locks(collect, LOCK_TABLES + earlier, statement)) is (blocked == "t")
+
+
+def test_types_that_need_a_rewrite(sql, collect):
+    """Pairs of types that PostgreSQL cannot convert are omitted."""
+    types = [*SAMPLES, "varchar", "char(9)", "numeric(8)", "json", "jsonb"]
+    pairs = {f"t{number}": pair for number, pair in enumerate(itertools.permutations(types, 2))}
+    tables = "".join(f"CREATE TABLE {name} (x {old}, id serial);\n" for name, (old, _) in pairs.items())
+    changes = {name: f"ALTER TABLE {name} ALTER x TYPE {new} USING x::{new};\n" for name, (_, new) in pairs.items()}
+    attempts = "".join(
+        f"DO $$ BEGIN {change} EXCEPTION WHEN cannot_coerce THEN DROP TABLE {name}; END $$;"
+        for name, change in changes.items()
+    )
+    query = "SELECT relname, e.relfilenode <> c.relfilenode FROM earlier e JOIN pg_class c USING (oid)"
+    query += " WHERE relkind = 'r';"
+    rewritten = dict(line.split("|") for line in sql(f"{EMPTY} BEGIN; {tables} {REMEMBER} {attempts} {query}"))
+    reported = {lock.object for lock in list_locks(collect, tables, "".join(changes.values()))}
+    assert set(rewritten.values()) == {"t", "f"}
+    assert [pairs[name] for name, value in rewritten.items() if (f"{name}.x" in reported) != (value == "t")] == []

@@ -44,7 +44,7 @@ class Counts:
                 changes.append((number, count))
 
     def at(self, number: int, key: int) -> int:
-        """Return how often the migrations of a release perform an action."""
+        """Return how often the migrations of a release perform an action at least `times` times."""
         changes = self._changes.get(key, [])
         position = bisect_right(changes, number, key=lambda change: change[0])
         return changes[position - 1][1] if position else 0
@@ -58,9 +58,9 @@ class Past(Struct, frozen=True):
     number: int
     counts: Counts
 
-    def has(self, key: int) -> bool:
+    def has(self, key: int, times: int = 1) -> bool:
         """Return whether the migrations of the release perform an action."""
-        return self.counts.at(self.number, key) > 0
+        return self.counts.at(self.number, key) >= times
 
     def holds(self, done: PerformedAction) -> bool:
         """Return whether the migrations of the release perform an action at least as often."""

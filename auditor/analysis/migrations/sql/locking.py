@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Iterator
 
 from msgspec.structs import replace
@@ -10,7 +11,7 @@ from auditor.analysis.migrations.actions import Action, Type
 from auditor.analysis.migrations.contract_facts import sanitize_text
 from auditor.analysis.migrations.datatypes import fits
 from auditor.analysis.migrations.releases.history import Past
-from auditor.analysis.migrations.schema import Schema
+from auditor.analysis.migrations.schema import ColumnState, Schema
 from auditor.analysis.migrations.steps import Folder, StatementAction, Step
 from auditor.model.facts.migrations import SchemaChange
 from auditor.model.gap import Gap, gap_at
@@ -47,13 +48,14 @@ def locks(folder: Folder, past: list[Past], since: int) -> Iterator[tuple[str, S
     """Return statements that lock tables which existed before the migration, or that avoid this with CONCURRENTLY.
     Statements that were released before `since`, in seconds since 1970, are omitted."""
     released = next((state for state in reversed(past) if state.release.time < since), None)
-    schema, constraints = Schema(), _Constraints()
+    schema, constraints, repeats = Schema(), _Constraints(), Counter[int]()
     for step in folder.steps:
         for doing in step.actions_for(folder.database):
+            repeats[doing.key] += 1
             relevant = doing.action.slow or doing.action.what == FRIENDLY
             if (
                 relevant
-                and not (released is not None and released.has(doing.key))
+                and not (released is not None and released.has(doing.key, repeats[doing.key]))
                 and _in_use(doing.action, step, schema)
                 and (reads_rows := _reads_rows(doing.action, schema, constraints)) is not False
             ):
@@ -71,14 +73,14 @@ def locks(folder: Folder, past: list[Past], since: int) -> Iterator[tuple[str, S
 
 
 class _Constraints:
-    """The CHECK constraints and the partition key of each table."""
+    """The CHECK constraints, the indexes and the partition key of each table."""
 
     def __init__(self) -> None:
         self._by_table: dict[str, list[Action]] = {}
 
     def apply(self, action: Action) -> None:
         own = self._by_table.setdefault(action.name, [])
-        if action.kind in {"check", "partition key"}:
+        if action.kind in {"check", "index", "partition key"} and action.verb == "constraint":
             generated = [action.name.rpartition(".")[2], *(action.reads if len(action.reads) == 1 else ()), action.kind]
             own.append(replace(action, to=action.to or "_".join(generated)))
         elif action.kind == "validation":
@@ -88,9 +90,17 @@ class _Constraints:
         elif action.verb == "rename":
             self._by_table[action.to] = self._by_table.pop(action.name)
 
-    def find(self, table: str, kind: str) -> list[Action]:
-        """Return the entries of a table, except for constraints that are not validated."""
-        return [each for each in self._by_table.get(table, ()) if each.kind == kind and not each.what]
+    def find(self, table: str, kind: str, *, is_valid: bool = True) -> list[Action]:
+        """Return the valid entries of a table, or those that are not validated."""
+        own = self._by_table.get(table, ())
+        return [each for each in own if each.kind == kind and (each.what != "NOT VALID") == is_valid]
+
+    def may_contain_null(self, table: str, state: ColumnState) -> bool:
+        """Return whether a column is optional, or required only by a check that is not validated. Outside SQL
+        files, a call that is not recorded can validate the check."""
+        cause = state.required.action.what if state.required and state.required.step.file.endswith(".sql") else ""
+        pending = (each for each in self.find(table, "check", is_valid=False) if state.column.name in each.reads)
+        return not state.column.required or any(cause in {"CHECK ", f"CHECK {each.to}"} for each in pending)
 
 
 def _in_use(action: Action, step: Step, schema: Schema) -> bool:
@@ -104,15 +114,21 @@ def _reads_rows(action: Action, schema: Schema, constraints: _Constraints) -> bo
     columns = schema.tables[action.name].columns if action.name in schema.tables else {}
     state = columns.get(action.column)
     if action.verb == "type":
+        if action.what == "USING" or any(action.column in one.reads for one in constraints.find(action.name, "check")):
+            return True
         return state is not None and _needs_conversion(state.column.type, action.type)
     if action.verb in {"required", "column"}:
-        return state is None or not state.column.required
+        return state is None or constraints.may_contain_null(action.name, state)
+    optional = (name for name, each in columns.items() if constraints.may_contain_null(action.name, each))
+    if action.kind == "primary key":
+        indexes = {index.to: index.reads for index in constraints.find(action.name, "index")}
+        return not indexes.get(action.to, frozenset()).isdisjoint(optional)
     if action.kind != "partition":
         return True
     keys = {name for key in constraints.find(action.to, "partition key") for name in key.reads}
     checks = [check for check in constraints.find(action.name, "check") if not keys or keys & check.reads]
     values = {value for check in checks for value in check.values}
-    if not values or any(not columns[key].column.required for key in keys & columns.keys()):  # NULL satisfies a check
+    if not values or not keys.isdisjoint(optional):  # NULL satisfies a check
         return True
     return False if values.issuperset(action.values) else None
 
@@ -124,7 +140,9 @@ def _needs_conversion(old: Type, new: Type) -> bool:
         return not fits(old, new)
     if names == {"numeric"}:
         return not fits(old, new) or (bool(new.sizes) and sum(old.sizes[1:]) != sum(new.sizes[1:]))
-    return old != new and names <= _CONVERTED | _TIMES and not names <= _TIMES
+    if names <= _TIMES:
+        return False
+    return (old != new or names == {"json"}) and names <= _CONVERTED | _TIMES  # `json` also stands for `jsonb`
 
 
 def _fact(step: Step, doing: StatementAction) -> tuple[str, SchemaChange]:

@@ -167,6 +167,10 @@ def _list_constraint_locks(table: str, constraint: Tree, column: str = "") -> It
         yield _lock(table, "checks all rows for a constraint without NOT VALID", name)
     elif kind in {"CONSTR_PRIMARY", "CONSTR_UNIQUE"} and "indexname" not in constraint:
         yield _lock(table, "builds the index of a constraint without USING INDEX", name)
+    elif kind == "CONSTR_PRIMARY":
+        yield replace(_lock(table, "checks all rows for NULL", constraint["indexname"].lower()), kind="primary key")
+    elif kind == "CONSTR_EXCLUSION":
+        yield _lock(table, "builds the index of an exclusion constraint", name)
     if kind == "CONSTR_CHECK":
         yield _check(table, constraint)
 
@@ -295,16 +299,20 @@ def _command(table: str, command: Tree) -> Iterator[Action]:
         new_column = _column(definition["ColumnDef"])
         slow = "rewrites all rows, each with a different value" if _varies(definition["ColumnDef"]) else ""
         yield Action("add column", "table", table, new_column.name, columns=(new_column,), lenient=lenient, slow=slow)
-        for item in () if slow else definition["ColumnDef"].get("constraints", ()):
-            if item["Constraint"]["contype"] != "CONSTR_FOREIGN" or new_column.has_default:
-                yield from _list_constraint_locks(table, item["Constraint"], new_column.name)
+        constraints = [item["Constraint"] for item in definition["ColumnDef"].get("constraints", ())]
+        has_default = any(each["contype"] == "CONSTR_DEFAULT" for each in constraints)  # also DEFAULT NULL
+        for constraint in () if slow else constraints:
+            if constraint["contype"] != "CONSTR_FOREIGN" or has_default:
+                yield from _list_constraint_locks(table, constraint, new_column.name)
     elif kind == "AT_DropColumn":
         yield Action(
             "drop column", "table", table, column, lenient=lenient, cascade=command.get("behavior") == "DROP_CASCADE"
         )
     elif kind == "AT_AlterColumnType":
         new_type = _type(definition["ColumnDef"]["typeName"])[0]
-        yield Action("type", "table", table, column, type=new_type, slow="converts all rows to another type")
+        using = definition["ColumnDef"].get("raw_default", {})
+        mode = "USING" if using and "ColumnRef" not in using.get("TypeCast", {}).get("arg", using) else ""
+        yield Action("type", "table", table, column, type=new_type, what=mode, slow="converts all rows to another type")
     elif kind == "AT_ColumnDefault":
         verb: Verb = "default" if definition and not _is_null(definition) else "no default"
         yield Action(verb, "table", table, column, reads=frozenset(_dependencies(definition)))
@@ -747,23 +755,32 @@ def _index(tree: Tree) -> Iterator[Action]:
     name, concurrent = tree.get("idxname", "").lower(), bool(tree.get("concurrent"))
     slow = "" if concurrent else "creates an index without CONCURRENTLY"
     mode = "CONCURRENTLY" if concurrent else ""
-    yield Action("constraint", "index", _name(tree["relation"]), to=name, slow=slow, what=mode)
+    keys = frozenset(item["IndexElem"].get("name", "").lower() for item in tree["indexParams"]) - {""}
+    yield Action("constraint", "index", _name(tree["relation"]), to=name, slow=slow, what=mode, reads=keys)
 
 
 def _has_option(options: list[Tree], name: str) -> bool:
     values = (item["DefElem"].get("arg", {}) for item in options if item["DefElem"]["defname"] == name)
-    return any(value.get("String", {}).get("sval") not in {"false", "off"} for value in values)
+    settings = (value.get("String", {}).get("sval", value.get("Integer", {"ival": 1}).get("ival")) for value in values)
+    return any(setting not in {"false", "off", 0, None} for setting in settings)
 
 
-def _rewrite(tree: Tree) -> Iterator[Action]:
-    """Return the actions of CLUSTER or VACUUM."""
-    tables = [item["VacuumRelation"] for item in tree.get("rels", ()) if _has_option(tree.get("options", []), "full")]
-    return (_lock(_name(item["relation"]), _REWRITES) for item in (tree, *tables) if "relation" in item)
+def _name_or_all(tree: Tree) -> str:
+    return _name(tree["relation"]) if "relation" in tree else "*"
+
+
+def _cluster(tree: Tree) -> Iterator[Action]:
+    yield _lock(_name_or_all(tree), _REWRITES)
+
+
+def _vacuum(tree: Tree) -> Iterator[Action]:
+    for item in tree.get("rels", [{}]) if _has_option(tree.get("options", []), "full") else ():
+        yield from _cluster(item.get("VacuumRelation", {}))
 
 
 def _reindex(tree: Tree) -> Iterator[Action]:
-    if "relation" in tree and not _has_option(tree.get("params", []), "concurrently"):
-        yield _lock(_name(tree["relation"]), "runs a blocking REINDEX")
+    if not _has_option(tree.get("params", []), "concurrently"):
+        yield _lock(_name_or_all(tree), "runs a blocking REINDEX")
 
 
 def _trigger(tree: Tree) -> Iterator[Action]:
@@ -805,8 +822,8 @@ _READERS: dict[str, Callable[[Tree], Iterator[Action]]] = {
     "ExecuteStmt": _execute,
     "IndexStmt": _index,
     "ReindexStmt": _reindex,
-    "ClusterStmt": _rewrite,
-    "VacuumStmt": _rewrite,
+    "ClusterStmt": _cluster,
+    "VacuumStmt": _vacuum,
     "CreateTrigStmt": _trigger,
     "AlterDomainStmt": _domain,
     "CreateDomainStmt": _name_reader("domain", "domainname"),
