@@ -11,7 +11,7 @@ admission_coverage.tag_escapes:
 admission_policy.engine: {survives: 'it counts only if a release signs in a format that the policy does not read'}
 admission_policy.failure_policy:
   fails: [signatures.fail_closed]
-admission_policy.kind: {survives: 'it names the fact or one that it belongs to, and decides nothing'}
+admission_policy.kind: {survives: 'it counts only if the policy does not trust the signer of a release'}
 admission_policy.not_in_force:
   fails: [signatures.admission_live]
 admission_policy.reaches_production: {survives: 'it decides who is asked: without it nobody is, with it the same'}
@@ -54,7 +54,7 @@ attestor.alternatives: {survives: 'what the collector computes from it counts, n
 attestor.fingerprint:
   fails: [signatures.trust_anchor]
 attestor.form:
-  fails: [signatures.trust_anchor]
+  fails: [attestations.provenance_attested, attestations.sbom_attested, signatures.release_signs_digest, signatures.trust_anchor]
 attestor.identities:
   fails: [signatures.trust_anchor]
 attestor.ignores_certificate_transparency:
@@ -65,8 +65,8 @@ attestor.key_state: {survives: it counts only beside another form or field than 
 attestor.known_sample:
   fails: [signatures.trust_anchor]
 attestor.pinned_leaf: {survives: 'the service has none of that kind, or it is unread there in version 0.93; traps show it'}
-attestor.policy: {survives: 'it names the fact or one that it belongs to, and decides nothing'}
-attestor.purpose: {survives: 'it decides who is asked: without it nobody is, with it the same'}
+attestor.policy: {survives: 'it counts only if the policy does not trust the signer of a release'}
+attestor.purpose: {survives: 'it counts only if the policy does not trust the signer of a release'}
 attestor.reference: {survives: 'it names the fact or one that it belongs to, and decides nothing'}
 attestor.rule: {survives: 'it names the fact or one that it belongs to, and decides nothing'}
 branch.created: {survives: 'it counts only beside another form or field than the service has; traps show it'}
