@@ -87,6 +87,12 @@ _earlier(publication) := object.union(
 	})},
 )
 
+# The doubts about a missing proof and the end of its message, if a script that was not read may be the scan.
+possible_scan(publish, proof) := {"absent": ["unread checks"], "text": text} if {
+	proof == "scan"
+	text := sprintf(", unless `%v` scans it. This script was not read", [publish.earlier_script])
+} else := {"absent": [], "text": ""}
+
 # The vulnerability scans of images in a job.
 image_scans(job) := [scan |
 	is_array(job.scans)

@@ -25,8 +25,9 @@ def count_listed_jobs(jobs: Sequence[JobSigns], matches: list[Match], entry: Ser
     pattern matches does so, those that are most likely to change anything count.
     """
     matches = list(matches)
+    jobs = [job for job in jobs if not (job.is_passive or job.is_outside_entry)]
     for pattern in entry.jobs:
-        listed = {job.identity: job for job in jobs if not job.is_passive and lists_job(pattern, job.identity)}
+        listed = {job.identity: job for job in jobs if lists_job(pattern, job.identity)}
         own = [each for each in matches if each.change.job.identity in listed and each.change.touch.verb != "observe"]
         changes = [each.change for each in own if each.rule.result not in _NO_DOUBT]
         silent = [job for job in listed.values() if job.has_open_steps]

@@ -154,6 +154,8 @@ class JobSigns(Struct, kw_only=True):
     """Whether the job computes the name of its environment, or calls a workflow that was not read."""
     is_passive: bool = False
     """Whether the job is an approval gate or a notification, which has no steps of its own."""
+    is_outside_entry: bool = False
+    """Whether these are the runs of a listed job for the branch of another stage, which have their own targets."""
     is_unread_deployment: bool = False
     """Whether the job calls a workflow that was not read, and is declared or named as a change of production."""
     has_credentials: bool = True
@@ -260,9 +262,11 @@ class JobSigns(Struct, kw_only=True):
         """Return what is known about the command or action at a location."""
         return self.actions.clues.get(at) or Clues()
 
-    def declaration(self, scope: Scope) -> JobDeclaration:
-        """Return whether `auditor.yaml` lists or excludes the job itself, and not only its caller."""
-        return find_job_declaration(self.identity, scope, through_caller=False)
+    def declaration(self, scope: Scope, *, through_caller: bool = False) -> JobDeclaration:
+        """Return whether `auditor.yaml` lists or excludes the job. `through_caller`: an entry for its caller counts."""
+        return (
+            "" if self.is_outside_entry else find_job_declaration(self.identity, scope, through_caller=through_caller)
+        )
 
     @property
     def plain_id(self) -> str:

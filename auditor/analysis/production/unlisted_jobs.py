@@ -13,7 +13,7 @@ from auditor.analysis.production.pushed_images import PULLED_IMAGE
 from auditor.analysis.production.questions import record_possible_change
 from auditor.analysis.production.rules import RULES, UNLISTED, Match, Rule
 from auditor.analysis.production.signs import JobSigns, Word
-from auditor.analysis.scope.declared import find_job_declaration, on_production
+from auditor.analysis.scope.declared import on_production
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import UNLISTED_JOB, ProductionReason, Touch
 from auditor.model.place import At
@@ -26,7 +26,7 @@ def settle_changes(matches: list[Match], repository: Repository) -> tuple[list[M
     kept, settled = list[Match](), list[Match]()
     for match in matches:
         change, result = match.change, match.rule.result
-        is_listed = find_job_declaration(change.job.identity, change.scope) == "production"
+        is_listed = change.job.declaration(change.scope, through_caller=True) == "production"
         is_declared = is_listed or (has_declared_targets(change.scope) and change.is_in_scope)
         if is_declared or result in {"declared", "no"} or change.touch.verb == "observe":
             kept.append(match)
@@ -73,7 +73,7 @@ def settle_jobs(jobs: Sequence[JobSigns], settled: Sequence[Match], repository: 
         own = rows.get(job.identity, [])
         _remove_guessed_changes(job, {match.change.touch.at for match in own})
         counts = any(touch.verb != "observe" and on_production(touch, scope) for touch in job.actions.touches)
-        if counts or not (own or job.question_reasons or job.assumption) or find_job_declaration(job.identity, scope):
+        if counts or not (own or job.question_reasons or job.assumption) or job.declaration(scope, through_caller=True):
             continue
         doubts = [_find_row(change, repository) for change in _list_doubted_steps(job, scope)]
         if any(each.rule.result == "named" for each in doubts):

@@ -241,6 +241,16 @@ class Clues(Struct):
     """How to make an unknown action readable, or to declare its effect."""
 
 
+class PossibleCheck(Struct, frozen=True):
+    """A script that was not read, and may scan an image or compare its digest."""
+
+    path: str
+    values: list[str]
+    """Its arguments and the variables of its step."""
+    has_login: bool
+    """Whether its job logs in to a registry."""
+
+
 class Services(Struct, frozen=True):
     """The containers in infrastructure code or in a task definition."""
 
@@ -455,6 +465,8 @@ class Actions(Struct):
     unreadable_hint: str = ""
     called_scripts: list[tuple[str, str]] = []
     """The path and text of each script of the repository that the steps have run, in order."""
+    possible_checks: list[PossibleCheck] = []
+    """The scripts that were not read, can fail the job, and run after its builds."""
     unreadable_script: str = ""
     """The path of the called script that could not be read, "" if there is another reason."""
 

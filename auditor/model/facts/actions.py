@@ -304,6 +304,9 @@ class Touch(Record, frozen=True, kw_only=True):
     `auditor.yaml` lists the job; `named`: a name in or around the command indicates production; `assumed`: the
     events and credentials of the job do. Missing in all other cases. A gap for this field asks whether a job changes
     production, although nothing suggests this and other jobs deploy there."""
+    earlier_script: str | UnsetType = UNSET
+    """A script that was not read, and runs before this deployment with its image or a registry login. It may compare
+    the digest."""
     later_script: str | UnsetType = UNSET
     """A script that was not read, and runs after this deployment with its credentials. It may wait, test or roll back."""
     failure_script: str | UnsetType = UNSET
@@ -396,6 +399,8 @@ class Publish(Record, frozen=True, kw_only=True):
     follows: list[At] = []
     """Locations of the scans, signatures and attestations that run earlier in the same job. For a build, only the scans
     of the local image. Always empty for gocdnext."""
+    earlier_script: str | UnsetType = UNSET
+    """A script that was not read, and runs earlier with the image or a registry login. It may scan the image."""
     tested: bool | UnsetType = UNSET
     """`true` if the step runs only after tests in an earlier step of its job have passed, or if its Dockerfile runs
     tests. Missing otherwise, and for gocdnext."""

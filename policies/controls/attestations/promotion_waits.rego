@@ -68,13 +68,15 @@ failures contains {"subject": id, "message": message, "at": publish.at, "absent"
 	earlier := data.lib.releases.earlier(publication)
 	some what, field in _kinds
 	not data.lib.releases.is_proven_before(publication, earlier, object.get(_proofs, what, "scan"), origin, name)
-	message := sprintf("Job `%v` publishes %v before the image %v.", [
+	script := data.lib.releases.possible_scan(publish, object.get(_proofs, what, "scan"))
+	message := sprintf("Job `%v` publishes %v before the image %v%v.", [
 		publication.job.name,
 		data.lib.releases.describe(publish),
 		what,
+		script.text,
 	])
 	doubts := ["unread origins" | data.lib.releases.may_inherit(publication, _proofs[what])]
-	absent := array.concat([field], doubts)
+	absent := array.concat([field], array.concat(doubts, script.absent))
 	fix := _first(what, publication, origin, name)
 }
 

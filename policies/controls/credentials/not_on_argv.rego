@@ -23,6 +23,7 @@
 #     Variables such as `DB_PASSWORD` count as fetched if the job uses a secret manager or writes `.env`.
 #   - Only shell scripts and the programs that PowerShell starts are checked. The result is unknown if a
 #     workflow that was not read, or a script that is not in the repository, receives a secret.
+#     This includes `curl ... | bash`.
 #   - GitHub Actions inserts `${{ secrets.NAME }}` into the command before it runs, so the secret is visible.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/secrets/

@@ -10,6 +10,7 @@
 #   - An image that the run builds and transfers in an artifact counts as its own build.
 #   - Deployments without an image are not evaluated.
 #   - The result is unknown if an unread command deploys, and an unread job may push an image for it.
+#   - It is also unknown if an earlier script that was not read has the image or a registry login.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
 #     description: Trunk-based release flow
@@ -97,7 +98,9 @@ failures contains {
 	some id, job in _by_release
 	checks := _checks(job)
 	count(checks) == 0
-	message := sprintf("Job `%v` deploys to production without a check of the release digest.", [job.name])
+	message := sprintf("Job `%v` deploys to production without a check of the release digest%v.", [
+		job.name, _unless_script(id),
+	])
 }
 
 failures contains {"subject": id, "message": message, "at": check.at, "absent": ["job.digest_checks"]} if {
@@ -148,6 +151,14 @@ _may_release(pipeline) if {
 	count(data.lib.pipelines.jobs_with(pipeline, "publishes")) == 0
 	some job in data.lib.pipelines.jobs(pipeline)
 	job.possible_release
+}
+
+_unless_script(id) := sprintf(", unless `%v` contains one. This script was not read", [script]) if {
+	script := _earlier_script(id)
+} else := ""
+
+_earlier_script(id) := min({touch.earlier_script | some touch in _deployments[id]}) if {
+	every touch in _deployments[id] { is_string(touch.earlier_script) }
 }
 
 # A run that deploys its own build needs no comparison.
@@ -252,6 +263,8 @@ _absent(id, job) := ["job.digest_checks", "unread origins"] if {
 } else := ["job.digest_checks", "unread origins"] if {
 	every touch in _deployments[id] { {_is_local_copy(each.trace) | some each in touch.images} == {true} }
 	count(data.lib.jobs.before(job)) > 0
+} else := ["job.digest_checks", "unread checks"] if {
+	_earlier_script(id)
 } else := _unread_checks(id)
 
 # Only the job and those that it waits for can make the check.  `job.pipeline` stands for missing jobs.

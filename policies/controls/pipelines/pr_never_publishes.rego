@@ -48,6 +48,8 @@
 #     `contents: write`. The result is unknown if production pushes with a stored key, because rules can then
 #     protect the branch. Default permissions count only if production pushes with them. The result is also
 #     unknown if it is an open question whether `git push` to `gh-pages` changes production.
+#     A branch with any name counts if a production job pushes it and has no known deployment. The result is
+#     unknown if another command of this job may deploy instead.
 #   - The result is unknown if a job changes an unnamed target with a key for staging.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
@@ -334,14 +336,14 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ab
 	data.lib.scope.repository_of(id) == repository
 	not data.lib.jobs.production[id] # its change of production is a failure already
 	[job.checks, job.unread, object.get(job, "unread_tasks", [])] != [[], [], []]
-	[doubts, user] := min(pushes)
+	[doubts, user, branch] := min(pushes)
 	user != id
 	defaults := {"default" | doubts == 0; "default" in input.job[user].token_writes}
 	some scope in job.token_writes
 	scope in ({"*", "contents"} | defaults)
 	absent := array.concat(data.lib.pipelines.unreviewed_unless(job), ["unread targets" | doubts > 0])
-	message := sprintf("%v has a token that can push to the GitHub Pages branch, which job `%v` deploys.", [
-		_title(id, job), regex.replace(user, `^[^#]*#`, ""),
+	message := sprintf("%v has a token that can push to %v, which job `%v` deploys.", [
+		_title(id, job), branch, regex.replace(user, `^[^#]*#`, ""),
 	])
 	fix := concat(" ", [
 		sprintf("Set `contents: read` in the `permissions` of job `%v`,", [data.lib.fixes.name(id)]),
@@ -349,8 +351,9 @@ failures contains {"subject": id, "message": message, "at": job.at, "absent": ab
 	])
 }
 
-# Repository -> the number of doubts, such as stored keys, and the ID of each job that pushes its site.
-_site_pushes[repository] contains [keys, id] if {
+# Repository -> the number of doubts, such as stored keys, the ID of each job that pushes its site,
+# and the branch.
+_site_pushes[repository] contains [keys, id, "the GitHub Pages branch"] if {
 	some id, job in data.lib.jobs.production
 	some touch in job.touches
 	touch.tool in {"docusaurus", "gh-pages", "github-pages", "mkdocs"}
@@ -361,7 +364,7 @@ _site_pushes[repository] contains [keys, id] if {
 	repository := data.lib.scope.repository_of(id)
 }
 
-_site_pushes[repository] contains [doubts, id] if {
+_site_pushes[repository] contains [doubts, id, "the GitHub Pages branch"] if {
 	some id, job in input.job
 	some push in job.unread
 	push.command == "git push to gh-pages"
@@ -369,6 +372,32 @@ _site_pushes[repository] contains [doubts, id] if {
 	keys := [use | some use in object.get(job, "accounts", []); use.at == push.at; use.secret]
 	doubts := count(keys) + _doubts_about_site(id, job)
 	repository := data.lib.scope.repository_of(id)
+}
+
+# A production job without a known deployment can deploy with its push, whatever the name of the branch.
+_site_pushes[repository] contains [doubts, id, sprintf("branch `%v`", [push.branch])] if {
+	some id, job in data.lib.jobs.production
+	some push in job.accounts
+	push.action == "push"
+	not push.repository
+	not startswith(push.branch, "(")
+	push.branch != "gh-pages" # the rule above reports it
+	not push.at in {tag.at | some tag in job.tag_creations}
+	changes := [touch | some touch in job.touches; touch.verb != "observe"; data.lib.jobs.on_production(touch)]
+	every touch in changes { touch.unread == true }
+	others := {touch.tool | some touch in changes} - {"git", "job"}
+	_may_be_site(job, push.branch, others)
+	doubts := count(others) + count([push.secret | push.secret])
+	repository := data.lib.scope.repository_of(id)
+}
+
+# Beside other commands that may deploy, a push to the source branch only records the release.
+_may_be_site(job, branch, others) if {
+	count(others) == 0
+} else if {
+	not contains(branch, "$")
+	not branch in {name | some start in input.pipeline[job.pipeline].starts; some name in start.branches}
+	not branch in {"main", "master"}
 }
 
 _doubts_about_site(id, job) := 0 if {

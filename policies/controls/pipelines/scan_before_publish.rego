@@ -3,6 +3,7 @@
 # description: |
 #   - An earlier job must scan the image for vulnerabilities, and an earlier job must sign it.
 #   - A scan or signature of another build does not count.
+#   - The scan is unknown if an earlier script that was not read has the image or a registry login.
 #   - The control fails if the image is copied by tag instead of by digest.
 #   - `pipelines.scan_blocks` evaluates whether the scan can fail. `signatures.release_signs_digest` evaluates
 #     what is signed.
@@ -107,15 +108,18 @@ failures contains {"subject": pipeline, "message": message, "at": publish.at, "a
 	some [field, proof, what] in [["job.scans", "scan", "scanned"], ["job.signs", "signature", "signed"]]
 	not data.lib.releases.is_proven_before(publication, earlier, proof, origin, name)
 	doubts := ["unread origins" | what == "signed"; data.lib.releases.may_inherit(publication, "signature")]
-	absent := array.concat([field], doubts)
-	message := sprintf("%v is published before the image has been %v.", [
-		data.lib.words.capital(_name(publication)), what,
+	script := data.lib.releases.possible_scan(publish, proof)
+	absent := array.concat([field], array.concat(doubts, script.absent))
+	message := sprintf("%v is published before the image has been %v%v.", [
+		data.lib.words.capital(_name(publication)), what, script.text,
 	])
 }
 
 _missing(publication) := "signed" if {
 	some scan in data.lib.releases.image_scans(publication.job)
 	scan.at in publication.publish.follows
+} else := "signed" if {
+	publication.publish.earlier_script
 } else := "scanned and signed"
 
 _name(publication) := data.lib.releases.describe(publication.publish)

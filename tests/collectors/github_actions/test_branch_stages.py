@@ -3,6 +3,7 @@
 import pytest
 
 from tests import auditing
+from tests.service_entries import collect, outcomes
 from tests.workflows import job, statuses, step, write
 
 BOTH = {"push": {"branches": ["main", "staging"]}}
@@ -50,3 +51,25 @@ def test_production_needs_its_own_wait(tmp_path, condition, expected, is_listed)
     assert [each.status for each in auditing.audit(tmp_path).results if each.control == "rollouts.watched"] == [
         expected
     ]
+
+
+WAIT = step("kubectl rollout status deploy/web -n blue", "KUBECONFIG")
+SHIP = step("flyctl deploy -a shop", "FLY_API_TOKEN")
+
+
+@pytest.mark.parametrize(
+    ("steps", "listed", "expected"),
+    [
+        ([DEPLOY | MAIN, OTHER | STAGING], ["go"], "no"),
+        ([DEPLOY | MAIN, OTHER | STAGING, WAIT | STAGING], ["*"], "no"),
+        ([step("./ship.sh a", "SSH_KEY") | MAIN, step("./ship.sh b", "STAGING_SSH_KEY") | STAGING], ["go"], "no"),
+        ([DEPLOY | MAIN, OTHER | STAGING, WAIT | STAGING], ["go", "go (staging)"], "listed-job"),
+        ([SHIP, WAIT | STAGING], ["go"], "listed-job"),
+        ([SHIP | MAIN, SHIP | STAGING], ["go"], None),
+        ([OTHER | STAGING], ["go"], None),
+    ],
+)
+def test_an_entry_does_not_list_the_separate_deployment_of_staging(tmp_path, steps, listed, expected):
+    write(tmp_path, {"go": job(*steps)}, BOTH)
+    found = outcomes(collect(tmp_path, [f"main.yml/{name}" for name in listed]))
+    assert (found["go"], found.get("go (staging)")) == ("listed-job", expected)

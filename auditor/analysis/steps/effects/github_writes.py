@@ -15,7 +15,7 @@ OTHER_REF = "(other)"
 """Stands for a tag, or for the branch that a release tool selects."""
 _AGENTS = frozenset({"aider", "claude", "claude-code", "codex", "copilot", "cursor-agent", "gemini", "opencode"})
 _RELEASE_TOOLS = frozenset({"semantic-release", "release-it", "release-please", "release-plz", "renovate"})
-_GIT_OPTIONS = frozenset({"-C", "-c", "--git-dir", "--work-tree", "-o", "--push-option"})
+_GIT_OPTIONS = frozenset({"-C", "-c", "--git-dir", "--work-tree", "-o", "--push-option", "-P", "--prefix"})
 _CHANGES = compile_lazily(
     r"(?:^| )(?:-X|--method=|--request=)?(?:PUT|POST|PATCH)\b| (?:-[fFd]|--(?:raw-)?field|--input) "
 )
@@ -41,9 +41,10 @@ def record_github_write(command: Command, context: JobContext) -> None:
     name, writes = command.name, context.actions.github_writes
     if name == "git" and "push" in command.words:
         arguments = options.parse(command.words[1:], _GIT_OPTIONS)
-        if arguments.positional[:1] == ["push"] and not arguments.is_on("--dry-run", "-n"):
+        operands = arguments.positional[1:] if arguments.verb == "subtree" else arguments.positional
+        if operands[:1] == ["push"] and not arguments.is_on("--dry-run", "-n"):
             checkout = repositories.find_checkout(context, arguments.last("-C") or ".")
-            remote, ref = [*arguments.positional[1:], "", ""][:2]
+            remote, ref = [*operands[1:], "", ""][:2]
             url = context.actions.current.get(f"remote {remote}", remote)
             if "://" not in url or _GITHUB.search(url):
                 target = repositories.repository_name(url, context) if "/" in url else checkout.repository

@@ -58,7 +58,7 @@ def _record_commands(commands: list[Command], unread_code: list[tuple[int, list[
     for position, command in enumerate([*commands, None]):
         while unread_code and unread_code[0][0] <= position:
             texts = unread_code.pop(0)[1]
-            _use_downloads(texts, context, is_applied=True)
+            _use_downloads(texts, context, is_run=True)
             _run_outputs(texts, context)
         if command is None or not command.words:
             continue
@@ -158,7 +158,7 @@ def _follow_command(command: Command, context: JobContext) -> None:
     elif name not in _NEUTRAL and not any(word.startswith("verify") for word in command.words[1:3]):
         is_program = bool(_INTERPRETER.fullmatch(name)) and command.words[1:2] in ([], ["-"])
         texts = [*(word for word in command.words if "$(" not in word), command.stdin]
-        _use_downloads(texts, context, is_applied=is_program or name in _APPLIERS)
+        _use_downloads(texts, context, is_run=is_program, is_applied=name in _APPLIERS)
 
 
 def _follow_outputs(command: Command, context: JobContext) -> None:
@@ -195,10 +195,12 @@ def _is_output(download: Download, printed: str, texts: list[str]) -> bool:
     )
 
 
-def _use_downloads(texts: list[str], context: JobContext, *, is_applied: bool) -> None:
-    """Record the downloads in the arguments and input of a command. `is_applied`: it runs or applies any such data."""
+def _use_downloads(texts: list[str], context: JobContext, *, is_run: bool, is_applied: bool = False) -> None:
+    """Record the downloads in the arguments and input of a command, which may run or apply any such data."""
     downloads = context.actions.fetched.downloads
-    for download in [item for item in downloads if _is_named(item, texts, is_applied=is_applied)]:
+    for download in [item for item in downloads if _is_named(item, texts, is_applied=is_run or is_applied)]:
+        if is_run and not download.paths:
+            context.actions.fetched.piped_scripts.append(download.input.at)
         downloads.remove(download)
         _record(download, context)
 

@@ -58,6 +58,8 @@ class Fetched(Struct):
     """The state of one job."""
 
     downloads: list[Download] = []
+    piped_scripts: list[At] = []
+    """The downloads that the current script passes directly to a shell or interpreter."""
     artifacts: list[RunArtifact] = []
     verifications: list[Verification] = []
     verified_images: dict[tuple[At, str], Verification] = {}

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
+from auditor.analysis.scope.declared import find_job_declaration, lists_job
+from auditor.analysis.scope.services import get_entry
 from auditor.analysis.vocabulary.purposes import stages_of_name
 from auditor.analysis.vocabulary.stages import names_stage
 from auditor.collectors.github_actions.credentials.secrets import find_secrets
@@ -14,6 +16,7 @@ from auditor.collectors.github_actions.jobs.legs import EnvironmentLegs, can_run
 from auditor.collectors.github_actions.parsing.workflow import Step
 from auditor.collectors.github_actions.values.conditions import may_run
 from auditor.collectors.github_actions.values.lookup import RunContext
+from auditor.model.configuration import Scope
 
 
 def divide_by_branch(job: AnalyzedJob, legs: EnvironmentLegs) -> list[EnvironmentLegs]:
@@ -49,6 +52,30 @@ def separate_stages(production: AnalyzedJob, *others: AnalyzedJob) -> None:
             )
             if touch.environment == job.environment and not is_shared:
                 job.actions.touches[index] = replace(touch, environment="")
+
+
+def remove_from_entry(production: AnalyzedJob, others: list[AnalyzedJob], scope: Scope) -> list[AnalyzedJob]:
+    """Mark and return the stages that `services` lists only through the name of the whole job. A stage remains listed if
+    it makes a change that production also makes, or if production has no deployment."""
+    if all(touch.verb != "deploy" for touch in production.actions.touches):
+        return []
+    patterns = [each for each in get_entry(scope, production.id).jobs if not lists_job(each, production.id)]
+    for job in others:
+        job.signs.is_outside_entry = not (
+            any(lists_job(pattern, job.id) for pattern in patterns)
+            or find_job_declaration(job.id, replace(scope, services={}))
+            or _list_targets(job) & _list_targets(production)
+        )
+    return [job for job in others if job.signs.is_outside_entry]
+
+
+def _list_targets(job: AnalyzedJob) -> set[tuple[str, str]]:
+    """Return the credential of each change, with its namespace, its application or else its command."""
+    return {
+        (touch.credential, touch.namespace or touch.name or " ".join(job.signs.clues(touch.at).arguments))
+        for touch in job.actions.touches
+        if touch.verb != "observe"
+    }
 
 
 def differ_only_in_logins(production: AnalyzedJob, *others: AnalyzedJob) -> bool:

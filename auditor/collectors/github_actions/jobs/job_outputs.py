@@ -119,6 +119,7 @@ def combine_variants(node: JobNode, identity: str, jobs: Sequence[tuple[Actions,
     variants = [variant for _, job_variants in jobs for variant in job_variants]
     has_unknown_legs = any(_builds_for_unknown_legs(actions) for actions, _ in jobs)
     combined = Actions(has_unknown_outputs=node.is_call, clues=jobs[0][0].clues if jobs else {})
+    combined.possible_checks = [check for actions, _ in jobs for check in actions.possible_checks]
     for name, text in node.job.outputs.items():
         origin = origins.weakest(variant.outputs[name] for variant in variants)
         legs = {variant.leg for variant in variants if _is_made_by(identity, variant.outputs[name])}

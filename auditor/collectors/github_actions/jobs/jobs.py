@@ -29,7 +29,7 @@ from auditor.analysis.steps.images.repository_images import PushedImages, add_re
 from auditor.analysis.steps.images.third_party_images import mark_third_party
 from auditor.analysis.steps.inputs.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.job_fields import Publication, action_fields, job_gap, remove_duplicates
-from auditor.analysis.steps.scripts.unread_scripts import note_possible_work
+from auditor.analysis.steps.scripts.unread_scripts import note_possible_checks, note_possible_work
 from auditor.analysis.vocabulary.secrets import is_for_infrastructure, names_messages, only_reports
 from auditor.collectors.github_actions import PRODUCT
 from auditor.collectors.github_actions.calls.calls import UNUSED_FIELDS, call_facts, find_other_workflow
@@ -192,16 +192,18 @@ def _analyze_groups(
             differ_only_in_logins,
             divide_by_branch,
             lacks_check,
+            remove_from_entry,
             separate_stages,
         )
 
         parts = list(map(complete, divide_by_branch(jobs[0], groups[0]))) or jobs
         if differ_only_in_logins(*parts):
             return jobs
-        if find_job_declaration(jobs[0].id, repository.scope):  # the declaration applies to every part
-            return parts if lacks_check(parts[0], jobs[0]) else jobs
-        separate_stages(*parts)
-        return parts
+        production, *others = parts
+        if find_job_declaration(production.id, repository.scope):
+            others = remove_from_entry(production, others, repository.scope)
+        separate_stages(production, *others)
+        return parts if others or lacks_check(production, jobs[0]) else jobs
     return jobs
 
 
@@ -312,12 +314,16 @@ def _complete_changes(job: AnalyzedJob, repository: Repository) -> None:
     steps = apply_call_declaration(steps, context, job.lookup)
     if (question := record_unread_steps(steps, job.signs)) is not None:
         context.mark_unknown(("touches",), question.reason, question.at, question.hint)
+    has_login = any(not login.cloud for login in job.reader.credentials.registries) or any(
+        login.target == "registry" for login in actions.logins
+    )
+    places = list(job.reader.effects.values())
     if actions.unknown_effects:
         has_cosign = any(image.name.endswith("/cosign-installer") for image in job.reader.images)
-        note_possible_work(context, list(job.reader.effects.values()), has_cosign=has_cosign)
+        note_possible_work(context, places, has_cosign=has_cosign)
+    note_possible_checks(context, places, has_login=has_login)
     note_possible_tags(job.signs, job.node)
-    has_login = any(not login.cloud for login in job.reader.credentials.registries)
-    if has_login or any(login.target == "registry" for login in actions.logins):
+    if has_login:
         note_unexplained_login(job.signs, job.node)
     actions.touches = [name_target(touch, job.environment or "", job.lookup) for touch in actions.touches]
     job.secrets = mark_unused_secrets(job.secrets, job.lookup, actions, repository.find_action)
