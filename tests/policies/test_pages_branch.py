@@ -5,7 +5,8 @@ import json
 import pytest
 
 from tests import auditing
-from tests.workflows import MAIN, write
+from tests.service_entries import checkout
+from tests.workflows import MAIN, job, step, write, write_file
 
 ACTION = {"uses": "peaceiris/actions-gh-pages@v4", "with": {"github_token": "${{ secrets.GITHUB_TOKEN }}"}}
 KEY = {"deploy_key": "${{ secrets.DEPLOY_KEY }}"}
@@ -26,11 +27,11 @@ KEY = {"deploy_key": "${{ secrets.DEPLOY_KEY }}"}
 )
 def test_token_must_not_push_to_the_production_site(tmp_path, step, production, requests, expected):
     (folder := tmp_path / ".github/workflows").mkdir(parents=True)
-    for event, name, access, job in (
+    for event, name, access, own in (
         ("push", "production", production, {"environment": "production", "steps": [step]}),
         ("pull_request", "test", requests, {"steps": [{"uses": "actions/checkout@v4"}, {"run": "pytest"}]}),
     ):
-        keys = {"runs-on": "ubuntu-24.04", **job} | ({"permissions": {"contents": access}} if access else {})
+        keys = {"runs-on": "ubuntu-24.04", **own} | ({"permissions": {"contents": access}} if access else {})
         (folder / f"{name}.yml").write_text(json.dumps({"on": event, "jobs": {name: keys}}))
     results = auditing.judge(auditing.collect(tmp_path)).results
     assert [result.status for result in results if result.control == "pipelines.pr_never_publishes"] == [expected]
@@ -41,6 +42,8 @@ def test_token_must_not_push_to_the_production_site(tmp_path, step, production, 
     [
         ("git push -f origin HEAD:gh-pages", "jobs", "write", "fail"),
         ("git subtree push --prefix dist origin gh-pages", "jobs", "write", "fail"),
+        ("git push origin HEAD:site", "jobs", "write", "fail"),
+        ("git push origin HEAD:deploy", "jobs", "write", "fail"),
         ("git push origin gh-pages", "jobs", "read", "pass"),
         ("git push origin gh-pages", "", "write", "unknown"),
         ("git push origin gh-pages", "excluded_jobs", "write", "pass"),
@@ -59,3 +62,27 @@ def test_site_that_git_pushes(tmp_path, command, key, requests, expected):
     assert not any("tools:" in gap.hint for gap in report.gaps)
     found = [each.status for each in report.results if each.control == "pipelines.pr_never_publishes"]
     assert found == [expected]
+
+
+@pytest.mark.parametrize(
+    ("script", "permission", "expected"),
+    [
+        ("git push -f origin HEAD:gh-pages", "write", "fail"),
+        ("git push -f origin HEAD:site", "write", "fail"),
+        ("git push -f origin HEAD:deploy", "write", "fail"),
+        ("git checkout --orphan www\ngit commit -am site\ngit push -f origin HEAD", "write", "fail"),
+        ("git subtree push --prefix dist origin site", "write", "fail"),
+        ("python make.py\ngit push -f origin HEAD:site", "write", "unknown"),
+        ("git push -f origin HEAD:site", "read", "pass"),
+        ("git push https://github.com/my-org/other HEAD:site", "write", "pass"),
+        ("flyctl deploy -a shop\ngit push origin HEAD:badges", "write", "pass"),
+        ("python make.py\ngit push origin HEAD:main", "write", "pass"),
+        ("git tag latest\ngit push origin latest", "write", "pass"),
+    ],
+)
+def test_the_deployed_branch_can_have_any_name(tmp_path, script, permission, expected):
+    write_file(checkout(tmp_path), "auditor.yaml", "services: {my-org/shop: {jobs: [main.yml/go]}}\n")
+    write(tmp_path, {"go": job(step("actions/checkout@v4", ""), step(script, ""), permissions={"contents": "write"})})
+    write(tmp_path, {"test": job(step("npm test", ""), permissions={"contents": permission})}, "pull_request", "pr")
+    results = auditing.audit(tmp_path).results
+    assert [each.status for each in results if each.control == "pipelines.pr_never_publishes"] == [expected]

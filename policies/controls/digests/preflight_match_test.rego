@@ -123,3 +123,11 @@ test_unknown_unread_pipeline_may_test_the_release if {
 		_absent(object.union(object.remove(_sound, ["job"]), {"job": jobs})) == absent
 	}
 }
+
+test_unknown_script_may_compare if {
+	script := {"earlier_script": "ci/x.py"}
+	touches := [object.union(touch, script) | some touch in _sound.job["o/r#prod/deploy-prod"].touches]
+	doc := _with_job("prod/deploy-prod", {"after": [], "touches": touches})
+	_absent(doc) == {"job.digest_checks", "unread checks"}
+	contains(min(_said(doc)), "unless `ci/x.py` contains one")
+}

@@ -487,3 +487,20 @@ test_fail_git_pushes_the_site if {
 	_git_push_doubts(null, []) == {["unread targets"]}
 	_git_push_doubts([], []) == set()
 }
+
+_branch_doubts(tool, branch) := {failure.absent | some failure in found} if {
+	touch := object.union(_deploy("prod", _built), {"tool": tool, "unread": true})
+	push := {"action": "push", "branch": branch, "at": touch.at}
+	doc := object.union(
+		data.lib.github_sample_test.testing({"token_writes": ["contents"]}),
+		{"job": {"o/r#deploy.yml/deploy": {"touches": [touch], "accounts": [push]}}},
+	)
+	failures := data.controls.pipelines.pr_never_publishes.failures with input as doc
+	found := {each | some each in failures; contains(each.message, "can push to branch")}
+}
+
+test_fail_deployed_branch_with_any_name if {
+	_branch_doubts("git", "site") == {[]}
+	_branch_doubts("make.py", "site") == {["unread targets"]}
+	_branch_doubts("make.py", "main") == set()
+}

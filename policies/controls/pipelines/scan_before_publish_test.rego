@@ -222,3 +222,14 @@ test_fail_a_scanned_build_lacks_only_the_signature if {
 		{endswith(message, ending) | some message in messages} == {true}
 	}
 }
+
+_after_script(by) := object.union(_with_job("release/trivy-image", {"scans": []}), {"job": jobs}) if {
+	publish := object.union(_publish("${TAG}", "release", by), {"source": _built, "earlier_script": "ci/x.py"})
+	jobs := {"o/r#release/promote": {"publishes": [publish]}}
+}
+
+test_unknown_script_may_scan if _absent(_after_script("promotion")) == {"job.scans", "unread checks"}
+
+test_fail_script_cannot_sign_before_the_push if {
+	endswith(min(_said(_after_script("build"))), "before the image is signed.")
+}

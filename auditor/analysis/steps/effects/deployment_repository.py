@@ -137,8 +137,12 @@ def note_branch_action(action: str, inputs: Mapping[str, Text], at: At, context:
 
 def _record_hosted_branch(context: JobContext, at: At, branch: str) -> None:
     if branch in _HOSTED_BRANCHES:
-        message = f"a hosting platform may deploy the pushed branch `{branch}`"
-        context.add_unknown_effect(message, at, BRANCH_PUSH + branch)
+        record_branch_push(context, at, branch)
+
+
+def record_branch_push(context: JobContext, at: At, branch: str) -> None:
+    """Record the push of a branch of the job's repository as a possible deployment."""
+    context.add_unknown_effect(f"a hosting platform may deploy the pushed branch `{branch}`", at, BRANCH_PUSH + branch)
 
 
 def record_file_update(context: JobContext, at: At, repository: str, path: str, branch: str) -> None:

@@ -16,6 +16,7 @@ from auditor.analysis.production.unread_steps import find_unread_steps
 from auditor.analysis.scope.declared import find_job_declaration, matches_any, on_production
 from auditor.analysis.steps import across_jobs
 from auditor.analysis.steps.context import Actions, JobContext
+from auditor.analysis.steps.effects.deployment_repository import record_branch_push
 from auditor.analysis.steps.images.implied_images import (
     add_output_tags,
     add_pushed_images,
@@ -304,9 +305,22 @@ def _analyze(
     )
 
 
+def _note_declared_pushes(job: AnalyzedJob, repository: Repository) -> None:
+    """Record the branches that a job in `scope.production.jobs` pushes, if no other step can be its deployment.
+    `count_listed_jobs` records the change of a job in `services`."""
+    actions = job.actions
+    if actions.touches or actions.unknown_effects or actions.publishes or actions.uploads or actions.tag_creations:
+        return
+    for use in job.reader.accounts.found:
+        is_own_branch = use.action == "push" and not use.repository and use.branch[:1] not in {"", "("}
+        if is_own_branch and find_job_declaration(job.id, replace(repository.scope, services={})) == "production":
+            record_branch_push(job.signs.context, use.at, use.branch)
+
+
 def _complete_changes(job: AnalyzedJob, repository: Repository) -> None:
     """Add the deployments of unknown commands to a job, and the target to each change."""
     actions, context = job.actions, job.signs.context
+    _note_declared_pushes(job, repository)
     steps = find_unread_steps(job.signs, repository.scope)
     job.known_touches, job.unread_steps = list(actions.touches), list(steps)
     if job.node.problem and not job.signs.is_unread_deployment:
