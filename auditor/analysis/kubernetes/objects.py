@@ -159,6 +159,10 @@ class Manifests(Struct):
     """Files that a kustomization with the name of a production environment uses, whatever their own names are."""
     applied: dict[At, list[Path]] = {}
     """Location of an object of Argo CD or Flux -> folders that it applies."""
+    plugins: set[str] = set()
+    """Names of the Argo CD plugins that render manifests for production."""
+    external_folders: dict[str, set[str]] = {}
+    """Repository that is not read -> the paths that Applications take from it, and that their own repository has too."""
     delivered: dict[Path, set[str]] = {}
     """Folder that Argo CD or Flux applies to production -> the files that it uses."""
     live: At | None = None

@@ -124,7 +124,7 @@ def deployed_sources(obj: Object) -> Iterator[tuple[Node, Node, Node]]:
     if application is not None and spec is not None:
         yield from (
             (application, spec, source)
-            for source in (spec.get("source"), *items(spec, "sources"))
+            for source in (spec.get("source"), *items(spec, "sources"), spec.get("sourceHydrator", "drySource"))
             if source is not None
         )
 

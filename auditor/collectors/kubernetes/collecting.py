@@ -30,6 +30,7 @@ from auditor.model.evidence import Assumed
 from auditor.model.gap import Gap
 from auditor.model.record import ORGANIZATION
 from auditor.readers.text.flow_style import flow_style
+from auditor.words import shorten_list
 
 _GITOPS = ("argoproj.io", ".toolkit.fluxcd.io")
 
@@ -92,6 +93,7 @@ def policy_facts(
     yield from workload_facts
     if is_production(config.cluster, context.scope.production):
         yield from _assume_other_folders(config.cluster, manifests, context)
+        yield from _assume_sources(manifests)
         yield from ownership.assumptions()
         yield from ownership.gaps(facts)
         if without_charts is not None:
@@ -136,6 +138,17 @@ def _signer_facts(context: CollectContext) -> Iterator[Yielded]:
 def is_production(cluster: str, production: Production) -> bool:
     """Return whether a cluster is a production cluster. Without a declaration, every cluster is."""
     return not production.clusters or matches_any(production.clusters, cluster)
+
+
+def _assume_sources(manifests: Manifests) -> Iterator[Assumed]:
+    """Yield one assumption for each Argo CD plugin, and for each address that may be a former name or a mirror."""
+    for name in sorted(manifests.plugins):
+        line = "If the plugin changes images or policies, add its output to `sources.kubernetes.manifests`"
+        yield Assumed(what=f"Argo CD plugin `{name}`", value="changes no images or policies", line=line)
+    for remote, paths in sorted(manifests.external_folders.items()):
+        value = f"is another repository, so its Applications do not apply the local {shorten_list(sorted(paths))}"
+        line = "If it is the same repository, use the same address for `repoURL` and the Git remote"
+        yield Assumed(what=f"Argo CD source `{remote}`", value=value, line=line)
 
 
 def _assume_other_folders(cluster: str, manifests: Manifests, context: CollectContext) -> Iterator[Assumed]:

@@ -7,6 +7,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import NamedTuple
 
+from auditor.analysis.kubernetes.applied.environments import is_other_source
 from auditor.analysis.kubernetes.applied.sources import FLUX, AppliedSource, read_sources
 from auditor.analysis.kubernetes.applied.walk import find_reachable
 from auditor.analysis.kubernetes.definitions import parse_manifest
@@ -39,17 +40,6 @@ class _Entry(NamedTuple):
     """Replaces the namespace of its objects."""
     fallback: str = ""
     """Namespace of the objects that have none."""
-
-
-def _list_names(source: AppliedSource, path: Path) -> list[str]:
-    """Return the names that can show the environment of a source in a file."""
-    return [
-        path.stem,
-        source.name,
-        source.cluster,
-        source.namespace,
-        *(Path(file).stem for file in source.values_files),
-    ]
 
 
 class ProductionFolders:
@@ -156,7 +146,7 @@ class ProductionFolders:
         """Return each source that a file applies -> whether it belongs to another environment than production."""
         if path in self._delivering and path not in self._sources:
             self._sources[path] = {
-                source: deploys_previews(obj) or self._is_other(_list_names(source, path), path.parent, source.folder)
+                source: deploys_previews(obj) or self._is_other_source(source, path, source.folder)
                 for obj in self._objects(path)
                 if obj.kind != "HelmRelease"  # a kustomization can set its namespace
                 for source in read_sources(obj, path, self._tree.repository_of(path))
@@ -167,7 +157,8 @@ class ProductionFolders:
         return [source for source, other in self._read_sources(path).items() if other == is_other]
 
     def _entries(self, sources: Iterable[AppliedSource]) -> Iterator[_Entry]:
-        """Yield the files that sources apply directly."""
+        """Yield the files that sources may apply directly. The address is ignored, so that a renamed repository keeps
+        its production namespaces."""
         for source in sources:
             is_flux = source.by.group == FLUX
             if source.path and not source.path.startswith("..") and (is_flux or not (source.folder / CHART).is_file()):
@@ -187,15 +178,23 @@ class ProductionFolders:
     def _applies_production(self, source: AppliedSource, path: Path) -> bool:
         """Return whether the object in a file applies a folder such as `shop/prod` to production."""
         is_named = is_below(source.folder, self._root) and ends_with_production(source.folder.name)
-        return is_named and not self._is_other(_list_names(source, path), path.parent)
+        return is_named and not self._is_other_source(source, path)
 
-    def _is_other(self, names: list[str], *folders: Path) -> bool:
-        """Return whether names and folders indicate another environment, and none of them indicates production."""
+    def _is_other_source(self, source: AppliedSource, path: Path, *folders: Path) -> bool:
+        """Return whether a source belongs to another environment. A file or folder of production keeps its namespace."""
+        names = [path.stem, *(Path(file).stem for file in source.values_files)]
+        is_other = is_other_source(source)
+        return is_other is not False and self._is_other(names, path.parent, *folders, default=bool(is_other))
+
+    def _is_other(self, names: list[str], *folders: Path, default: bool = False) -> bool:
+        """Return whether names and folders indicate another environment, and none of them indicates production.
+        `default`: the result if they indicate no environment."""
         parts = [part for folder in folders for part in (folder, *parents_of(folder)) if is_below(part, self._root)]
         environments = [part for part in parts if part.parent.name in ENVIRONMENT_PARENTS]
         names = [*names, *(part.name for part in parts)]
         return not any(map(names_production, names)) and (
-            any(ends_with_other_environment(name) and not may_be_product_name(name) for name in names)
+            default
+            or any(ends_with_other_environment(name) and not may_be_product_name(name) for name in names)
             or any(ends_with_other_environment(part.name) or self._is_beside_production(part) for part in environments)
         )
 

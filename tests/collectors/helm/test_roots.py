@@ -217,3 +217,46 @@ def test_an_unnamed_plugin_may_replace_images(tmp_path, folder, control, plugin,
     files = {name: text.replace("web:1", f"web@sha256:{'a' * 64}") for name, text in files.items()}
     files["apps/web.yaml"] = application(f"path: {folder}, plugin: {plugin}")
     assert set(results(tmp_path, files, control).values()) == {status}
+
+
+def assumed(root, files):
+    report = auditing.audit(tree(root, **files, **GIT))
+    return [each.what for each in report.assumed if each.what.startswith("Argo CD")]
+
+
+def test_each_named_plugin_of_production_is_one_assumption(tmp_path):
+    files = {}
+    for name, plugin in {"web": "vault", "pay": "vault", "cart": "sops", "web-staging": "debug"}.items():
+        files[f"{name}/a.yaml"] = deployment(name)
+        files[f"apps/{name}.yaml"] = application(f"path: {name}, plugin: {{name: {plugin}}}").replace("shop", name)
+    assert assumed(tmp_path, files) == ["Argo CD plugin `sops`", "Argo CD plugin `vault`"]
+
+
+TAGGED = "path: charts/spare, helm: {parameters: [{name: tag, value: v1}]}"
+
+
+@pytest.mark.parametrize(("name", "is_own"), [("other", False), ("{{name}}", True)])
+def test_values_for_a_chart_of_another_repository_are_not_used(tmp_path, name, is_own):
+    files = chart("spare") | {"apps/a.yaml": application(f"{TAGGED}, repoURL: 'https://github.com/my-org/{name}'")}
+    assert ["set" in entry for entry in entries(tmp_path, files | GIT)] == [is_own]
+    assert assumed(tmp_path, files) == ([] if is_own else ["Argo CD source `github.com/my-org/other`"])
+
+
+@pytest.mark.parametrize(
+    ("name", "destination", "is_production"),
+    [("load-test", "name: prod", True), ("shop", "name: staging", False), ("live-chat", "namespace: staging", False)],
+)
+def test_the_destination_shows_the_environment_of_a_chart(tmp_path, name, destination, is_production):
+    root = application(TAGGED).replace("namespace: shop", destination).replace("shop", name)
+    assert any("set" in entry for entry in entries(tmp_path, BASE | {"apps/a.yaml": root})) == is_production
+
+
+@pytest.mark.parametrize(
+    "root",
+    [
+        application(TAGGED).replace(f"sources: [{{{TAGGED}}}]", f"sourceHydrator: {{drySource: {{{TAGGED}}}}}"),
+        application(TAGGED.replace("v1", "'{{values.tag}}'"), generator="{clusters: {values: {tag: v1}}}"),
+    ],
+)
+def test_dry_sources_and_cluster_generators_set_values(tmp_path, root):
+    assert [entry.get("set") for entry in entries(tmp_path, BASE | {"apps/a.yaml": root})] == [{"tag": "v1"}]

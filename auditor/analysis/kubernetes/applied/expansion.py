@@ -28,14 +28,28 @@ _ANY_EXPRESSION = compile_lazily(r"\{\{.*?\}\}")
 _GENERATED_PATH = compile_lazily(r"\{\{[ -]*\.?path(?:\.path)?[ -]*\}\}")
 
 
+def list_parameters(obj: Object, repository: Path) -> list[Parameters]:
+    """Return the known parameters of each Application that an object stands for, at least one set."""
+    generated = generate_parameters(obj, repository)
+    if not generated or has_unread_generator(obj, repository):
+        generated.append({})
+    clusters = (node.get("clusters") for node in _generator_nodes(obj))
+    of_clusters = [
+        {f"values.{key}": value.text for key, value in values.pairs()} if (values := cluster.get("values")) else {}
+        for cluster in clusters
+        if cluster is not None
+    ]
+    combined = (values | known for known in generated for values in of_clusters or [{}])
+    return list({frozenset(parameters.items()): parameters for parameters in combined}.values())
+
+
 def expand(obj: Object, path: str, values_files: list[str], repository: Path) -> list[Parameters]:
     """Return the parameters of each Application that may apply a source, at least one set."""
     if obj.kind != "ApplicationSet":
         return [{}]
-    generated = generate_parameters(obj, repository)
     expanded = [
         known | folder | values
-        for known in (generated if generated and not has_unread_generator(obj, repository) else [*generated, {}])
+        for known in list_parameters(obj, repository)
         for folder in _match_folders(obj, fill(path, known), repository) or [{}]
         for values in _match_production_values([fill(file, known | folder) for file in values_files], repository)
         or [{}]

@@ -46,9 +46,14 @@ class AppliedSource(Struct, frozen=True, eq=False, kw_only=True):
     server: str
 
     @property
-    def names(self) -> tuple[str, ...]:
-        """Return the names that can show the environment."""
-        return self.name, self.namespace, self.cluster, fill(self.node.text_at("targetRevision"), self.parameters)
+    def url(self) -> str:
+        """Return the `repoURL` of an Application, "" for Flux."""
+        return fill(self.node.text_at("repoURL"), self.parameters)
+
+    @property
+    def revision(self) -> str:
+        """Return the `targetRevision` of an Application, "" for Flux."""
+        return fill(self.node.text_at("targetRevision"), self.parameters)
 
     @property
     def default_namespace(self) -> str:
@@ -84,7 +89,7 @@ def read_sources(
     `repository`: the root of the sources, or a function that returns it for one source, or None to omit the source.
     `locate_chart` can add the folder of a chart from a registry.
     """
-    for application, node, declared in _list_declared(obj):
+    for application, node, declared in list_declared(obj):
         root = repository if isinstance(repository, Path) else repository(node)
         if root is None:
             continue
@@ -113,7 +118,7 @@ def read_sources(
             )
 
 
-def _list_declared(obj: Object) -> Iterator[tuple[Node, Node, Release]]:
+def list_declared(obj: Object) -> Iterator[tuple[Node, Node, Release]]:
     """Yield the object or its template, the source and the release for each source as it is written."""
     if obj.is_a("argoproj.io", "Application", "ApplicationSet"):
         for (application, _, source), release in zip(deployed_sources(obj), releases(obj, []), strict=True):

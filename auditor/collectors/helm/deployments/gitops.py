@@ -12,7 +12,9 @@ from pathlib import Path
 from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.applications_in_values import applications_in_document
+from auditor.analysis.kubernetes.applied.environments import is_production_release
 from auditor.analysis.kubernetes.applied.expansion import match_paths
+from auditor.analysis.kubernetes.applied.repositories import is_external, read_remote
 from auditor.analysis.kubernetes.applied.sources import (
     EXTERNAL_FILE,
     AppliedSource,
@@ -21,20 +23,16 @@ from auditor.analysis.kubernetes.applied.sources import (
     resolve_values_file,
 )
 from auditor.analysis.kubernetes.definitions import parse_manifest
-from auditor.analysis.kubernetes.generators import deploys_previews, fill
+from auditor.analysis.kubernetes.generators import fill
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Object, objects
 from auditor.analysis.kubernetes.releases import Layer, Release, deployed_sources
 from auditor.analysis.vocabulary.stages import (
-    ends_with_other_environment,
-    ends_with_production,
-    names_other_environment,
     names_production,
 )
 from auditor.collectors.helm.deployments.deliveries import Delivery, may_declare_deliveries
 from auditor.collectors.helm.value_entries import POST_RENDERED, UNREAD_VALUES
 from auditor.readers.git.remotes import remote_name
-from auditor.readers.git.repository import git_info
 from auditor.readers.text import files, redact
 from auditor.readers.text.document import Document
 from auditor.readers.text.node_builder import build_node
@@ -65,16 +63,16 @@ def find_deliveries(
 def _names_folder(source: AppliedSource) -> bool:
     """Return whether a source names a folder of the repository. Without `path`, Flux usually applies another one."""
     has_path = source.node.text_at("path") if source.by.kind == "Kustomization" else source.path
-    return bool(has_path) and source.folder.is_relative_to(source.repository)
+    return bool(has_path) and source.folder.is_relative_to(source.repository) and not is_external(source)
 
 
 def _locate_published(release: Release, charts: Mapping[Path, str], root: Path) -> Release:
     """Return a release with the folder of its chart, if Argo CD installs it from the registry of the repository's
     owner, and with the values files that it takes from this repository."""
     folders = [folder for folder, name in charts.items() if name and name == release.chart]
-    if release.path or len(folders) != 1 or (top := files.git_root(root)) is None:
+    if release.path or len(folders) != 1:
         return release
-    remote = (git_info(top).remote or "").lower()
+    remote = read_remote(root)
     sources = [source for _, _, source in deployed_sources(release.object)]
     address = next((item.text_at("repoURL") for item in sources if item.text_at("chart") == release.chart), "")
     owner = remote.partition("/")[2].partition("/")[0]
@@ -106,7 +104,7 @@ def _build_delivery(source: AppliedSource, declared_in: Path, root: Path) -> Del
     values = [resolve_values_file(file, release, source.path) for file in written] + unread_files
     values = [file for file in values if file != normpath(f"{source.path}/values.yaml")]
     name = fill(release.name, parameters)
-    production = _is_production(source, name, [source.path, *values, declared_in.relative_to(root).as_posix()])
+    production = is_production_release(source, name, [source.path, *values, declared_in.relative_to(root).as_posix()])
     if _ignores_missing_values(source.by):
         values = [
             file
@@ -132,21 +130,6 @@ def _build_delivery(source: AppliedSource, declared_in: Path, root: Path) -> Del
         source.is_recursive and not any(source.node.text_at("directory", key) for key in ("include", "exclude")),
         is_object=True,
     )
-
-
-def _is_production(source: AppliedSource, release: str, paths: list[str]) -> bool | None:
-    """Return whether the names and paths of a source indicate production, None if they indicate no environment."""
-    names = (release, source.namespace, source.by.name)
-    folders = [part.partition(".")[0] for path in paths for part in path.split("/")]
-    is_product = names_production(source.namespace) or (  # `dev-portal` can be an application of production
-        not names_other_environment(source.namespace) and any(map(ends_with_production, folders))
-    )
-    is_other = ends_with_other_environment if is_product else names_other_environment
-    if any(map(is_other, names)) or deploys_previews(source.by):
-        return False
-    if any(map(names_production, (*names, *paths))):
-        return True
-    return False if any(map(ends_with_other_environment, folders)) else None
 
 
 def _apply_argocd_overrides(layers: list[Layer], chart: Path, name: str) -> tuple[list[Layer], list[str]]:

@@ -10,14 +10,15 @@ from typing import Literal
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.kubernetes.applied.sources import FLUX
-from auditor.analysis.kubernetes.generators import fill, generate_parameters
+from auditor.analysis.kubernetes.applied.expansion import list_parameters
+from auditor.analysis.kubernetes.applied.repositories import find_folder, repository_root
+from auditor.analysis.kubernetes.applied.sources import FLUX, list_declared
+from auditor.analysis.kubernetes.generators import fill
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Manifests, Object
-from auditor.analysis.kubernetes.releases import Layer, deployed_sources, releases
+from auditor.analysis.kubernetes.releases import Layer, releases
 from auditor.analysis.kubernetes.values import is_open, items
 from auditor.collectors.kubernetes.gitops.origins import ANY_TAG, Origin, Origins, parse_revision, unknown
-from auditor.collectors.kubernetes.manifests.delivery.delivered_folders import find_folder, repository_root
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
@@ -87,18 +88,14 @@ class Applications:
         generators = obj.node.get("spec", "generators")
         parts = list(nodes(generators)) if generators is not None else []
         home = self._context.place_of(self._context.root / obj.document.uri).root.absolute()
-        generated = generate_parameters(obj, home) if parts else []
-        values = [node.get("clusters", "values") for node in parts]
-        of_clusters = [{f"values.{key}": value.text for key, value in node.pairs()} for node in values if node]
         parts = [part for part in parts if any(part.get(key) is not None for key in _GENERATORS_WITH_INPUTS)]
-        for parameters in [first | second for first in generated or [{}] for second in of_clusters or [{}]]:
+        for parameters in list_parameters(obj, home):
             filled = partial(fill, parameters=parameters)
             if (found := self._read_application(obj, filled, parts)) is not None:
                 found.others += self._list_generators(obj, parts, filled)
                 yield found
 
     def _read_application(self, obj: Object, filled: Callable[[str], str], parts: list[Node]) -> Application | None:
-        sources = list(deployed_sources(obj))
         template = obj.node.get("spec", "template") if obj.kind == "ApplicationSet" else obj.node
         spec = template.get("spec") if template is not None else None
         if template is None or spec is None:
@@ -115,11 +112,10 @@ class Applications:
             and automated.entries is not None
             and automated.text_at("enabled") != "false",
         )
-        for (_, _, source), release in zip(sources, releases(obj, []), strict=True):
+        for _, source, release in list_declared(obj):
             layers = [(how, replace(node, text=filled(node.text))) for how, node in release.layers]
             self._add_source(found, source, layers, filled)
         if (dry := spec.get("sourceHydrator", "drySource")) is not None:
-            self._add_source(found, dry, [], filled)
             branch = filled(spec.text_at("sourceHydrator", "syncSource", "targetBranch"))
             found.sources.append(self._origins.git(filled(dry.text_at("repoURL")), f"branch {branch}", obj.at(dry)))
         if any(part.get("pullRequest") is not None for part in parts):  # the generator is the input
@@ -187,13 +183,12 @@ class Applications:
         self._add_flux_source(found, obj, user, user.get("chartRef") or user.get("sourceRef"))
         if is_release:
             urls = [other.node.text_at("spec", "url") for other in found.definitions if other.kind == "GitRepository"]
-            folder = find_folder(user.text_at("chart"), repository_root(urls[0], obj, self._context)) if urls else None
             layers = next(releases(obj, [])).layers
             root = repository_root(urls[0], obj, self._context) if urls else None  # `valuesFiles` start there
             layers = [
                 (h, replace(n, text=str(root.absolute() / n.text)) if root and h == "inside" else n) for h, n in layers
             ]
-            found.charts.append(Chart(layers, folder))
+            found.charts.append(Chart(layers, find_folder(user.text_at("chart"), root)))
         else:
             found.folders += self._manifests.applied.get(obj.at(), [])
             for image in items(spec, "images") if not found.folders else ():

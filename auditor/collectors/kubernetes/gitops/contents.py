@@ -7,6 +7,7 @@ from pathlib import Path, PurePosixPath
 
 from msgspec.structs import replace
 
+from auditor.analysis.kubernetes.applied.repositories import repository_root
 from auditor.analysis.kubernetes.installation import CHART
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.releases import deployed_sources, releases
@@ -16,7 +17,6 @@ from auditor.collectors.kubernetes.gitops.applications import Application, Chart
 from auditor.collectors.kubernetes.gitops.images import Images
 from auditor.collectors.kubernetes.gitops.origins import Origin, Origins
 from auditor.collectors.kubernetes.manifests.chart_values import Layers
-from auditor.collectors.kubernetes.manifests.delivery.delivered_folders import repository_root
 from auditor.collectors.kubernetes.manifests.kustomize.generated_objects import INFLATED
 from auditor.collectors.kubernetes.manifests.kustomize.listed_files import exists
 from auditor.model.facts.kubernetes import DeployedInput

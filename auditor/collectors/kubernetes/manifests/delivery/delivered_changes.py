@@ -8,16 +8,15 @@ from pathlib import Path
 
 from msgspec.structs import replace
 
+from auditor.analysis.kubernetes.applied.environments import is_other_source
 from auditor.analysis.kubernetes.applied.sources import AppliedSource
 from auditor.analysis.kubernetes.applied.walk import find_applied_parents
 from auditor.analysis.kubernetes.definitions import parse_manifest
-from auditor.analysis.kubernetes.generators import deploys_previews
+from auditor.analysis.kubernetes.generators import fill
 from auditor.analysis.kubernetes.installation import CHART
 from auditor.analysis.kubernetes.names import possible_paths
 from auditor.analysis.kubernetes.objects import WORKLOADS, Object
-from auditor.analysis.scope.declared import is_other_environment
 from auditor.analysis.vocabulary.stages import (
-    may_be_product_name,
     names_other_environment,
 )
 from auditor.collectors.kubernetes.manifests.delivery.applied_folders import (
@@ -29,6 +28,7 @@ from auditor.collectors.kubernetes.manifests.delivery.applied_folders import (
 from auditor.collectors.kubernetes.manifests.delivery.delivered_folders import (
     UNREAD,
     deliveries,
+    find_external_folders,
     find_preview_kustomizations,
     read_edits,
 )
@@ -91,6 +91,7 @@ class DeliveredFolders(AppliedFolders):
         for delivery in deliveries([*self._previews, *self._sources], build.context):
             self._of.setdefault(delivery.folder, []).append(delivery)
             self._other_names[delivery] = True
+        build.found.external_folders |= find_external_folders(delivering, build.context)
         self._unapplied = UnappliedFolders(self._of, self._commented, build)
         built = {path.absolute(): path for path in build.done}
         for folder in self._of:
@@ -224,6 +225,8 @@ class DeliveredFolders(AppliedFolders):
         applicable = self._deliveries(way.root.absolute(), is_listed=is_listed)
         for delivery in applicable:
             is_other = self._is_other_environment(delivery, way)
+            if not is_other and delivery.plugin is not None and (name := delivery.plugin.text_at("name")):
+                self._build.found.plugins.add(fill(name, delivery.parameters))
             clusters = self._clusters_of(delivery) or self._cluster_in_path(way.root)
             steps, suspension = self._with_edits(way, delivery), self._suspension_of(delivery)
             yield Way(steps, way.root, is_other, clusters, suspension, delivered=delivery.folder)
@@ -367,10 +370,7 @@ class DeliveredFolders(AppliedFolders):
     def _has_other_names(self, delivery: AppliedSource) -> bool | None:
         """Return whether a delivery itself shows another environment than production, None if it shows none."""
         if delivery not in self._other_names:
-            names = [name for name in delivery.names if not may_be_product_name(name)]
-            self._other_names[delivery] = deploys_previews(delivery.by) or is_other_environment(
-                names, self._build.context.scope, self._build.cluster
-            )
+            self._other_names[delivery] = is_other_source(delivery, self._build.context.scope, self._build.cluster)
         return self._other_names[delivery]
 
     def _is_deployed_like_original(self, delivery: AppliedSource, folder: Path) -> bool:

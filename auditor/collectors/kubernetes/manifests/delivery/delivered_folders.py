@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
-from os.path import normpath
 from pathlib import Path
 
+from auditor.analysis.kubernetes.applied.repositories import find_folder, is_external, repository_root
 from auditor.analysis.kubernetes.applied.sources import (
     FLUX,
     AppliedSource,
@@ -15,6 +15,7 @@ from auditor.analysis.kubernetes.applied.sources import (
     read_sources,
 )
 from auditor.analysis.kubernetes.generators import fill
+from auditor.analysis.kubernetes.installation import CHART
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import items
@@ -58,8 +59,22 @@ def deliveries(objects: Sequence[Object], context: CollectContext) -> Iterator[A
 
     for obj in objects:
         for source in read_sources(obj, context.root.absolute() / obj.document.uri, partial(find_repository, obj)):
-            if source.path and find_folder(source.path, source.repository):
+            if source.path and find_folder(source.path, source.repository) and not is_external(source):
                 yield source
+
+
+def find_external_folders(objects: Sequence[Object], context: CollectContext) -> dict[str, set[str]]:
+    """Return unread repository -> the paths that objects take from it, although their own repository has them too."""
+    found: dict[str, set[str]] = {}
+    for obj in (obj for obj in objects if obj.group == "argoproj.io"):
+        file = context.root / obj.document.uri
+        for source in read_sources(obj, file.absolute(), context.place_of(file).root.absolute()):
+            if source.path == "." and not (source.folder / CHART).is_file():
+                continue
+            is_unread = source.path and repository_root(source.url, obj, context) is None
+            if is_unread and find_folder(source.path, source.repository):
+                found.setdefault(remote_name(source.url), set()).add(source.path)
+    return found
 
 
 # upstream: fluxcd/pkg kustomize/kustomize_generator.go, since 1.0
@@ -113,24 +128,3 @@ def _image_entry(at: Node, value: str) -> Node:
 
 def _mapping(at: Node, fields: Mapping[str, Node]) -> Node:
     return Node(at.line, at.column, at.pointer, "map", entries=dict(fields), source=at.source)
-
-
-def repository_root(url: str, obj: Object, context: CollectContext) -> Path | None:
-    """Return the root of the repository with an address, None if it is not known. A fork has the same name as the
-    original repository."""
-    repository = context.place_of(context.root / obj.document.uri)
-    remote = remote_name(url).lower()
-    if not remote or not repository.remote or remote.rpartition("/")[2] == repository.remote.lower().rpartition("/")[2]:
-        return repository.root
-    return next((other.root for other in context.places if other.remote.lower() == remote), None)
-
-
-def find_folder(path: str, home: Path | None) -> Path | None:
-    """Return a folder of the repository at `home`, None if it does not exist."""
-    if home is None:
-        return None
-    try:
-        folder = Path(normpath(home.absolute() / path.lstrip("/")))
-        return folder if folder.is_relative_to(home.absolute()) and folder.is_dir() else None
-    except (OSError, ValueError):
-        return None
