@@ -41,7 +41,7 @@ ARCHIVES = frozenset(
     )
 )
 """Folders with outdated files, also with a leading dot or `_`. They are omitted in the same way."""
-WORKFLOW_MARKS = compile_lazily(rb"helm|apiVersion:|\0")
+WORKFLOW_MARKS = compile_lazily(rb"helm|argocd|apiVersion:|\0")
 """Matches workflows that may deploy a chart or contain a manifest, and files in UTF-16."""
 _DEPLOYMENTS = compile_lazily(
     r"(?i)k8s|kube|manifest|deploy|gitops|flux|argo|cluster|infra|helm|chart|kustom|polic|environ|platform|kyverno"

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from auditor.collectors.helm.chart import flatten_values
 from auditor.collectors.helm.defaults import parse_file
+from auditor.collectors.helm.value_entries import is_external
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
@@ -58,11 +59,14 @@ def _combine(entry: Node, item: Node, chart: Path, root: Path) -> tuple[Changes,
     settings = {
         key: configured.get(key, value) if _VARIABLE.search(value) else value for key, value in _settings(item).items()
     }
-    further_files = [name for name in listed if name not in known]
+    further_files = [name for name in listed if name not in known and not is_external(name)]
     merged: Changes = {"set": configured | settings} if settings.items() - configured.items() else {}
-    if known != [name for name in listed if name in known]:
-        merged |= {"values": [*further_files, *known], "values_assumed": None}
     is_declared = entry.text_at("values_assumed").lower() == "false"
+    unread = [name for name in files if is_external(name) and not is_declared and not _has_copy(name, further_files)]
+    if known != [name for name in listed if name in known]:
+        merged |= {"values": [*further_files, *known, *unread], "values_assumed": None}
+    elif unread != list(filter(is_external, listed)):
+        merged |= {"values": [*(name for name in listed if not is_external(name)), *unread], "values_assumed": None}
     if not is_declared and known == files and item.get("digest_value") and not entry.get("digest_value"):
         merged["digest_value"] = ""
     if is_declared or known != files or not (merged or entry.text_at("release")):
@@ -74,6 +78,11 @@ def _combine(entry: Node, item: Node, chart: Path, root: Path) -> tuple[Changes,
     if any(key.endswith("digest") for key in configured.keys() - kept.keys()):
         deployed["digest_value"] = ""
     return merged, deployed
+
+
+def _has_copy(external: str, files: list[str]) -> bool:
+    """Return whether one of the files is the file `$NAME/PATH` in a checkout of its repository."""
+    return any(name.endswith("/" + external.partition("/")[2]) for name in files)
 
 
 def _keep_required(settings: dict[str, str], chart: Path) -> dict[str, str]:

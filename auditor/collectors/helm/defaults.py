@@ -81,7 +81,7 @@ def default_entries(
             "changed_by": [relpath(file, base) for file in source.changed_by],
         }
         entry = {"path": path} | {key: value for key, value in options.items() if value}
-        if _is_from_gitops(source) and _omits_digest(chart, source):
+        if not source.gets_digest and _is_from_gitops(source) and _omits_digest(chart, source):
             entry["digest_value"] = ""
         keys = tuple(options) if source.changed_by else ("values", "set", "changed_by")
         existing = next((other for other in entries if all(other.get(key) == entry.get(key) for key in keys)), None)

@@ -22,9 +22,10 @@ from auditor.collectors.helm.deployments.app_of_apps import find_rendered_delive
 from auditor.collectors.helm.deployments.command_charts import ChartCommand, build_deliveries, find_commands, is_script
 from auditor.collectors.helm.deployments.deliveries import CHART_FILE, Delivery, may_declare_deliveries
 from auditor.collectors.helm.deployments.post_renderers import PostRenderers
+from auditor.collectors.helm.deployments.referenced_values import add_referenced_values
 from auditor.collectors.helm.deployments.roots import Roots
 from auditor.collectors.helm.deployments.unused_charts import HelmfileListing, find_unused_charts
-from auditor.collectors.helm.value_entries import ONE_OF, POST_RENDERED, UNREAD_VALUES
+from auditor.collectors.helm.value_entries import ONE_OF, POST_RENDERED, UNREAD_VALUES, is_external
 from auditor.discovery.base import MANIFEST_SUFFIXES, Discovery, File, Tree
 from auditor.model.evidence import Assumed
 from auditor.readers.folders import is_below, parents_of
@@ -58,6 +59,7 @@ class Charts(Discovery):
         self._templates: set[Path] = set()
         """Templates that create deployments. Those of charts that were rendered are removed."""
         self._unread: dict[Path, bytes] = {}
+        self._config_maps: dict[Path, bytes] = {}
         self._helmfiles: dict[Path, HelmfileListing] = {}
         self._unused: set[Path] = set()
         self._unreached: dict[Path, Path | None] = {}
@@ -107,6 +109,8 @@ class Charts(Discovery):
             if is_json_data(path.name, data):
                 return
             self._post_renderers.add(path, data)
+            if b"ConfigMap" in data or b"configMapGenerator" in data:
+                self._config_maps[path] = data
             root = self._root(path)
             if may_declare_deliveries(data):
                 self._deliveries += gitops.find_deliveries(data, path, root, self._names.get(root))
@@ -282,7 +286,14 @@ class Charts(Discovery):
             return [delivery for delivery in from_commands if delivery.production] or from_commands
         production = [delivery for delivery in deliveries if delivery.production]
         others = [delivery for delivery in deliveries if delivery.production is None]
-        known = [delivery for delivery in others if not any("{{" in file or "$" in file for file in delivery.values)]
+        known = [
+            delivery
+            for delivery in others
+            if not any(
+                "{{" in file or ("$" in file and not (delivery.is_object and is_external(file)))
+                for file in delivery.values
+            )
+        ]
         if known:
             known += [delivery for delivery in others if any(file.endswith(POST_RENDERED) for file in delivery.values)]
         return production or known or [delivery for delivery in others if delivery.values[0].startswith(UNREAD_VALUES)]
@@ -329,11 +340,33 @@ class Charts(Discovery):
 
         return complete_charts(options, self.tree.base, discover)
 
+    @cached_property
+    def _digest_receivers(self) -> set[str]:
+        scripts = (file for file in self._others if not file.skipped_folder and is_script(file))
+        return {name for file in scripts for name in gitops.find_digest_receivers(file.data_unless_plain_workflow)}
+
+    def _add_later_values(self, delivery: Delivery) -> Delivery:
+        """Return a deployment with the values that commands and ConfigMaps add."""
+        if delivery.application:
+            return replace(delivery, gets_digest=delivery.application in self._digest_receivers)
+        if not delivery.references:
+            return delivery
+        root = self._root(delivery.declared_in)
+        manifests = {
+            path: data
+            for path, data in self._config_maps.items()
+            if self._root(path) == root and self.tree.in_use(path) and not is_below(path, delivery.folder / "templates")
+        }
+        return add_referenced_values(delivery, manifests, root)
+
     def _entries(self, chart: Path, base: Path) -> list[dict[str, object]]:
         return default_entries(
             chart,
             [
-                replace(item, changed_by=self._post_renderers.find(item.declared_in, self._deliveries))
+                replace(
+                    self._add_later_values(item),
+                    changed_by=self._post_renderers.find(item.declared_in, self._deliveries),
+                )
                 for item in self.production_deliveries(chart)
             ],
             self.unreadable_files(chart),

@@ -1,10 +1,19 @@
 """Special entries in the values of a chart, which discovery writes and rendering reads."""
 
+import re
+
 MAX_VALUES_SIZE = 1024 * 1024
 UNREAD_VALUES = "$values of "
 """Prefix of an entry in `values` that represents values that could not be read."""
 POST_RENDERED = ", which uses a post-renderer"
 """End of an entry with UNREAD_VALUES if a program can change everything that the chart renders."""
+REFERENCED = ", which `valuesFrom` names"
+"""End of an entry with UNREAD_VALUES for a ConfigMap or Secret of a HelmRelease."""
 ONE_OF = "one of "
 """Prefix of an entry in `values` that represents several files, separated by `, `, if it is unknown which of them
 production uses."""
+
+
+def is_external(entry: str) -> bool:
+    """Return whether an entry in `values` represents values in another repository, on a server or in the cluster."""
+    return entry.endswith(REFERENCED) or re.match(r"\$[\w-]+/|https?://", entry) is not None

@@ -20,6 +20,7 @@ from auditor.analysis.vocabulary.stages import ends_with_other_environment, name
 from auditor.collectors.kubernetes import image_updaters
 from auditor.collectors.kubernetes.cluster_scope import address_of
 from auditor.collectors.kubernetes.manifests.kustomize.listed_files import exists
+from auditor.collectors.kubernetes.manifests.kustomize.set_images import UNKNOWN_IMAGE
 from auditor.collectors.kubernetes.workloads import ROLES, pod_of
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
@@ -351,7 +352,11 @@ def _images(manifests: Manifests, workloads: Iterable[Workload], context: Collec
             if not (container.own and production) and not _is_other_namespace(workload.namespace, scope):
                 yield from _image(container.image, container.at)
     for reference, at in dict.fromkeys(manifests.set_images):
-        if at not in locations:
+        if at not in locations and reference.startswith(UNKNOWN_IMAGE):
+            _, tag, digest = split(reference)
+            moves = "" if digest else _tag(tag) if tag and not is_open(tag) else None
+            yield _Use("image", "replacements", at, moves, tag, digest, doubt="the copied image is unknown")
+        elif at not in locations:
             yield from _image(reference, at)
     for obj in filter(_is_installed, manifests.objects):
         for release in releases.releases(obj, manifests.objects) if obj.kind in CHARTS else ():

@@ -230,6 +230,16 @@ def test_a_configured_chart_in_another_checkout(tmp_path):
     assert chart.containers is None  # manifests outside the audited folder are not evaluated
 
 
+def copy_image(image, **options):
+    target = {"select": {"kind": "Deployment"}, "fieldPaths": ["spec.template.spec.containers.0.image"]}
+    return {
+        "configMapGenerator": [{"name": "a", "literals": [f"image={image}"]}],
+        "replacements": [
+            {"source": {"kind": "ConfigMap", "fieldPath": "data.image"}, "targets": [target | {"options": options}]}
+        ],
+    }
+
+
 def application(**helm):
     return {"a.yaml": argo(path="charts/shop", helm=helm)}
 
@@ -248,7 +258,6 @@ COPY = {"release": "shop", "set": {"reference": PINNED}}
         (configure(**COPY) | {"a.yaml": release(reference=PINNED), "b.yaml": release(name="b")}, [PINNED, LATEST]),
         (configure(**COPY) | application(), [PINNED, LATEST]),
         (configure(**COPY, values_assumed=False) | application(), [PINNED]),
-        (configure(**COPY) | application(valueFiles=["$other/a.yaml"]), [PINNED]),
         (configure(**COPY, production=False) | APPLICATION, []),
         (configure(release="shop", set={"host": "a"}) | application(valueFiles=["pin.yaml"]), [PINNED]),
         (configure(path="charts/*", values=["pin.yaml"]) | application(valueFiles=["pin.yaml"]), [PINNED]),
@@ -265,6 +274,10 @@ def test_values_that_change_later(files, images, tmp_path):
     ("changes", "files", "has_tag"),
     [
         (REPLACE, {}, True),
+        (copy_image(LATEST), {}, True),
+        (copy_image("latest", delimiter=":", index=1), {}, True),
+        (REPLACE | copy_image(PINNED), {}, False),
+        (copy_image(LATEST), overlays(PIN, {}), False),
         ({"patches": [{"path": "b.yaml"}]}, {"app/b.yaml": MERGE}, True),
         (REPLACE | PIN, {}, False),
         (PIN, overlays(REPLACE, {}), True),
@@ -298,6 +311,9 @@ def test_a_secret_that_keeps_its_password(action, is_known, tmp_path):
         ({}, {"tag": "v2"}, "fail"),
         ({}, {"tag": "v2", "digest": DIGEST}, "pass"),
         (configure(), {"tag": "v2"}, "fail"),
+        ({"deploy.sh": "argocd app set shop \\\n -p image.digest=$D"}, {"tag": "v2"}, "pass"),
+        ({"deploy.sh": "argocd app set shop-staging -p image.digest=$D"}, {"tag": "v2"}, "fail"),
+        ({"deploy.sh": "# argocd app set shop -p image.digest=$D"}, {"tag": "v2"}, "fail"),
         (configure(digest_value="image.digest"), {"tag": "v2"}, "pass"),
         (configure(release="shop", set={"image.digest": DIGEST}), {"tag": "v2"}, "fail"),
         (configure(release="shop", set={"image.digest": DIGEST}), {}, "fail"),
@@ -312,3 +328,44 @@ def test_an_example_digest_does_not_hide_a_tag(configuration, image, status, tmp
     }
     report = auditing.judge(collect(tmp_path, files | configuration | application(valuesObject={"image": image})))
     assert [result.status for result in report.results if result.control == "digests.chart_renders_digest"] == [status]
+
+
+def values_from(values=None, **reference):
+    spec = {"chart": {"spec": {"chart": "./charts/shop"}}, "values": values or {}}
+    spec["valuesFrom"] = [{"kind": "ConfigMap", "name": "more", **reference}]
+    return {"a.yaml": manifest("helm.toolkit.fluxcd.io/v2", "HelmRelease", spec)}
+
+
+def config_map(image, path="b.yaml"):
+    data = {"values.yaml": f"reference: {image}", "image": image}
+    return {path: {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "more"}, "data": data}}
+
+
+EXTERNAL = application(valueFiles=["$other/a.yaml"])
+GENERATOR = {"resources": ["a.yaml"], "configMapGenerator": [{"name": "more", "files": ["values.yaml=v.yaml"]}]}
+
+
+@pytest.mark.parametrize(
+    ("files", "image"),
+    [
+        (values_from() | config_map(LATEST), LATEST),
+        (values_from() | config_map(LATEST) | configure(**COPY), LATEST),
+        (values_from({"reference": PINNED}) | config_map(LATEST), PINNED),
+        (values_from({"reference": PINNED}, valuesKey="image", targetPath="reference") | config_map(LATEST), LATEST),
+        (values_from() | {"kustomization.yaml": GENERATOR, "v.yaml": {"reference": LATEST}}, LATEST),
+        (values_from() | config_map(PINNED) | config_map(LATEST, "staging/b.yaml"), PINNED),
+        (values_from() | config_map(PINNED) | config_map(LATEST, "prod/b.yaml"), None),
+        (values_from(), None),
+        (values_from(kind="Secret") | configure(**COPY), None),
+        (values_from(kind="Secret") | configure(values_assumed=False), PINNED),
+        (values_from(kind="Secret", targetPath="db.password"), PINNED),
+        (EXTERNAL, None),
+        (EXTERNAL | configure(**COPY), None),
+        (EXTERNAL | configure(values=["$other/a.yaml"], values_assumed=False), PINNED),
+        (EXTERNAL | configure(values=["other/a.yaml"]) | {"other/a.yaml": {"reference": LATEST}}, LATEST),
+        (application() | configure(values=["$other/a.yaml"]), PINNED),
+    ],
+)
+def test_values_outside_the_release(files, image, tmp_path):
+    (chart,) = collect(tmp_path, files).chart.values()
+    assert (chart.containers and chart.containers[0].image) == image

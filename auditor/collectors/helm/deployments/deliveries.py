@@ -8,6 +8,7 @@ from pathlib import Path
 from msgspec import Struct
 
 from auditor.analysis.kubernetes.applications_in_values import has_applications
+from auditor.readers.text.yaml import Node
 
 CHART_FILE = "Chart.yaml"
 _API_GROUPS = (b"argoproj.io/", b"toolkit.fluxcd.io/")
@@ -39,6 +40,12 @@ class Delivery(Struct, frozen=True):
     """The manifests that change the output of the chart."""
     is_object: bool = False
     """Whether an object of Argo CD or Flux declares the deployment, which has no effect unless it is applied."""
+    references: list[Node] = []
+    """The entries of `valuesFrom`, each with the `namespace` of the HelmRelease."""
+    application: str = ""
+    """The name of the Argo CD Application."""
+    gets_digest: bool = False
+    """Whether a command sets a digest as a parameter of the Application."""
 
     def may_generate(self, path: Path) -> bool:
         """Return whether one of the `patterns` matches a path or a folder around it."""

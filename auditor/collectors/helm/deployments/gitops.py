@@ -131,6 +131,12 @@ def _build_delivery(source: AppliedSource, declared_in: Path, root: Path) -> Del
         source.patterns,
         source.is_recursive and not any(source.node.text_at("directory", key) for key in ("include", "exclude")),
         is_object=True,
+        application=source.name if source.by.group == "argoproj.io" else "",
+        references=[
+            build_node({**dict(node.pairs()), "namespace": source.by.namespace}, node)
+            for kind, node in layers
+            if kind == "held"
+        ],
     )
 
 
@@ -174,6 +180,14 @@ def find_override_settings(chart: Path) -> dict[str, str]:
     chosen = names if names == [chart.name] else list(filter(names_production, names))
     layers, _ = _apply_argocd_overrides([], chart, chosen[0] if len(chosen) == 1 else "")
     return {name: value for kind, node in layers for name, value in layer_settings(kind, node, {})}
+
+
+def find_digest_receivers(script: bytes) -> list[str]:
+    """Return the Applications for which a script sets a digest with `argocd app set`."""
+    text = script.decode(errors="replace").replace("\\\n", " ") if b"argocd" in script else ""
+    return re.findall(
+        r"""(?m)^[^#\n]*?argocd app set +["']?(?:[\w-]+/)?([\w.-]+)["']? [^#;&\n]*image\.digest=["']?\$""", text
+    )
 
 
 def _is_invalid_yaml(text_of_values: str) -> bool:

@@ -54,7 +54,7 @@ class Replacement(Struct, frozen=True):
         if not steps:
             if node.kind != "scalar":
                 raise UnknownResult
-            text = self._new_text(node.text, value.text)
+            text = self.new_text(node.text, value.text)
             return replace(value, text=text, tag=node.tag if node.tag == "str" else scalars.resolve_tag(text))
         if node.items is not None:
             positions = _find_positions(node.items, steps[0], is_exact=False)
@@ -67,7 +67,8 @@ class Replacement(Struct, frozen=True):
             raise UnknownResult
         return replace(node, entries=dict(node.pairs()) | {key: self._write(inner, steps[1:], value)})
 
-    def _new_text(self, old: str, new: str) -> str:
+    def new_text(self, old: str, new: str) -> str:
+        """Return the text of the field after a value is copied into it. Raises UnknownResult."""
         delimiter, index = _read_options(self.options)
         if not delimiter:
             return new

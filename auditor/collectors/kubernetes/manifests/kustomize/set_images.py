@@ -6,12 +6,16 @@ from collections.abc import Iterator
 from os.path import isfile
 from pathlib import Path
 
+from msgspec.structs import replace
+
 from auditor.analysis.kubernetes.installation import CHARTS
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.releases import releases
 from auditor.collectors.kubernetes.manifests.kustomize.building import Step, Way
 from auditor.collectors.kubernetes.manifests.kustomize.changes import Change
+from auditor.collectors.kubernetes.manifests.kustomize.patches import UnknownResult
+from auditor.collectors.kubernetes.manifests.kustomize.replacements import Replacement
 from auditor.collectors.kubernetes.manifests.kustomize.selecting import named_target, read_target
 from auditor.collectors.kubernetes.manifests.kustomize.transforming import image_change
 from auditor.collectors.kubernetes.workloads import ROLES, is_workload
@@ -22,6 +26,8 @@ from auditor.readers.text.yaml import Node, TextError
 
 _SELECTING = ("kind", "name", "labelSelector", "annotationSelector")
 """Parts of a target that tell the objects of two patches apart."""
+UNKNOWN_IMAGE = "${REPLACED_IMAGE}"
+"""Stands for the parts of an image that are unknown after a replacement."""
 
 
 def images_of_way(way: Way) -> Iterator[tuple[str, At]]:
@@ -68,21 +74,36 @@ def _read_patches(renderer: Node, obj: Object) -> Iterator[Change]:
 
 
 def _images_of_patches(way: Way) -> Iterator[tuple[str, At]]:
-    """Yield the images that the patches of a way set, as they are after the last change."""
+    """Yield the images that the patches and replacements of a way set, as they are after the last change."""
     patched: dict[tuple[str, ...], dict[tuple[str, str], tuple[Node, At]]] = {}
     for document, change in way.steps:
         parts = change.target.parts if change.target is not None else {}
+        target = tuple(parts.get(key, "").replace("\\", "") for key in _SELECTING)
         if change.patch is not None and parts.get("kind") not in CHARTS:
-            images = patched.setdefault(tuple(parts.get(key, "").replace("\\", "") for key in _SELECTING), {})
+            images = patched.setdefault(target, {})
             if change.patch.text_at("$patch") == "delete":
                 images.clear()
             images.update((key, (image, document.at(image))) for key, image in _list_images(change.patch))
+        elif change.replacement is not None and change.only_images and parts.get("kind") not in CHARTS:
+            images = patched.setdefault(target, {})
+            key = ("/" + change.replacement.path.replace(".", "/"), "")
+            image = _copy_image(change.replacement, images[key][0].text if key in images else UNKNOWN_IMAGE)
+            images[key] = image, document.at(image)
         elif change.replacing is not None and change.replacing.readable:
             for images in patched.values():
                 for key, (image, _) in images.items():
                     if (changed := change.replacing.replace_image(image)) is not image:
                         images[key] = changed, document.at(changed)
     yield from ((image.text, at) for images in patched.values() for image, at in images.values() if image.text)
+
+
+def _copy_image(replacement: Replacement, old: str) -> Node:
+    """Return an image after a replacement. A variable stands for the unknown parts."""
+    try:
+        value = replacement.source.value()
+        return replace(value, text=replacement.new_text(old, value.text))
+    except UnknownResult:
+        return build_node(UNKNOWN_IMAGE, replacement.source.entry)
 
 
 def _list_images(patch: Node) -> Iterator[tuple[tuple[str, str], Node]]:
