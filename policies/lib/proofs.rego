@@ -95,7 +95,7 @@ _rejected(kind, pipeline, made) := {finding |
 	not _is_overridden(id, proof.image)
 	check := {"rule": id, "entry": entry, "kind": kind, "pipeline": pipeline}
 	reason := _reason(check, proof, made)
-	not deploys_elsewhere(pipeline, _covered_by(id), {each.namespace | some each in input.admission_coverage})
+	not deploys_elsewhere(pipeline, _namespaces_of(id, kind), {each.namespace | some each in _coverage(kind)})
 	some resource in data.lib.releases.resources(pipeline, proof.target, proof.image)
 	finding := object.union(reason, {
 		"resource": resource, "at": proof.at,
@@ -215,11 +215,15 @@ _reads(entry, written) if {
 	"legacy" in entry.formats
 }
 
-_covered_by(id) := {coverage.namespace |
-	some coverage in input.admission_coverage
-	is_array(coverage.covered_by)
-	id in coverage.covered_by
-}
+_coverage(kind) := [each | some each in input.admission_coverage] if {
+	kind == "signature"
+} else := [each | some each in input.attestation_coverage]
+
+# A rule that covers no namespace completely is assumed to apply to those that no other rule covers.
+_namespaces_of(id, kind) := covered if {
+	covered := {each.namespace | some each in _coverage(kind); is_array(each.covered_by); id in each.covered_by}
+	count(covered) > 0
+} else := {each.namespace | some each in _coverage(kind); each.covered_by in {null, []}}
 
 # The repository of the pipeline deploys to some of the `namespaces`, but to none of the `covered` ones.
 deploys_elsewhere(pipeline, covered, namespaces) if {

@@ -131,3 +131,11 @@ test_fail_digest_from_a_file_of_the_build if {
 	doc := object.union(joining, _release(proof, []))
 	count(_fixes) == 1 with input as doc
 }
+
+test_a_rule_that_covers_nothing_does_not_apply_where_another_rule_does if {
+	coverage := {
+		"c/a": {"namespace": "a", "covered_by": []},
+		"c/b": {"namespace": "b", "covered_by": ["other"]},
+	}
+	data.lib.proofs._namespaces_of("rule", "sbom") == {"a"} with input as {"attestation_coverage": coverage}
+}

@@ -8,7 +8,7 @@ result.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from os.path import relpath
 from pathlib import Path
 
@@ -37,6 +37,7 @@ def default_entries(
     root: Path,
     *,
     is_unused: bool = False,
+    separate: Collection[str] = (),
 ) -> list[dict[str, object]]:
     """Return the entries of `sources.helm.charts` for a chart, with paths relative to `base`: one for each different
     deployment.
@@ -48,6 +49,7 @@ def default_entries(
 
     `unread`: files that may deploy the chart, but could not be read. They make its deployment unknown.
     `is_unused`: whether the repository lists what it deploys to production, without this chart.
+    `separate`: the releases that keep their own entry, even if another has the same values.
     """
     path = relpath(chart, base)
     if not deliveries:
@@ -83,7 +85,8 @@ def default_entries(
         entry = {"path": path} | {key: value for key, value in options.items() if value}
         if not source.gets_digest and _is_from_gitops(source) and _omits_digest(chart, source):
             entry["digest_value"] = ""
-        keys = tuple(options) if source.changed_by else ("values", "set", "changed_by")
+        is_separate = source.changed_by or source.release in separate
+        keys = tuple(options) if is_separate else ("values", "set", "changed_by")
         existing = next((other for other in entries if all(other.get(key) == entry.get(key) for key in keys)), None)
         if existing is None:
             entries.append(entry)

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from functools import cached_property
 from pathlib import Path
 
@@ -333,10 +333,13 @@ class Charts(Discovery):
 
     def complete(self, options: Node) -> Node:
         declared = {delivery.folder for delivery in self._deliveries}
+        listed = {entry.text_at("release") for entry in options.children("charts")} - {""}
 
         def discover(chart: Path, with_commands: bool) -> list[dict[str, object]]:
             is_known = chart in declared or (with_commands and chart in self.found)
-            return self._entries(chart, self.tree.base) if is_known and self.production_deliveries(chart) else []
+            return (
+                self._entries(chart, self.tree.base, listed) if is_known and self.production_deliveries(chart) else []
+            )
 
         return complete_charts(options, self.tree.base, discover)
 
@@ -359,7 +362,7 @@ class Charts(Discovery):
         }
         return add_referenced_values(delivery, manifests, root)
 
-    def _entries(self, chart: Path, base: Path) -> list[dict[str, object]]:
+    def _entries(self, chart: Path, base: Path, separate: Collection[str] = ()) -> list[dict[str, object]]:
         return default_entries(
             chart,
             [
@@ -373,6 +376,7 @@ class Charts(Discovery):
             base,
             self._root(chart),
             is_unused=chart in self._unused or self._is_unreached(chart),
+            separate=separate,
         )
 
     def notes(self) -> Iterable[Assumed]:
@@ -391,7 +395,7 @@ class Charts(Discovery):
                 yield Assumed(
                     what=f"files that deploy {chart}",
                     value=json.dumps(files),
-                    line="auditor init adds it" if any(delivery.settings for delivery in deliveries) else line,
+                    line="`auditor init` adds it" if any(delivery.settings for delivery in deliveries) else line,
                 )
                 continue
             if self._is_unreached(path):

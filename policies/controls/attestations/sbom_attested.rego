@@ -54,6 +54,8 @@
 #     - absent admission_policy.kind
 #     - absent admission_coverage.covered_by
 #     - absent admission_coverage.namespace
+#     - absent attestation_coverage.covered_by
+#     - absent attestation_coverage.namespace
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC7.1]

@@ -270,6 +270,18 @@ def test_values_that_change_later(files, images, tmp_path):
     assert [chart.containers[0].image for chart in charts] == images
 
 
+def test_two_configured_releases_that_now_have_the_same_values(tmp_path):
+    """Both entries are updated, so the tag that `init` copied causes no finding."""
+    files = UNPINNED | {"a.yaml": release(reference=PINNED), "b.yaml": release(name="b", reference=PINNED)}
+    entries = [
+        {"path": "charts/shop", "release": name, "namespace": "prod", "set": {"reference": image}}
+        for name, image in (("shop", PINNED), ("b", LATEST))
+    ]
+    configuration = configure()
+    configuration["auditor.yaml"]["sources"]["helm"]["charts"] = entries
+    assert {chart.containers[0].image for chart in collect(tmp_path, files | configuration).chart.values()} == {PINNED}
+
+
 @pytest.mark.parametrize(
     ("changes", "files", "has_tag"),
     [
