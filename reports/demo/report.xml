@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="auditor my-org: Failed: 103 failed, 34 unknown, 1 waived, 514 passed, 10 not applicable. 99 of 110 controls evaluated." tests="674" failures="103" errors="34">
-  <testsuite name="Image signatures" tests="58" failures="10" errors="0" skipped="1" timestamp="2026-11-24T14:30:00">
+<testsuites name="auditor my-org: Failed: 101 failed, 34 unknown, 1 waived, 516 passed, 10 not applicable. 99 of 110 controls evaluated." tests="674" failures="101" errors="34">
+  <testsuite name="Image signatures" tests="58" failures="9" errors="0" skipped="1" timestamp="2026-11-24T14:30:00">
     <testcase classname="signatures.admission_policy" name="production/prod|ghcr.io/my-org/* (implementation)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod` without a valid signature, for example `ghcr.io/my-org/a:a`." type="critical">Unsigned images can be deployed to production
 kubectl get clusterpolicy require-cosign-signature: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod`.
 auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod` without a valid signature, for example `ghcr.io/my-org/a:a`.
@@ -84,9 +84,6 @@ for a limited time, add a waiver.
     <testcase classname="signatures.release_signs_digest" name="my-org/mail#release.yml/build (design)"><failure message="A released image can lack a reliable signature. ClusterPolicy `require-cosign-signature` trusts only keys for the signature of `ghcr.io/my-org/mail`, but `cosign` signs without a key." type="high">A released image can lack a reliable signature
 my-org/mail/.github/workflows/release.yml:34: ClusterPolicy `require-cosign-signature` trusts only keys for the signature of `ghcr.io/my-org/mail`, but `cosign` signs without a key.
 How to fix it: Trust the pipeline's identity in the policy, or use cosign with `--key`.</failure></testcase>
-    <testcase classname="signatures.release_signs_digest" name="my-org/orders#release.yml/build (design)"><failure message="A released image can lack a reliable signature. ClusterPolicy `require-cosign-signature` trusts only keys for the signature of `ghcr.io/my-org/orders`, but `cosign` signs without a key." type="high">A released image can lack a reliable signature
-my-org/orders/.github/workflows/release.yml:92: ClusterPolicy `require-cosign-signature` trusts only keys for the signature of `ghcr.io/my-org/orders`, but `cosign` signs without a key.
-How to fix it: Trust the pipeline's identity in the policy, or use cosign with `--key`.</failure></testcase>
     <testcase classname="signatures.release_signs_digest" name="my-org/shop#main (design)"><failure message="A released image can lack a reliable signature. The pipeline pushes `ghcr.io/my-org/shop`, but no job signs it." type="high">A released image can lack a reliable signature
 my-org/shop/.gocdnext/main.yaml:26: The pipeline pushes `ghcr.io/my-org/shop`, but no job signs it.
 How to fix it: First, add the image digest to the outputs of job `build` (`auditor explain digests.build_exports_digest`).</failure></testcase>
@@ -143,6 +140,7 @@ How to fix it: Sign the digest after the scan, and before the image gets its rel
     <testcase classname="signatures.key_custody" name="my-org/shop#release/attest-sbom (design)"/>
     <testcase classname="signatures.key_custody" name="my-org/shop#release/attest-slsa (design)"/>
     <testcase classname="signatures.no_exceptions" name="production/kyverno/ConfigMap/kyverno#resourceFilters [*/*,kyverno,*] (implementation)"/>
+    <testcase classname="signatures.release_signs_digest" name="my-org/orders#release.yml/build (design)"/>
     <testcase classname="signatures.release_signs_digest" name="my-org/pay#release (design)"/>
     <testcase classname="signatures.required_and_pinned" name="production/ClusterPolicy/require-attestations#pay (design)"/>
     <testcase classname="signatures.required_and_pinned" name="production/ClusterPolicy/require-attestations#shop (design)"/>
@@ -699,7 +697,7 @@ service.
     <testcase classname="rollouts.stage_first" name="my-org/orders#release.yml (design)"/>
     <testcase classname="rollouts.stage_first" name="my-org/pay#release (design)"/>
   </testsuite>
-  <testsuite name="SBOM and provenance" tests="44" failures="16" errors="0" skipped="0" timestamp="2026-11-24T14:30:00">
+  <testsuite name="SBOM and provenance" tests="44" failures="15" errors="0" skipped="0" timestamp="2026-11-24T14:30:00">
     <testcase classname="attestations.admission_requires" name="production/prod-shop|ghcr.io/my-org/* (design)"><failure message="Images without a trusted SBOM or provenance can be deployed. Rule `shop` in ClusterPolicy `require-attestations` is not sufficient: its attestation https://slsa.dev/provenance/v1 has no `attestors`, so any signer is accepted. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without signed SLSA provenance, for example `ghcr.io/my-org/a:a`." type="high">Images without a trusted SBOM or provenance can be deployed
 prod-cluster/attestations.yaml:62: Rule `shop` in ClusterPolicy `require-attestations` is not sufficient: its attestation https://slsa.dev/provenance/v1 has no `attestors`, so any signer is accepted.
 auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without signed SLSA provenance, for example `ghcr.io/my-org/a:a`.
@@ -885,9 +883,6 @@ created after the build proves nothing.</failure></testcase>
     <testcase classname="attestations.sbom_attested" name="my-org/mail#release.yml/build (design)"><failure message="A released image can lack a reliable SBOM. ClusterPolicy `require-attestations` trusts only keys for the SBOM of `ghcr.io/my-org/mail`, but `actions/attest` signs without a key." type="high">A released image can lack a reliable SBOM
 my-org/mail/.github/workflows/release.yml:43: ClusterPolicy `require-attestations` trusts only keys for the SBOM of `ghcr.io/my-org/mail`, but `actions/attest` signs without a key.
 How to fix it: Trust the pipeline's identity in the policy, or use cosign with `--key`.</failure></testcase>
-    <testcase classname="attestations.sbom_attested" name="my-org/orders#release.yml/build (design)"><failure message="A released image can lack a reliable SBOM. ClusterPolicy `require-attestations` trusts only keys for the SBOM of `ghcr.io/my-org/orders`, but `cosign` signs without a key." type="high">A released image can lack a reliable SBOM
-my-org/orders/.github/workflows/release.yml:119: ClusterPolicy `require-attestations` trusts only keys for the SBOM of `ghcr.io/my-org/orders`, but `cosign` signs without a key.
-How to fix it: Trust the pipeline's identity in the policy, or use cosign with `--key`.</failure></testcase>
     <testcase classname="attestations.sbom_attested" name="my-org/shop#main (design)"><failure message="A released image can lack a reliable SBOM. The pipeline pushes `ghcr.io/my-org/shop`, but no job attests a CycloneDX SBOM for it." type="high">A released image can lack a reliable SBOM
 my-org/shop/.gocdnext/main.yaml:26: The pipeline pushes `ghcr.io/my-org/shop`, but no job attests a CycloneDX SBOM for it.
 How to fix it: First, add the image digest to the outputs of job `build` (`auditor explain digests.build_exports_digest`).</failure></testcase>
@@ -946,6 +941,7 @@ How to fix it: Build and attest the image in another repository's reusable workf
     <testcase classname="attestations.running_images_attested" name="organization/image/ghcr.io/my-org/orders@sha256:f05d6ad3c6b7c265b99cf44405501dc7876e2c0eb22cd5f50f677c1cc2073c30 (implementation)"/>
     <testcase classname="attestations.running_images_attested" name="organization/image/ghcr.io/my-org/pay@sha256:b9545ff7f3c9244af4c18e9d6e91903120330cab582b85bde69f3644dede527c (implementation)"/>
     <testcase classname="attestations.running_images_attested" name="organization/image/ghcr.io/my-org/shop@sha256:4f49eb5066b0f03e5e2a31decbb6eb890104fc7ed0b969cab3249bd6512e80bc (implementation)"/>
+    <testcase classname="attestations.sbom_attested" name="my-org/orders#release.yml/build (design)"/>
     <testcase classname="attestations.sbom_attested" name="my-org/pay#release (design)"/>
     <testcase classname="attestations.sbom_complete" name="organization/image/ghcr.io/my-org/mail@sha256:3119d3f8d1b64b8121acc25ba85cdb4db56b166acdd177a0402524d8f9260b27 (implementation)"/>
     <testcase classname="attestations.sbom_complete" name="organization/image/ghcr.io/my-org/orders@sha256:f05d6ad3c6b7c265b99cf44405501dc7876e2c0eb22cd5f50f677c1cc2073c30 (implementation)"/>
