@@ -2,6 +2,6 @@
 
 from auditor import renamed
 
-__version__ = "0.1.0"
+__version__ = "1.0.0"
 
 renamed.install()
