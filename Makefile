@@ -4,7 +4,7 @@ export TOOLS
 export PATH := $(TOOLS):$(PATH)
 BIN := .venv/bin
 
-.PHONY: help setup check test test-groups durations coverage policies docs site schemas demo cluster reports bench dist verify-page
+.PHONY: help setup check test test-groups durations coverage policies docs site schemas demo cluster reports bench release dist verify-page
 
 help:      ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' Makefile
@@ -64,6 +64,10 @@ reports:   ## regenerate the sample reports
 
 bench:     ## write reports/bench.md; with SERVICES=10000, only print the figures for this many services; QUOTA=1 only counts requests
 	$(BIN)/python -m tests.bench $(if $(SERVICES),--services $(SERVICES)) $(if $(QUOTA),--quota)
+
+release:   ## prepare the release VERSION=1.2.0: version, hashes of the policies, samples of the stored formats
+	$(BIN)/python -m tests.releases.prepare $(VERSION)
+	$(BIN)/python -m tests.regenerate docs reports
 
 dist:      ## build the wheel and the source archive
 	uv build --quiet --out-dir dist

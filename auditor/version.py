@@ -1,4 +1,4 @@
-"""The version of this installation with its commit, such as `0.1.0+g1a2b3c4`.
+"""The version of this installation with its commit, such as `1.2.0+g1a2b3c4`.
 
 `auditor --version` imports only this module, so it starts no process and uses only modules that Python has already
 loaded. `hatch_build.py` uses it, too, and records the commit in wheels and source archives.

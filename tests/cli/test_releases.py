@@ -1,21 +1,16 @@
 """The commands open what earlier releases stored (fixtures/formats), and an upgrade is not reported as a change."""
 
-import gzip
 import json
-import pkgutil
-import re
 import shutil
 from pathlib import Path
 
 import pytest
 
-from auditor import api, schemas
-from tests import auditing
 from tests.cli.conftest import auditor  # noqa: F401 (a fixture)
+from tests.releases.documents import STORED, list_values, unpack
 
 # ruff: noqa: F811
 
-STORED = auditing.FIXTURES / "formats"
 LATEST = "52c0a9c7"
 RELEASES = {"3d92a126": (9, 14), "670273b7": (9, 14), LATEST: (10, 37)}
 """Release -> controls that fail and pass in its project."""
@@ -33,62 +28,8 @@ UNCONFIGURED = {(control, "design", "*"): "not_applicable" for control in ("acce
 """Results of later controls that apply only if they are configured."""
 
 
-def unpack(release, name):
-    """Write a document of a release to the current folder, and return its content."""
-    data = gzip.decompress((STORED / release / f"{name}.gz").read_bytes())
-    Path(name).write_bytes(data)
-    return json.loads(data)
-
-
 def statuses(report):
     return {(result["control"], result["aspect"], result["subject"]): result["status"] for result in report["results"]}
-
-
-def list_values(value, path=""):
-    """Return each value of a JSON document with its path."""
-    if not isinstance(value, dict | list):
-        return {(path, value)}
-    items = value.items() if isinstance(value, dict) else enumerate(value)
-    return {entry for name, item in items for entry in list_values(item, f"{path}/{name}")}
-
-
-def list_fields(schema, node, path="input", parents=()):
-    """Return the paths of all fields below a node of a JSON Schema. They do not depend on the names of records."""
-    if not isinstance(node, dict) or node.get("$ref") in parents:
-        return set()
-    if "$ref" in node:
-        name = node["$ref"].rpartition("/")[2]
-        return set() if name == "At" else list_fields(schema, schema["$defs"][name], path, (*parents, node["$ref"]))
-    fields = {f"{path}.{name}": child for name, child in node.get("properties", {}).items()}
-    nested = [(path, child) for child in (node.get("items"), node.get("additionalProperties"), *node.get("anyOf", []))]
-    return set(fields).union(*(list_fields(schema, child, at, parents) for at, child in [*fields.items(), *nested]))
-
-
-def test_custom_controls_can_use_every_field_of_the_evidence():
-    schema = json.loads(schemas.text("evidence"))
-    assert set((STORED / LATEST / "fields.txt").read_text().split()) - list_fields(schema, schema) == set()
-
-
-@pytest.mark.parametrize("name", (STORED / LATEST / "python.txt").read_text().split())
-def test_a_documented_python_name_can_be_imported(name):
-    assert pkgutil.resolve_name(name) is not None
-
-
-def test_custom_controls_can_use_every_rule_of_the_library():
-    rules = set()
-    for path in (auditing.ROOT / "policies/lib").glob("*.rego"):
-        for name, arguments in re.findall(r"(?m)^(?:default )?([a-z]\w*)(\([^)]*\))?", path.read_text("utf-8")):
-            count = re.sub(r"[\[{].*?[\]}]", "", arguments).count(",") + 1
-            rules.add(f"lib.{path.stem}.{name}" + f"/{count}" * bool(arguments))
-    assert set((STORED / LATEST / "library.txt").read_text().split()) - rules == set()
-
-
-def test_stored_documents_keep_every_value(monkeypatch, tmp_path):
-    monkeypatch.chdir(tmp_path)
-    evidence, report = unpack(LATEST, "evidence.json"), unpack(LATEST, "report.json")
-    api.write_evidence(api.read_evidence("evidence.json"), "again.json")
-    assert list_values(evidence) - list_values(json.loads(Path("again.json").read_bytes())) == set()
-    assert list_values(report) - list_values(json.loads(api.render(api.read_report("report.json"), "json"))) == set()
 
 
 @pytest.mark.parametrize("release", WITH_DOCUMENTS)

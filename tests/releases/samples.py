@@ -1,0 +1,139 @@
+"""Write a sample of each stored format with this version, by running its commands against the simulated GitHub."""
+
+from __future__ import annotations
+
+import contextlib
+import gzip
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+from tests.releases.interfaces import LISTS
+from tests.servers.github import compliant, deployments
+from tests.servers.github.environments import Environment
+from tests.servers.github.server import GitHub
+from tests.servers.github.world import World
+
+FIRST_RUN, SECOND_RUN = "2026-11-22T14:30:00Z", "2026-11-24T14:30:00Z"
+PERIOD = "2026-10-27..2026-11-22"
+DOCUMENTS = ("evidence.json", "report.json", "register.json", "access.json")
+FILES = ("project.zip", "evidence.zip", "evidence.pub", *(f"{name}.gz" for name in DOCUMENTS), *LISTS)
+"""The samples of one release."""
+
+_CONFIGURATION = """\
+organization: my-org
+services:
+  my-org/pay: {jobs: [deploy.yml/deploy]}
+scope:
+  production: {namespaces: [prod], environments: [production]}
+  leavers_file: leavers.csv
+sources:
+  github: {api_url: "URL", repositories: [my-org/pay], since: 28d}
+  github_actions: {path: my-org/*/.github/workflows}
+  repository: {path: my-org/*}
+store: {place: store}
+waivers:
+  - control: digests.deploy_by_digest
+    subject: "my-org/pay#deploy.yml/deploy"
+    reason: The chart gets a digest with its next version.
+    requested_by: bo
+    approved_by: cleo
+    expires: 2026-12-31
+"""
+_WORKFLOW = """\
+on: {push: {branches: [main]}}
+permissions: {contents: read}
+jobs:
+  deploy:
+    runs-on: ubuntu-24.04
+    environment: production
+    env: {CONFIG: "${{ secrets.PROD_KUBECONFIG }}"}
+    steps:
+      - run: echo "$CONFIG" > config && helm upgrade pay ./chart -n prod --kubeconfig config --set image.tag=latest
+"""
+
+
+def write_samples(target: Path) -> None:
+    """Write FILES to a folder, and replace its content. Raises RuntimeError if a command fails."""
+    with tempfile.TemporaryDirectory() as scratch:
+        project, output = Path(scratch, "project"), Path(scratch, "output")
+        project.mkdir()
+        output.mkdir()
+        with contextlib.chdir(project):
+            _audit_project()
+            _write_documents(output)
+            _write_bundle(output, Path(scratch, "key.pem"))
+        shutil.make_archive(str(output / "project"), "zip", project)
+        for name, list_lines in LISTS.items():
+            (output / name).write_text("".join(f"{line}\n" for line in sorted(list_lines())), encoding="utf-8")
+        shutil.rmtree(target, ignore_errors=True)
+        shutil.copytree(output, target)
+
+
+def _build_world() -> World:
+    world = compliant.world()
+    pay = world.repositories["my-org/pay"]
+    pay.environments = [Environment("production", 71, ["sre-team"], refs=["main"], administrators_bypass=False)]
+    pay.stored["secrets", "production"] = {"PROD_KUBECONFIG": ""}
+    deployments.deploy(pay, "bo", "cleo", "2026-11-18T09:00:00Z")
+    return world
+
+
+def _audit_project() -> None:
+    """Create a project in the current folder: a baseline, a register, an access review, and a run before and after a
+    leaver has lost access."""
+    world = _build_world()
+    with GitHub(world) as github:
+        workflow = Path("my-org/pay/.github/workflows/deploy.yml")
+        workflow.parent.mkdir(parents=True)
+        workflow.write_text(_WORKFLOW)
+        Path("auditor.yaml").write_text(_CONFIGURATION.replace("URL", github.url))
+        Path("leavers.csv").write_text("GitHub username,Last day\nsam,2026-11-23\n")
+        _run("baseline", "--as-of", FIRST_RUN)
+        _run("audit", "--as-of", FIRST_RUN)
+        _run("changes", "--as-of", FIRST_RUN, "--since", "28d")
+        _run("access", "--start-review")
+        _complete_review(next(Path("access-reviews").iterdir()))
+        del world.repositories["my-org/pay"].collaborators["sam"]
+        world.organizations["my-org"].members.remove("sam")
+        _run("audit", "--as-of", SECOND_RUN, "--record", "answers")
+
+
+def _complete_review(path: Path) -> None:
+    def decide(entry: re.Match[str]) -> str:
+        decision, reviewer = "remove" if entry[1] == "sam" else "keep", "cleo" if entry[1] == "ada" else "ada"
+        return f"  {entry[1]}: {{decision: {decision}, by: {reviewer}}}"
+
+    text = re.sub(r"(?m)^  (\S+): \{decision.*", decide, path.read_text())
+    path.write_text(re.sub(r"(?m)^reviewed_on:.*", "reviewed_on: 2026-11-23", text))
+
+
+def _write_documents(output: Path) -> None:
+    """Write the register and the access list of the project, and evidence and report of the example organization."""
+    _run("changes", "--offline", "--period", PERIOD, f"--format=json={output}/register.json")
+    _run("access", "--report", "2", f"--format=json={output}/access.json")
+    _run("collect", "--demo", "--output", f"{output}/evidence.json")
+    _run("audit", "--demo", f"--format=json={output}/report.json")
+    for name in DOCUMENTS:
+        (output / f"{name}.gz").write_bytes(gzip.compress((output / name).read_bytes(), mtime=0))
+        (output / name).unlink()
+
+
+def _write_bundle(output: Path, key: Path) -> None:
+    subprocess.run(["openssl", "genpkey", "-algorithm", "ed25519", "-out", key], check=True)
+    subprocess.run(["openssl", "pkey", "-in", key, "-pubout", "-out", output / "evidence.pub"], check=True)
+    _run("export", "--sign-key", str(key), "--output", f"{output}/evidence.zip")
+
+
+def _run(*arguments: str) -> None:
+    """Run `auditor` without the variables, the name and the cache of the person who prepares the release."""
+    with tempfile.TemporaryDirectory() as home:
+        variables = {"PATH": os.defpath, "HOME": home, "LOGNAME": "ada", "GITHUB_TOKEN": compliant.ADMINISTRATOR}
+        command = [sys.executable, "-m", "auditor", *arguments]
+        done = subprocess.run(command, env=variables, capture_output=True, text=True, check=False)
+    if done.returncode not in {0, 1, 3} or "Traceback" in done.stderr:
+        raise RuntimeError(f"`auditor {' '.join(arguments)}` exited with {done.returncode}: {done.stderr}")

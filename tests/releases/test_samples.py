@@ -1,0 +1,76 @@
+"""The commands open the samples that `make release` has written, and custom code can still use each name."""
+
+import json
+import pkgutil
+import shutil
+from pathlib import Path
+
+import pytest
+
+from auditor import api
+from tests.cli.conftest import auditor  # noqa: F401 (a fixture)
+from tests.releases import interfaces, samples
+from tests.releases.documents import STORED, list_values, unpack
+
+# ruff: noqa: F811
+
+PREPARED = sorted(path.name for path in STORED.glob("*.*.*"))
+WITH_LISTS = sorted(path.parent.name for path in STORED.glob("*/fields.txt"))
+NEXT_AUDIT = ("audit", "--replay", "answers", "--as-of", "2026-11-25T14:30:00Z", "--format", "json")
+
+
+def read_list(release, name):
+    return set((STORED / release / name).read_text().split())
+
+
+@pytest.mark.parametrize("release", WITH_LISTS)
+def test_custom_controls_can_use_every_field_and_rule(release):
+    assert read_list(release, "fields.txt") - interfaces.list_fields() == set()
+    rules = {rule for rule in read_list(release, "library.txt") if "_test." not in rule}
+    assert rules - interfaces.list_rules() == set()
+
+
+@pytest.mark.parametrize("release", WITH_LISTS)
+def test_each_documented_python_name_can_be_imported(release):
+    assert [name for name in read_list(release, "python.txt") if pkgutil.resolve_name(name) is None] == []
+
+
+@pytest.mark.parametrize("release", WITH_LISTS)
+def test_stored_documents_keep_every_value(monkeypatch, tmp_path, release):
+    monkeypatch.chdir(tmp_path)
+    evidence, report = unpack(release, "evidence.json"), unpack(release, "report.json")
+    api.write_evidence(api.read_evidence("evidence.json"), "again.json")
+    assert list_values(evidence) - list_values(json.loads(Path("again.json").read_bytes())) == set()
+    assert list_values(report) - list_values(json.loads(api.render(api.read_report("report.json"), "json"))) == set()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("release", PREPARED)
+def test_a_stored_project_keeps_its_baseline_waiver_review_and_runs(auditor, release):
+    shutil.unpack_archive(STORED / release / "project.zip")
+    report = json.loads(auditor(*NEXT_AUDIT).out)
+    assert {entry["state"] for entry in report["known"]} == {"known"}
+    statuses = {(result["control"], result["status"]) for result in report["results"]}
+    assert {("digests.deploy_by_digest", "waived"), ("access.reviewed", "pass")} <= statuses
+    assert auditor("store", "verify").code == 0
+    assert "3 runs" in auditor("history").out
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("release", PREPARED)
+def test_a_stored_project_gives_the_same_register_and_access_list(auditor, release):
+    shutil.unpack_archive(STORED / release / "project.zip")
+    register = json.loads(auditor("changes", "--offline", "--period", samples.PERIOD, "--format", "json").out)
+    assert register["rows"] == unpack(release, "register.json")["rows"] != []
+    access = list_values(json.loads(auditor("access", "--report", "2", "--format", "json").out))
+    assert {path for path, _ in list_values(unpack(release, "access.json")) - access} <= {"/tool/version"}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("release", PREPARED)
+def test_the_results_of_a_stored_bundle_are_proven(auditor, release):
+    folder = STORED / release
+    outcome = auditor("verify", folder / "evidence.zip", "--key", folder / "evidence.pub", "--format", "json")
+    states = {check["what"]: check["state"] for check in json.loads(outcome.out)["checks"]}
+    assert outcome.code == 0
+    assert [states[name] for name in ("signature", "runs", "answers", "register", "judgement")] == ["proven"] * 5
