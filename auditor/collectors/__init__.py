@@ -21,6 +21,7 @@ from auditor.evidence.context import (
     CollectContext,
     FileServer,
     LabelReader,
+    ObjectPatcher,
     PostRenderer,
 )
 from auditor.model.control import Aspect
@@ -164,6 +165,8 @@ class Collector(Struct, frozen=True):
     """Renders the objects of a chart for other collectors. Raises Unreadable."""
     post_render: PostRenderer | None = None
     """Applies post-renderers and kustomizations to a rendered chart for other collectors."""
+    patch_objects: ObjectPatcher | None = None
+    """Applies kustomizations to the HelmReleases and Applications in files for other collectors."""
     USES_MERGES: bool = False
     """Whether it uses `context.deploys_each_merge`. It then runs after the collectors that read pipelines."""
     USES_FILE_SERVER: bool = False
@@ -248,6 +251,11 @@ def chart_renderer() -> Callable[[ChartInstallation, CollectContext], list[tuple
 def post_renderer() -> PostRenderer:
     """Return the function that changes rendered charts for all collectors."""
     return next(collector.post_render for collector in load_all().values() if collector.post_render is not None)
+
+
+def object_patcher() -> ObjectPatcher:
+    """Return the function that applies kustomizations to HelmReleases and Applications for all collectors."""
+    return next(collector.patch_objects for collector in load_all().values() if collector.patch_objects is not None)
 
 
 def pipeline_folders() -> list[str]:

@@ -100,6 +100,19 @@ class ChartOutput(Struct, frozen=True):
 PostRenderer = Callable[[ChartOutput, "CollectContext"], dict[int, list[Node]]]
 
 
+class FinalObject(Struct, frozen=True):
+    """A HelmRelease or an Application as production gets it, after the kustomizations that include it."""
+
+    node: Node
+    applied_from: Path
+    """The folder that is applied."""
+    doubt: str = ""
+    """The file with a change to its chart or values whose effect is unknown."""
+
+
+ObjectPatcher = Callable[[Sequence[Path], Sequence[Path], "CollectContext"], dict[Path, list[FinalObject]]]
+
+
 class NamedImage(Struct, frozen=True):
     """An image that a production resource refers to."""
 

@@ -21,6 +21,7 @@ from auditor.collectors.helm.deployments import gitops, kustomize_charts
 from auditor.collectors.helm.deployments.app_of_apps import find_rendered_deliveries, renders_deployments
 from auditor.collectors.helm.deployments.command_charts import ChartCommand, build_deliveries, find_commands, is_script
 from auditor.collectors.helm.deployments.deliveries import CHART_FILE, Delivery, may_declare_deliveries
+from auditor.collectors.helm.deployments.patched_releases import apply_patches
 from auditor.collectors.helm.deployments.post_renderers import PostRenderers
 from auditor.collectors.helm.deployments.referenced_values import add_referenced_values
 from auditor.collectors.helm.deployments.roots import Roots
@@ -216,6 +217,7 @@ class Charts(Discovery):
         if self.found:
             self._commands = _read_commands(file for file in self._others if not file.skipped_folder)
         for root in sorted({self._root(chart) for chart in self.found}):
+            self._deliveries = apply_patches(self._deliveries, self._post_renderers, self._names.get(root, {}), root)
             self._remove_unused(root)
         self.tree.mentions.add_deliveries(delivery.namespace for delivery in self._deliveries if delivery.production)
         if unread := sorted({path for chart in self.found for path in self.unreadable_files(chart)}):

@@ -14,7 +14,14 @@ from auditor.collectors.helm import PLACEHOLDER_DIGEST, ChartSpec, dependencies,
 from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm.chart import ChartFiles
 from auditor.collectors.helm.render import Request
-from auditor.collectors.helm.value_entries import MAX_VALUES_SIZE, ONE_OF, POST_RENDERED, UNREAD_VALUES, is_external
+from auditor.collectors.helm.value_entries import (
+    MAX_VALUES_SIZE,
+    ONE_OF,
+    PATCHED,
+    POST_RENDERED,
+    UNREAD_VALUES,
+    is_external,
+)
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.yaml import TextError, decode, decode_utf8, parse
@@ -22,6 +29,9 @@ from auditor.words import inflect, join_quoted
 
 _TAG_WITH_DIGEST = f"1.0.0@sha256:{PLACEHOLDER_DIGEST}"
 """The digest for a chart that has a single value for tag and digest."""
+_HINT_PATCH = (
+    "Use a strategic merge patch, or set `values` and `values_assumed: false` for this chart in `sources.helm.charts`."
+)
 _HINT_EXTERNAL = (
     "Set `values_assumed: false` for this chart in `sources.helm.charts`. "
     "If these values change an image or a rollout, also list a copy in `values`."
@@ -128,7 +138,8 @@ def read_values(path: str, chart: ChartFiles, context: CollectContext) -> str:
     except (Unreadable, TextError) as error:
         unread = path.removeprefix(UNREAD_VALUES)
         reason = f"the values of {unread}, are unknown" if unread != path else f"{path} could not be read: {error}"
-        raise ChartError(reason, _HINT_EXTERNAL if is_external(path) else "") from None
+        hint = _HINT_PATCH if path.endswith(PATCHED) else _HINT_EXTERNAL
+        raise ChartError(reason, hint if is_external(path) else "") from None
 
 
 def allowed_root(context: CollectContext, path: Path, chart: ChartFiles) -> Path:

@@ -9,11 +9,14 @@ POST_RENDERED = ", which uses a post-renderer"
 """End of an entry with UNREAD_VALUES if a program can change everything that the chart renders."""
 REFERENCED = ", which `valuesFrom` names"
 """End of an entry with UNREAD_VALUES for a ConfigMap or Secret of a HelmRelease."""
+PATCHED = ", which patches the release"
+"""End of an entry with UNREAD_VALUES for a file whose change to a HelmRelease or an Application is not understood."""
 ONE_OF = "one of "
 """Prefix of an entry in `values` that represents several files, separated by `, `, if it is unknown which of them
 production uses."""
 
 
 def is_external(entry: str) -> bool:
-    """Return whether an entry in `values` represents values in another repository, on a server or in the cluster."""
-    return entry.endswith(REFERENCED) or re.match(r"\$[\w-]+/|https?://", entry) is not None
+    """Return whether an entry in `values` represents values in another repository, on a server, in the cluster or
+    from an unsupported patch."""
+    return entry.endswith((REFERENCED, PATCHED)) or re.match(r"\$[\w-]+/|https?://", entry) is not None

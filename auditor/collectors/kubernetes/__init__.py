@@ -28,7 +28,8 @@ patterns/: compares sets of image references and names exactly.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from pathlib import Path
 from typing import Literal
 
 from msgspec import structs
@@ -37,7 +38,7 @@ from auditor.analysis.kinds import ADMISSION_KINDS, ROLLOUT_KINDS
 from auditor.collectors import Access, Program
 from auditor.discovery.base import Discovery, Tree
 from auditor.errors import ConfigurationError
-from auditor.evidence.context import ChartOutput, CollectContext
+from auditor.evidence.context import ChartOutput, CollectContext, FinalObject
 from auditor.installation import extra_hint, is_installed
 from auditor.model.control import Aspect
 from auditor.model.evidence import Assumed
@@ -225,6 +226,15 @@ def post_render(output: ChartOutput, context: CollectContext) -> dict[int, list[
     from auditor.collectors.kubernetes.manifests.chart_output import change_output
 
     return change_output(output, context)
+
+
+def patch_objects(
+    declaring: Sequence[Path], users: Sequence[Path], context: CollectContext
+) -> dict[Path, list[FinalObject]]:
+    """Return the final objects of each declaring file in which `users` change a chart or its values."""
+    from auditor.collectors.kubernetes.manifests.final_objects import find_final_objects
+
+    return find_final_objects(declaring, users, context)
 
 
 def access(config: Config, context: CollectContext) -> Iterator[Access]:

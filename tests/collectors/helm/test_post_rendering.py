@@ -62,6 +62,11 @@ def overlays(production, staging):
 ADD = patch("HelmRelease", op="add", path="/spec/postRenderers", value=[{"kustomize": TAG}])
 BASE = {"app/a.yaml": release(), "app/kustomization.yaml": {"resources": ["a.yaml"]}}
 INFLATED = {"app/kustomization.yaml": INFLATE}
+VALUE = patch("HelmRelease", op="add", path="/spec/values/reference", value=LATEST)
+TAGGED = BASE | {"app/a.yaml": release(reference=LATEST)}
+ARGO = BASE | {"app/a.yaml": argo(path="charts/shop")}
+ARGO_VALUE = patch("Application", op="add", path="/spec/source/helm", value={"valuesObject": {"reference": LATEST}})
+PATCH_FILE = overlays({"patches": [{"path": "b.yaml"}]}, {})
 HELMFILE = {"name": "shop", "chart": "./charts/shop"}
 CASES = {
     "tag": ({"a.yaml": release(TAG)}, LATEST),
@@ -88,6 +93,20 @@ CASES = {
         LATEST,
     ),
     "added by Flux": (BASE | {"flux/a.yaml": flux(ADD)}, LATEST),
+    "value for production": (BASE | overlays(VALUE, {}), LATEST),
+    "value for staging": (BASE | overlays({}, VALUE), PINNED),
+    "value of Flux": (BASE | {"flux/a.yaml": flux(VALUE)}, LATEST),
+    "value of an Application": (ARGO | overlays(ARGO_VALUE, {}), LATEST),
+    "value in a file": (
+        TAGGED
+        | PATCH_FILE
+        | {"prod/b.yaml": manifest("helm.toolkit.fluxcd.io/v2", "HelmRelease", {"values": {"reference": PINNED}})},
+        PINNED,
+    ),
+    "value beside a file that repeats the chart": (TAGGED | PATCH_FILE | {"prod/b.yaml": release(other=1)}, LATEST),
+    "unknown value": (BASE | overlays(patch("HelmRelease", op="copy", path="/spec/values/reference"), {}), None),
+    "harmless change": (BASE | overlays(patch("HelmRelease", op="add", path="/spec/interval", value="1m"), {}), PINNED),
+    "value in an invalid overlay": (BASE | {"prod/kustomization.yaml": "resources: [../app]\npatches: ["}, None),
     "images do not reach a HelmRelease": (BASE | {"flux/a.yaml": flux(TAG)}, PINNED),
     "kustomization": ({"app/kustomization.yaml": INFLATE | TAG}, LATEST),
     "production overlay": (INFLATED | overlays(TAG, {}), LATEST),
@@ -146,6 +165,7 @@ APPLICATION = {"a.yaml": argo(path="charts/shop", helm={"valuesObject": {"refere
         (configure() | {"a.yaml": release(TAG)}, [LATEST]),
         (configure(path="charts/*", changed_by=[]) | {"a.yaml": release(TAG)}, [LATEST]),
         (configure() | {"a.yaml": release(TAG, name="shop-staging")}, [PINNED]),
+        (configure() | BASE | overlays(VALUE, {}), [LATEST]),
         (configure(production=False) | {"a.yaml": release(TAG)}, []),
         (configure(release="shop") | {"a.yaml": release(), "b.yaml": release(TAG, name="b")}, [PINNED, LATEST]),
         (configure(changed_by=["app/a.yaml"]) | BASE | overlays(ADD, {}), [LATEST]),

@@ -55,9 +55,17 @@ def find_deliveries(
             return
         raise
     for document in documents:
-        for obj in (*objects(document, _NO_FILE), *applications_in_document(document, _NO_FILE)):
-            sources = read_sources(obj, path, root, lambda release: _locate_published(release, charts or {}, root))
-            yield from (_build_delivery(source, path, root) for source in sources if _names_folder(source))
+        yield from read_deliveries(document, path, root, charts or {}, path.parent)
+
+
+def read_deliveries(
+    document: Node, path: Path, root: Path, charts: Mapping[Path, str], applied_from: Path
+) -> Iterator[Delivery]:
+    """Yield the deployments that a document declares. `applied_from`: the folder of the kustomization that includes it."""
+    places = [place.relative_to(root).as_posix() for place in (path, applied_from) if place != path.parent]
+    for obj in (*objects(document, _NO_FILE), *applications_in_document(document, _NO_FILE)):
+        sources = read_sources(obj, path, root, lambda release: _locate_published(release, charts, root))
+        yield from (_build_delivery(source, path, places) for source in sources if _names_folder(source))
 
 
 def _names_folder(source: AppliedSource) -> bool:
@@ -93,7 +101,7 @@ def _locate_published(release: Release, charts: Mapping[Path, str], root: Path) 
     return replace(release, path=folders[0].relative_to(root).as_posix(), layers=layers)
 
 
-def _build_delivery(source: AppliedSource, declared_in: Path, root: Path) -> Delivery:
+def _build_delivery(source: AppliedSource, declared_in: Path, places: list[str]) -> Delivery:
     release, parameters = source.release, source.parameters
     layers, unread_files = (
         _apply_argocd_overrides(release.layers, source.folder, source.name)
@@ -104,7 +112,7 @@ def _build_delivery(source: AppliedSource, declared_in: Path, root: Path) -> Del
     values = [resolve_values_file(file, release, source.path) for file in written] + unread_files
     values = [file for file in values if file != normpath(f"{source.path}/values.yaml")]
     name = fill(release.name, parameters)
-    production = is_production_release(source, name, [source.path, *values, declared_in.relative_to(root).as_posix()])
+    production = is_production_release(source, name, [source.path, *values, *places])
     if _ignores_missing_values(source.by):
         values = [
             file

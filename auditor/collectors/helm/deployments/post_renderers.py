@@ -1,4 +1,5 @@
-"""Find the manifests that change the output of a chart: post-renderers of Flux, and kustomizations around a chart."""
+"""Find the manifests that change what a chart renders: post-renderers of Flux, and kustomizations around a chart or
+its release."""
 
 from __future__ import annotations
 
@@ -51,13 +52,18 @@ class PostRenderers:
             changes = is_release and not self._flux.isdisjoint(patches)
         return [declared_in, *sorted(paths - {declared_in})] if changes else []
 
+    def find_patching(self, declaring: Sequence[Path], deliveries: Sequence[Delivery]) -> list[Path]:
+        """Return the files that include or apply the declaring files. Return none if they change no object."""
+        paths = find_reachable(declaring, lambda path: self._find_users(path, deliveries))
+        return sorted(paths) if any(_CHANGES.search(self._texts.get(path, b"")) for path in paths) else []
+
     def _find_users(self, path: Path, deliveries: Sequence[Delivery]) -> list[Path]:
         """Return the kustomizations that name a file, and the files of Argo CD and Flux that may apply it."""
-        parents = set(path.parents)
+        parent, parents = path.parent, set(path.parents)
         return self._users.get(path, []) + [
             item.declared_in
             for item in deliveries
-            if item.folder == path.parent or (item.is_recursive and item.folder in parents) or item.may_generate(path)
+            if item.folder == parent or (item.is_recursive and item.folder in parents) or item.may_generate(path)
         ]
 
     @cached_property

@@ -12,13 +12,11 @@ from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.releases import releases
 from auditor.analysis.rollouts import is_supported
-from auditor.collectors.kubernetes.manifests.delivery.applied_folders import list_possible_deliveries
-from auditor.collectors.kubernetes.manifests.delivery.delivered_changes import DeliveredFolders
-from auditor.collectors.kubernetes.manifests.kustomize.building import Build, Step, Way, parse_file
+from auditor.collectors.kubernetes.manifests.final_objects import build_manifests, select_production
+from auditor.collectors.kubernetes.manifests.kustomize.building import Step, Way, parse_file
 from auditor.collectors.kubernetes.manifests.kustomize.built_objects import built_objects, follow_way
 from auditor.collectors.kubernetes.manifests.kustomize.changes import Change
 from auditor.collectors.kubernetes.manifests.kustomize.listed_files import ListedFiles
-from auditor.collectors.kubernetes.manifests.kustomize.replacement_sources import ReplacementSources
 from auditor.collectors.kubernetes.manifests.kustomize.transforming import read_changes
 from auditor.collectors.kubernetes.read_objects import read_objects
 from auditor.evidence.context import ChartInstallation, ChartOutput, CollectContext
@@ -33,15 +31,12 @@ def change_output(output: ChartOutput, context: CollectContext) -> dict[int, lis
     """Return the final objects of each manifest that changes, by its index. Raises Unreadable if a change is unknown,
     and TextError."""
     paths = [Path(normpath(context.root / name)) for name in output.changed_by]
-    build = Build(context, Manifests(), dict.fromkeys(paths))
-    build.build_all()
-    ReplacementSources(build).connect()
-    applied = DeliveredFolders(build, list_possible_deliveries(build))
+    build, applied = build_manifests(paths, context)
     if trouble := build.unknown_changes(paths[0]):
         raise Unreadable(trouble.reason)
     inflating = [path for path, _, content in build.kustomizations() if paths[0] in {path, *content.inputs}]
     ways = [way for path in inflating or paths[:1] for way in applied.ways(path)]
-    ways = [replace(way, other_environment=False) for way in [way for way in ways if not way.other_environment] or ways]
+    ways = [replace(way, other_environment=False) for way in select_production(ways)]
     if not inflating:
         declared = _find_releases(paths[0], output.installation, context)
         ways = [Way(tuple(_flux_steps(obj, way, context)), way.root) for obj in declared for way in ways]
