@@ -13,18 +13,22 @@ from auditor.api.collection import collect_project
 from auditor.api.evaluation import run_policies
 from auditor.api.files import write_file
 from auditor.api.problems import describe_accepted, find_problem
-from auditor.api.projects import load_project
+from auditor.api.projects import Project, load_project
 from auditor.api.runtime import Runtime
 from auditor.collect.repositories import repository_at, shorten_subject
+from auditor.collect.runner import create_tasks
 from auditor.collect.settings import existing_findings
+from auditor.collect.unread_sources import list_unread_sources
 from auditor.config import baseline
 from auditor.config.editing import extend_list
 from auditor.errors import UsageError
 from auditor.evidence.context import RepositoryRoot
 from auditor.model.configuration import Known
+from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.readers.text import files
-from auditor.words import plural
+from auditor.reports.common.words import one_line, sentences
+from auditor.words import join_words, plural
 
 
 def write_baseline(folder: Path | None, runtime: Runtime, *, update: bool, probe: bool = False) -> None:
@@ -44,7 +48,7 @@ def write_baseline(folder: Path | None, runtime: Runtime, *, update: bool, probe
     if not exists:
         write_file(file, [baseline.render([]).encode()])  # some controls evaluate this file and its code owners
     try:
-        report = run_policies(collect_project(project, runtime, probe=probe), project.library, runtime)
+        report = run_policies(collect_completely(project, runtime, probe=probe), project.library, runtime)
     except BaseException:
         if not exists:
             file.unlink(missing_ok=True)
@@ -64,7 +68,7 @@ def add_problem(folder: Path | None, name: str, runtime: Runtime, *, probe: bool
     the lines to print. Raises AuditorError."""
     project = load_project(folder, runtime)
     configuration, file = project.configuration, project.configuration.baseline
-    report = run_policies(collect_project(project, runtime, probe=probe), project.library, runtime)
+    report = run_policies(collect_completely(project, runtime, probe=probe), project.library, runtime)
     problem = find_problem(report, name)
     keys = {result.key for result in problem.own_results} - {line.key for line in report.known if line.state == "known"}
     if not keys:
@@ -85,6 +89,29 @@ def add_problem(folder: Path | None, name: str, runtime: Runtime, *, probe: bool
         data = files.read(file) if file.exists() else baseline.render([]).encode()
     write_file(file, [extend_list(file, data, "known", entries, replaced)])
     return describe_accepted(problem, results, f"Added {plural(len(results), 'finding')} to {file}.")
+
+
+def collect_completely(project: Project, runtime: Runtime, *, probe: bool) -> Evidence:
+    """Collect the evidence for a baseline. Raises UsageError if a source could not be read, because the next audit
+    would fail with its findings. With `--offline`, servers are left out on purpose, so they only cause a warning."""
+    configuration = project.configuration
+    evidence = collect_project(project, runtime, probe=probe)
+    is_offline = runtime.offline and not runtime.is_replay
+    servers = sorted({f"`sources.{task.name}`" for task in create_tasks(configuration) if task.reads_server})
+    unread = list_unread_sources(configuration, evidence, runtime.responses)
+    if first := next((each for each in unread if not (is_offline and each.is_server)), None):
+        without = "To record only the findings in files, add --offline." if first.is_server else ""
+        raise UsageError(
+            f"{configuration.baseline} was not written, because `sources.{first.name}` could not be read"
+            f"{f' for {one_line(first.place)}' if first.place else ''}: {one_line(first.reason)}",
+            sentences([first.hint or "To check the sources, run `auditor doctor`.", without]),
+        )
+    if is_offline and servers:
+        runtime.warn(
+            f"Because of --offline, no findings of {join_words(servers)} are added or removed.",
+            "An audit without --offline can fail with them. To accept one, run `auditor baseline --problem NUMBER`.",
+        )
+    return evidence
 
 
 def _failures(report: Report, place: RepositoryRoot) -> Iterator[Known]:

@@ -326,7 +326,12 @@ class Client:
                 "`--offline` prevents requests to servers.",
                 "Omit `--offline`, or use `--replay DIR` with responses that `--record DIR` saved.",
             )
-        return self._request_observed(request, stored)
+        try:
+            return self._request_observed(request, stored)
+        except RequestError as error:
+            if error.is_unreachable or error.is_stopped or (error.status >= 500 and not error.too_large):
+                self.answers.failed.add(error.reason)
+            raise
 
     def _request_observed(self, request: _Request, stored: StoredResponse | None) -> StoredResponse:
         """Send a request, unless the observer accepts the stored response."""

@@ -114,6 +114,8 @@ class ResponseStore(Struct, frozen=True):
     """Reasons of the errors for requests without a response in a replay. They identify the resulting gaps."""
     redacted: set[str] = set()
     """The same for content that does not match its digest, because a secret was removed from it."""
+    failed: set[str] = set()
+    """The same for requests that may succeed later: the server was unreachable, failed, or limited the rate."""
 
     def latest_time(self) -> str:
         """Return when the latest response was received, or "" if there is none."""

@@ -1,0 +1,107 @@
+"""`auditor baseline` writes nothing if a source could not be read."""
+
+from pathlib import Path
+
+import pytest
+
+from auditor.cli import run
+from auditor.collectors.github_actions import collecting
+from auditor.collectors.helm import render, rendering
+from auditor.config import baseline
+from auditor.readers.http import client
+from tests.api.shop import SHOP
+from tests.servers.github import compliant
+from tests.servers.github.server import GitHub
+
+FILE = Path(baseline.NAME)
+ENTRY = 'known:\n  - {control: duties.gate_quorum, subject: ".#a", since: 2026-11-01, findings: [x]}\n'
+
+
+@pytest.fixture(autouse=True)
+def folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(client, "_pause", lambda _: 0)
+
+
+@pytest.fixture
+def github(monkeypatch):
+    with GitHub(compliant.world(), checked=False) as running:
+        configure(f"github: {{repositories: [my-org/pay], api_url: '{running.url}', insecure: true}}")
+        monkeypatch.setenv("GITHUB_TOKEN", compliant.READER)
+        yield running
+
+
+def configure(sources):
+    Path("auditor.yaml").write_text(f"organization: my-org\nsources: {{{sources}}}\n")
+
+
+def refusal(capfd, *options):
+    before = FILE.read_text() if FILE.exists() else None
+    assert run(["baseline", *options]) == 2
+    assert (FILE.read_text() if FILE.exists() else None) == before
+    return " ".join(capfd.readouterr().err.split())
+
+
+@pytest.mark.parametrize("options", [(), ("--update",), ("--problem", "1")])
+def test_unreadable_repository_prevents_writing(github, capfd, options):
+    if options:
+        FILE.write_text(ENTRY)
+    del github.world.repositories["my-org/pay"]
+    message = refusal(capfd, *options)
+    assert "`sources.github` could not be read for my-org/pay: The repository does not exist on GitHub" in message
+    assert "Check the name and the repository access of the token. To record only the findings in files" in message
+
+
+@pytest.mark.slow
+def test_failed_request_prevents_writing(github, capfd):
+    github.order("/repos/my-org/pay/environments", status=502, times=100)
+    assert "repeatedly returned status 502" in refusal(capfd)
+
+
+@pytest.mark.slow
+def test_hidden_settings_do_not_prevent_writing(github):
+    assert run(["audit", "-q"]) == 3
+    assert run(["baseline"]) == 0
+
+
+def test_offline_leaves_out_servers_with_a_warning(github, capfd):
+    FILE.write_text(
+        ENTRY.replace("duties.gate_quorum", "branches.no_bypass, aspect: implementation").replace(
+            ".#a", "my-org/pay@main"
+        )
+    )
+    assert run(["baseline", "--update", "--offline"]) == 0
+    assert "no findings of `sources.github` are added or removed" in " ".join(capfd.readouterr().err.split())
+    assert (len(baseline.load(FILE)), github.log) == (1, [])
+
+
+@pytest.mark.slow
+def test_unknown_cluster_prevents_writing(capfd, monkeypatch, tmp_path):
+    monkeypatch.setenv("KUBECONFIG", str(tmp_path / "none"))
+    configure("kubernetes: {cluster: production, context: production}")
+    assert "`sources.kubernetes` could not be read for production" in refusal(capfd)
+
+
+def test_missing_path_prevents_writing(capfd):
+    configure("github_actions: {path: ci}")
+    assert "There is no file or folder ci. Correct the path in auditor.yaml" in refusal(capfd, "--offline")
+
+
+def test_missing_helm_prevents_writing(capfd, monkeypatch):
+    for name, text in SHOP.items():
+        Path(name).parent.mkdir(parents=True, exist_ok=True)
+        Path(name).write_text(text)
+    configure("helm: {charts: [{path: chart}]}")
+
+    def lack_helm(_):
+        raise render.RenderError(render.NOT_INSTALLED, not_installed=True)
+
+    monkeypatch.setattr(rendering, "render", lack_helm)
+    assert "Helm is not installed" in refusal(capfd, "--offline")
+
+
+def test_internal_error_prevents_writing(capfd, monkeypatch):
+    Path("ci").mkdir()
+    configure("github_actions: {path: ci}")
+    monkeypatch.setattr(collecting, "OtherRepositories", None)
+    assert "Internal error in the collector github_actions" in refusal(capfd, "--offline")
