@@ -26,6 +26,11 @@ def full_version() -> str:
     return f"{__version__}+{commit}" if commit else __version__
 
 
+def is_same_version(first: str, second: str) -> bool:
+    """Return whether two full versions are the same. Their commits count only if both are known."""
+    return first == second or second.partition("+")[0] == first or first.partition("+")[0] == second
+
+
 def find_commit(root: str) -> str:
     """Return the commit of the package in the folder `root`, such as `g1a2b3c4`, or "".
 

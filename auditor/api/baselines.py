@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Iterator
+import os
+from collections.abc import Iterable, Mapping
+from contextlib import closing, suppress
 from pathlib import Path
 
-from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.api.collection import collect_project
@@ -19,48 +19,104 @@ from auditor.collect.repositories import repository_at, shorten_subject
 from auditor.collect.runner import create_tasks
 from auditor.collect.settings import existing_findings
 from auditor.collect.unread_sources import list_unread_sources
-from auditor.config import baseline
-from auditor.config.editing import extend_list
+from auditor.config import Configuration, baseline
+from auditor.config.baseline import Origin
+from auditor.config.editing import extend_list, replace_entries
 from auditor.errors import UsageError
 from auditor.evidence.context import RepositoryRoot
 from auditor.model.configuration import Known
+from auditor.model.control import Key
 from auditor.model.evidence import Evidence
-from auditor.model.report import Report
+from auditor.policy.baseline import as_entry, record_findings, with_current_ids, without_fixed_messages
+from auditor.readers.git.history import History
+from auditor.readers.git.uncommitted import has_uncommitted_files
 from auditor.readers.text import files
+from auditor.readers.text.files import Unreadable, git_root
 from auditor.reports.common.words import one_line, sentences
+from auditor.version import full_version
 from auditor.words import join_words, plural
 
 
 def write_baseline(folder: Path | None, runtime: Runtime, *, update: bool, probe: bool = False) -> None:
     """Create the baseline of a folder, or remove its fixed findings if `update` is set. Raises AuditorError."""
     project = load_project(folder, runtime)
-    configuration = project.configuration
-    file = configuration.baseline
-    exists = file.exists()
-    if exists and not update:
+    file = project.configuration.baseline
+    if file.exists() and not update:
         raise UsageError(
             f"{file}: the baseline already exists",
             "To remove fixed findings from it, run `auditor baseline --update`. To add a problem, use `--problem NUMBER`. "
-            "To create a new one, delete the file first.",
+            "After an upgrade of `auditor`, use `--upgrade`.",
         )
-    if update and not exists:
+    if update and not file.exists():
         raise UsageError(f"{file}: there is no baseline to update", "To create it, run `auditor baseline`.")
-    if not exists:
-        write_file(file, [baseline.render([]).encode()])  # some controls evaluate this file and its code owners
-    try:
-        report = run_policies(collect_completely(project, runtime, probe=probe), project.library, runtime)
-    except BaseException:
-        if not exists:
-            file.unlink(missing_ok=True)
-        raise
-    root = configuration.root.absolute()
-    place = repository_at(root, root, configuration.scope.organization, named=False)
-    entries = list(_unfixed_entries(report, place) if update else _failures(report, place))
-    write_file(file, [baseline.render(entries).encode()])
+    entries = (_update if update else _create)(project, runtime, probe=probe)
     controls = len({entry.control for entry in entries})
-    gone = len(configuration.known) - len(entries)
+    gone = len(project.configuration.known) - len(entries)
     fixed = f" {plural(gone, 'fixed finding was', 'fixed findings were')} removed." if update else ""
     runtime.note(f"Wrote {file} with {plural(len(entries), 'finding')} of {plural(controls, 'control')}.{fixed}")
+
+
+def _create(project: Project, runtime: Runtime, *, probe: bool) -> list[Known]:
+    configuration, file = project.configuration, project.configuration.baseline
+    write_file(file, [baseline.render([]).encode()])  # some controls evaluate this file and its code owners
+    try:
+        evidence = collect_completely(project, runtime, probe=probe)
+        entries = _shorten(record_findings(run_policies(evidence, project.library, runtime)).values(), configuration)
+        write_file(file, [baseline.render(entries, describe_origin(configuration, evidence)).encode()])
+    except BaseException:
+        file.unlink(missing_ok=True)
+        raise
+    return entries
+
+
+def _update(project: Project, runtime: Runtime, *, probe: bool) -> list[Known]:
+    """Remove the fixed entries, and the fixed messages of the others."""
+    configuration, file = project.configuration, project.configuration.baseline
+    evidence = collect_completely(project, runtime, probe=probe)
+    report = run_policies(evidence, project.library, runtime)
+    current, before = record_findings(report), {line.key: as_entry(line) for line in report.known}
+    entries = {
+        line.key: without_fixed_messages(entry, current[line.key]) if line.state == "known" else entry
+        for line, entry in zip(report.known, before.values(), strict=True)
+        if line.state != "mended"
+    }
+    origin = baseline.read(file).origin or Origin()
+    if not _is_committed(file.resolve()):  # otherwise, Git shows what was removed
+        fixed = dict(origin.fixed)
+        shrunk = (old for key, old in before.items() if key not in entries or entries[key].findings != old.findings)
+        for entry in _shorten(shrunk, configuration):
+            fixed[entry.control] = sorted({*fixed.get(entry.control, ()), entry.subject})
+        origin = replace(origin, fixed=fixed)
+    edit_baseline(project, evidence, entries, origin)
+    return list(entries.values())
+
+
+def _is_committed(file: Path) -> bool:
+    if (top := git_root(file.parent)) is not None:
+        with suppress(Unreadable), closing(History(top)) as clone:
+            return bool((head := clone.resolve("HEAD")) and clone.files_at(head, file.relative_to(top).as_posix()))
+    return False
+
+
+def edit_baseline(project: Project, evidence: Evidence, entries: Mapping[Key, Known], origin: Origin) -> None:
+    """Replace the content of the baseline. Entries keep their positions and comments, unless the list is not in block
+    style. Raises AuditorError."""
+    configuration, file = project.configuration, project.configuration.baseline
+    remaining = dict(zip(entries, _shorten(entries.values(), configuration), strict=True))
+    whole = baseline.render(remaining.values(), origin).encode()
+    changed = {}
+    for index, current in enumerate(with_current_ids(evidence.known, evidence, project.library)):
+        text = baseline.render_entries([remaining.pop(current.key)] if current.key in remaining else [])
+        if text != baseline.render_entries([configuration.known[index]]):
+            changed[index] = text
+    with baseline.located_errors(file, "Check the file."):
+        old = files.read(file)
+        others = None if baseline.decode(old).origin == origin else baseline.render_origin(origin)
+    if changed or remaining or others is not None:
+        data = replace_entries(old, "known", changed, others)
+        if data and remaining:
+            data = extend_list(file, data, "known", baseline.render_entries(remaining.values()))
+        write_file(file, [data or whole])
 
 
 def add_problem(folder: Path | None, name: str, runtime: Runtime, *, probe: bool) -> list[str]:
@@ -68,15 +124,16 @@ def add_problem(folder: Path | None, name: str, runtime: Runtime, *, probe: bool
     the lines to print. Raises AuditorError."""
     project = load_project(folder, runtime)
     configuration, file = project.configuration, project.configuration.baseline
-    report = run_policies(collect_completely(project, runtime, probe=probe), project.library, runtime)
+    evidence = collect_completely(project, runtime, probe=probe)
+    report = run_policies(evidence, project.library, runtime)
     problem = find_problem(report, name)
     keys = {result.key for result in problem.own_results} - {line.key for line in report.known if line.state == "known"}
     if not keys:
         return [f"Problem {problem.id} is already in {file}: {problem.title}"]
     results = [result for result in report.results if result.key in keys]
-    root = configuration.root.absolute()
-    place = repository_at(root, root, configuration.scope.organization, named=False)
-    entries = baseline.render_entries(_failures(replace(report, results=results), place))
+    entries = baseline.render_entries(
+        _shorten(record_findings(replace(report, results=results)).values(), configuration)
+    )
     lines = {line.line for line in report.known if line.key in keys}
     existing = existing_findings(configuration)
     current = {line.key for line in report.known}
@@ -85,8 +142,11 @@ def add_problem(folder: Path | None, name: str, runtime: Runtime, *, probe: bool
         for index, entry in enumerate(existing)
         if entry.key in keys or (entry.key not in current and entry.line in lines)  # an entry with a former ID
     ]
-    with baseline.located_errors(file, "Check the file."):
-        data = files.read(file) if file.exists() else baseline.render([]).encode()
+    if file.exists():
+        with baseline.located_errors(file, "Check the file."):
+            data = files.read(file)
+    else:
+        data = baseline.render([], replace(describe_origin(configuration, evidence), selected=True)).encode()
     write_file(file, [extend_list(file, data, "known", entries, replaced)])
     return describe_accepted(problem, results, f"Added {plural(len(results), 'finding')} to {file}.")
 
@@ -114,31 +174,31 @@ def collect_completely(project: Project, runtime: Runtime, *, probe: bool) -> Ev
     return evidence
 
 
-def _failures(report: Report, place: RepositoryRoot) -> Iterator[Known]:
-    """Yield an entry for each finding, sorted by control, aspect and resource, so that changes of the file are easy to
-    review."""
-    for result in sorted(report.results, key=lambda result: result.key):
-        if result.status == "fail":
-            yield Known(
-                control=result.control,
-                aspect=result.aspect,
-                subject=shorten_subject(result.subject, place),
-                since=report.as_of[:10],
-                findings=sorted(finding.message for finding in result.findings),
-                people=next((finding.people for finding in result.findings), UNSET),
-                outsider_paths=next((finding.outsider_paths for finding in result.findings), UNSET),
-            )
+def describe_origin(configuration: Configuration, evidence: Evidence) -> Origin:
+    """Return this version, and the commits of the clones from which files were read."""
+    root, file = configuration.root.resolve(), configuration.baseline.resolve()
+    sources = (source for source in evidence.sources.values() if source.kind in {"file", "configuration"})
+    paths = [path for source in sources if (path := root / source.uri).exists() and path.resolve() != file]
+    own, folders = git_root(root), {root, *(path if path.is_dir() else path.parent for path in paths)}
+    commits, uncommitted = {}, False
+    for top in {top for folder in folders if (top := git_root(folder)) is not None}:
+        with suppress(Unreadable), closing(History(top)) as clone:
+            if head := clone.resolve("HEAD"):
+                commits["." if top == own else Path(os.path.relpath(top, root)).as_posix()] = head
+            if top == git_root(file.parent):
+                deleted = (name for name in clone.files(head) if not os.path.lexists(top / name)) if head else ()
+                uncommitted = not head or any(top / name != file for name in deleted)
+                uncommitted |= bool(head) and has_uncommitted_files(top, head, paths)
+    return Origin(version=full_version(), commits=commits, uncommitted=uncommitted)
 
 
-def _unfixed_entries(report: Report, place: RepositoryRoot) -> Iterator[Known]:
-    """Yield the entries of the baseline that are not fixed. Fixed messages of an entry are removed."""
-    results = {result.key: result for result in report.results}
-    for line in report.known:
-        if line.state == "mended":
-            continue
-        entry = Known(**{name: getattr(line, name) for name in Known.__struct_fields__})
-        if line.state == "known":
-            messages = [finding.message for finding in results[line.control, line.aspect, line.subject].findings]
-            if not Counter(messages) - Counter(line.findings):
-                entry = replace(entry, findings=sorted(messages))
-        yield replace(entry, subject=shorten_subject(line.subject, place))
+def locate(configuration: Configuration) -> RepositoryRoot:
+    """Return the repository to which the resources in the baseline are relative."""
+    root = configuration.root.absolute()
+    return repository_at(root, root, configuration.scope.organization, named=False)
+
+
+def _shorten(entries: Iterable[Known], configuration: Configuration) -> list[Known]:
+    """Return the entries as the file contains them."""
+    place = locate(configuration)
+    return [replace(entry, subject=shorten_subject(entry.subject, place)) for entry in entries]

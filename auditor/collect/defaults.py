@@ -63,10 +63,12 @@ def assume(
 
     found, assumed = search() if cache is None else deepcopy(cache.search(b"sources", search))
     known = Path(os.path.relpath(root / baseline.NAME))
+    existing = baseline.read(known)
     configuration = replace(
         _configuration(root, found, answers, cache),
         baseline=known,
-        known=baseline.load(known),
+        known=existing.known,
+        baseline_version=existing.version,
         tentative_sources=found.tentative,
     )
     return configuration, [*_scope_assumptions(configuration.scope), *assumed]

@@ -94,6 +94,7 @@ def _document(
         scope=configuration.scope,
         configuration=without_secrets(configuration.resolved),
         known=existing_findings(configuration),
+        baseline_version=configuration.baseline_version,
         unsupported=list(platform_files.list_unsupported(context, gathered)),
         unread_environments=sorted(gathered.unread.environments),
         assumed=list(assumed),

@@ -94,7 +94,7 @@ def check_controls(configuration: Configuration, library: Library) -> None:
         if finding.control not in known:
             raise ConfigurationError(
                 f"{configuration.baseline}:{finding.line}: there is no control `{finding.control}`",
-                did_you_mean(finding.control, known) or "Run `auditor baseline --update` to remove outdated entries.",
+                did_you_mean(finding.control, known) or "Remove this entry.",
             )
 
 
@@ -133,6 +133,7 @@ def reconfigure(evidence: Evidence, configuration: Configuration, library: Libra
         scope=configuration.scope,
         configuration=configuration.resolved,
         known=existing_findings(configuration),
+        baseline_version=configuration.baseline_version,
     )
 
 

@@ -116,6 +116,8 @@ class Configuration(Struct, frozen=True):
     """Detected sources that count only if deployment records show another system that deploys."""
     company_controls: list[CompanyControl] = []
     """The company's own controls. Only `auditor export` uses them."""
+    baseline_version: str | msgspec.UnsetType = msgspec.UNSET
+    """Version of `auditor` in the baseline. UNSET if there is no such file."""
 
     @property
     def detects_servers(self) -> bool:
@@ -349,6 +351,7 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
     _check_policy_folders(policies, node)
     if not alone and (folder / root.baseline).is_dir():
         raise Mismatch("baseline must be a file, not a folder", node.get("baseline") or node)
+    existing = baseline.Baseline() if alone else baseline.read(path.parent / root.baseline)
     return Configuration(
         path,
         folder,
@@ -358,7 +361,7 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
         policies,
         (identity, source),
         path.parent / root.baseline,
-        [] if alone else baseline.load(path.parent / root.baseline),
+        existing.known,
         root.store,
         omits_sources=node.get("sources") is None,
         changes=root.changes,
@@ -367,6 +370,7 @@ def _create_configuration(path: Path, data: bytes, node: Node, *, alone: bool) -
         leavers=leavers,
         document=node,
         tools=tools,
+        baseline_version=existing.version,
     )
 
 

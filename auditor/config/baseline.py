@@ -9,6 +9,7 @@ from contextlib import contextmanager
 from datetime import date
 from pathlib import Path
 
+from msgspec import UNSET, UnsetType
 from msgspec.structs import asdict
 
 from auditor.errors import ConfigurationError
@@ -26,39 +27,83 @@ _HEAD = """\
 """
 
 
-class _Root(Record, frozen=True, kw_only=True):
+class Origin(Record, frozen=True, kw_only=True):
+    """What a baseline was written for. `auditor baseline --upgrade` needs it."""
+
+    version: str = ""
+    """Version of `auditor` that wrote or upgraded the file. Empty for the versions that did not record it."""
+    commits: dict[str, str] = {}
+    """Folder of a clone, relative to that of the configuration -> its commit when the file was created."""
+    uncommitted: bool = False
+    """Whether audited files in the clone of the baseline differed from their commit."""
+    selected: bool = False
+    """Whether the file was created with `--problem`, so that other findings are left out on purpose."""
+    fixed: dict[str, list[str]] = {}
+    """Control -> resources with findings that `--update` removed. Only for a file without a Git history."""
+
+
+class _Root(Origin, frozen=True, kw_only=True):
     known: list[KnownFailure] = []
 
 
+class Baseline(Record, frozen=True, kw_only=True):
+    """The content of a baseline."""
+
+    origin: Origin | None = None
+    """None if there is no file."""
+    known: list[Known] = []
+
+    @property
+    def version(self) -> str | UnsetType:
+        """Return the version in the file, UNSET if there is no file."""
+        return UNSET if self.origin is None else self.origin.version
+
+
 def load(path: Path) -> list[Known]:
-    """Return the existing findings in the file, or an empty list if there is no file. Raises ConfigurationError whose
-    message starts with `FILE:LINE`."""
+    """Return the existing findings in the file, or an empty list if there is no file. Raises ConfigurationError."""
+    return read(path).known
+
+
+def read(path: Path) -> Baseline:
+    """Return the content of the file, which does not have to exist. Raises ConfigurationError whose message starts with
+    `FILE:LINE`."""
     if not path.exists() and not path.is_symlink():
-        return []
+        return Baseline()
     with located_errors(path, "Check the file."):
-        documents = parse(files.read(path))
-        if len(documents) > 1:
+        return decode(files.read(path))
+
+
+def decode(data: bytes) -> Baseline:
+    """Return the content of a baseline. Raises TextError and Mismatch."""
+    documents = parse(data)
+    if len(documents) > 1:
+        raise Mismatch("the baseline contains more than one YAML document", documents[1], "Keep only the first one.")
+    if not documents or documents[0].is_null:
+        return Baseline(origin=Origin())
+    node = documents[0]
+    root: _Root = decode_node(_Root, node, "the baseline")
+    for folder, commit in root.commits.items():
+        if not re.fullmatch(r"[0-9a-f]{40}(?:[0-9a-f]{24})?", commit):
+            hint = "Enter the output of `git rev-parse REF`, or remove the line."
+            raise Mismatch(f"`{commit}` is not the full hash of a commit", node.get("commits", folder) or node, hint)
+    lines: dict[tuple[str, str, str], int] = {}
+    known = []
+    for number, entry in enumerate(root.known):
+        location = node.get("known", number)
+        assert location is not None
+        if not is_date(entry.since):
             raise Mismatch(
-                "the baseline contains more than one YAML document", documents[1], "Keep only the first one."
+                f"since must be a date such as 2027-06-30, not `{entry.since}`", location.get("since") or location
             )
-        node = documents[0] if documents and not documents[0].is_null else None
-        entries = decode_node(_Root, node, "the baseline").known if node is not None else []
-        lines: dict[tuple[str, str, str], int] = {}
-        for number, entry in enumerate(entries):
-            location = node.get("known", number) if node is not None else None
-            assert location is not None
-            if not is_date(entry.since):
-                raise Mismatch(
-                    f"since must be a date such as 2027-06-30, not `{entry.since}`", location.get("since") or location
-                )
-            first_line = lines.setdefault(entry.key, location.line)
-            if first_line != location.line:
-                raise Mismatch(
-                    f"line {first_line} already contains {entry.control} for {entry.subject}",
-                    location,
-                    "Remove one of the two entries.",
-                )
-        return [Known(**asdict(entry), line=line) for entry, line in zip(entries, lines.values(), strict=True)]
+        if entry.key in lines:
+            raise Mismatch(
+                f"line {lines[entry.key]} already contains {entry.control} for {entry.subject}",
+                location,
+                "Remove one of the two entries.",
+            )
+        lines[entry.key] = location.line
+        known.append(Known(**asdict(entry), line=location.line))
+    return Baseline(origin=Origin(**{name: getattr(root, name) for name in Origin.__struct_fields__}), known=known)
 
 
 _YAML_HINTS = {
@@ -97,10 +142,20 @@ def is_date(text: str) -> bool:
     return True
 
 
-def render(entries: Iterable[Known]) -> str:
+def render(entries: Iterable[Known], origin: Origin | None = None) -> str:
     """Return the text of a baseline with these findings."""
     text = render_entries(entries)
-    return _HEAD + (f"known:\n{text}" if text else "known: []\n")
+    return _HEAD + render_origin(origin or Origin()) + (f"known:\n{text}" if text else "known: []\n")
+
+
+def render_origin(origin: Origin) -> str:
+    """Return the keys that precede `known`."""
+    lines = [f"version: {quote(origin.version)}"] * bool(origin.version) + ["commits:"] * bool(origin.commits)
+    lines += (f"  {quote(folder)}: {quote(commit)}" for folder, commit in sorted(origin.commits.items()))
+    lines += ["uncommitted: true"] * origin.uncommitted + ["selected: true"] * origin.selected
+    lines += ["fixed:"] * bool(origin.fixed)
+    lines += (f"  {control}: [{', '.join(map(quote, names))}]" for control, names in sorted(origin.fixed.items()))
+    return "".join(f"{line}\n" for line in lines)
 
 
 def render_entries(entries: Iterable[Known]) -> str:

@@ -1,4 +1,4 @@
-"""Add entries to a list in a YAML file, and keep its comments, layout, line endings and encoding."""
+"""Add or replace entries of a list in a YAML file, and keep its comments, layout, line endings and encoding."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import codecs
 import contextlib
 import json
 import textwrap
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -41,6 +41,28 @@ def extend_list(path: Path, data: bytes, key: str, entries: str, replaced: Colle
         f"{path}: cannot add entries to `{key}` in this layout, so the file was not changed",
         f"Write `{key}` as a list with one `-` for each entry, without anchors and tabs.",
     )
+
+
+def replace_entries(data: bytes, key: str, entries: Mapping[int, str], others: str | None) -> bytes:
+    """Return the content of a file in which entries of the top-level list `key` are replaced at their positions.
+
+    `entries`: index -> an entry in block style, or "" to remove it. `others`: the text that replaces all other top-level
+    keys, None to keep them. Return b"" if this is not possible in the layout of the file.
+    """
+    mark = next(mark for mark in _ENCODINGS if data.startswith(mark))
+    with contextlib.suppress(yaml.YAMLError, ValueError):
+        text = data.removeprefix(mark).decode(_ENCODINGS[mark])
+        before = _load(text) or {}
+        expected = [
+            new
+            for index, old in enumerate(before.get(key) or ())
+            for new in ((_load(entries[index]) or ()) if index in entries else [old])
+        ]
+        text = _Document(text, key).replace(entries) if entries else text
+        text = text if others is None else _Document(text, key).replace_other_keys(others)
+        if _load(text) == (before if others is None else _load(others) or {}) | {key: expected}:
+            return mark + text.encode(_ENCODINGS[mark])
+    return b""
 
 
 def _load(text: str) -> Any:
@@ -87,13 +109,41 @@ class _Document:
             if self._list.flow_style:
                 text = text[:start] + text[items[index + 1].start_mark.index :]
                 continue
-            start = text.rfind("\n", 0, self._find_token_end(start)) + 1
-            end = self._find_next_line(items[index].end_mark.index)
-            rest = text[start:end]
-            for first, last in reversed([span for span in self._tokens if start <= span[0] < end]):
-                rest = rest[: first - start] + rest[last - start :]
-            text = text[:start] + "".join(line for line in rest.splitlines(keepends=True) if line.strip()) + text[end:]
+            text = self._replace_lines(text, self._find_token_end(start), items[index].end_mark.index, "")
         return text
+
+    def replace(self, entries: Mapping[int, str]) -> str:
+        """Return the text with other entries at these indexes of a block list. Their comments precede them."""
+        text = self._text
+        for index in sorted(entries, reverse=True):
+            item = self._list.value[index]
+            dash = self._find_token_end(item.start_mark.index) - 1
+            text = self._replace_lines(text, dash, item.end_mark.index, textwrap.dedent(entries[index]))
+        return text
+
+    def replace_other_keys(self, lines: str) -> str:
+        """Return the text with these lines before the list, and without the other top-level keys."""
+        text = self._text
+        for name, value in reversed(self._pairs):
+            start = name.start_mark.index
+            if name.value == self._key:
+                start = text.rfind("\n", 0, start) + 1
+                new = textwrap.indent(lines, " " * name.start_mark.column).replace("\n", self._newline)
+                text = text[:start] + new + text[start:]
+            else:
+                text = self._replace_lines(text, start, value.end_mark.index, "")
+        return text
+
+    def _replace_lines(self, text: str, first: int, last: int, lines: str) -> str:
+        """Return `text` in which `lines` replace the lines between two positions, at the column of the first position.
+        Comments stay. `text` must not have changed up to there."""
+        start, end = text.rfind("\n", 0, first) + 1, self._find_next_line(last)
+        rest = text[start:end]
+        for left, right in reversed([span for span in self._tokens if start <= span[0] < end]):
+            rest = rest[: left - start] + rest[right - start :]
+        comments = "".join(line + self._newline for line in rest.splitlines() if line.strip())
+        new = textwrap.indent(lines, " " * (first - start)).replace("\n", self._newline)
+        return text[:start] + comments + new + text[end:]
 
     def _find_token_end(self, position: int) -> int:
         """Return the end of the last token before a position."""

@@ -112,6 +112,7 @@ def report(
             period=evidence.period,
             checkout=evidence.checkout,
             world=evidence.world,
+            baseline_version=evidence.baseline_version,
             evidence_sha256=documents.sha256(evidence, overview.hashes),
             policies_sha256=policies_sha256,
             configuration_sha256=hashlib.sha256(encode(_configuration(evidence))).hexdigest(),

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable
+from typing import TYPE_CHECKING
 
+from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.model.configuration import Known
@@ -14,6 +16,60 @@ from auditor.model.record import is_within
 from auditor.model.report import Finding, KnownLine, Report, Result, State
 from auditor.policy import verdict
 from auditor.policy.finding_changes import changed_findings, compare_failures
+
+if TYPE_CHECKING:
+    from auditor.model.evidence import Evidence
+    from auditor.policy.library import Library
+
+
+def with_current_ids(entries: Iterable[Known], evidence: Evidence, library: Library) -> list[Known]:
+    """Return the entries with the IDs that their controls and resources have in this version and this evidence."""
+    from auditor.policy.former_subjects import FormerSubjects
+    from auditor.policy.library import aliases
+
+    names, former = aliases(library.controls), FormerSubjects(evidence)
+    return [replace(former.update_finding(entry), control=names.get(entry.control, entry.control)) for entry in entries]
+
+
+def record_findings(report: Report) -> dict[Key, Known]:
+    """Return an entry for each finding, sorted by control, aspect and resource, so that changes of the file are easy to
+    review."""
+    return {
+        result.key: Known(
+            control=result.control,
+            aspect=result.aspect,
+            subject=result.subject,
+            since=report.as_of[:10],
+            findings=sorted(finding.message for finding in result.findings),
+            people=next((finding.people for finding in result.findings), UNSET),
+            outsider_paths=next((finding.outsider_paths for finding in result.findings), UNSET),
+        )
+        for result in sorted(report.results, key=lambda result: result.key)
+        if result.status == "fail"
+    }
+
+
+def as_entry(line: KnownLine) -> Known:
+    """Return an existing finding without its state."""
+    return Known(**{name: getattr(line, name) for name in Known.__struct_fields__})
+
+
+def without_fixed_messages(entry: Known, current: Known) -> Known:
+    """Return the entry with only the messages that the finding still has, unless it also has others."""
+    return entry if Counter(current.findings) - Counter(entry.findings) else replace(entry, findings=current.findings)
+
+
+def is_worse(current: Known, entry: Known) -> bool:
+    """Return whether a finding is worse than an entry of the baseline accepts."""
+    previous, now = _as_result(entry), _as_result(current)
+    return compare_failures(previous, now, *changed_findings(previous, now)) == "worse"
+
+
+def _as_result(entry: Known) -> Result:
+    template = Finding(message="", at=At(source=""), people=entry.people, outsider_paths=entry.outsider_paths)
+    findings = [replace(template, message=message) for message in entry.findings]
+    control, aspect, subject = entry.key
+    return Result(control=control, aspect=aspect, subject=subject, container="", status="fail", findings=findings)
 
 
 def with_baseline(report: Report, baseline: Iterable[Known]) -> Report:
@@ -67,9 +123,7 @@ def _state(entry: Known, current: Result | None, report: Report) -> State:
         return "mended" if evaluated and not hidden else "open"
     if current.status != "fail":
         return "open" if current.status in {"unknown", "error"} else "mended"
-    template = Finding(message="", at=At(source=""), people=entry.people, outsider_paths=entry.outsider_paths)
-    findings = [replace(template, message=message) for message in entry.findings]
-    previous = replace(current, findings=findings)
+    previous = _as_result(entry)
     return "worse" if compare_failures(previous, current, *changed_findings(previous, current)) == "worse" else "known"
 
 

@@ -11,7 +11,7 @@ import msgspec
 from auditor.evidence.reuse import RunCache
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
-from auditor.policy.library import Library, aliases
+from auditor.policy.library import Library
 from auditor.policy.overview import overview_of
 from auditor.policy.parameters import resolve
 from auditor.workers import Workers
@@ -153,14 +153,9 @@ def evaluate(
     report = confirmations.apply(report)
     if not evidence.known:
         return report
-    from auditor.policy.baseline import with_baseline
+    from auditor.policy.baseline import with_baseline, with_current_ids
 
-    names, former = aliases(library.controls), FormerSubjects(evidence)
-    baseline = [
-        msgspec.structs.replace(former.update_finding(entry), control=names.get(entry.control, entry.control))
-        for entry in evidence.known
-    ]
-    return with_baseline(report, baseline)
+    return with_baseline(report, with_current_ids(evidence.known, evidence, library))
 
 
 def _with_earlier_answers(

@@ -3,6 +3,7 @@ that rest on confirmations. In JSON, they have the statuses `fail` and `unknown`
 
 from __future__ import annotations
 
+from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.questions import list_questions
@@ -10,6 +11,7 @@ from auditor.model.control import Key, Status
 from auditor.model.report import KnownLine, Prerequisite, Reason, Report, Result
 from auditor.reports.common.changes import without_previous_run
 from auditor.reports.common.words import CONFIRMED, KNOWN, worst_status
+from auditor.version import is_same_version
 from auditor.words import join_quoted
 
 
@@ -31,6 +33,16 @@ def mark_existing(report: Report) -> Report:
         for name, prerequisite in report.prerequisites.items()
     }
     return replace(report, results=results, summary=summary, prerequisites=prerequisites)
+
+
+def advise_upgrade(report: Report) -> list[str]:
+    """Return the advice for an audit that fails with the baseline of another version, else []."""
+    written = report.baseline_version
+    if written is UNSET or report.exit_code != 1 or without_previous_run(report).comparison is not None:
+        return []
+    if is_same_version(written, report.tool.get("version", "")):
+        return []
+    return ["The baseline is from another version. Run `auditor baseline --upgrade`."]
 
 
 def _mark(result: Result, line: KnownLine | None) -> Result:

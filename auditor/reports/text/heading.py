@@ -10,6 +10,7 @@ from rich.text import Text
 from auditor.model.place import At
 from auditor.model.report import Report
 from auditor.reports.common import answer, marks, no_production, services, shared, unverified, view
+from auditor.reports.common.baseline import advise_upgrade
 from auditor.reports.common.problems import Problem
 from auditor.reports.common.words import AFTER_NUMBER, CONFIRMED, SIGNS, format_time, one_line
 from auditor.reports.text.finding import status_label
@@ -158,6 +159,11 @@ def totals(report: Report, width: int) -> Line:
     advice = [f"{numbers.advice:,} of them advice"] if numbers.advice else []
     texts = [" · ".join([first, *advice, *others, f"exit code {report.exit_code}"]) for first in (findings, shorter)]
     return Line(Text(first_that_fits(texts, width) or texts[0]), 0, 2)
+
+
+def baseline_upgrade(report: Report) -> list[Line]:
+    """Return the command for an audit that fails with the baseline of another version."""
+    return [Line(Text(text, "bold yellow"), 0, 2, keeps_code=True) for text in advise_upgrade(report)]
 
 
 def exit_code(report: Report) -> Line:

@@ -1,0 +1,72 @@
+"""Decide which findings of an earlier commit the upgraded baseline contains."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Container, Mapping
+
+from msgspec import UNSET
+from msgspec.structs import replace
+
+from auditor.model.configuration import Known
+from auditor.model.control import PEOPLE_CONTROL, Key
+from auditor.model.earlier_messages import count_people
+from auditor.model.place import At
+from auditor.model.report import Finding
+from auditor.policy.baseline import is_worse, without_fixed_messages
+
+Entries = Mapping[Key, Known]
+
+
+def keep_unfixed(earlier: Entries, later: Entries) -> dict[Key, Known]:
+    """Return the earlier findings that also exist later, without the parts that are fixed there."""
+    return {
+        key: later[key]
+        if entry.control == PEOPLE_CONTROL and not is_worse(later[key], entry)
+        else without_fixed_messages(entry, later[key])
+        for key, entry in earlier.items()
+        if key in later
+    }
+
+
+def merge(existing: Entries, found: Entries, current: Entries, in_files: Entries, shrunk: Container[Key]) -> Entries:
+    """Return the entries of the upgraded baseline.
+
+    - `found`: the findings of the baseline's commit that still exist
+    - `current`, `in_files`: the findings of today, and those of them that follow from files alone
+    - `shrunk`: the entries that were removed or lost messages. They do not grow again.
+    """
+    first_date = min((entry.since for entry in existing.values()), default="")
+    merged = dict(existing)
+    for key, entry in found.items():
+        if (old := existing.get(key)) is None:
+            if key not in shrunk:
+                merged[key] = replace(entry, since=first_date or entry.since)
+            continue
+        new = _with_accepted_messages(replace(entry, since=old.since), old, current[key])
+        if is_worse(current[key], old):
+            if key not in shrunk or (old.control != PEOPLE_CONTROL and len(new.findings) <= len(old.findings)):
+                merged[key] = _with_lowest_number(new, old)
+        elif not is_worse(current[key], new):
+            merged[key] = new
+        elif old.since == first_date and key in in_files and is_worse(in_files[key], new):
+            merged[key] = new  # a message that only the earlier version reported would hide a regression
+    return merged
+
+
+def _with_accepted_messages(new: Known, old: Known, current: Known) -> Known:
+    """Return the new entry with the messages of today that the old one already contains word for word."""
+    accepted = Counter(old.findings) & Counter(current.findings)
+    if new.control == PEOPLE_CONTROL:
+        return current if accepted and not is_worse(current, old) else new
+    messages = sorted((Counter(new.findings) | accepted).elements())
+    return without_fixed_messages(replace(new, findings=messages), current)
+
+
+def _with_lowest_number(new: Known, old: Known) -> Known:
+    """Return the new entry with the number of people and of paths for outsiders that either entry accepts."""
+    if not new.people or not old.findings:
+        return new
+    people = count_people(Finding(message=old.findings[0], at=At(source=""), people=old.people)) or new.people
+    paths = max(new.outsider_paths or 0, old.outsider_paths or 0)
+    return replace(old if people < new.people else new, outsider_paths=paths or UNSET)
