@@ -116,8 +116,8 @@ class Configuration(Struct, frozen=True):
     """Detected sources that count only if deployment records show another system that deploys."""
     company_controls: list[CompanyControl] = []
     """The company's own controls. Only `auditor export` uses them."""
-    baseline_version: str | msgspec.UnsetType = msgspec.UNSET
-    """Version of `auditor` in the baseline. UNSET if there is no such file."""
+    baseline_version: str = ""
+    """Version of `auditor` in the baseline. Empty if there is no such file."""
 
     @property
     def detects_servers(self) -> bool:

@@ -9,7 +9,6 @@ from contextlib import contextmanager
 from datetime import date
 from pathlib import Path
 
-from msgspec import UNSET, UnsetType
 from msgspec.structs import asdict
 
 from auditor.errors import ConfigurationError
@@ -54,9 +53,9 @@ class Baseline(Record, frozen=True, kw_only=True):
     known: list[Known] = []
 
     @property
-    def version(self) -> str | UnsetType:
-        """Return the version in the file, UNSET if there is no file."""
-        return UNSET if self.origin is None else self.origin.version
+    def version(self) -> str:
+        """Return the version in the file, `unknown` if it names none, or "" if there is no file."""
+        return "" if self.origin is None else self.origin.version or "unknown"
 
 
 def load(path: Path) -> list[Known]:

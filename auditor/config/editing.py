@@ -141,9 +141,9 @@ class _Document:
         rest = text[start:end]
         for left, right in reversed([span for span in self._tokens if start <= span[0] < end]):
             rest = rest[: left - start] + rest[right - start :]
-        comments = "".join(line + self._newline for line in rest.splitlines() if line.strip())
-        new = textwrap.indent(lines, " " * (first - start)).replace("\n", self._newline)
-        return text[:start] + comments + new + text[end:]
+        comments = "".join(f"{line.strip()}\n" for line in rest.splitlines() if line.strip())
+        new = textwrap.indent(comments + lines, " " * len(text[start:first].partition("-")[0]))
+        return text[:start] + new.replace("\n", self._newline) + text[end:]
 
     def _find_token_end(self, position: int) -> int:
         """Return the end of the last token before a position."""

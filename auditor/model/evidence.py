@@ -226,9 +226,9 @@ class Evidence(Facts, frozen=True, kw_only=True):
     configured."""
     known: list[Known] = []
     """Existing findings in the baseline, with the IDs of their resources."""
-    baseline_version: str | msgspec.UnsetType = msgspec.UNSET
-    """Version of `auditor` that wrote or upgraded the baseline. Empty if the file names none. Missing if there is no
-    baseline."""
+    baseline_version: str = ""
+    """Version of `auditor` that wrote or upgraded the baseline. `unknown` if the file names none. Empty, and missing in
+    the JSON, if there is no baseline."""
     unsupported: list[Unsupported] = []
     """Files of products that are not supported."""
     unread_environments: list[str] = []

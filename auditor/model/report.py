@@ -518,9 +518,9 @@ class Report(Record, frozen=True, kw_only=True):
     known: list[KnownLine] = []
     """Existing findings in the baseline. Empty, and missing in the JSON, if there is no baseline. `summary.known`
     counts those with the state `known`, which are also counted as failures."""
-    baseline_version: str | UnsetType = UNSET
-    """Version of `auditor` that wrote or upgraded the baseline. Empty if the file names none. Missing if there is no
-    baseline."""
+    baseline_version: str = ""
+    """Version of `auditor` that wrote or upgraded the baseline. `unknown` if the file names none. Empty, and missing in
+    the JSON, if there is no baseline."""
     comparison: Comparison | None = None
     """Comparison with an older report. null, and missing in the JSON, if there is none."""
     history: Past | None = None

@@ -51,7 +51,7 @@ def upgrade_baseline(folder: Path | None, runtime: Runtime, commits: Sequence[st
     return [
         *summary.describe_starts(configuration, history, starts, options),
         *summary.describe_changes(file, upgrade.existing, entries, report),
-        *summary.list_remaining(report, options, upgrade.list_regressions(entries)),
+        *summary.list_remaining(report, options, None if origin.selected else upgrade.list_regressions(entries)),
     ]
 
 

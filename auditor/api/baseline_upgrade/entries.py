@@ -32,14 +32,17 @@ def keep_unfixed(earlier: Entries, later: Entries) -> dict[Key, Known]:
 def merge(existing: Entries, found: Entries, current: Entries, in_files: Entries, shrunk: Container[Key]) -> Entries:
     """Return the entries of the upgraded baseline.
 
-    - `found`: the findings of the baseline's commit that still exist
+    - `found`: the findings of the baseline's commit that are still in `in_files`
     - `current`, `in_files`: the findings of today, and those of them that follow from files alone
     - `shrunk`: the entries that were removed or lost messages. They do not grow again.
     """
     first_date = min((entry.since for entry in existing.values()), default="")
     merged = dict(existing)
     for key, entry in found.items():
-        if (old := existing.get(key)) is None:
+        old = existing.get(key)
+        if _is_replaced(entry, in_files[key]) and (old is None or is_worse(current[key], old)):
+            continue
+        if old is None:
             if key not in shrunk:
                 merged[key] = replace(entry, since=first_date or entry.since)
             continue
@@ -49,9 +52,16 @@ def merge(existing: Entries, found: Entries, current: Entries, in_files: Entries
                 merged[key] = _with_lowest_number(new, old)
         elif not is_worse(current[key], new):
             merged[key] = new
-        elif old.since == first_date and key in in_files and is_worse(in_files[key], new):
+        elif old.since == first_date and is_worse(in_files[key], new):
             merged[key] = new  # a message that only the earlier version reported would hide a regression
     return merged
+
+
+def _is_replaced(then: Known, now: Known) -> bool:
+    """Return whether an entry for the earlier finding would accept a message that the commit did not have. An audit
+    takes it for a rewording, but both messages are from this version."""
+    is_different = bool(Counter(now.findings) - Counter(then.findings))
+    return is_different and then.control != PEOPLE_CONTROL and not is_worse(now, then)
 
 
 def _with_accepted_messages(new: Known, old: Known, current: Known) -> Known:

@@ -66,20 +66,19 @@ def describe_changes(file: Path, before: Entries, after: Entries, report: Report
 
 def list_remaining(report: Report, options: str, regressions: Container[Key] | None = None) -> Iterator[str]:
     """Yield the problems outside of the baseline. `regressions`: the findings that files prove today, but did not prove
-    in the commit of the baseline. None if no commit was evaluated."""
+    in the commit of the baseline. None if this was not determined."""
     problems = [problem for problem in list_problems(mark_existing(report)) if problem.enforced]
     groups = group_by(problems, lambda problem: any(each.key in (regressions or ()) for each in problem.results))
     if new := groups.get(True):
-        yield from ("", f"Not in the commit of the baseline, so fix or waive {plural(len(new), 'problem')}:")
+        yield from ("", f"Fix {plural(len(new), 'problem')} that began or changed after the baseline was written:")
         yield from (_name(report, problem) for problem in new)
+        yield f"To accept one instead: auditor waive ID{options} {_APPROVAL}"
     if others := groups.get(False):
         cause = "" if regressions is None else "No commit shows whether live settings or other repositories changed. "
         yield from ("", f"{cause}Decide on {plural(len(others), 'problem')}:")
         for problem in others:
             yield from (_name(report, problem), f"    auditor baseline{options} --problem {problem.id}")
             yield f"    auditor waive {problem.id}{options} {_APPROVAL}"
-    if new:
-        yield from ("", f"To waive a problem: auditor waive ID{options} {_APPROVAL}")
 
 
 def _name(report: Report, problem: Problem) -> str:

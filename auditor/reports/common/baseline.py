@@ -3,7 +3,6 @@ that rest on confirmations. In JSON, they have the statuses `fail` and `unknown`
 
 from __future__ import annotations
 
-from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.questions import list_questions
@@ -38,7 +37,7 @@ def mark_existing(report: Report) -> Report:
 def advise_upgrade(report: Report) -> list[str]:
     """Return the advice for an audit that fails with the baseline of another version, else []."""
     written = report.baseline_version
-    if written is UNSET or report.exit_code != 1 or without_previous_run(report).comparison is not None:
+    if not written or report.exit_code != 1 or without_previous_run(report).comparison is not None:
         return []
     if is_same_version(written, report.tool.get("version", "")):
         return []

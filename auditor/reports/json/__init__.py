@@ -28,6 +28,7 @@ presentation = Presentation("original", previous_run=True)
 OPTIONAL = frozenset(
     {
         "access",
+        "baseline_version",
         "comparison",
         "confirmations",
         "history",
