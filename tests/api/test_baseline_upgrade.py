@@ -434,3 +434,49 @@ def test_editing_keeps_comments_and_layout(newline, encoding):
     result = replace_entries(data, "known", {0: "  - y: 1\n", 1: ""}, "version: b\n").decode(encoding)
     assert result == after.replace("\n", newline)
     assert replace_entries(b"known: [{x: 1}, {x: 2}]", "known", {0: ""}, None) == b""
+
+
+@pytest.mark.slow
+def test_folder_that_was_moved_with_its_baseline(capfd, monkeypatch):
+    CONFIG.write_text(SETTINGS + "sources: {github_actions: {path: ../.github/workflows}}\n")
+    write_earlier(entry("gone"))
+    Path("old").mkdir()
+    for path in (CONFIG, FILE):
+        path.rename("old" / path)
+    save()
+    Path("old").rename("new")
+    save()
+    monkeypatch.chdir("new")
+    upgrade(capfd)
+    assert list_failing() == []
+
+
+@pytest.mark.slow
+def test_submodule_is_evaluated_at_its_earlier_commit(capfd, tmp_path):
+    pod = (
+        "{apiVersion: v1, kind: Pod, metadata: {name: N, namespace: prod}, spec: {containers: [{image: 'x/N:latest'}]}}"
+    )
+    library = create_clone(tmp_path / "library")
+    (library / "a.yaml").write_text(pod.replace("N", "a"))
+    save(library)
+    git(Path(), "-c", "protocol.file.allow=always", "submodule", "-q", "add", str(library), "library")
+    sources = "scope: {production: {namespaces: [prod]}}\nsources: {kubernetes: {manifests: [library]}}\n"
+    CONFIG.write_text(SETTINGS.replace(CONTROL, "digests.versions_fixed") + sources)
+    write_earlier()
+    save()
+    Path("library/b.yaml").write_text(pod.replace("N", "b"))
+    save(Path("library"))
+    save()
+    assert "Fix 1 problem" in upgrade(capfd)
+    assert [each.subject for each in baseline.load(FILE)] == ["default/image/x/a"]
+
+
+@pytest.mark.slow
+def test_invalid_settings_in_the_commit_are_reported(capfd):
+    CONFIG.write_text(SETTINGS + "unheard: 1\n")
+    write_earlier()
+    start = save()
+    CONFIG.write_text(SETTINGS)
+    output = upgrade(capfd, code=2)
+    assert f"cannot evaluate commit {start[:12]}, for which the baseline was written: auditor.yaml:4: unknown" in output
+    assert FILE.read_text() == baseline.render([])

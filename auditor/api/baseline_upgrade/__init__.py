@@ -75,7 +75,7 @@ class _Upgrade:
             return self.existing
         at_start, clones = self._evaluate_commits(self._commits)
         self._in_files, current = self._evaluate_files(clones), record_findings(self.report)
-        found = {
+        found: Entries = {
             key: entry
             for key, entry in keep_unfixed(at_start, current).items()
             if key in self._in_files and (key in self.existing or not is_selected)

@@ -71,7 +71,9 @@ def evaluate_commits(
             project, report = evaluate_files(root, runtime, config, min(time or runtime.time(), runtime.time()))
         except (ConfigurationError, PolicyError) as error:
             names = ", ".join(commit[:12] for commit in commits.values())
-            text = str(error).replace(f"{root}{os.sep}", "").replace(str(workspace), "")
+            text = str(error)
+            for copied in (os.path.relpath(root), root):
+                text = text.replace(f"{copied}{os.sep}", "")
             raise UsageError(
                 f"This version cannot evaluate commit {names}, for which the baseline was written: {text}",
                 "To accept the findings of another commit, run `auditor baseline --upgrade --commit REF`.",

@@ -59,6 +59,8 @@ def describe_changes(file: Path, before: Entries, after: Entries, report: Report
     yield f"Upgraded {file}. Added {plural(len(added), 'finding')} that already existed then{':' if added else '.'}"
     yield from (f"  {entry.control}  {one_line(entry.subject)}" for entry in added[:_MOST_LISTED])
     yield from more_lines(len(added) - _MOST_LISTED)
+    if added:
+        yield "Commit the file. `auditor check` accepts this change only if CODEOWNERS has an owner for the file."
     if fixed := sum(line.state == "mended" for line in report.known):
         subject = plural(fixed, "entry matches", "entries match")
         yield f"{subject} no finding. To remove {inflect(fixed, 'it', 'them')}, use --update."
