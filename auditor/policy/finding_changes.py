@@ -8,6 +8,10 @@ from typing import Literal
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.earlier_messages import count_people
 from auditor.model.report import Result
+from auditor.readers.text.regex import compile_lazily
+
+_LIST = compile_lazily(r"(`[^`]*`(?:(?:,|,? and|,? or) `[^`]*`)*)(?: and (\d{1,9}) more)?")
+"""Matches a list of names in a message, and the number of names that it omits."""
 
 
 def changed_findings(previous: Result | None, current: Result | None) -> tuple[list[int], list[str]]:
@@ -30,8 +34,9 @@ def compare_failures(
     """Compare two failed results of a resource. Return `worse`, `fails otherwise` if it has different findings, or None
     if nothing got worse. `new` and `fixed` come from `changed_findings`.
 
-    A finding that replaces another is worse if it contains all words of the other message and more. For the number
-    of people, only a lower number or another path for outsiders is worse: many paths can prove the same number.
+    A finding that replaces another is worse if it contains all words of the other message and more, or if a list
+    of names in it has grown. For the number of people, only a lower number or another path for outsiders is worse: many
+    paths can prove the same number.
     """
     if current.control == PEOPLE_CONTROL and len(previous.findings) == len(current.findings) == 1:
         now, before = count_people(current.findings[0]), count_people(previous.findings[0])
@@ -44,4 +49,17 @@ def compare_failures(
     fixed_messages = [set(message.split()) for message in fixed]
     if any(any(words > fixed_words for fixed_words in fixed_messages) for words in new_messages):
         return "worse"
+    before_sizes = _measure_lists(fixed)
+    now_sizes = _measure_lists([current.findings[number].message for number in new])
+    if any(size > before_sizes.get(name, size) for name, size in now_sizes.items()):
+        return "worse"
     return None if all(any(words < fixed for fixed in fixed_messages) for words in new_messages) else "fails otherwise"
+
+
+def _measure_lists(messages: list[str]) -> dict[str, int]:
+    """Return each quoted name of the messages -> the length of the longest list that contains it."""
+    sizes: dict[str, int] = {}
+    for listed, omitted in (match for message in messages for match in _LIST.findall(message)):
+        names = listed.split("`")[1::2]
+        sizes |= {name: max(sizes.get(name, 0), len(names) + int(omitted or 0)) for name in names}
+    return sizes

@@ -8,11 +8,11 @@ import re
 import unicodedata
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import date, timedelta
-from functools import lru_cache
 from typing import NamedTuple
 
 from auditor.model.configuration import LeaversFile
 from auditor.readers.text.regex import compile_lazily
+from auditor.readers.text.text_cache import cache_by_arguments
 from auditor.words import clip, plural
 
 MOST_TITLE_ROWS = 20
@@ -205,7 +205,7 @@ def _with_dates(rows: list[Row], order: str, problems: list[Problem]) -> Iterato
             )
 
 
-@lru_cache(maxsize=4096)
+@cache_by_arguments
 def _list_dates(written: str, configured: str = "") -> Mapping[str, str]:
     """Return the days that a text can mean, by the order of its parts: `DMY`, `MDY`, `YMD`, or "" if it is certain."""
     text = _WEEKDAY.sub("", _TIME.sub("", written.lower()))
