@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import os
 import tempfile
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -20,7 +21,7 @@ from auditor.api.runtime import Runtime
 from auditor.collect.cache import CollectorCache
 from auditor.compare import check as checking
 from auditor.config import Configuration
-from auditor.errors import UsageError
+from auditor.errors import AuditorError, UsageError
 from auditor.model.evidence import Assumed, Evidence
 from auditor.model.notification import Destination
 from auditor.model.report import Report
@@ -72,6 +73,37 @@ def check(
         return report
 
 
+def check_since(folder: Path, commit: str, evidence: Evidence, runtime: Runtime) -> Report | None:
+    """Return the check of the current files against an earlier commit, without a server: `evidence` is that of the
+    running audit. Returns None if it is not possible, as in a clone without this commit."""
+    from auditor.collect.baseline_evidence import BaselineEvidence
+
+    top = git_root(folder.resolve())
+    if top is None or not commit or runtime.demo:
+        return None
+    offline = replace(runtime, as_of=evidence.as_of, offline=True, replay=None, record=None, config=None, dask="")
+    with suppress(AuditorError, Unreadable, OSError), offline, LoadedPolicies(with_engine_hash=False) as loaded:
+        commits = Commits(top)
+        if not commits.resolve(commit):
+            return None
+        evaluator = _create_evaluator(
+            offline, evidence.as_of, BaselineEvidence("", evidence, evidence.as_of, 1), loaded
+        )
+        with _workspace() as workspace, require_read_files(commits, [commit]):
+            change = checking.Change(commit, "", commit, commit)
+            return checking.check(commits, change, folder.resolve().relative_to(top), workspace, evaluator)
+    return None
+
+
+@contextmanager
+def _workspace() -> Iterator[Path]:
+    with tempfile.TemporaryDirectory(prefix="auditor-") as folder, memo.share_caches():
+        try:
+            yield Path(folder).resolve()
+        finally:
+            remove_contents(folder)
+
+
 def _compare(
     folder: Path,
     runtime: Runtime,
@@ -82,7 +114,7 @@ def _compare(
     loaded: LoadedPolicies,
 ) -> Report:
     top, as_of = _find_repository(folder), runtime.time()
-    with runtime.steps() as progress, tempfile.TemporaryDirectory(prefix="auditor-") as workspace, memo.share_caches():
+    with runtime.steps() as progress, _workspace() as workspace:
         try:
             commits = Commits(top)
             change = checking.find(commits, base, head)
@@ -91,13 +123,12 @@ def _compare(
             revisions = [change.base, change.head or commits.resolve("HEAD"), change.target]
             with require_read_files(commits, revisions):
                 progress("Reading the files before and after the change")
-                return checking.check(commits, change, folder.relative_to(top), Path(workspace).resolve(), evaluator)
+                return checking.check(commits, change, folder.relative_to(top), workspace, evaluator)
         except Unreadable as error:
             place = "" if (path := os.path.relpath(top)) == "." else f" in `{path}`"
             raise UsageError(f"Cannot read the Git history{place}: {error.reason}", error.hint) from None
         finally:
             progress("Removing temporary files")
-            remove_contents(workspace)
 
 
 def _find_repository(folder: Path) -> Path:

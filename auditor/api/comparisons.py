@@ -14,10 +14,10 @@ from auditor.api.runtime import Runtime, current_folder
 from auditor.api.store import lookup
 from auditor.compare import Changes, Sides, compare
 from auditor.errors import EvidenceError, UsageError
-from auditor.model.comparison import Comparison
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.policy.former_subjects import current_ids
+from auditor.runs.history.upgrades import with_runs
 
 
 def compare_documents(old: Path, new: Path, store: str | None, runtime: Runtime) -> Report:
@@ -36,31 +36,13 @@ def compare_documents(old: Path, new: Path, store: str | None, runtime: Runtime)
             "To create a report from the evidence, run `auditor evaluate EVIDENCE --format json=report.json`.",
         )
     reports = [side.report or _evaluate(side, runtime) for side in (old_side, new_side)]
-    policies = None
-    if old_side.stored and new_side.stored:
-        policies = (
-            old_side.stored.store.policies(old_side.stored.run),
-            new_side.stored.store.policies(new_side.stored.run),
-        )
     path = runtime.find_config()
     root = path.absolute().parent if path is not None else current_folder()
     renamed = changes.renamed if changes else {}
-    comparison = compare(Sides(reports[0], reports[1], old_side.name, renamed, changes, policies=policies, root=root))
-    comparison = _with_stored_causes(comparison, old_side.stored, new_side.stored)
-    return msgspec.structs.replace(reports[1], comparison=comparison)
-
-
-def _with_stored_causes(
-    comparison: Comparison, old: lookup.StoredRun | None, new: lookup.StoredRun | None
-) -> Comparison:
-    """Return the comparison of two consecutive runs with the causes that the newer run recorded, because it had access
-    to the audited checkouts. They are not used if they explain other results, as after a later rename."""
-    if old is None or new is None or old.run.number + 1 != new.run.number:
-        return comparison
-    causes = new.store.causes(new.run)
-    explained = {key for cause in causes for key in cause.results}
-    is_complete = bool(causes) and explained == {difference.key for difference in comparison.differences}
-    return msgspec.structs.replace(comparison, causes=causes) if is_complete else comparison
+    sides = Sides(reports[0], reports[1], old_side.name, renamed, changes, root=root)
+    if old_side.stored and new_side.stored:
+        sides = with_runs(sides, old_side.stored.store, old_side.stored.run, new_side.stored.run)
+    return msgspec.structs.replace(reports[1], comparison=compare(sides))
 
 
 class _Side(Struct, frozen=True):

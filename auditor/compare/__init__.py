@@ -7,7 +7,7 @@ The same applies to the pipelines of a workflow whose events changed.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from contextlib import closing
 from functools import cached_property
 from itertools import compress
@@ -19,6 +19,7 @@ from msgspec.structs import replace
 from auditor.compare.causes import Audits, Case, FindPath, find_causes
 from auditor.compare.causes.checkouts import Checkouts
 from auditor.compare.causes.context import Policies
+from auditor.compare.causes.policies import has_other_built_ins
 from auditor.compare.declarations import find_changed_entries, find_new_assumptions
 from auditor.compare.facts import Changes, rename_id
 from auditor.compare.fewer_people import find_fewer_people
@@ -34,7 +35,9 @@ from auditor.compare.still_unknown import (
     loses_environment,
     may_have_changed,
 )
-from auditor.model.comparison import CHANGES, FAILING, REGRESSIONS, Change, Comparison, Difference, Side
+from auditor.compare.upgrades import add_renamed, list_numbers, mark_differences, mark_services
+from auditor.model.cause import Cause, UpgradeRole
+from auditor.model.comparison import CHANGES, FAILING, REGRESSIONS, Change, Comparison, Difference, ServiceChange, Side
 from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, Aspect, Key, Status, worst_status
 from auditor.model.gap import Gap
 from auditor.model.pipeline_ids import rename_in_message
@@ -78,6 +81,19 @@ class Sides(Struct, frozen=True, dict=True):
     """Whether a file of an unsupported product changed, to which a deployment can have moved."""
     entry_errors: Mapping[str, Gap] = {}
     """Repository -> why its entry in `services` no longer matches it."""
+    builds: tuple[str, str] = ("", "")
+    """Hashes of the builds of `auditor` that created the reports. Empty if unknown."""
+    check_commits: Callable[[], Report | None] = lambda: None
+    """Returns the result of `auditor check` for the commits between the reports. None if it is not available."""
+    recorded: Sequence[Cause] = ()
+    """The causes that the newer run recorded, when it had access to the audited checkouts. They are not used if they
+    explain other results, as after a later rename."""
+
+    @cached_property
+    def is_upgrade(self) -> bool:
+        """Whether different versions or builds of `auditor` created the reports."""
+        versions = {report.tool.get("version") for report in (self.old, self.new)}
+        return len(versions) > 1 or (all(self.builds) and self.builds[0] != self.builds[1])
 
     @cached_property
     def earlier_waivers(self) -> set[str]:
@@ -103,7 +119,7 @@ def compare(sides: Sides) -> Comparison:
     old, new = sides.old, sides.new
     renamed = {**sides.renamed, **(sides.changes.renamed if sides.changes is not None else {})}
     before, after = _results_to_compare(old, new, renamed)
-    _match_renamed(before, after, old, new, sides.changes)
+    _match_renamed(before, after, sides)
     if sides.changes is not None:
         before |= _find_repeated_findings(before, after, sides.changes)
     differences: list[Difference] = []
@@ -154,27 +170,45 @@ def compare(sides: Sides) -> Comparison:
     )
     unlisted = {key for key in after if key not in before} - {difference.key for difference in differences}
     added = [number for number, result in enumerate(new.results) if result.key in unlisted] if unlisted else []
-    side = Side(name=sides.name, as_of=old.as_of, evidence_sha256=old.evidence_sha256)
-    code = exit_code(differences, new)
     cases = [Case(difference, before.get(difference.key), after.get(difference.key)) for difference in differences]
-    with closing(Checkouts(sides.root, old, new, current=sides.current)) as checkouts:
-        audits = Audits(old, new, renamed, sides.changes, sides.policies, checkouts)
-        causes, differences = find_causes(audits, cases, sides.find_path)
+    causes, differences, roles = _find_causes(sides, renamed, cases, services)
+    if sides.recorded and _explain_the_same(sides.recorded, causes):
+        causes = list(sides.recorded)
+    fewer_people = find_fewer_people(old, new, renamed, differences, exposed)
+    differences = mark_differences(differences, causes, before, after)
+    services, fewer_people, causes = mark_services(services, fewer_people, causes, differences, roles)
     obscured = dangers.obscured(differences, causes, same_rules=same_rules)
     if any(cause.declaration and cause.weakens for cause in causes):
         obscured |= {entry.repository for entry in find_changed_entries(old.scope, new.scope, old.services)}
     return Comparison(
-        old=side,
+        old=Side(name=sides.name, as_of=old.as_of, evidence_sha256=old.evidence_sha256),
         differences=dangers.mark_fixed(differences, obscured),
-        causes=causes,
-        fewer_people=find_fewer_people(old, new, renamed, differences, exposed),
+        causes=add_renamed(causes, before, after),
+        fewer_people=fewer_people,
         services=without_unproven_fixes(services, new, obscured),
         unchanged=dict(unchanged),
         added=added,
         assumed=find_new_assumptions(old, new) or UNSET,
         questions=[each.question.id for each in questions] or UNSET,
-        exit_code=code,
+        exit_code=exit_code(differences, new),
     )
+
+
+def _find_causes(
+    sides: Sides, renamed: Mapping[str, str], cases: Sequence[Case], services: Sequence[ServiceChange]
+) -> tuple[list[Cause], list[Difference], dict[str, UpgradeRole]]:
+    with closing(Checkouts(sides.root, sides.old, sides.new, current=sides.current)) as checkouts:
+        audits = Audits(sides.old, sides.new, renamed, sides.changes, sides.policies, checkouts)
+        if not sides.is_upgrade and not has_other_built_ins(audits):
+            return find_causes(audits, cases, sides.find_path)
+        audits = replace(audits, is_upgrade=True, check_commits=sides.check_commits)
+        return find_causes(audits, cases, sides.find_path, list_numbers(services, audits))
+
+
+def _explain_the_same(recorded: Sequence[Cause], found: Sequence[Cause]) -> bool:
+    """Return whether recorded causes can replace others. Earlier releases did not record the role of an upgrade."""
+    keys = [{key for cause in causes for key in cause.results} for causes in (recorded, found)]
+    return keys[0] == keys[1] and any(one.upgrade for one in recorded) == any(one.upgrade for one in found)
 
 
 def _results_to_compare(
@@ -219,7 +253,7 @@ def exit_code(differences: Iterable[Difference], report: Report) -> int:
     Only enforced controls with at least the severity `fail_on` count. Unknown results do not count if `allow_unknown`
     accepts them, or if they only need a source that is not configured. A finding that an unread approval gate
     turns into an unknown result does count, because the line `environment` alone would otherwise remove it. So does
-    the removal of such a line, and a new open question.
+    the removal of such a line, and a new open question. A difference that only an upgrade causes never counts.
     """
     unverified = {result.key for result in report.results if lacks_gate_settings(result, report.gaps)}
     unconfigured = {result.key for result in report.results if needs_unconfigured_source(result, report.gaps)}
@@ -227,7 +261,8 @@ def exit_code(differences: Iterable[Difference], report: Report) -> int:
     changes = {
         difference.change
         for difference in differences
-        if difference.control in report.controls
+        if difference.is_regression
+        and difference.control in report.controls
         and report.controls[difference.control].enforced
         and SEVERITIES.index(report.controls[difference.control].severity) >= lowest_severity
         and not (difference.after == "unknown" and matches_any(difference.control, report.allow_unknown))
@@ -241,14 +276,13 @@ def exit_code(differences: Iterable[Difference], report: Report) -> int:
     return 1 if changes & FAILING else 3 if changes & REGRESSIONS else 0
 
 
-def _match_renamed(
-    before: dict[Key, Result], after: dict[Key, Result], old: Report, new: Report, changes: Changes | None
-) -> None:
+def _match_renamed(before: dict[Key, Result], after: dict[Key, Result], sides: Sides) -> None:
     """Match results whose resource has a new name.
 
     Two results match if they have the same findings at the same lines, or are unknown because of the same gaps. If the
     facts are available, a result also matches the fact that replaces its resource.
     """
+    old, new, changes = sides.old, sides.new, sides.changes
     removed: dict[object, list[Key]] = {}
     for key, result in before.items():
         if key not in after and (text := _cause(result, old)):
@@ -259,7 +293,7 @@ def _match_renamed(
         names = removed.get((key[:2], result.status, text))
         if names:
             before[key] = before.pop(names.pop(0))
-    _match_by_location(before, after, old, new)
+    _match_by_location(before, after, sides)
     if changes is None or before.keys() <= after.keys() or after.keys() <= before.keys():
         return
     for key in [key for key in before if key not in after]:
@@ -271,12 +305,18 @@ def _match_renamed(
             before[new_key] = before.pop(key)
 
 
-def _match_by_location(before: dict[Key, Result], after: dict[Key, Result], old: Report, new: Report) -> None:
-    """Match failed results at the same lines of an unchanged chart, whose objects are named after the release."""
+def _match_by_location(before: dict[Key, Result], after: dict[Key, Result], sides: Sides) -> None:
+    """Match failed results at the same lines of an unchanged chart, whose objects are named after the release. After an
+    upgrade, which can change both IDs and messages, this applies to all unchanged files."""
+    old, new = sides.old, sides.new
 
     def locate(key: Key, result: Result, report: Report) -> object:
         sources = [(report.sources.get(finding.at.source), finding.at.line) for finding in result.findings]
-        lines = tuple((one.uri, one.sha256, line) for one, line in sources if one and one.collector == "helm")
+        lines = tuple(
+            (one.uri, one.sha256, line)
+            for one, line in sources
+            if one and (one.collector == "helm" or (sides.is_upgrade and one.kind == "file"))
+        )
         return (key[:2], lines) if result.status == "fail" and lines and len(lines) == len(sources) else None
 
     removed = {locate(key, result, old): key for key, result in before.items() if key not in after}

@@ -64,12 +64,17 @@ class Changes:
         self.renamed = {**renamed, **self._matched_pipelines}
         self.former: dict[FactChange, tuple[At | None, Origin]] = {}
         """Entry of `all_changes` -> location of the fact in the older document, and its origin."""
+        self._former_ids: dict[FactChange, str] = {}
         self._ids: dict[tuple[bool, str], list[str]] = {}
         self._far: dict[tuple[frozenset[tuple[str, ...]], str], list[FactChange]] = {}
 
     def current_id(self, identity: str) -> str:
         """Return the ID in the newer document."""
         return rename_id(identity, self.renamed)
+
+    def former_id(self, change: FactChange) -> str:
+        """Return the ID of a changed fact in the older document."""
+        return self._former_ids.get(change, change.id)
 
     def sibling_ids(self, identity: str) -> list[str]:
         """Return the IDs that a resource of an added pipeline has in the earlier pipelines of the same workflow."""
@@ -106,6 +111,8 @@ class Changes:
                 renamed = _with_short_names(self.renamed, before.get(identity, identity), identity)
                 for change in _changed_fields(kind, identity, was, now, renamed):
                     self.former[change] = (was.at if was else None), latest.origin
+                    if before.get(identity, identity) != identity:
+                        self._former_ids[change] = before[identity]
                     yield change
 
     def _live_facts(self, kind: str) -> tuple[Mapping[str, Fact], Mapping[str, Fact]]:

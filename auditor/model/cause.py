@@ -30,6 +30,10 @@ deployment. `time`: a waiver or confirmation expired, or a run is missing. `waiv
 changed, or a confirmation lapsed."""
 RULE_KINDS: frozenset[CauseKind] = frozenset({"parameter", "policy", "selection", "waiver", "scope"})
 """Causes that change the rules of the audit, and not the audited systems."""
+UpgradeRole = Literal["only", "possibly"] | UnsetType
+"""What another version or build of `auditor`, also an earlier one, has to do with a changed result. `only`: no other
+change can explain the result, so it is neither a regression nor a fix of the team. `possibly`: the version or another
+change explains it, so it counts as a change of the team. Missing if the version is not the cause."""
 
 
 class Commit(Record, frozen=True, kw_only=True):
@@ -76,3 +80,9 @@ class Cause(Record, frozen=True, kw_only=True):
     """For a change of the rules: the controls that it affects. Empty for all."""
     results: list[Key] = []
     """Changed results that it explains: control, aspect and resource."""
+    upgrade: UpgradeRole = UNSET
+    """`only`: this cause is another version of `auditor`, and nothing else explains its results. `possibly`: the version
+    changed too, and may explain the results instead. Missing otherwise, and in runs of earlier releases."""
+    renamed: list[tuple[Key, str]] | UnsetType = UNSET
+    """For another version of `auditor`: each result whose resource has another ID, with the former ID. Missing if there
+    are none."""

@@ -5,7 +5,7 @@ from typing import Literal, get_args
 
 from msgspec import UNSET, DecodeError, UnsetType, json
 
-from auditor.model.cause import Cause
+from auditor.model.cause import Cause, UpgradeRole
 from auditor.model.control import Aspect, Key, Status
 from auditor.model.evidence import Assumed, Unsupported
 from auditor.model.facts.services import Service
@@ -133,10 +133,22 @@ class Difference(Record, frozen=True, kw_only=True):
     questions: list[str] | UnsetType = UNSET
     """IDs of the new open questions that are reported with this result. They make it a regression, whatever its status
     was before. Missing if there are none."""
+    upgrade: UpgradeRole = UNSET
+    """`only`: the result differs only because of another version of `auditor`. Whatever `change` is, it is then neither
+    a regression nor a fix, and does not affect the exit code of the comparison. `possibly`: it cannot be determined
+    whether the version or another change is the cause. Missing otherwise."""
+
+    @property
+    def is_regression(self) -> bool:
+        """Return whether the change needs attention, and may be a change of the team."""
+        return self.change in REGRESSIONS and self.upgrade != "only"
 
     @property
     def shown_as(self) -> Change:
-        """Return the type of change for people, for whom a removed danger is a fixed finding."""
+        """Return the type of change for people. For them, a removed danger is a fixed finding, and a finding that only
+        another version of `auditor` ends is not."""
+        if self.upgrade == "only" and self.before == "fail" and self.change in {"fixed", "gone"}:
+            return "accepted"
         return "fixed" if self.fixed is True else self.change
 
     @property
@@ -191,6 +203,8 @@ class ServiceChange(Record, frozen=True, kw_only=True):
     """Paths that were opened, the most dangerous first."""
     closed: list[int] = []
     """Indexes in `paths` of `before`: the dangerous paths that were closed."""
+    upgrade: UpgradeRole = UNSET
+    """As in a difference. With `only`, no path was opened or closed."""
 
 
 class SettingChange(Record, frozen=True, kw_only=True):
@@ -259,4 +273,4 @@ class Comparison(Record, frozen=True, kw_only=True):
     determine it."""
     exit_code: int = 0
     """1: a result newly fails or is worse; 3: a result is newly unknown or no longer evaluated, or there is a new open
-    question; otherwise 0."""
+    question; otherwise 0. Differences that only another version of `auditor` causes do not count."""

@@ -8,7 +8,7 @@ from typing import Literal, get_args
 
 from msgspec import UNSET, UnsetType
 
-from auditor.model.cause import Cause
+from auditor.model.cause import Cause, UpgradeRole
 from auditor.model.control import Aspect, Severity, Status
 from auditor.model.record import Record
 
@@ -87,6 +87,9 @@ class Stretch(Record, frozen=True, kw_only=True):
     """Messages of the findings and gaps in all these runs."""
     waivers: list[Waived] = []
     """Waivers that covered the result. Several if a waiver was extended or replaced."""
+    upgrade: UpgradeRole = UNSET
+    """`only`: the status began only because `first` has another version of `auditor`. `possibly`: the version or another
+    change began it. Missing otherwise."""
 
 
 class SubjectHistory(Record, frozen=True, kw_only=True):
@@ -140,6 +143,9 @@ class News(Record, frozen=True, kw_only=True):
     found: list[str] = []
     """Messages of the findings, or reasons why the result is unknown. For a result that no longer exists, its former
     messages."""
+    upgrade: UpgradeRole = UNSET
+    """`only`: the result differs only because of another version of `auditor`, so it is neither a regression nor a fix.
+    `possibly`: the version or another change is the cause. Missing otherwise."""
 
 
 class Irregular(Record, frozen=True, kw_only=True):

@@ -4,7 +4,7 @@ from typing import Literal, get_args
 
 from msgspec import UNSET, UnsetType
 
-from auditor.model.cause import CauseKind, Commit
+from auditor.model.cause import CauseKind, Commit, UpgradeRole
 from auditor.model.control import Aspect
 from auditor.model.record import Record
 
@@ -48,6 +48,8 @@ class ResultLine(Record, frozen=True, kw_only=True):
     """URL of the resource or source line. Empty if there is none."""
     aspect: Aspect | UnsetType = UNSET
     """Evidence of the finding; `operation` for a past event. Missing in delayed messages of earlier releases."""
+    upgrade: UpgradeRole = UNSET
+    """`only` or `possibly` if another version of `auditor` is or may be the cause. Missing otherwise."""
 
 
 class ProblemChange(Record, frozen=True, kw_only=True):
@@ -102,6 +104,9 @@ class CauseLine(Record, frozen=True, kw_only=True):
     """The problem of a line with the effect `findings`. Each problem has one line."""
     question: QuestionLine | UnsetType = UNSET
     """The question of a line with the effect `evidence lost`. Missing if the line is not about one new question."""
+    upgrade: UpgradeRole = UNSET
+    """`only`: the line is about another version of `auditor`, and its results are no regressions. `possibly`: the version
+    may be the cause instead. Missing otherwise."""
 
 
 class Notification(Record, frozen=True, kw_only=True):
@@ -121,6 +126,9 @@ class Notification(Record, frozen=True, kw_only=True):
     """Number of worse findings."""
     fixed: int = 0
     """Number of fixed findings."""
+    detected: int | UnsetType = UNSET
+    """Number of findings that are new or worse only because of another version of `auditor`. The other numbers and
+    `results` omit what such a version causes. Missing if there are none."""
     results: list[ResultLine] = []
     """New and worse findings: the 10 most severe ones."""
     run: str = ""

@@ -23,9 +23,11 @@ from operator import itemgetter
 
 from msgspec.structs import replace
 
+from auditor.model.cause import UpgradeRole
 from auditor.model.comparison import Comparison
 from auditor.model.report import Report, Result
 from auditor.reports.common import changes
+from auditor.reports.common.causes import POSSIBLY_UPGRADE
 from auditor.reports.common.questions import list_ids
 from auditor.reports.common.shared import (
     describe_waiver,
@@ -50,6 +52,8 @@ BATCH = 200
 _FORMULA = re.compile("(^\\s*|;[\\s\"']*)([=+@\uff1d\uff0b\uff0d\uff20-])")
 """The start of a formula, at the beginning of a cell or after a semicolon. In many locales, spreadsheets split cells at
 semicolons."""
+
+_UPGRADE: dict[UpgradeRole, str] = {"only": "only the version of `auditor` changed", "possibly": POSSIBLY_UPGRADE}
 
 
 def render(report: Report) -> str:
@@ -98,10 +102,11 @@ def _comparison_rows(report: Report, comparison: Comparison) -> Iterator[list[st
     for key, difference in changes.differences_by_key(comparison).items():
         result = current.pop(key, None)
         cells = _row_without_result(report, *key, "", "") if result is None else list(_row(report, result))
+        facts = (fact.describe(one_line) for fact in difference.facts)
         yield [
             *cells,
             difference.change,
-            "; ".join([difference.why] * bool(difference.why) + [fact.describe(one_line) for fact in difference.facts]),
+            "; ".join(filter(None, [_UPGRADE.get(difference.upgrade), difference.why, *facts])),
         ]
     if comparison.whole:
         for result in worst_first(replace(report, results=list(current.values()))):

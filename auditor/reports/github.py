@@ -19,7 +19,7 @@ from functools import partial
 from msgspec.structs import replace
 
 from auditor.analysis.questions import with_results
-from auditor.model.comparison import REGRESSIONS, Comparison
+from auditor.model.comparison import Comparison
 from auditor.model.question import Question
 from auditor.model.report import Report, Result
 from auditor.reports.common import assumptions, no_production, questions
@@ -90,7 +90,7 @@ def _annotation_command(annotation: Annotation) -> str:
 
 def _without_regressions(report: Report, comparison: Comparison) -> Report:
     """Return the report without the regressions, which have annotations already."""
-    annotated = {difference.key for difference in comparison.differences if difference.change in REGRESSIONS}
+    annotated = {difference.key for difference in comparison.differences if difference.is_regression}
     return with_results(report, [result for result in report.results if result.key not in annotated])
 
 

@@ -18,7 +18,7 @@ from __future__ import annotations
 
 from html import escape
 
-from auditor.model.comparison import REGRESSIONS, Difference
+from auditor.model.comparison import Difference
 from auditor.model.control import family_order
 from auditor.model.report import Report, Result
 from auditor.reports.common import assumptions, changes, questions, view
@@ -89,7 +89,7 @@ def _unchanged_identities(report: Report) -> set[str]:
     regressions = {
         key
         for key, difference in changes.differences_by_key(report.comparison).items()
-        if difference.change in REGRESSIONS and not difference.is_question
+        if difference.is_regression and not difference.is_question
     }
     return {result.identity for result in report.results if result.key not in regressions}
 
@@ -103,7 +103,7 @@ def _without_result(report: Report) -> list[Difference]:
     return [
         difference
         for key, difference in differences
-        if difference.change in REGRESSIONS
+        if difference.is_regression
         and (key not in current or difference.is_question)
         and difference.control in report.controls
     ]

@@ -241,6 +241,8 @@ class _Anonymizer:
             link=self.replace_names(cause.link) if cause.file else "",
             fix="",
             results=[(control, aspect, self._replace_user(subject)) for control, aspect, subject in cause.results],
+            renamed=cause.renamed
+            and [((*key[:2], self._replace_user(key[2])), self._replace_user(former)) for key, former in cause.renamed],
         )
 
     def _find_pseudonym(self, name: str) -> str:

@@ -25,7 +25,11 @@ from auditor.words import and_more, plural
 
 UNDETERMINED = frozenset({"unknown", "error"})
 _SETTING = re.compile(r"`((?:scope|sources|controls)\.[\w.]+|fail_on|allow_unknown|--control)`")
-Outcome = Literal["new", "worse", "unknown", "not evaluated", "hidden", "accepted", "fixed", "known", "continues"]
+Outcome = Literal[
+    "new", "worse", "unknown", "not evaluated", "hidden", "accepted", "fixed", "known", "continues", "detected",
+    "undetected", "doubted",
+]  # fmt: skip
+"""The last three are those that only another version of `auditor` causes."""
 _WORDS: dict[Outcome, tuple[str, str]] = {
     "new": ("new finding", "new findings"),
     "worse": ("worse finding", "worse findings"),
@@ -36,6 +40,9 @@ _WORDS: dict[Outcome, tuple[str, str]] = {
     "fixed": ("fixed finding", "fixed findings"),
     "known": ("unknown result is resolved", "unknown results are resolved"),
     "continues": ("earlier finding still exists", "earlier findings still exist"),
+    "detected": ("finding is newly detected by this version", "findings are newly detected by this version"),
+    "undetected": ("finding is not detected by this version", "findings are not detected by this version"),
+    "doubted": ("result is unknown to this version", "results are unknown to this version"),
 }
 _EFFECTS: dict[Effect, set[Outcome]] = {
     "findings": {"new", "worse"},
@@ -81,7 +88,7 @@ class Changes(Struct, frozen=True, dict=True):
     @cached_property
     def _causes(self) -> list[Cause]:
         causes = self.report.comparison.causes if self.report.comparison is not None else []
-        return [cause for cause in causes if cause.kind != "unknown"]
+        return [cause for cause in causes if cause.kind != "unknown" or cause.upgrade]
 
     @cached_property
     def _results(self) -> dict[Key, Result]:
@@ -114,6 +121,8 @@ class Changes(Struct, frozen=True, dict=True):
 
     def _classify(self, difference: Difference, cause: Cause | None) -> Outcome | None:
         """Return what a difference means for the reader. None if it needs no notification."""
+        if difference.upgrade == "only":
+            return _classify_upgrade(difference)
         if difference.change in FAILING:
             if difference.key in self.earlier.findings:
                 return "continues"
@@ -171,7 +180,7 @@ class Changes(Struct, frozen=True, dict=True):
     @cached_property
     def _new_questions(self) -> list[_Topic]:
         """The new open questions, each with the results that became unknown."""
-        keys = {name: each.key for each in self.differences for name in each.questions or ()}
+        keys = {name: each.key for each in self.differences if each.is_regression for name in each.questions or ()}
         remaining, topics = self._select({"unknown"}), []
         for each in questions.number(self.report) if keys else ():
             if each.question.id in keys:
@@ -216,7 +225,9 @@ class Changes(Struct, frozen=True, dict=True):
 
     def _line(self, effect: Effect, cause: Cause | None, differences: list[Difference]) -> CauseLine:
         counts = self._count(differences)
-        findings = (entry for entry in differences if self._outcomes[entry.key] in {"new", "worse", "hidden"})
+        findings = (
+            entry for entry in differences if self._outcomes[entry.key] in {"new", "worse", "hidden", "detected"}
+        )
         worst = next(map(self.result_line, findings), None)
         assumption = describe_systems(
             self.report, [each.subject for each in differences if each.control == PEOPLE_CONTROL]
@@ -232,6 +243,7 @@ class Changes(Struct, frozen=True, dict=True):
             effect=effect,
             kind=cause.kind,
             text=f"`{cause.file}` can be evaluated again" if is_recovery else cause.text,
+            upgrade=cause.upgrade,
             impact=_describe(counts),
             worst=worst,
             file=cause.file,
@@ -249,12 +261,14 @@ class Changes(Struct, frozen=True, dict=True):
         return next(map(_describe_answer, numbered), "")
 
     def _effect(self, cause: Cause | None, counts: Counter[Outcome]) -> Effect | None:
+        if cause is not None and cause.upgrade == "only":
+            return "rules weakened" if "undetected" in counts else "new build"
         if cause is not None and cause.weakens:
             return "rules weakened"
         effect = next((effect for effect, outcomes in _EFFECTS.items() if not outcomes.isdisjoint(counts)), None)
         if effect is not None or cause is None:
             return effect
-        return "new build" if cause.kind == "build" else "resolved" if self._restores_rules(cause) else None
+        return "resolved" if self._restores_rules(cause) else None
 
     def _restores_rules(self, cause: Cause) -> bool:
         """Return whether a cause tightens a rule that an earlier run weakened."""
@@ -283,7 +297,7 @@ class Changes(Struct, frozen=True, dict=True):
         """Return the numbers of problems, questions and other changed results, such as `1 new problem, 3 fixed findings`."""
         covered = {each.key for topic in (*self._problems, *self._new_questions) for each in topic.differences}
         counts = self._count(self._take(self._outcomes, self._outcomes.keys() - covered))
-        del counts["continues"], counts["accepted"]
+        del counts["continues"], counts["accepted"], counts["undetected"], counts["doubted"]
         topics = Counter(
             f"{topic.subject.change} problem" if isinstance(topic.subject, ProblemChange) else "new question"
             for topic in (*self._problems, *self._new_questions)
@@ -305,7 +319,17 @@ class Changes(Struct, frozen=True, dict=True):
             subject=clean_text(difference.subject),
             link=valid_link(next(filter(None, links), "")),
             aspect=difference.aspect,
+            upgrade=difference.upgrade,
         )
+
+
+def _classify_upgrade(difference: Difference) -> Outcome | None:
+    """Return what a difference means that only another version causes: never a regression or a fix."""
+    if difference.change in FAILING:
+        return "detected"
+    if difference.change == "newly unknown":
+        return "doubted"
+    return "undetected" if difference.before == "fail" and difference.after != "fail" else None
 
 
 def describe_systems(report: Report, names: Sequence[str]) -> str | UnsetType:

@@ -83,7 +83,10 @@ def _continuing(runs: Runs, report: Report, comparison: Comparison) -> set[Key]:
     candidates = {
         entry.key
         for entry in comparison.differences
-        if entry.change in FAILING and entry.control in recovered and entry.before in {None, *UNDETERMINED}
+        if entry.change in FAILING
+        and entry.is_regression
+        and entry.control in recovered
+        and entry.before in {None, *UNDETERMINED}
     }
     if not candidates or runs.last is None:
         return set()

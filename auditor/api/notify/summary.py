@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 
-from msgspec import Struct
+from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor.api.notify.causes import Changes, Earlier, describe_systems
@@ -55,13 +55,16 @@ def summarize(
         plural(restored, "rule is stricter again", "rules are stricter again") if restored else "",
         "new build of auditor" if any(line.effect == "new build" for line in lines) else "",
     ]
-    counts = Counter(difference.change for difference in changes.differences)
-    findings = [difference for difference in changes.differences if difference.change in FAILING]
+    own = [difference for difference in changes.differences if difference.upgrade != "only"]
+    counts = Counter(difference.change for difference in own)
+    findings = [difference for difference in own if difference.change in FAILING]
+    detected = sum(one.change in FAILING and one.upgrade == "only" for one in changes.differences)
     return replace(
         announce(report.organization, report.as_of, events, lines, headlines),
         failing=counts["newly failing"],
         worse=counts["worse"],
         fixed=counts["fixed"],
+        detected=detected or UNSET,
         results=[changes.result_line(difference) for difference in findings[:MAX_LINES]],
     )
 

@@ -9,6 +9,7 @@ from typing import Literal
 from msgspec import Struct
 
 from auditor.model.notification import CauseLine, Effect, Notification, ResultLine
+from auditor.reports.common.causes import describe_doubt
 from auditor.words import more_lines
 
 LABELS: dict[Effect, str] = {
@@ -61,6 +62,8 @@ def _label(cause: CauseLine) -> str:
         and (cause.worst.severity, cause.worst.aspect) == ("low", "operation")
     ):
         return "Note"
+    if cause.upgrade == "only":
+        return "Other version, which may accept more" if may_weaken(cause) else LABELS["new build"]
     return "Rules may be weaker" if may_weaken(cause) else LABELS[cause.effect]
 
 
@@ -70,6 +73,7 @@ def _cause(cause: CauseLine, *, is_repeated: bool) -> Iterator[Span]:
     elif cause.text:
         yield from _with_code(f" {cause.text}")
         yield from _origin(cause)
+        yield from _with_code(describe_doubt(cause.kind, cause.upgrade))
         yield Span(".")
     if cause.question and cause.question.text.removesuffix(".") != cause.text:
         yield from _with_code(f" {cause.question.text}")
@@ -102,7 +106,7 @@ def _origin(cause: CauseLine) -> Iterator[Span]:
 
 
 def _finding(result: ResultLine) -> Iterator[Span]:
-    worse = ", worse than before" if result.change == "worse" else ""
+    worse = ", worse than before" if result.change == "worse" and result.upgrade != "only" else ""
     yield from _with_code(f" {result.severity.capitalize()}{worse}: {result.risk}, in ")
     yield Span(result.subject, "code")
     yield from [Span(" ("), _link(result.link), Span(").")] if result.link else [Span(".")]

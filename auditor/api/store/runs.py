@@ -11,6 +11,7 @@ import msgspec
 from msgspec import Struct
 
 from auditor import evidence as documents
+from auditor import package_data
 from auditor.api.runtime import Runtime
 from auditor.api.store import lookup
 from auditor.config import Configuration
@@ -108,7 +109,19 @@ class Runs(Struct, frozen=True):
         changes, policies = Changes(old_evidence, evidence, renamed), (self.store.policies(previous), library.modules)
         name = f"run {previous.number}"
         sides = Sides(old, report, name, renamed, changes, policies=policies, root=self.root, current=True)
+        sides = msgspec.structs.replace(
+            sides,
+            builds=(previous.build, package_data.build_hash()),
+            check_commits=lambda: self._check_commits(old, evidence),
+        )
         return msgspec.structs.replace(compare(sides), whole=True, decides=False)
+
+    def _check_commits(self, old: Report, evidence: Evidence) -> Report | None:
+        from auditor.api.checks import check_since
+
+        if self.root is None or old.checkout is None:
+            return None
+        return check_since(self.root, old.checkout.revision, evidence, self.runtime)
 
     def save(
         self,
@@ -120,6 +133,7 @@ class Runs(Struct, frozen=True):
         """Save this run and prune old ones. The comparison with the previous run is not saved, because it can be
         calculated from the runs."""
         differences = report.comparison.differences if report.comparison is not None else []
+        changes = Counter("by the version" if one.upgrade == "only" else one.change for one in differences)
         alone = msgspec.structs.replace(report, comparison=None, history=None)
         run = self.store.add(
             NewRun(
@@ -135,7 +149,7 @@ class Runs(Struct, frozen=True):
                 answers=answers,
                 every=parse_duration(self.settings.every),
                 lost=self._count_lost_results(report),
-                changes=dict(sorted(Counter(difference.change for difference in differences).items())),
+                changes=dict(sorted(changes.items())),
             )
         )
         self._add_timestamp(run)
@@ -169,6 +183,7 @@ class Runs(Struct, frozen=True):
         from auditor.compare.removed_results import LOSSES, count_losses
 
         differences = report.comparison.differences if report.comparison is not None else []
+        differences = [difference for difference in differences if difference.upgrade != "only"]
         if self.last is None or not any(difference.change in LOSSES for difference in differences):
             return 0
         return count_losses(differences, self.store.report(self.last, report), report, self.settings.renamed)

@@ -8,18 +8,21 @@ from collections.abc import Sequence
 from msgspec.structs import replace
 
 from auditor.compare.causes.attribution import Attribution, Case, Explanation
+from auditor.compare.causes.changed_inputs import ChangedInputs
 from auditor.compare.causes.confirmations import confirmation_changes
 from auditor.compare.causes.context import Audits
 from auditor.compare.causes.controls import parameter_changes, selection_changes
 from auditor.compare.causes.gaps import RESOLVED
 from auditor.compare.causes.leavers import leaver_changes
 from auditor.compare.causes.moves import FindPath, MovedSources
+from auditor.compare.causes.origins import Origins
 from auditor.compare.causes.people import explain_cases
-from auditor.compare.causes.policies import policy_changes
+from auditor.compare.causes.policies import describe_build, policy_changes
 from auditor.compare.causes.scope import scope_changes
 from auditor.compare.causes.services import service_changes
+from auditor.compare.causes.upgrade import Upgrade
 from auditor.compare.causes.waivers import waiver_changes
-from auditor.model.cause import Cause
+from auditor.model.cause import Cause, UpgradeRole
 from auditor.model.comparison import Difference, FactChange
 from auditor.readers.text.redact import remove_secrets
 from auditor.words import capitalize, plural
@@ -39,32 +42,45 @@ _RULES = (
 
 
 def find_causes(
-    audits: Audits, cases: Sequence[Case], find_path: FindPath | None
-) -> tuple[list[Cause], list[Difference]]:
-    """Return the causes, and the differences with only the facts that belong to their cause.
+    audits: Audits, cases: Sequence[Case], find_path: FindPath | None, numbers: Sequence[Case] = ()
+) -> tuple[list[Cause], list[Difference], dict[str, UpgradeRole]]:
+    """Return the causes, the differences with only the facts that belong to their cause, and the role of an upgrade for
+    each service in `numbers`, whose result need not differ.
 
     Changes that weaken the rules come first, then the causes in the order of their first difference.
     """
     rules = [rule for find in _RULES for rule in find(audits)]
-    attribution = Attribution(audits, rules, MovedSources(audits, find_path))
+    inputs = ChangedInputs(Origins(audits))
+    if audits.is_upgrade:  # another version detects other names in the same files
+        rules = [rule for rule in rules if rule.detected is None or inputs.showing(rule.detected)]
+    attribution = Attribution(audits, rules, MovedSources(audits, find_path), inputs.origins)
+    explanations, changed_rules = explain_cases(attribution, cases), [rule.cause for rule in rules]
+    roles: dict[str, UpgradeRole] = {}
+    if audits.is_upgrade:
+        upgrade = Upgrade(describe_build(audits), attribution, inputs)
+        explanations = list(map(upgrade.decide, cases, explanations))
+        changed_rules.append(upgrade.cause)
+        roles = {one.difference.subject: upgrade.decide_number(one) for one in numbers}
     groups: dict[object, tuple[Cause, list[tuple[Case, Explanation]]]] = {}
     differences = []
-    for case, explanation in zip(cases, explain_cases(attribution, cases), strict=True):
+    for case, explanation in zip(cases, explanations, strict=True):
         groups.setdefault(_identity(explanation.cause), (explanation.cause, []))[1].append((case, explanation))
         difference = replace(case.difference, facts=list(explanation.facts))
         if explanation.cause.declaration and difference.before == "fail" and difference.change in {"fixed", "gone"}:
             difference = replace(difference, change="accepted", why="")
         differences.append(difference)
-    for cause in [*attribution.moves.causes.values(), *(rule.cause for rule in rules)]:
+    for cause in [*attribution.moves.causes.values(), *changed_rules]:
         groups.setdefault(_identity(cause), (cause, []))
     edits: dict[object, list[Cause]] = {}
     for identity, (cause, members) in groups.items():
         completed = _complete(cause, members, attribution)
         values = {(fact.kind, fact.field, fact.before, fact.after) for _, one in members for fact in one.facts}
         is_edit = completed.kind == "file" and completed.commit is not None and bool(values)
-        edits.setdefault((completed.commit, frozenset(values)) if is_edit else identity, []).append(completed)
+        edits.setdefault((completed.commit, cause.upgrade, frozenset(values)) if is_edit else identity, []).append(
+            completed
+        )
     causes = [_merge(same) for same in edits.values()]
-    return sorted(causes, key=lambda cause: not cause.weakens), differences
+    return sorted(causes, key=lambda cause: not cause.weakens), differences, roles
 
 
 def _merge(causes: list[Cause]) -> Cause:
@@ -78,7 +94,7 @@ def _merge(causes: list[Cause]) -> Cause:
 def _identity(cause: Cause) -> object:
     """Return what causes have in common that are the same. One edit of a file can cause both findings and gaps."""
     if cause.kind in {"file", "source"} and cause.file:
-        return cause.file, cause.commit
+        return cause.file, cause.commit, cause.upgrade
     return cause.kind, cause.text, cause.file, cause.commit, tuple(cause.controls[:1])
 
 
@@ -101,12 +117,16 @@ def _complete(cause: Cause, members: list[tuple[Case, Explanation]], attribution
     elif cause.kind in {"setting", "event"}:
         results = (case.now for case, _ in members if case.now is not None and case.now.subject == cause.text)
         about = next((result.about for result in results if result.about), "") if cause.kind == "event" else ""
-        text = _describe_facts(facts) + (f": {about.removesuffix('.')}" if about else "")
+        text = (_describe_facts(facts) if facts else f"`{text}` changed") + (
+            f": {about.removesuffix('.')}" if about else ""
+        )
     elif cause.kind == "build" and any(_is_accepted(case.difference) for case, _ in members):
         cause = replace(cause, weakens=True)
-    elif cause.declaration and any(rule.may_hide and rule.cause is cause for rule in attribution.rules):
+    elif cause.declaration and any(rule.may_hide and rule.cause.text == cause.text for rule in attribution.rules):
         hides = any(case.was and attribution.audits.hidden.is_hidden(case.was, case.now) for case, _ in members)
         cause = replace(cause, weakens=cause.weakens or hides)
+    if cause.upgrade != "only" and any(explanation.cause.upgrade for _, explanation in members):
+        cause = replace(cause, upgrade="possibly")
     keys = [case.difference.key for case, _ in members]
     return replace(cause, text=remove_secrets(text), fix=remove_secrets(cause.fix), results=keys)
 

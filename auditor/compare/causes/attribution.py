@@ -59,6 +59,7 @@ class Attribution(Struct, frozen=True, dict=True):
     audits: Audits
     rules: list[RuleChange]
     moves: MovedSources
+    origins: Origins
 
     def explain(self, case: Case) -> Explanation:
         """Return the cause of a difference."""
@@ -78,11 +79,25 @@ class Attribution(Struct, frozen=True, dict=True):
         if len(origins) != 1 or self._general_rules:
             return None
         ((origin, fact),) = origins.items()
-        return self._origin_cause(origin, case, [fact] if fact else []) if fact or origin.kind == "file" else None
+        return self.origin_cause(origin, case, [fact] if fact else []) if fact or origin.kind == "file" else None
 
-    @cached_property
-    def origins(self) -> Origins:
-        return Origins(self.audits)
+    def rules_reaching(self, case: Case) -> list[RuleChange]:
+        """Return the changes of the rules that can change a result."""
+        name = case.difference.control
+        rules = (*self._general_rules, *self._declarations(case))
+        return [
+            rule
+            for rule in rules
+            if name in rule.evaluates or name in rule.selects or (rule.collects and self._may_affect(rule, case))
+        ]
+
+    def is_decisive_rule(self, case: Case, cause: Cause) -> bool:
+        """Return whether a cause changes the rules for this control, resource or waiver, and not only the facts."""
+        name = case.difference.control
+        return any(
+            rule.cause is cause and (not rule.collects or name in rule.selects or bool(rule.resources))
+            for rule in self.rules
+        )
 
     @cached_property
     def _by_waiver(self) -> dict[str, Cause]:
@@ -232,7 +247,7 @@ class Attribution(Struct, frozen=True, dict=True):
         """Return the changed evidence or rule that explains a result, if there is only one."""
         difference = case.difference
         if difference.change == "out of period":
-            return Explanation(self._origin_cause(Origin("time", ""), case, ()).cause)
+            return Explanation(self.origin_cause(Origin("time", ""), case, ()).cause)
         evaluating = [rule for rule in self._general_rules if difference.control in rule.evaluates]
         collecting = [rule for rule in self._general_rules if rule.collects and self._may_affect(rule, case)]
         collecting += [rule for rule in self._declarations(case) if rule.collects]
@@ -250,7 +265,7 @@ class Attribution(Struct, frozen=True, dict=True):
         if not direct and not rules:
             direct = self._added_files(case)
         candidates = [Explanation(rule.cause) for rule in rules]
-        candidates += [self._origin_cause(origin, case, facts) for origin, facts in direct.items()]
+        candidates += [self.origin_cause(origin, case, facts) for origin, facts in direct.items()]
         if len(candidates) == 1:
             return candidates[0]
         names = [
@@ -333,7 +348,8 @@ class Attribution(Struct, frozen=True, dict=True):
         nearby = islice(self.origins.in_container(result.container).items(), MOST_CANDIDATES + 1)
         return {origin: [fact] if fact else case.difference.facts for origin, fact in nearby}
 
-    def _origin_cause(self, origin: Origin, case: Case, facts: Sequence[FactChange]) -> Explanation:
+    def origin_cause(self, origin: Origin, case: Case, facts: Sequence[FactChange]) -> Explanation:
+        """Return a changed file, setting or event as the cause of a difference."""
         new = self.audits.new
         if origin.kind == "time":
             return Explanation(

@@ -18,7 +18,7 @@ from auditor.compare.edits import MAX_LINES, block_lines
 from auditor.model.cause import Cause, Commit
 from auditor.model.report import Report
 from auditor.readers.git.blame import Blame, Probe
-from auditor.readers.text.files import Unreadable, git_root
+from auditor.readers.text.files import Unreadable, git_root, read
 
 MAX_EDITS = 50
 """Maximum number of edits in a file whose commits are searched."""
@@ -64,6 +64,29 @@ class Checkouts:
             if (repository := self._repositories[top]) is not None and repository.new:
                 return repository, path.relative_to(top).as_posix()
         raise Unreadable("the file is not in a Git repository")
+
+    def older_hash(self, file: str) -> str | None:
+        """Return the SHA-256 of a file in the commit of the older audit, "" if it is not in it. None if the file is
+        not in a clone with this commit."""
+        with suppress(Unreadable):
+            repository, path = self._open(file)
+            if repository.contains(repository.old):
+                return content_hash(next(repository.versions(path)))
+        return None
+
+    def is_unchanged(self, file: str, before: str, after: str) -> bool:
+        """Return whether it is certain that a file is the same, although only one audit read it. `before` and `after`
+        are its SHA-256, "" for the other audit."""
+        if after:
+            return self.older_hash(file) == after
+        with suppress(Unreadable):
+            if self.root is None or content_hash(read(self.root / file, is_tracked=False)) != before:
+                return False  # Git does not show whether the file was deleted without a commit
+            if self._current:
+                return True
+            repository, path = self._open(file)
+            return repository.is_audited_commit and content_hash(repository.read(path)) == before
+        return False
 
     def find(self, file: str, probe: Probe, before: object, after: object) -> Commit | None:
         """Return the commit that changed a value in a file. None unless it is certain."""

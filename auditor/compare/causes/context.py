@@ -53,6 +53,9 @@ class RuleChange(Struct, frozen=True):
     """The repositories whose entry in `services` or whose process it changes. None for other rules."""
     may_hide: bool = False
     """Whether it weakens the rules if a finding or an open question no longer exists because of it."""
+    detected: frozenset[str] | None = None
+    """The names that differ, in lower case, if `auditor` detected them or has them as defaults. None if a setting
+    changed."""
 
 
 class Audits(Struct, frozen=True, dict=True):
@@ -65,6 +68,10 @@ class Audits(Struct, frozen=True, dict=True):
     changes: Changes | None
     policies: Policies | None
     checkouts: Checkouts
+    is_upgrade: bool = False
+    """Whether different versions or builds of `auditor` created them."""
+    check_commits: Callable[[], Report | None] = lambda: None
+    """Returns the result of `auditor check` for the commits between them. None if it is not available."""
 
     @cached_property
     def settings(self) -> tuple[Node | None, Node | None]:
@@ -123,6 +130,22 @@ class Audits(Struct, frozen=True, dict=True):
         return _folders(self.changes.old) if self.changes is not None else {}
 
     @cached_property
+    def has_same_settings(self) -> bool:
+        """Whether `auditor.yaml` is the same. Its hash in a report also depends on the version."""
+        if not self.is_upgrade:
+            return self.old.configuration_sha256 == self.new.configuration_sha256
+        old, new = (
+            {source.sha256 for source in report.sources.values() if source.kind == "configuration"}
+            for report in (self.old, self.new)
+        )
+        return old == new
+
+    def is_unchanged(self, setting: Setting) -> bool:
+        """Return whether it is certain that a setting in `auditor.yaml` is the same."""
+        before, after = (value_of(node, setting) for node in self.settings)
+        return self.has_same_settings or (any(self.settings) and before == after)
+
+    @cached_property
     def _versions(self) -> dict[bytes, Node | None]:
         return {}
 
@@ -147,7 +170,7 @@ class Audits(Struct, frozen=True, dict=True):
         value."""
         cause = Cause(kind=kind, text=text, weakens=weakens, controls=sorted(controls))
         before, after = (select(value_of(node, setting)) for node in self.settings)
-        if self.old.configuration_sha256 == self.new.configuration_sha256 or (any(self.settings) and before == after):
+        if self.has_same_settings or (any(self.settings) and before == after):
             return cause  # a default, an option of the command line, or an assumption
         line = line or _line_of(self.settings[1], setting)
         is_collection = isinstance(before, (list, dict)) or isinstance(after, (list, dict))

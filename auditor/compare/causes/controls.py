@@ -62,7 +62,8 @@ def parameter_changes(audits: Audits) -> Iterator[RuleChange]:
             cause = audits.setting_cause("parameter", text, setting, weakens=weakens, controls=[name])
             if is_default and not weakens and audits.policies is not None:
                 continue  # the change of the policy includes it
-            yield RuleChange(cause, evaluates=[] if is_default else [name], collects=key in {"paths", "older"})
+            collects = key in {"paths", "older"} and not (is_default and audits.is_upgrade)
+            yield RuleChange(cause, evaluates=[] if is_default else [name], collects=collects)
 
 
 def _is_stricter(key: str, before: Any, after: Any) -> bool:

@@ -30,7 +30,8 @@ class Origins(Struct, frozen=True, dict=True):
 
     @cached_property
     def changed_files(self) -> dict[str, tuple[str, str]]:
-        """Path -> older and newer SHA-256 of each changed file. A file that was only moved did not change."""
+        """Path -> older and newer SHA-256 of each changed file. A file that was only moved did not change, nor
+        did one that only another version of `auditor` reads."""
         old, new = self.audits.file_hashes
         folders = {
             folder: self.audits.folders.get(rename_id(name, self.audits.renamed), folder)
@@ -42,7 +43,20 @@ class Origins(Struct, frozen=True, dict=True):
             uri: (old.get(uri, ""), new.get(uri, ""))
             for uri in sorted({*old, *new})
             if old.get(uri) != new.get(uri) and " (" not in uri  # not a rendering
+            if not (self.audits.is_upgrade and self._is_only_read_once(uri, old.get(uri, ""), new.get(uri, "")))
         }
+
+    def _is_only_read_once(self, uri: str, before: str, after: str) -> bool:
+        return not (before and after) and self.audits.checkouts.is_unchanged(uri, before, after)
+
+    def repository_of(self, uri: str) -> str:
+        """Return the repository that contains a file, "" if there is none."""
+        folder = next((prefix for prefix in prefixes(uri) if prefix in self._repositories), ".")
+        return self._repositories.get(folder, "")
+
+    @cached_property
+    def _repositories(self) -> dict[str, str]:
+        return {folder: name for name, folder in self.audits.folders.items()}
 
     def of_source(self, *versions: SourceLine | None) -> Origin | None:
         """Return the first of these sources that is a changed file."""
@@ -79,10 +93,8 @@ class Origins(Struct, frozen=True, dict=True):
             origin = self.of_fact(change)
             if origin is not None and origin.kind in {"file", "setting"} and change.kind not in ORGANIZATION_KINDS:
                 origins.setdefault(container_of(change.id, containers), {}).setdefault(origin, change)
-        repositories = {folder: name for name, folder in self.audits.folders.items()}
         for uri in self.changed_files:
-            folder = next((prefix for prefix in prefixes(uri) if prefix in repositories), ".")
-            origins.setdefault(repositories.get(folder, ""), {}).setdefault(Origin("file", uri), None)
+            origins.setdefault(self.repository_of(uri), {}).setdefault(Origin("file", uri), None)
         return origins
 
     def in_container(self, container: str) -> dict[Origin, FactChange | None]:

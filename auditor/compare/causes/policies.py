@@ -22,28 +22,34 @@ _PACKAGE = compile_lazily(r"(?m)^package\s+([\w.]+)")
 
 
 def policy_changes(audits: Audits) -> Iterator[RuleChange]:
-    """Yield a change for each policy of the user, and one for the build with all its policies."""
+    """Yield a change for each policy of the user."""
     old, new = audits.old, audits.new
-    built_in: list[str] = []
     if audits.policies is not None:
         before, after = audits.policies
         for path in sorted(path for path in {*before, *after} if before.get(path) != after.get(path)):
-            if not (file := _own_file(audits, path)):
-                built_in.append(path)
-            elif not has_same_logic(before.get(path), after.get(path)):
+            if (file := _own_file(audits, path)) and not has_same_logic(before.get(path), after.get(path)):
                 yield _own_policy(audits, audits.policies, path, file)
-    elif old.policies_sha256 != new.policies_sha256:
+    elif old.policies_sha256 != new.policies_sha256 and not audits.is_upgrade:
         names = old.controls.keys() | new.controls.keys()
         removed = sorted(old.controls.keys() - new.controls.keys()) if old.only == new.only else []
         text = "The policies changed" + (f", and no longer contain {format_names(removed)}" if removed else "")
         cause = Cause(kind="policy", text=text, weakens=True)
         yield RuleChange(cause, evaluates=names, selects=old.controls.keys() ^ new.controls.keys())
-    if built_in or old.tool.get("version") != new.tool.get("version"):
-        yield _build(audits, built_in)
 
 
-def _build(audits: Audits, paths: list[str]) -> RuleChange:
-    """Return one change for another build. `paths` are the built-in policies that differ."""
+def has_other_built_ins(audits: Audits) -> bool:
+    """Return whether a built-in policy differs."""
+    return bool(_changed_built_ins(audits))
+
+
+def _changed_built_ins(audits: Audits) -> list[str]:
+    before, after = audits.policies or ({}, {})
+    paths = (path for path in {*before, *after} if before.get(path) != after.get(path))
+    return sorted(path for path in paths if not _own_file(audits, path))
+
+
+def describe_build(audits: Audits) -> Cause:
+    """Return one cause for another version or build with all its policies."""
     versions = [report.tool.get("version", "") for report in (audits.old, audits.new)]
     is_other_version = versions[0] != versions[1]
     text = (
@@ -52,9 +58,10 @@ def _build(audits: Audits, paths: list[str]) -> RuleChange:
         else "The build of `auditor` changed"
     )
     if audits.policies is None:
-        return RuleChange(Cause(kind="build", text=text), collects=True)
+        weakens = audits.old.policies_sha256 != audits.new.policies_sha256
+        return Cause(kind="policy" if weakens else "build", text=text, weakens=weakens, upgrade="only")
     before, after = audits.policies
-    paths = [path for path in paths if not has_same_logic(before.get(path), after.get(path))]
+    paths = [path for path in _changed_built_ins(audits) if not has_same_logic(before.get(path), after.get(path))]
     controls = _controls_of(audits, audits.policies, paths)
     added = [name for name in controls if name not in audits.old.controls]
     removed = [name for name in controls if name not in audits.new.controls]
@@ -66,15 +73,20 @@ def _build(audits: Audits, paths: list[str]) -> RuleChange:
     ]
     text += f": {', '.join(parts)}" if parts else ", with the same policy logic" if not paths else ""
     weakens = bool(removed or changed)
-    cause = Cause(kind="policy" if weakens else "build", text=text, weakens=weakens, controls=controls)
-    return RuleChange(cause, evaluates=frozenset(controls), selects={*added, *removed}, collects=is_other_version)
+    return Cause(kind="policy" if weakens else "build", text=text, weakens=weakens, controls=controls, upgrade="only")
+
+
+def is_built_in(path: str) -> bool:
+    """Return whether this build has a policy, such as `policies/lib/stages.rego`."""
+    label, _, rest = path.partition("/")
+    return label == "policies" and (package_data.data_folder("policies") / rest).is_file()
 
 
 def _own_file(audits: Audits, path: str) -> str:
     """Return the file of a policy of the user, "" for a built-in policy."""
-    label, _, rest = path.partition("/")
-    if label == "policies" and (package_data.data_folder("policies") / rest).is_file():
+    if is_built_in(path):
         return ""
+    label, _, rest = path.partition("/")
     documents = (audits.changes.new, audits.changes.old) if audits.changes is not None else ()
     folders = (posixpath.normpath(folder) for document in documents for folder in document.configuration.policies)
     folder = next((folder for folder in folders if posixpath.basename(folder) == label), "")

@@ -90,7 +90,9 @@ def scope_changes(audits: Audits) -> Iterator[RuleChange]:
         if name == "tools":
             cause = msgspec.structs.replace(cause, weakens=_loses_results(audits), declaration=name)
         readers = _readers(audits.new, ".".join(setting))
-        yield RuleChange(cause, evaluates=readers, collects=True, finds_files=name in _FINDS_FILES)
+        is_detected = audits.is_unchanged(setting) and not {"signers", "tools"} & {name}  # these refer to files
+        detected = frozenset(_entry_name(entry).lower() for entry in (*added, *removed)) if is_detected else None
+        yield RuleChange(cause, evaluates=readers, collects=True, finds_files=name in _FINDS_FILES, detected=detected)
     yield from _replaced_keys(audits)
     yield from _source_changes(audits)
 

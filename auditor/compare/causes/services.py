@@ -21,7 +21,7 @@ from auditor.model.record import group_by
 
 def service_changes(audits: Audits) -> Iterator[RuleChange]:
     """Yield a change for each process and for each entry."""
-    if audits.old.configuration_sha256 == audits.new.configuration_sha256:
+    if audits.has_same_settings:
         return  # in `auditor check`, each side has only the listed jobs that exist there
     old, new = _with_current_names(audits), audits.new.scope
     repositories = declarations.list_repositories(audits.old, audits.new)

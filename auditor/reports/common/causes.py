@@ -5,11 +5,12 @@ from __future__ import annotations
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.model.cause import RULE_KINDS, Cause
+from auditor.model.cause import RULE_KINDS, Cause, CauseKind, UpgradeRole
 from auditor.model.comparison import Comparison, Difference
 from auditor.reports.common.words import one_line
 
 SHORT_HASH = 7
+POSSIBLY_UPGRADE = "the cause may also be the other version of `auditor`"
 
 
 class Explained(Struct, frozen=True):
@@ -17,6 +18,11 @@ class Explained(Struct, frozen=True):
 
     cause: Cause
     differences: list[Difference]
+
+    @property
+    def is_upgrade(self) -> bool:
+        """Return whether only another version of `auditor` explains the differences."""
+        return self.cause.upgrade == "only"
 
     @property
     def is_summarized(self) -> bool:
@@ -27,7 +33,15 @@ class Explained(Struct, frozen=True):
 def describe(cause: Cause) -> str:
     """Return "`gate_quorum.minimum` changed from 3 to 1 in commit 3f2a9c1, by ana (auditor.yaml:12)"."""
     place = location(cause)
-    return one_line(cause.text) + describe_commit(cause) + (f" ({place})" if place else "")
+    doubt = describe_doubt(cause.kind, cause.upgrade)
+    return one_line(cause.text) + describe_commit(cause) + (f" ({place})" if place else "") + doubt
+
+
+def describe_doubt(kind: CauseKind | None, upgrade: UpgradeRole) -> str:
+    """Return the addition to a cause that another version of `auditor` may replace, else ""."""
+    if upgrade != "possibly":
+        return ""
+    return "; it may be the other version of `auditor`" if kind == "unknown" else f"; {POSSIBLY_UPGRADE}"
 
 
 def describe_commit(cause: Cause) -> str:

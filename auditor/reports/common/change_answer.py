@@ -156,6 +156,7 @@ def numbers(report: Report, comparison: Comparison) -> str:
         after = _describe_number(report.services.get(change.service), confirmed.get(change.service))
         after = "cannot be evaluated" if _may_hide_paths(report, change) else after
         text = f"still {after}" if before == after else f"{before} before, {after} now"
+        text += ", only because of the version of `auditor`" * (change.upgrade == "only" and before != after)
         parts.append(f"`{one_line(change.service)}`: {text}{_describe_guess(report, change.service)}")
     parts += [f"{plural(len(changed) - len(parts), 'other service')} changed too"] * (len(changed) > len(parts))
     if not parts and len(report.services) == 1:
@@ -183,7 +184,7 @@ def assumptions(report: Report, comparison: Comparison) -> str:
 def rows(report: Report, comparison: Comparison) -> list[Row]:
     """Return the paths before and after for the most important service: the opened or closed one, and the cheapest
     one of the other side. Empty if no service changed."""
-    change = next(iter(_by_danger(report, comparison)), None)
+    change = next((one for one in _by_danger(report, comparison) if one.upgrade != "only"), None)
     if change is None:
         return []
     was, now = change.before, report.services.get(change.service)

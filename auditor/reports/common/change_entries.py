@@ -9,7 +9,7 @@ from typing import Literal
 from msgspec import Struct, UnsetType
 from msgspec.structs import replace
 
-from auditor.model.comparison import FAILING, REGRESSIONS, Comparison, Difference, Edit, OpenedPath, SettingChange
+from auditor.model.comparison import FAILING, Comparison, Difference, Edit, OpenedPath, SettingChange
 from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, Key
 from auditor.model.facts.services import ProductionPath, Service
 from auditor.model.place import At
@@ -69,7 +69,7 @@ def find(report: Report, comparison: Comparison) -> list[Entry]:
     regressions = {
         one.key: one
         for one in comparison.differences
-        if one.change in REGRESSIONS
+        if one.is_regression
         and not (
             (one.control, one.before, one.after) == (PEOPLE_CONTROL, "fail", "unknown") and one.subject in improved
         )
@@ -132,7 +132,9 @@ def _group(
     problem that repeats in many repositories is thus one entry."""
     explained, _ = causes.split(comparison)
     entries: dict[Hashable, Entry] = {
-        number: Entry(one) for number, one in enumerate(explained) if one.cause.weakens or one.cause.fix
+        number: Entry(one)
+        for number, one in enumerate(explained)
+        if (one.cause.weakens and not one.is_upgrade) or one.cause.fix
     }
     known = {key: n for n, one in enumerate(explained) if one.cause.kind != "unknown" for key in one.cause.results}
     in_files = {key: cause for cause in comparison.causes if cause.kind == "file" for key in cause.results}

@@ -54,6 +54,15 @@ NAMES: dict[Change, str] = {
 }
 """The name of each change in all texts."""
 NEW_QUESTION = "new open question"
+_UPGRADE_NAMES = {
+    "newly failing": "newly detected",
+    "worse": "more detected",
+    "fails otherwise": "reworded",
+    "newly unknown": "now unknown",
+    "now known": "now known",
+    "waived": "now waived",
+}
+"""The name of each change that only another version of `auditor` causes."""
 
 
 def headline(comparison: Comparison) -> str:
@@ -75,7 +84,7 @@ def headlines(comparison: Comparison) -> tuple[str, str]:
 
 def count_all(comparison: Comparison) -> list[str]:
     """Return what changed, the worst first. Removed resources are counted only if no other result changed."""
-    notable = [difference for difference in comparison.differences if difference.shown_as != "gone"]
+    notable = [one for one in comparison.differences if one.shown_as != "gone" or one.upgrade == "only"]
     differences = count_differences(notable or comparison.differences)
     if lower := [entry for entry in comparison.fewer_people if entry.before != entry.after]:
         differences.append(services.count_fewer(lower))
@@ -95,19 +104,37 @@ def count_all(comparison: Comparison) -> list[str]:
 def count_differences(differences: Iterable[Difference]) -> list[str]:
     """Return `2 new findings`, `1 fixed finding`."""
     counted: set[tuple[str, object]] = set()
+    by_upgrade = []
     for one in differences:
-        if one.is_question and one.questions:
+        if one.upgrade == "only":
+            by_upgrade.append(one)
+        elif one.is_question and one.questions:
             counted.update((describe_type(one), question) for question in one.questions)
         else:
             counted.add((describe_type(one), one.control if one.change == "newly not assessed" else one.key))
     counts: Counter[str] = Counter(name for name, _ in counted)
     names = list(NAMES.values())
     names.insert(names.index(NAMES["newly unknown"]), NEW_QUESTION)
-    return [_count_text(counts[name], name) for name in names if counts[name]]
+    texts = [_count_text(counts[name], name) for name in names if counts[name]]
+    findings = sum(one.change in FAILING for one in by_upgrade)
+    return [*texts, *([count_by_upgrade(len(by_upgrade), findings)] if by_upgrade else [])]
+
+
+def count_by_upgrade(results: int, findings: int = 0) -> str:
+    """Return `12 results differ only because of the version of auditor (3 newly detected findings)`."""
+    detected = f" ({plural(findings, 'newly detected finding')})" if findings else ""
+    return f"{plural(results, 'result differs', 'results differ')} only because of the version of `auditor`{detected}"
+
+
+def name_by_upgrade(change: str, before: str | None) -> str:
+    """Return the name of a change that only another version of `auditor` causes. It is no regression and no fix."""
+    return _UPGRADE_NAMES.get(change, "no longer detected" if before == "fail" else "no longer evaluated")
 
 
 def describe_type(difference: Difference) -> str:
     """Return the name of a change for people, such as `new finding`."""
+    if difference.upgrade == "only":
+        return "open question" if difference.is_question else name_by_upgrade(difference.change, difference.before)
     return NEW_QUESTION if difference.is_question else NAMES[difference.shown_as]
 
 
@@ -141,7 +168,7 @@ def outcome(comparison: Comparison) -> str:
     return {
         0: "no regression",
         3: "there is a new open question"
-        if any(one.is_question for one in comparison.differences)
+        if any(one.is_question and one.is_regression for one in comparison.differences)
         else "at least one result is newly unknown, or a resource is no longer evaluated",
     }.get(comparison.exit_code, "at least one finding is new or worse, or the change weakens the audit")
 
@@ -234,6 +261,7 @@ def group_alike(
                 difference.control,
                 difference.aspect,
                 difference.shown_as,
+                difference.upgrade,
                 findings,
                 reasons,
                 difference.is_question and difference.why,
@@ -250,12 +278,12 @@ def group_repeated(
     """Return the groups of `group_alike`. Groups that repeat in many repositories become one, for formats for people."""
     groups = group_alike(report, differences, current, by_severity=by_severity)
     numbers: dict[Key, int] = {}
-    by_change: dict[tuple[Change, str], list[Result]] = {}
+    by_change: dict[object, list[Result]] = {}
     for number, group in enumerate(groups):
         for difference, result in group:
             if result is not None:
                 numbers[result.key] = number
-                by_change.setdefault((difference.change, difference.why), []).append(
+                by_change.setdefault((difference.change, difference.why, difference.upgrade), []).append(
                     with_new_findings(result, difference)
                 )
     first_of: dict[int, int] = {}

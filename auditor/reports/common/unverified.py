@@ -76,7 +76,11 @@ def next_step(report: Report) -> str:
 
 def describe_findings(report: Report, comparison: Comparison) -> str:
     """Return that findings became unknown, and how to settle them. Return "" if there are none."""
-    keys = {entry.key for entry in comparison.differences if (entry.before, entry.after) == ("fail", "unknown")}
+    keys = {
+        entry.key
+        for entry in comparison.differences
+        if (entry.before, entry.after) == ("fail", "unknown") and entry.upgrade != "only"
+    }
     number = sum(lacks_gate_settings(result, report.gaps) for result in report.results if keys and result.key in keys)
     if not number:
         return ""

@@ -6,7 +6,7 @@ from collections import Counter
 
 import msgspec
 
-from auditor.model.comparison import REGRESSIONS, Comparison, Difference, Edit
+from auditor.model.comparison import Comparison, Difference, Edit
 from auditor.model.record import Record
 from auditor.model.report import Report, Result
 from auditor.reports.common import causes, change_answer, changes, shared, unverified
@@ -70,6 +70,8 @@ class ComparisonSummary(Record, frozen=True, kw_only=True):
     """Number of regressions and causes that are not shown."""
     fixed: list[Difference]
     others: list[Difference]
+    by_upgrade: list[tuple[str, Difference]]
+    """Differences that only another version of `auditor` causes, with their names."""
 
     @property
     def has_regressions(self) -> bool:
@@ -91,7 +93,7 @@ def summarize(report: Report, comparison: Comparison) -> ComparisonSummary:
 
     def regressions(differences: list[Difference]) -> list[Regression]:
         nonlocal room, hidden
-        wrong = changes.group_repeated(report, (one for one in differences if one.change in REGRESSIONS), current)
+        wrong = changes.group_repeated(report, (one for one in differences if one.is_regression), current)
         groups = changes.merge_unknown(report, wrong)
         shown = groups[:room]
         room, hidden = room - len(shown), hidden + len(groups) - len(shown)
@@ -113,7 +115,7 @@ def summarize(report: Report, comparison: Comparison) -> ComparisonSummary:
         for entry in entries[:MOST_REGRESSIONS]
     ]
     other_regressions = regressions(ungrouped.differences)
-    others = [difference for difference in comparison.differences if difference.change not in REGRESSIONS]
+    others = [difference for difference in comparison.differences if not difference.is_regression]
     differences, unchanged = changes.headlines(comparison)
     answer = change_answer.headline(report, comparison)
     notes = [capitalize(differences) if answer else "", unchanged, unverified.describe_findings(report, comparison)]
@@ -125,21 +127,26 @@ def summarize(report: Report, comparison: Comparison) -> ComparisonSummary:
         causes=shown_causes,
         regressions=other_regressions,
         more_count=hidden + len(entries) - len(shown_causes),
-        fixed=[difference for difference in others if difference.change == "fixed"],
-        others=[difference for difference in others if difference.change != "fixed"],
+        fixed=[difference for difference in others if difference.change == difference.shown_as == "fixed"],
+        others=[difference for difference in others if difference.change != "fixed" and difference.upgrade != "only"],
+        by_upgrade=[(changes.describe_type(one), one) for one in others if one.upgrade == "only"],
     )
 
 
 def marks(comparison: Comparison | None) -> dict[str, str]:
     """Return the mark of each changed row, by its anchor."""
     differences = comparison.differences if comparison is not None else []
-    return {_anchor(difference): MARKS[difference.change] for difference in differences if difference.change in MARKS}
+    return {
+        _anchor(one): changes.describe_type(one) if one.upgrade == "only" else MARKS[one.change]
+        for one in differences
+        if one.change in MARKS
+    }
 
 
 def regressions_by_control(comparison: Comparison | None) -> dict[str, int]:
     """Return the number of regressions by control."""
     differences = comparison.differences if comparison is not None else []
-    return Counter(difference.control for difference in differences if difference.change in REGRESSIONS)
+    return Counter(difference.control for difference in differences if difference.is_regression)
 
 
 def _anchor(difference: Difference) -> str:

@@ -7,7 +7,7 @@ from textwrap import indent
 
 from msgspec.structs import replace
 
-from auditor.model.comparison import REGRESSIONS, Comparison, Difference, Edit, SettingChange
+from auditor.model.comparison import Comparison, Difference, Edit, SettingChange
 from auditor.model.control import Key
 from auditor.model.report import Report, Result
 from auditor.reports.common import causes, change_entries, changes
@@ -44,7 +44,9 @@ def page(report: Report, comparison: Comparison, audit_sections: list[Section]) 
     in_entries = {id(entry.cause.cause) for entry in entries if entry.cause is not None}
     explained, _ = causes.split(comparison)
     moved = {difference.key for one in explained if one.cause.fix for difference in one.differences}
-    listed = [one for one in comparison.differences if one.change not in REGRESSIONS and one.key not in moved]
+    by_upgrade = [one for one in comparison.differences if one.upgrade == "only"]
+    moved.update(one.key for one in by_upgrade)
+    listed = [one for one in comparison.differences if not one.is_regression and one.key not in moved]
     sections = [
         Section("All causes with their findings and fixes", details, count=len(entries)),
         Section("Fewer people are needed to change production", services.fewer_people(report, comparison)),
@@ -52,6 +54,9 @@ def page(report: Report, comparison: Comparison, audit_sections: list[Section]) 
         Section(
             "Changed rules and other causes",
             [f"- {_cause(one)}" for one in explained if id(one.cause) not in in_entries],
+        ),
+        Section(
+            "Only because of the version of auditor", [_line_with_reason(report, one, current) for one in by_upgrade]
         ),
         Section("Fixed", [_line(one) for one in listed if one.shown_as == "fixed"]),
         Section("Other differences", [_line(one) for one in listed if one.shown_as != "fixed"]),
@@ -79,8 +84,7 @@ def since_previous_run(report: Report, comparison: Comparison) -> list[Section]:
     current = changes.results_by_key(report)
 
     def line(difference: Difference) -> str:
-        reason = changes.describe_change(report, difference, current.get(difference.key))
-        return _line(replace(difference, why=shorten(reason, LONGEST)))
+        return _line_with_reason(report, difference, current)
 
     entries, others = causes.split(comparison)
     lines = services.fewer_people(report, comparison)
@@ -179,6 +183,11 @@ def _setting(setting_change: SettingChange) -> str:
         f"  - Disables: {text(shorten(switched, LONGEST))}" for switched in setting_change.switches_off[:_MOST_DISABLED]
     ]
     return "\n".join([*lines, *more_lines(len(setting_change.switches_off) - _MOST_DISABLED, "  - ", commas=False)])
+
+
+def _line_with_reason(report: Report, difference: Difference, current: Mapping[Key, Result]) -> str:
+    reason = changes.describe_change(report, difference, current.get(difference.key))
+    return _line(replace(difference, why=shorten(reason, LONGEST)))
 
 
 def _line(difference: Difference) -> str:

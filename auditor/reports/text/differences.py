@@ -8,7 +8,7 @@ from collections.abc import Iterator
 import msgspec
 from rich.text import Text
 
-from auditor.model.comparison import REGRESSIONS, SHOWN_WITH_FINDINGS, Comparison, Difference
+from auditor.model.comparison import FAILING, SHOWN_WITH_FINDINGS, Comparison, Difference
 from auditor.model.report import Report, Result
 from auditor.reports.common import causes, change_entries, changes, repeated, shared
 from auditor.reports.common.words import one_line
@@ -45,17 +45,22 @@ def lines(report: Report, comparison: Comparison, width: int, *, verbose: bool =
     current = changes.results_by_key(report, comparison.differences)
     explained, others = causes.split(comparison)
     places = {id(entry.cause.cause): number for number, entry in enumerate(entries) if entry.cause is not None}
-    for entry in sorted(explained, key=lambda one: places.get(id(one.cause), len(entries))):
+    for entry in sorted(explained, key=lambda one: (one.is_upgrade, places.get(id(one.cause), len(entries)))):
         yield EMPTY
         yield from _cause_lines(entry)
         if entry.is_summarized and not verbose:
             yield _summary(entry)
             continue
         differences = entry.differences
+        if entry.is_upgrade and not verbose:
+            differences = [member for member in differences if member.change in FAILING]
         if entry.cause.kind != "unknown" and len({fact for member in differences for fact in member.facts}) == 1:
             differences = [msgspec.structs.replace(member, facts=[]) for member in differences]  # the cause states it
         groups = changes.group_repeated(report, differences, current)
         yield from _groups(report, groups, width, shown_excerpts, counts, verbose=verbose)
+        if omitted := len(entry.differences) - len(differences):
+            yield EMPTY
+            yield Line(Text(f"and {plural(omitted, 'other result')}. To list them, add -v.", "dim"), 0, 2)
     remaining = changes.differences_by_key(others)
     for found in entries:
         for service, opened in found.paths:
@@ -141,6 +146,7 @@ def since_previous_run(report: Report, comparison: Comparison, *, verbose: bool)
     yield from services.fewer_people(report, comparison, len(comparison.fewer_people) if verbose else FEW_RESULTS)
     current = changes.results_by_key(report, comparison.differences)
     entries, others = causes.split(comparison)
+    entries.sort(key=lambda entry: entry.is_upgrade)
     shown = entries if verbose else entries[:FEW_RESULTS]
     for entry in shown:
         yield from _cause_lines(entry)
@@ -222,7 +228,7 @@ def _facts(report: Report, difference: Difference) -> Iterator[Line]:
 
 def _line(difference: Difference, indent: int = 0) -> Line:
     """Return one line with the type of change, the control and the resource."""
-    color = "red" if difference.change in REGRESSIONS else "green" if difference.shown_as == "fixed" else "dim"
+    color = "red" if difference.is_regression else "green" if difference.shown_as == "fixed" else "dim"
     reason = f"   {one_line(difference.why)}" if difference.why else ""
     return Line(
         Text.assemble(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterator, Mapping, Sequence
 
+from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.model.assessment import RuleChange
@@ -13,7 +14,6 @@ from auditor.model.history import Redefined
 from auditor.model.record import group_by
 from auditor.runs.history.timeline import Timeline
 from auditor.runs.history.wording import describe_change
-from auditor.runs.store import Store
 
 _NO_EXPLANATION: frozenset[CauseKind] = frozenset({"source", "waiver", "unknown"})
 """Causes that explain why the status of a result changed, but not why a resource began or ceased to deviate."""
@@ -33,23 +33,33 @@ _KINDS: Mapping[str, CauseKind] = {
 class StoredCauses:
     """The causes of all runs of a timeline. Runs are identified by their index in it."""
 
-    def __init__(self, store: Store, timeline: Timeline, aliases: Mapping[str, str]) -> None:
-        """Load the causes. `aliases` contains the former IDs of controls. Raises StoreError."""
+    def __init__(self, timeline: Timeline, aliases: Mapping[str, str]) -> None:
+        """`aliases` contains the former IDs of controls."""
         self._timeline = timeline
         self._explaining: dict[tuple[int, Key], list[Cause]] = {}
+        self._upgrades: dict[int, Cause] = {}
         self._rules: list[list[Cause]] = []
         self._redefined = group_by(timeline.redefined, lambda change: change.run.run)
-        for index, entry in enumerate(timeline.runs):
+        for index, causes in enumerate(timeline.causes):
             self._rules.append([])
-            for stored in store.causes(entry.run):
-                cause = replace(stored, results=[], controls=[aliases.get(name, name) for name in stored.controls])
+            for stored in causes:
+                controls = [aliases.get(name, name) for name in stored.controls]
+                cause = replace(stored, results=[], controls=controls, renamed=UNSET)
+                if cause.upgrade == "only":
+                    self._upgrades[index] = cause
                 self._rules[index] += [cause] if cause.weakens or cause.kind in RULE_KINDS else []
-                for key in stored.results if cause.kind not in _NO_EXPLANATION else ():
+                for key in stored.results if cause.kind not in _NO_EXPLANATION or cause.upgrade else ():
                     self._explaining.setdefault((index, key), []).append(cause)
 
     def explaining(self, keys: Sequence[Key], runs: range) -> list[Cause]:
         """Return the causes in these runs that explain a result. `keys` are its current and its former keys."""
-        return [cause for index in runs for key in keys for cause in self._explaining.get((index, key), ())]
+        causes = []
+        for index in runs:
+            causes += [cause for key in keys for cause in self._explaining.get((index, key), ())]
+        last = runs[-1] if runs else -1  # the run in which the result changed
+        if not causes and last in self._upgrades and self._timeline.explained(last).keys().isdisjoint(keys):
+            return [self._upgrades[last]]
+        return causes
 
     def changed_criteria(self, control: str, runs: range, *, is_explained: bool) -> list[Cause]:
         """Return the changes in these runs that may have made a control accept more.
@@ -74,7 +84,11 @@ class StoredCauses:
         """Yield the changes that weakened these controls. For runs without stored changes of the rules, yield the
         changes that may have done so."""
         for index, stored in enumerate(self._rules):
-            causes = [cause for cause in stored if cause.weakens] if stored else self._derive(index)
+            causes = (
+                [cause for cause in stored if cause.weakens]
+                if stored or index in self._upgrades
+                else self._derive(index)
+            )
             for cause in causes:
                 if not cause.controls or any(name in controls for name in cause.controls):
                     yield RuleChange(cause=cause, run=self._timeline.reference(index))

@@ -40,6 +40,8 @@ _ENDINGS: dict[CorrectionKind, tuple[str, str]] = {
     "corrected": ("corrected", "corrected"),
 }
 """Type of correction -> text after the number 1, and after other numbers."""
+_FOUND_BY_UPGRADE = "Another version of `auditor` detected it, and no change of the company explains it"
+_NOT_PROVEN_BEFORE = "Earlier runs did not test this in the same way, so they do not prove that it was absent"
 _MAX_CAUSES = 5
 """Maximum number of causes that a statement lists."""
 _DEPLOYED_ORDER: tuple[DeployedState, ...] = ("yes", "possibly", "unknown", "no")
@@ -135,11 +137,18 @@ def _format_run(run: Seen) -> str:
     return f"{format_time(run.as_of)} (run {run.run})"
 
 
+def is_from_upgrade(causes: Sequence[Cause]) -> bool:
+    """Return whether only another version of `auditor` explains the beginning or the end of a deviation."""
+    return bool(causes) and all(cause.upgrade == "only" for cause in causes)
+
+
 def describe_cause(assessment: Assessment, deviation: Deviation) -> str:
     """Return what began a deviation. Without a stored cause, return its location and the commits of the runs."""
     if deviation.event is not None:
         return "The event itself."
     before = deviation.earlier or deviation.preceding
+    if is_from_upgrade(deviation.causes):
+        return sentences([f"{_FOUND_BY_UPGRADE}: {_list_causes(deviation.causes)}", _NOT_PROVEN_BEFORE])
     if deviation.causes:
         is_rule = any(map(changes_rules, deviation.causes))
         commits = "" if _names_commits(deviation.causes) else _describe_commits(assessment, before, deviation.first)
@@ -167,6 +176,8 @@ def describe_correction(assessment: Assessment, deviation: Deviation) -> str:
         "past event": f"A past event cannot be corrected. The control passed again on {run}",
         "removed": f"No correction is shown. On {run}, the resource no longer existed or was no longer in scope",
     }[correction.kind]
+    if is_from_upgrade(correction.causes):
+        opening = f"No correction is shown. The finding no longer appears on {run}, only because of another version"
     if correction.causes:
         commits = (
             "" if _names_commits(correction.causes) else _describe_commits(assessment, deviation.last, correction.run)

@@ -78,7 +78,7 @@ def find_correction(lapse: Lapse, key: Key, causes: StoredCauses, reference: Cal
         return Correction(kind="not corrected" if lapse.following is None else "unknown")
     runs = range(lapse.failed[-1].end, lapse.closing.start + 1)
     explaining = causes.explaining(_all_keys(lapse, key), runs)
-    rules = [cause for cause in explaining if changes_rules(cause)]
+    rules = [cause for cause in explaining if changes_rules(cause) or cause.upgrade]
     kind: CorrectionKind = "removed"
     if lapse.closing.status == "pass":
         changed = causes.changed_criteria(key[0], runs, is_explained=bool(explaining))

@@ -195,7 +195,7 @@ class _Population:
         detail = self.run_results.detail(key, failed[-1])
         container = rename_id(detail.container, self.run_results.reader.names)
         began = lapses.find_causes(lapse, key, causes)
-        before = None if any(map(changes_rules, began)) else lapse.before
+        before = None if any(changes_rules(cause) or cause.upgrade for cause in began) else lapse.before
         return Deviation(
             number=0,
             subjects=[

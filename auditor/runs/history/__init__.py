@@ -14,7 +14,7 @@ from msgspec import Struct
 
 from auditor.errors import StoreError
 from auditor.evidence.earlier import results_by_part
-from auditor.model.control import Status, worst_status
+from auditor.model.control import Key, Status, worst_status
 from auditor.model.history import (
     IN_FORCE,
     ControlHistory,
@@ -23,6 +23,7 @@ from auditor.model.history import (
     Irregular,
     Line,
     Past,
+    RunCause,
     State,
     Stretch,
     SubjectHistory,
@@ -38,7 +39,6 @@ from auditor.runs.history import days
 from auditor.runs.history.control_status import control_states
 from auditor.runs.history.news import compare_latest_runs
 from auditor.runs.history.reading import Reader, RunEntry, controls_in, load_runs
-from auditor.runs.history.rules import load_causes
 from auditor.runs.history.timeline import ResultChange, Timeline, create_timeline, run_reference
 from auditor.runs.history.trend import load_trend
 from auditor.runs.store import Store
@@ -95,7 +95,12 @@ def create_history(
             *(Irregular(what="still to come", run=run_reference(entry)) for entry in future),
         ],
         redefined=[change for change in redefined if change.run.as_of[:10] >= first_day],
-        causes=list(load_causes(store, shown)),
+        causes=[
+            RunCause(run=run_reference(entry), cause=cause)
+            for entry, causes in zip(timeline.runs, timeline.causes, strict=True)
+            for cause in (causes if entry.day >= first_day else ())
+            if cause.kind != "unknown"
+        ],
         untimely=[
             Untimely(run=run_reference(entry), reason=origin.warning)
             for entry, origin in zip(shown, origins, strict=True)
@@ -195,7 +200,7 @@ def _resource_histories(timeline: Timeline, reader: Reader, since: str) -> dict[
             continue
         periods = [
             period
-            for period in _periods(changes, timeline, reader)
+            for period in _periods(key, changes, timeline, reader)
             if period.later is None or period.later.as_of >= since
         ]
         if all(period.status in IN_FORCE for period in periods):
@@ -211,7 +216,7 @@ def _resource_histories(timeline: Timeline, reader: Reader, since: str) -> dict[
     return histories
 
 
-def _periods(changes: list[ResultChange], timeline: Timeline, reader: Reader) -> Iterator[Stretch]:
+def _periods(key: Key, changes: list[ResultChange], timeline: Timeline, reader: Reader) -> Iterator[Stretch]:
     """Yield the periods in which a result had the same status."""
     groups: list[list[ResultChange]] = []
     for change in changes:
@@ -243,4 +248,5 @@ def _periods(changes: list[ResultChange], timeline: Timeline, reader: Reader) ->
                 Waived(reason=change.reason, approved_by=change.approved_by, expires=change.expires)
                 for change in waivers
             ],
+            upgrade=timeline.upgrade_role(start, key, result),
         )

@@ -19,6 +19,10 @@ from auditor.words import plural
 _STATUS_TEXTS: dict[str | None, str] = {
     "pass": "passed", "fail": "failed", "waived": "was waived", "not_applicable": "was not applicable", None: "had no result",
 }  # fmt: skip
+_UPGRADE_TEXTS = {
+    "only": "Only the version of `auditor` changed. The same state may have existed before.",
+    "possibly": "The version of `auditor` changed too, and may be the cause.",
+}
 
 
 def lines(history: History, name: str, width: int, *, verbose: bool = False) -> Iterator[Line]:
@@ -74,7 +78,7 @@ def _periods_with_findings(subject: SubjectHistory) -> list[Stretch]:
 
 def _group_key(period: Stretch) -> tuple[object, ...]:
     """Return what two resources must have in common to be listed together."""
-    return period.status, period.first.run, period.last.run, tuple(period.found)
+    return period.status, period.first.run, period.last.run, tuple(period.found), period.upgrade
 
 
 def _period_lines(period: Stretch) -> Iterator[Line]:
@@ -99,6 +103,8 @@ def _period_lines(period: Stretch) -> Iterator[Line]:
         2,
         12,
     )
+    if period.upgrade:
+        yield Line(Text(_UPGRADE_TEXTS[period.upgrade], "dim"), 14, 2)
     for message in period.found[:MAX_ENTRIES]:
         yield Line(Text(one_line(message)), 14, 2)
     for waiver in period.waivers:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Container
 
+from auditor.compare.upgrades import is_reworded
 from auditor.model.control import Key, Status
 from auditor.model.history import CHANGES, News, Turn
 from auditor.model.place import At
@@ -19,8 +20,7 @@ def compare_latest_runs(timeline: Timeline, reader: Reader) -> list[News]:
     """Return the results that changed in the latest run, the most severe first. Empty if there is only one run."""
     last = len(timeline.runs) - 1
     never_known = _never_known_controls(timeline)
-    causes = reader.store.causes(timeline.runs[last].run) if last > 0 else []
-    declared = {key for cause in causes if cause.declaration for key in cause.results}
+    causes = timeline.explained(last) if last > 0 else {}
     news = []
     for key, changes in timeline.results.items() if last else ():
         if changes[-1].run != last:
@@ -30,9 +30,14 @@ def compare_latest_runs(timeline: Timeline, reader: Reader) -> list[News]:
         change = _classify(key, before, after, timeline, never_known)
         if change is None:
             continue
-        if change == "fixed" and key in declared:
-            change = "accepted"
         shown = before if after is None else after
+        upgrade = timeline.upgrade_role(last, key, shown)
+        if upgrade == "only" and key not in causes:
+            continue
+        if change == "fixed" and key in causes and causes[key].declaration:
+            change = "accepted"
+        if upgrade == "only" and before and after and is_reworded(change, key[0], before.findings, after.findings):
+            change = "fails otherwise"
         news.append(
             News(
                 control=key[0],
@@ -42,9 +47,12 @@ def compare_latest_runs(timeline: Timeline, reader: Reader) -> list[News]:
                 before=before.status if before is not None else None,
                 after=after.status if after is not None else None,
                 found=reader.messages(shown) if shown is not None else [],
+                upgrade=upgrade,
             )
         )
-    return sorted(news, key=lambda entry: (CHANGES.index(entry.change), entry.control, entry.aspect, entry.subject))
+    return sorted(
+        news, key=lambda one: (one.upgrade == "only", CHANGES.index(one.change), one.control, one.aspect, one.subject)
+    )
 
 
 def _classify(

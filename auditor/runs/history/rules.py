@@ -1,16 +1,15 @@
-"""Find the changes of waivers, the baseline and the settings for the exit code, and read the stored causes."""
+"""Find the changes of waivers, the baseline and the settings for the exit code."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 
 import msgspec
 
-from auditor.model.history import Redefined, RunCause, Seen
+from auditor.model.history import Redefined, Seen
 from auditor.model.report import WaiverLine
 from auditor.policy import waivers
 from auditor.runs.history.reading import Reader, RunEntry
-from auditor.runs.store import Store
 
 _Settings = dict[tuple[str, str], str]
 """Type and name of a setting -> its value."""
@@ -49,11 +48,3 @@ def _decode_settings(fail_on: bytes, allow_unknown: bytes, known: bytes, waiver_
     for waiver in msgspec.json.decode(waiver_lines, type=list[WaiverLine]):
         settings["waiver", waivers.name(waiver)] = waiver.expires or "no date"
     return settings
-
-
-def load_causes(store: Store, entries: Sequence[RunEntry]) -> Iterator[RunCause]:
-    """Yield the stored causes of runs whose contents still exist. Raises StoreError."""
-    for entry in entries:
-        for cause in store.causes(entry.run) if entry.pieces is not None else ():
-            if cause.kind != "unknown":
-                yield RunCause(run=Seen(run=entry.run.number, as_of=entry.run.as_of), cause=cause)

@@ -10,7 +10,7 @@ from rich.text import Text
 from auditor.model.control import SCHEDULE_CONTROL, SEVERITIES
 from auditor.model.history import IN_FORCE, ControlHistory, History, News, Seen
 from auditor.reports.common import changes
-from auditor.reports.common.causes import changes_rules
+from auditor.reports.common.causes import POSSIBLY_UPGRADE, changes_rules
 from auditor.reports.common.register import months
 from auditor.reports.common.register.wording import ORIGIN_MEANINGS
 from auditor.reports.common.words import ORIGIN_SIGNS, one_line
@@ -25,7 +25,7 @@ from auditor.runs.history.wording import (
     format_run,
     problem_date,
 )
-from auditor.words import and_more, inflect, more_lines, plural
+from auditor.words import and_more, capitalize, inflect, more_lines, plural
 
 MAX_ENTRIES = 12
 """Maximum number of entries in a list."""
@@ -82,17 +82,25 @@ def _latest_changes(history: History, run: Seen, rules: list[str], limit: int) -
     yield from _labeled_lines("rules or scope", rules, limit)
     groups: dict[tuple[str, ...], list[News]] = {}
     for change in news:
-        message = change.found[0] if change.found and change.change not in IMPROVEMENTS else ""
+        is_calm = change.change in IMPROVEMENTS or change.upgrade == "only"
+        message = change.found[0] if change.found and not is_calm else ""
         # a file that cannot be read can make the results of many controls unknown
         control = "" if change.change == "newly unknown" else change.control
-        groups.setdefault((change.change, control, message), []).append(change)
-    for (change_type, _, message), group in list(groups.items())[:limit]:
+        groups.setdefault((change.change, control, message, change.upgrade or ""), []).append(change)
+    is_explained = False
+    for (change_type, _, message, upgrade), group in list(groups.items())[:limit]:
+        if upgrade == "only" and not is_explained:
+            is_explained, count = True, sum(change.upgrade == "only" for change in news)
+            yield Line(Text(f"{capitalize(changes.count_by_upgrade(count))}:", "bold"), 2, 2)
         controls = list(dict.fromkeys(change.control for change in group))
         name = controls[0] if len(controls) == 1 else f"{len(controls)} controls"
         subject = one_line(group[0].subject) if len(controls) == 1 else plural(len(group), "result")
         others = and_more(len(group) - 1) if len(controls) == 1 else ""
-        style = "green" if change_type in IMPROVEMENTS else "red"
-        text = Text.assemble((f"{CHANGE_NAMES[change_type]:<18} ", style), (name, "bold"), f"  {subject}{others}")
+        style, label = "green" if change_type in IMPROVEMENTS else "red", CHANGE_NAMES[change_type]
+        if upgrade == "only":
+            style, label = "yellow", changes.name_by_upgrade(change_type, group[0].before)
+        others += f" ({POSSIBLY_UPGRADE})" if upgrade == "possibly" else ""
+        text = Text.assemble((f"{label:<18} ", style), (name, "bold"), f"  {subject}{others}")
         yield Line(text.append(f": {one_line(message)}" if message else ""), 2, 16)
     yield from omitted_line(len(groups) - limit)
     stored = [entry.cause for entry in history.causes if entry.run == run and not changes_rules(entry.cause)]

@@ -4,19 +4,23 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping
+from functools import cached_property
 from itertools import groupby
 from typing import Any
 
 import msgspec
-from msgspec import Struct
+from msgspec import UNSET, Struct
 
 from auditor.compare.facts import rename_id
 from auditor.compare.policy_logic import has_same_logic
+from auditor.model.cause import Cause, UpgradeRole
 from auditor.model.control import Key, worst_status
 from auditor.model.history import Redefined, Seen, State
 from auditor.model.record import ORGANIZATION
+from auditor.model.variants import resource_id
 from auditor.runs.history.reading import Reader, RunEntry, StoredControl, StoredResult, Waiver
 from auditor.runs.history.rules import SettingChanges
+from auditor.runs.history.upgrades import load_causes
 
 
 class ResultChange(Struct, frozen=True):
@@ -29,7 +33,7 @@ class ResultChange(Struct, frozen=True):
     waiver: Waiver | None = None
 
 
-class Timeline(Struct):
+class Timeline(Struct, dict=True):
     """The runs whose contents are available, and the changes in each."""
 
     runs: list[RunEntry] = []
@@ -43,6 +47,30 @@ class Timeline(Struct):
     """Changes of scope, controls and policies."""
     settings: list[Redefined] = []
     """Changes of waivers, the baseline and the settings for the exit code."""
+    causes: list[list[Cause]] = []
+    """For each run, why it differs from the one before it."""
+
+    def find_upgrade(self, run: int) -> Cause | None:
+        """Return the change of the version of `auditor` in a run, by its index. None if there is none."""
+        return next((cause for cause in self.causes[run] if cause.upgrade == "only"), None)
+
+    def upgrade_role(self, run: int, key: Key, result: StoredResult | None) -> UpgradeRole:
+        """Return what another version of `auditor` has to do with a changed result in a run. A change that no cause
+        explains is none for `auditor diff`, such as a finding that only repeats another."""
+        if self.find_upgrade(run) is None:
+            return UNSET
+        keys = [key, *([(result.control, result.aspect, result.subject)] if result else [])]
+        return next((self.explained(run)[one].upgrade for one in keys if one in self.explained(run)), "only")
+
+    def explained(self, run: int) -> dict[Key, Cause]:
+        """Return the cause of each result that differs in a run."""
+        if run not in self._explained:
+            self._explained[run] = {key: cause for cause in self.causes[run] for key in cause.results}
+        return self._explained[run]
+
+    @cached_property
+    def _explained(self) -> dict[int, dict[Key, Cause]]:
+        return {}
 
     def reference(self, run: int) -> Seen:
         """Return the number and time of a run, by its index."""
@@ -91,15 +119,28 @@ class _TimelineBuilder:
         has_other_waivers = self._has_changed("waivers", entry)
         if has_other_waivers:
             self.waivers = msgspec.json.decode(self.members["waivers"], type=list[Waiver])
+        previous = self.timeline.runs[number - 1] if number else None
+        self.timeline.causes.append(load_causes(self.reader.store, previous.run if previous else None, entry.run))
         self._add_results(number, entry, names)
+        if (upgrade := self.timeline.find_upgrade(number)) is not None:
+            for (control, aspect, subject), former in upgrade.renamed or ():
+                name = self.reader.aliases.get(control, control)
+                old, new = ((name, aspect, rename_id(resource_id(one), names)) for one in (former, subject))
+                self._follow_rename(number, old, new)
         for key in self.waived if has_other_waivers else ():  # only the results that this run still waives
             self._change_waiver(number, key)
         self.timeline.settings += self.settings.add_run(entry, run_reference(entry))
-        previous = self.timeline.runs[number - 1] if number else None
         for find_changes in (self._container_changes, self._scope_changes, self._control_changes):
             self.timeline.redefined += find_changes(entry, names, first=previous is None)
         if previous is not None and previous.run.policies != entry.run.policies:
             self.timeline.redefined += self._policy_changes(previous, entry)
+
+    def _follow_rename(self, number: int, old: Key, new: Key) -> None:
+        """Continue the history of a result that ends in this run with one that begins in it."""
+        results = self.timeline.results
+        earlier, later = results.get(old), results.get(new)
+        if earlier and later and (earlier[-1].run, earlier[-1].result, later[0].run) == (number, None, number):
+            results[new] = [*results.pop(old)[:-1], *later]
 
     def _has_changed(self, name: str, entry: RunEntry) -> bool:
         """Return whether a member of the report changed, and save its content in `members`."""

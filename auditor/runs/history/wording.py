@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator, Sequence
 from itertools import groupby
 
 from msgspec.structs import replace
@@ -71,9 +71,13 @@ def describe_cause(cause: Cause) -> str:
     return one_line(causes.describe(cause)) + (f" ({effect} the rules)" if cause.weakens else "")
 
 
-def is_explained(change: Redefined, stored: Iterable[RunCause]) -> bool:
+def is_explained(change: Redefined, stored: Sequence[RunCause]) -> bool:
     """Return whether a stored cause of the same run describes this change, so that it needs no line of its own."""
     control = change.name.partition(":")[0]
+    if change.what in {"scope", "parameter", "asked", "policy"} and any(
+        entry.run == change.run and entry.cause.upgrade == "only" for entry in stored
+    ):
+        return True  # each such change of the team has its own cause
     return any(
         entry.run == change.run
         and entry.cause.kind in _CAUSE_KINDS.get(change.what, ())

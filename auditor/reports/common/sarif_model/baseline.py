@@ -44,7 +44,13 @@ def with_baseline_state(
 
 
 def _state(difference: Difference | None) -> str:
-    return "unchanged" if difference is None else "new" if difference.change in NEW else "updated"
+    return (
+        "unchanged"
+        if difference is None
+        else "new"
+        if difference.change in NEW and difference.upgrade != "only"
+        else "updated"
+    )
 
 
 def _removed_result(report: Report, difference: Difference) -> sarif_om.Result:
@@ -57,7 +63,11 @@ def _removed_result(report: Report, difference: Difference) -> sarif_om.Result:
         status=difference.before or "unknown",
     )
     details = "; ".join(
-        [changes.NAMES[difference.change], *([difference.why] if difference.why else []), *difference.said]
+        [
+            changes.describe_type(difference) if difference.upgrade == "only" else changes.NAMES[difference.change],
+            *([difference.why] if difference.why else []),
+            *difference.said,
+        ]
     )
     return sarif_om.Result(
         rule_id=difference.control,
