@@ -73,22 +73,20 @@ def check(
         return report
 
 
-def check_since(folder: Path, commit: str, evidence: Evidence, runtime: Runtime) -> Report | None:
-    """Return the check of the current files against an earlier commit, without a server: `evidence` is that of the
-    running audit. Returns None if it is not possible, as in a clone without this commit."""
+def check_since(folder: Path, commit: str, evidence: Evidence, as_of: str, runtime: Runtime) -> Report | None:
+    """Return the check of the current files against an earlier commit, in which `evidence` of any age replaces the
+    servers. Returns None if it is not possible, as in a clone without this commit."""
     from auditor.collect.baseline_evidence import BaselineEvidence
 
     top = git_root(folder.resolve())
     if top is None or not commit or runtime.demo:
         return None
-    offline = replace(runtime, as_of=evidence.as_of, offline=True, replay=None, record=None, config=None, dask="")
+    offline = replace(runtime, as_of=as_of, offline=True, replay=None, record=None, config=None, dask="")
     with suppress(AuditorError, Unreadable, OSError), offline, LoadedPolicies(with_engine_hash=False) as loaded:
         commits = Commits(top)
         if not commits.resolve(commit):
             return None
-        evaluator = _create_evaluator(
-            offline, evidence.as_of, BaselineEvidence("", evidence, evidence.as_of, 1), loaded
-        )
+        evaluator = _create_evaluator(offline, as_of, BaselineEvidence("", evidence, evidence.as_of, 1), loaded)
         with _workspace() as workspace, require_read_files(commits, [commit]):
             change = checking.Change(commit, "", commit, commit)
             return checking.check(commits, change, folder.resolve().relative_to(top), workspace, evaluator)

@@ -7,7 +7,7 @@ The same applies to the pipelines of a workflow whose events changed.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from contextlib import closing
 from functools import cached_property
 from itertools import compress
@@ -18,7 +18,7 @@ from msgspec.structs import replace
 
 from auditor.compare.causes import Audits, Case, FindPath, find_causes
 from auditor.compare.causes.checkouts import Checkouts
-from auditor.compare.causes.context import Policies
+from auditor.compare.causes.context import CheckCommits, Policies
 from auditor.compare.causes.policies import has_other_built_ins
 from auditor.compare.declarations import find_changed_entries, find_new_assumptions
 from auditor.compare.facts import Changes, rename_id
@@ -83,8 +83,8 @@ class Sides(Struct, frozen=True, dict=True):
     """Repository -> why its entry in `services` no longer matches it."""
     builds: tuple[str, str] = ("", "")
     """Hashes of the builds of `auditor` that created the reports. Empty if unknown."""
-    check_commits: Callable[[], Report | None] = lambda: None
-    """Returns the result of `auditor check` for the commits between the reports. None if it is not available."""
+    check_commits: CheckCommits = lambda _: None
+    """Separates commits and settings from an upgrade. It is only called after one."""
     recorded: Sequence[Cause] = ()
     """The causes that the newer run recorded, when it had access to the audited checkouts. They are not used if they
     explain other results, as after a later rename."""

@@ -85,7 +85,7 @@ def mark_services(
     marked = [replace(one, upgrade=roles.get(one.service, UNSET)) for one in services]
     marked = [replace(one, opened=[], closed=[]) if one.service in recounted else one for one in marked]
     if lower := [f"`{one.service}`" for one in fewer_people if one.service in recounted]:
-        text = f". It finds that fewer people can change {shorten_list(lower, 3)}"
+        text = f". This version counts fewer people for {shorten_list(lower, 3)}"
         causes = [
             replace(cause, text=cause.text.removesuffix(text) + text) if cause.upgrade == "only" else cause
             for cause in causes

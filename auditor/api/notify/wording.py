@@ -9,7 +9,7 @@ from typing import Literal
 from msgspec import Struct
 
 from auditor.model.notification import CauseLine, Effect, Notification, ResultLine
-from auditor.reports.common.causes import describe_doubt
+from auditor.reports.common.causes import OTHER_VERSION, describe_doubt
 from auditor.words import more_lines
 
 LABELS: dict[Effect, str] = {
@@ -62,8 +62,8 @@ def _label(cause: CauseLine) -> str:
         and (cause.worst.severity, cause.worst.aspect) == ("low", "operation")
     ):
         return "Note"
-    if cause.upgrade == "only":
-        return "Other version, which may accept more" if may_weaken(cause) else LABELS["new build"]
+    if cause.upgrade == "only" and may_weaken(cause):
+        return OTHER_VERSION
     return "Rules may be weaker" if may_weaken(cause) else LABELS[cause.effect]
 
 

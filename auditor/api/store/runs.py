@@ -112,16 +112,18 @@ class Runs(Struct, frozen=True):
         sides = msgspec.structs.replace(
             sides,
             builds=(previous.build, package_data.build_hash()),
-            check_commits=lambda: self._check_commits(old, evidence),
+            check_commits=lambda servers: self._check_commits(
+                old, evidence if servers is evidence else self.store.evidence(previous), report.as_of
+            ),
         )
         return msgspec.structs.replace(compare(sides), whole=True, decides=False)
 
-    def _check_commits(self, old: Report, evidence: Evidence) -> Report | None:
+    def _check_commits(self, old: Report, servers: Evidence, as_of: str) -> Report | None:
         from auditor.api.checks import check_since
 
         if self.root is None or old.checkout is None:
             return None
-        return check_since(self.root, old.checkout.revision, evidence, self.runtime)
+        return check_since(self.root, old.checkout.revision, servers, as_of, self.runtime)
 
     def save(
         self,

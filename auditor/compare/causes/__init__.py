@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from auditor.compare.causes.attribution import Attribution, Case, Explanation
 from auditor.compare.causes.changed_inputs import ChangedInputs
+from auditor.compare.causes.checked_commits import CheckedCommits
 from auditor.compare.causes.confirmations import confirmation_changes
 from auditor.compare.causes.context import Audits
 from auditor.compare.causes.controls import parameter_changes, selection_changes
@@ -51,13 +52,14 @@ def find_causes(
     """
     rules = [rule for find in _RULES for rule in find(audits)]
     inputs = ChangedInputs(Origins(audits))
+    commits = CheckedCommits(inputs.origins)
     if audits.is_upgrade:  # another version detects other names in the same files
-        rules = [rule for rule in rules if rule.detected is None or inputs.showing(rule.detected)]
+        rules = [rule for rule in rules if rule.detected is None or inputs.change_names(rule.detected, commits.files)]
     attribution = Attribution(audits, rules, MovedSources(audits, find_path), inputs.origins)
     explanations, changed_rules = explain_cases(attribution, cases), [rule.cause for rule in rules]
     roles: dict[str, UpgradeRole] = {}
     if audits.is_upgrade:
-        upgrade = Upgrade(describe_build(audits), attribution, inputs)
+        upgrade = Upgrade(describe_build(audits), attribution, inputs, commits)
         explanations = list(map(upgrade.decide, cases, explanations))
         changed_rules.append(upgrade.cause)
         roles = {one.difference.subject: upgrade.decide_number(one) for one in numbers}

@@ -53,6 +53,13 @@ class Explanation(Struct, frozen=True):
     """Line of the change in a file."""
 
 
+def describe_candidates(names: Sequence[str]) -> Cause:
+    """Return an unknown cause that names the first of its possible causes."""
+    others = "; or another change" if len(names) > MOST_CANDIDATES else ""
+    text = f"{UNKNOWN.text}. Possible causes: {'; '.join(names[:MOST_CANDIDATES])}{others}"
+    return Cause(kind="unknown", text=text) if names else UNKNOWN
+
+
 class Attribution(Struct, frozen=True, dict=True):
     """Finds the cause of each difference."""
 
@@ -270,13 +277,11 @@ class Attribution(Struct, frozen=True, dict=True):
             return candidates[0]
         names = [
             f"`{entry.cause.text}` changed" if entry.cause.kind in {"file", "setting", "event"} else entry.cause.text
-            for entry in candidates[:MOST_CANDIDATES]
+            for entry in candidates
         ]
         if not names:
             return Explanation(self._rename(difference.formerly) or UNKNOWN, self._near_facts(case))
-        others = "; or another change" if len(candidates) > MOST_CANDIDATES else ""
-        text = f"{UNKNOWN.text}. Possible causes: {'; '.join(names)}{others}"
-        return Explanation(Cause(kind="unknown", text=text), self._near_facts(case))
+        return Explanation(describe_candidates(names), self._near_facts(case))
 
     def _may_affect(self, rule: RuleChange, case: Case) -> bool:
         """Return whether a change of the collected facts can reach the control."""

@@ -19,6 +19,7 @@ from auditor.compare.renames import leaves
 from auditor.model.comparison import FactChange
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.evidence import AUDIT_KINDS, KINDS, Evidence
+from auditor.model.facts.account_lists import LIST_KINDS
 from auditor.model.facts.services import DERIVED_KINDS
 from auditor.model.gap import Gap
 from auditor.model.place import SourceLine
@@ -34,6 +35,9 @@ _LATER_FIELDS = {
 """Fields that earlier releases left empty, in facts whose responses change with each push."""
 _ACTIVITY_FIELDS = frozenset({("branch", "changed"), ("branch", "created")})
 """Fields of settings that only show when a branch was used."""
+_ACCOUNT_KINDS = frozenset({*LIST_KINDS, "team"})
+"""Fact types that change whenever a person joins or leaves. Of the facts about files, only gates depend on them."""
+_GATES = frozenset({"job", "job.gates"})
 _MISSING = frozenset({'""', "null"})
 """Values of `FactChange` for a field that was not read."""
 
@@ -81,13 +85,13 @@ class ChangedInputs(Struct, frozen=True, dict=True):
         events = (facts[subject] for facts in kinds if subject in facts)
         return any(one.origin == "history" and (getattr(one, "when", "") or "") > audits.old.as_of for one in events)
 
-    def showing(self, words: set[str]) -> bool:
-        """Return whether a changed file or setting adds or removes one of these names, in lower case."""
+    def change_names(self, words: frozenset[str], ignored: set[Origin]) -> bool:
+        """Return whether a changed file or setting may add or remove one of these names, in lower case."""
         changes = self.origins.audits.changes
         if changes is None:
             return bool(self.origins.changed_files or self._responses)
         for change in (change for own in self._changes.values() for change in own):
-            if self._files(change.sources) or (not change.is_activity and self._is_live_change(change)):
+            if set(self._files(change.sources)) - ignored or (not change.is_activity and self._is_live_change(change)):
                 old, new = (words & set(_texts(_plain(fact))) for fact in _versions(changes, change.fact))
                 if old != new:
                     return True
@@ -114,7 +118,9 @@ class ChangedInputs(Struct, frozen=True, dict=True):
                 if is_own or not change.is_activity or (not subjects and result.aspect == "operation"):
                     yield from self._live_origin(change)
         if is_derived or collectors:
-            yield from self._settings(container)
+            yield from self._settings(
+                container, with_accounts=is_derived or not reads.isdisjoint(_GATES) or "gate" in kinds
+            )
             yield from self._supporting_files(container, None if is_derived else collectors)
 
     def _live_origin(self, change: _Change) -> Iterator[Origin]:
@@ -139,9 +145,13 @@ class ChangedInputs(Struct, frozen=True, dict=True):
         needs_own_source = fact.before in _MISSING or (change.origin == "history" and bool(fact.field))
         return not needs_own_source or not self._responses.isdisjoint(change.sources)
 
-    def _settings(self, container: str) -> list[Origin]:
+    def _settings(self, container: str, *, with_accounts: bool) -> list[Origin]:
         """Return the changed settings of servers that apply to a repository or cluster."""
-        changes = (change for change in self._visible(container) if not change.is_activity)
+        changes = (
+            change
+            for change in self._visible(container)
+            if not change.is_activity and (with_accounts or change.fact.kind not in _ACCOUNT_KINDS)
+        )
         return [Origin("setting", change.fact.id) for change in changes if self._is_live_change(change)]
 
     def _supporting_files(self, container: str, collectors: set[str] | None) -> Iterator[Origin]:

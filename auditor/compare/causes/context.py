@@ -24,6 +24,9 @@ from auditor.words import shorten, shorten_list
 
 Policies = tuple[Mapping[str, str], Mapping[str, str]]
 """The older and the newer policies: path -> text."""
+CheckCommits = Callable[[Evidence], Report | None]
+"""Returns the result of `auditor check` for the commits between two audits, with the data of servers from this evidence.
+None if it is not available."""
 Setting = Sequence[str]
 """The keys that lead to a setting in `auditor.yaml`."""
 MOST_NAMES = 5
@@ -70,8 +73,7 @@ class Audits(Struct, frozen=True, dict=True):
     checkouts: Checkouts
     is_upgrade: bool = False
     """Whether different versions or builds of `auditor` created them."""
-    check_commits: Callable[[], Report | None] = lambda: None
-    """Returns the result of `auditor check` for the commits between them. None if it is not available."""
+    check_commits: CheckCommits = lambda _: None
 
     @cached_property
     def settings(self) -> tuple[Node | None, Node | None]:

@@ -10,6 +10,7 @@ from auditor.model.comparison import Comparison, Difference
 from auditor.reports.common.words import one_line
 
 SHORT_HASH = 7
+OTHER_VERSION = "Other version (rules may be weaker)"
 POSSIBLY_UPGRADE = "the cause may also be the other version of `auditor`"
 
 
@@ -69,6 +70,8 @@ def changes_rules(cause: Cause) -> bool:
 
 def label(cause: Cause) -> str:
     """Return the words that introduce a cause."""
+    if cause.upgrade == "only" and cause.weakens:
+        return OTHER_VERSION
     if cause.weakens:
         return "Rules may be weaker" if cause.kind in {"policy", "build"} else "Weaker rules"
     if cause.kind == "build":

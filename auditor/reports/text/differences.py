@@ -79,7 +79,13 @@ def _cause_lines(entry: causes.Explained) -> Iterator[Line]:
     """Yield a cause with its link and its fix."""
     cause = entry.cause
     label = "" if cause.kind == "unknown" else f"{causes.label(cause)}: "
-    yield Line(Text.assemble((label, "bold red" if cause.weakens else "bold"), causes.describe(cause)), 0, 2)
+    yield Line(
+        Text.assemble(
+            (label, "bold red" if cause.weakens and not entry.is_upgrade else "bold"), causes.describe(cause)
+        ),
+        0,
+        2,
+    )
     if link := shared.web_url(causes.url(cause)):
         yield unbroken(link, 2)
     if cause.fix:

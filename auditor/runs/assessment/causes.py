@@ -42,30 +42,32 @@ class StoredCauses:
         self._redefined = group_by(timeline.redefined, lambda change: change.run.run)
         for index, causes in enumerate(timeline.causes):
             self._rules.append([])
+            is_upgrade = timeline.find_upgrade(index) is not None
             for stored in causes:
                 controls = [aliases.get(name, name) for name in stored.controls]
                 cause = replace(stored, results=[], controls=controls, renamed=UNSET)
+                self._rules[index] += (
+                    [replace(cause, upgrade=UNSET)] if cause.weakens or cause.kind in RULE_KINDS else []
+                )
                 if cause.upgrade == "only":
                     self._upgrades[index] = cause
-                self._rules[index] += [cause] if cause.weakens or cause.kind in RULE_KINDS else []
-                for key in stored.results if cause.kind not in _NO_EXPLANATION or cause.upgrade else ():
+                for key in stored.results if cause.kind not in _NO_EXPLANATION or is_upgrade else ():
                     self._explaining.setdefault((index, key), []).append(cause)
 
     def explaining(self, keys: Sequence[Key], runs: range) -> list[Cause]:
-        """Return the causes in these runs that explain a result. `keys` are its current and its former keys."""
-        causes = []
-        for index in runs:
-            causes += [cause for key in keys for cause in self._explaining.get((index, key), ())]
-        last = runs[-1] if runs else -1  # the run in which the result changed
-        if not causes and last in self._upgrades and self._timeline.explained(last).keys().isdisjoint(keys):
-            return [self._upgrades[last]]
-        return causes
+        """Return the causes in these runs that explain a result. `keys` are its current and its former keys. An upgrade
+        is the only cause if it is in the only run: across several runs, some could not evaluate the result."""
+        causes = [cause for index in runs for key in keys for cause in self._explaining.get((index, key), ())]
+        if len(runs) == 1:
+            return causes or ([self._upgrades[runs[0]]] if runs[0] in self._upgrades else [])
+        return [replace(cause, upgrade=UNSET) if cause.upgrade == "only" else cause for cause in causes]
 
     def changed_criteria(self, control: str, runs: range, *, is_explained: bool) -> list[Cause]:
         """Return the changes in these runs that may have made a control accept more.
 
         `is_explained` means that stored causes explain the result. If not, every change of the parameters, the policies
-        and the scope counts, because its effect is unknown.
+        and the scope counts, because its effect is unknown. An upgrade in the only run counts only if it is among the
+        stored causes of the result.
         """
         causes = []
         for index in runs:
@@ -73,6 +75,7 @@ class StoredCauses:
                 cause
                 for cause in self._rules[index]
                 if cause.kind in _CRITERIA
+                and not (len(runs) == 1 and index in self._upgrades and cause.text == self._upgrades[index].text)
                 and (cause.weakens or not is_explained)
                 and (not cause.controls or control in cause.controls)
             ]

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 from rich.text import Text
 
+from auditor.model.comparison import FAILING
 from auditor.model.control import SCHEDULE_CONTROL, SEVERITIES
 from auditor.model.history import IN_FORCE, ControlHistory, History, News, Seen
 from auditor.reports.common import changes
@@ -25,7 +26,7 @@ from auditor.runs.history.wording import (
     format_run,
     problem_date,
 )
-from auditor.words import and_more, capitalize, inflect, more_lines, plural
+from auditor.words import and_more, inflect, more_lines, plural
 
 MAX_ENTRIES = 12
 """Maximum number of entries in a list."""
@@ -90,8 +91,8 @@ def _latest_changes(history: History, run: Seen, rules: list[str], limit: int) -
     is_explained = False
     for (change_type, _, message, upgrade), group in list(groups.items())[:limit]:
         if upgrade == "only" and not is_explained:
-            is_explained, count = True, sum(change.upgrade == "only" for change in news)
-            yield Line(Text(f"{capitalize(changes.count_by_upgrade(count))}:", "bold"), 2, 2)
+            is_explained = True
+            yield Line(Text(f"{_count_by_upgrade(history, run)}:", "bold"), 2, 2)
         controls = list(dict.fromkeys(change.control for change in group))
         name = controls[0] if len(controls) == 1 else f"{len(controls)} controls"
         subject = one_line(group[0].subject) if len(controls) == 1 else plural(len(group), "result")
@@ -105,6 +106,13 @@ def _latest_changes(history: History, run: Seen, rules: list[str], limit: int) -
     yield from omitted_line(len(groups) - limit)
     stored = [entry.cause for entry in history.causes if entry.run == run and not changes_rules(entry.cause)]
     yield from _labeled_lines("cause", [describe_cause(cause) for cause in stored] if news else [], limit)
+
+
+def _count_by_upgrade(history: History, run: Seen) -> str:
+    """Return how many results of the latest run differ only because of the version, as `auditor diff` counts them."""
+    results = sum(len(one.cause.results) for one in history.causes if one.run == run and one.cause.upgrade == "only")
+    findings = sum(one.upgrade == "only" and one.change in FAILING for one in history.news)
+    return changes.count_by_upgrade(results, findings)
 
 
 def _labeled_lines(label: str, texts: list[str], limit: int) -> Iterator[Line]:
