@@ -158,7 +158,7 @@ class ChangedInputs(Struct, frozen=True, dict=True):
         """Yield the changed files that these collectors (None: all) read, and that have no facts of their own."""
         for origin in self._container_files(container):
             source = self._sources.get(origin.name)
-            if origin.name not in self._files_with_facts and (
+            if origin.name not in self.origins.files_with_facts and (
                 collectors is None or source is None or source.collector in collectors
             ):
                 yield origin
@@ -185,7 +185,8 @@ class ChangedInputs(Struct, frozen=True, dict=True):
                     yield Origin("setting", gap.path)
 
     def _files(self, uris: Iterable[str]) -> list[Origin]:
-        return [Origin("file", uri) for uri in sorted(uris) if uri in self.origins.changed_files]
+        current = sorted(set(map(self.origins.current_uri, uris)))
+        return [Origin("file", uri) for uri in current if uri in self.origins.changed_files]
 
     def _container_files(self, container: str) -> list[Origin]:
         """Return the changed files of a repository, and those outside of all repositories."""
@@ -220,7 +221,8 @@ class ChangedInputs(Struct, frozen=True, dict=True):
     @cached_property
     def _sources(self) -> dict[str, SourceLine]:
         audits = self.origins.audits
-        return {source.uri: source for report in (audits.old, audits.new) for source in report.sources.values()}
+        sources = (source for report in (audits.old, audits.new) for source in report.sources.values())
+        return {self.origins.current_uri(source.uri): source for source in sources}
 
     @cached_property
     def _states(self) -> list[dict[str, tuple[str, str]]]:
@@ -262,18 +264,6 @@ class ChangedInputs(Struct, frozen=True, dict=True):
             is_activity = origin == "history" or is_working or (fact.kind, fact.field) in _ACTIVITY_FIELDS
             found.append(_Change(fact, origin, sources, is_activity))
         return group_by(found, lambda change: self._container(change.fact.id))
-
-    @cached_property
-    def _files_with_facts(self) -> set[str]:
-        changes = self.origins.audits.changes
-        assert changes is not None
-        return {
-            evidence.sources[fact.at.source].uri
-            for evidence in (changes.old, changes.new)
-            for kind in KINDS
-            for fact in getattr(evidence, kind).values()
-            if fact.at.source in evidence.sources
-        }
 
 
 def _reads(control: AskedControl | None) -> set[str]:

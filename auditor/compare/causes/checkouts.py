@@ -74,12 +74,15 @@ class Checkouts:
                 return content_hash(next(repository.versions(path)))
         return None
 
-    def is_unchanged(self, file: str, before: str, after: str) -> bool:
-        """Return whether it is certain that a file is the same, although only one audit read it. `before` and `after`
-        are its SHA-256, "" for the other audit."""
-        if after:
-            return self.older_hash(file) == after
+    def is_unchanged(self, file: str, before: str, after: str, since: str) -> bool:
+        """Return whether a file is the same, although only one audit read it. `before` and `after` are its SHA-256, ""
+        for the other audit. `since`: the time that stands for an unknown older commit, "" if none does."""
+        if after and (older := self.older_hash(file)) is not None:
+            return older == after
         with suppress(Unreadable):
+            if after:
+                repository, path = self._open(file)
+                return bool(since) and content_hash(repository.read_at(path, since)) == after
             if self.root is None or content_hash(read(self.root / file, is_tracked=False)) != before:
                 return False  # Git does not show whether the file was deleted without a commit
             if self._current:

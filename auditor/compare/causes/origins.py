@@ -10,9 +10,13 @@ from auditor.compare.causes.context import Audits
 from auditor.compare.facts import rename_id
 from auditor.model.cause import CauseKind
 from auditor.model.comparison import FactChange
-from auditor.model.evidence import ORGANIZATION_KINDS
+from auditor.model.evidence import KINDS, ORGANIZATION_KINDS
 from auditor.model.place import SourceLine
 from auditor.model.record import container_of, prefixes
+from auditor.readers.text.regex import compile_lazily
+
+_ARCHIVE = compile_lazily(r"[^/@]+/[^/@]+@[0-9a-f]{12}/")
+"""Matches the repository and the commit in the path of a downloaded file."""
 
 
 class Origin(Struct, frozen=True, order=True):
@@ -33,12 +37,7 @@ class Origins(Struct, frozen=True, dict=True):
         """Path -> older and newer SHA-256 of each changed file. A file that was only moved did not change, nor
         did one that only another version of `auditor` reads."""
         old, new = self.audits.file_hashes
-        folders = {
-            folder: self.audits.folders.get(rename_id(name, self.audits.renamed), folder)
-            for name, folder in self.audits.former_folders.items()
-        }
-        moved = {was: now for was, now in folders.items() if was != now}
-        old = {uri if uri in new else rename_id(uri, moved): digest for uri, digest in old.items()}
+        old = {self.current_uri(uri): digest for uri, digest in old.items()}
         return {
             uri: (old.get(uri, ""), new.get(uri, ""))
             for uri in sorted({*old, *new})
@@ -46,8 +45,49 @@ class Origins(Struct, frozen=True, dict=True):
             if not (self.audits.is_upgrade and self._is_only_read_once(uri, old.get(uri, ""), new.get(uri, "")))
         }
 
+    def current_uri(self, uri: str) -> str:
+        """Return the path of a file in the newer audit. That of a file in an archive contains the commit."""
+        return uri if uri in self.audits.file_hashes[1] else rename_id(uri, self._moved_folders)
+
+    @cached_property
+    def _moved_folders(self) -> dict[str, str]:
+        folders = {
+            folder: self.audits.folders.get(rename_id(name, self.audits.renamed), folder)
+            for name, folder in self.audits.former_folders.items()
+        }
+        return {was: now for was, now in folders.items() if was != now}
+
     def _is_only_read_once(self, uri: str, before: str, after: str) -> bool:
-        return not (before and after) and self.audits.checkouts.is_unchanged(uri, before, after)
+        """Return whether a file is the same, although only one of the versions read it.
+
+        Audits record the commit only of the repository with `auditor.yaml`, and of archives. For other clones, the
+        dates of the commits decide. A commit can be pushed long after its date, so this applies only to files that add
+        no resource, such as scripts.
+        """
+        if before and after:
+            return False
+        if (archive := _ARCHIVE.match(uri)) is not None:
+            return archive[0] in self._common_archives
+        is_supporting = self.audits.changes is not None and uri not in self.files_with_facts
+        return self.audits.checkouts.is_unchanged(uri, before, after, self.audits.old.as_of if is_supporting else "")
+
+    @cached_property
+    def _common_archives(self) -> set[str]:
+        old, new = ({match[0] for match in map(_ARCHIVE.match, side) if match} for side in self.audits.file_hashes)
+        return old & new
+
+    @cached_property
+    def files_with_facts(self) -> set[str]:
+        """The files that define a resource in one of the audits."""
+        changes = self.audits.changes
+        uris = {
+            evidence.sources[fact.at.source].uri
+            for evidence in ((changes.old, changes.new) if changes is not None else ())
+            for kind in KINDS
+            for fact in getattr(evidence, kind).values()
+            if fact.at.source in evidence.sources
+        }
+        return set(map(self.current_uri, uris))
 
     def repository_of(self, uri: str) -> str:
         """Return the repository that contains a file, "" if there is none."""

@@ -58,6 +58,15 @@ class Blame(History):
         """Return the content of a file in the newer commit."""
         return self._content(self._blob(self.new, path))
 
+    def read_at(self, path: str, time: str) -> bytes:
+        """Return the content of a file in the last first parent that is not after a time. Empty if there is none."""
+        commit = self.new
+        while self._describe(commit).time > time:
+            if not (parents := self._parents(commit)):
+                return b""
+            commit = parents[0]
+        return self._content(self._blob(commit, path))
+
     def versions(self, path: str) -> Iterator[bytes]:
         """Yield the contents of a file along the first parents, the newest first. The content in the older commit comes
         before all others."""
