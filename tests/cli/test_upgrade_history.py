@@ -148,7 +148,9 @@ def test_an_upgrade_on_an_ordinary_day_is_no_regression_and_no_fix(shop):
     for command in (["history"], ["diff", "1", "2"], ["diff", "1", "2", "--format", "markdown"]):
         text = " ".join(shop.auditor(*command).out.split())
         assert "differ only because of the version" in text
-        assert [words for words in ("new finding", "fixed finding", "incomplete", "scope.production") if words in text] == []
+        assert [
+            words for words in ("new finding", "fixed finding", "incomplete", "scope.production") if words in text
+        ] == []
     assert "<failure" not in shop.auditor("diff", "1", "2", "--format", "junit").out
     shop.run()
     assert len(shop.webhook.got) == 1

@@ -91,7 +91,8 @@ def format_dates(deviation: Deviation) -> str:
     if deviation.event is not None and deviation.event.when:
         return deviation.event.when[:10]
     first, last = deviation.first.as_of[:10], deviation.last.as_of[:10]
-    return first if first == last else f"{first} to {last}"
+    dates = first if first == last else f"{first} to {last}"
+    return f"{dates} (first detected by another version of auditor)" if is_from_upgrade(deviation.causes) else dates
 
 
 def format_duration(deviation: Deviation) -> str:

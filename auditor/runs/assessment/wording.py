@@ -238,6 +238,13 @@ def explain_not_evaluated(test: AspectTest) -> str:
     return "the configuration excludes it" if test.is_excluded else one_line(test.why_not)
 
 
+def describe_other_version(assessment: Assessment, run: Seen) -> str:
+    """Return the addition for a run that has another version or build than the run before it, else ""."""
+    now = assessment.origins[run.run]
+    before = assessment.origins.get(run.run - 1, now)
+    return ", with another version of auditor" * ((before.version, before.build) != (now.version, now.build))
+
+
 def format_runs(first: Seen, last: Seen) -> str:
     """Return runs as text, such as `run 17 of 2026-11-18` or `runs 6 to 9, 2026-11-06 to 2026-11-09`."""
     if first == last:

@@ -1,8 +1,12 @@
 """Notifications about settings, events and errors of GitHub, with a mock of it."""
 
+import json
+from pathlib import Path
+
 import pytest
 
-from tests.servers.github import compliant
+from auditor.policy import assemble
+from tests.servers.github import compliant, history
 from tests.servers.github.server import GitHub
 
 
@@ -39,6 +43,24 @@ def test_changed_setting(audit, github):
     (cause,) = audit(24)
     assert (cause["effect"], cause["kind"]) == ("findings", "setting"), cause
     assert "self review: from `false` to `true`" in cause["text"]
+
+
+@pytest.mark.slow
+def test_an_upgrade_does_not_hide_a_file_that_was_deleted_from_an_archive(auditor, audit, github, monkeypatch):
+    """The paths of downloaded files contain the commit, so they all change."""
+    settings = Path("auditor.yaml")
+    text = settings.read_text().replace("[my-org/pay]", "[my-org/pay], files: true")
+    settings.write_text(text.replace("branches.*, duties.*", "pipelines.*, signatures.*, attestations.*"))
+    audit(23)
+    pay = github.world.repositories["my-org/pay"]
+    tip = pay.branches["main"]
+    files = {path: data for path, data in pay.commits[tip].files.items() if path != ".gocdnext/release.yaml"}
+    commit = history.commit(pay, files, "fix: tidy", "2026-11-24T09:00:00Z", "ada", parents=(tip,))
+    history.push(pay, "main", commit.sha, "ada", "2026-11-24T09:00:00Z")
+    monkeypatch.setattr(assemble, "full_version", lambda: "9.0.0")
+    audit(24)
+    differences = json.loads(auditor("diff", "2", "3", "--format", "json").out)["comparison"]["differences"]
+    assert {difference.get("upgrade") for difference in differences} == {"possibly"}
 
 
 def test_direct_push(audit, github):
