@@ -74,10 +74,10 @@ class Shop:
     def read(self, *command):
         return json.loads(self.auditor(*command, "--format", "json").out)
 
-    def deviations(self):
+    def deviations(self, first=1):
         """Return the deviations of the assessor's report by their results."""
         store = Store("../store")
-        controls = assess(store, store.runs(), Options(framework=SOC2)).controls
+        controls = assess(store, store.runs()[first - 1 :], Options(framework=SOC2)).controls
         return {
             (name, test.aspect, where.subject): deviation
             for name, control in controls.items()
@@ -151,6 +151,8 @@ def test_an_upgrade_on_an_ordinary_day_is_no_regression_and_no_fix(shop):
         assert [
             words for words in ("new finding", "fixed finding", "incomplete", "scope.production") if words in text
         ] == []
+    later = shop.deviations(first=2)
+    assert (len(later[UNSIGNED].causes), later["branches.no_bypass", "implementation", "my-org/shop@main"].causes) == (1, [])
     assert "<failure" not in shop.auditor("diff", "1", "2", "--format", "junit").out
     shop.run()
     assert len(shop.webhook.got) == 1

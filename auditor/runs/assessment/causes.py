@@ -59,7 +59,8 @@ class StoredCauses:
         is the only cause if it is in the only run: across several runs, some could not evaluate the result."""
         causes = [cause for index in runs for key in keys for cause in self._explaining.get((index, key), ())]
         if len(runs) == 1:
-            return causes or ([self._upgrades[runs[0]]] if runs[0] in self._upgrades else [])
+            is_upgrade = runs[0] in self._upgrades and self._timeline.has_all_causes(runs[0])
+            return causes or ([self._upgrades[runs[0]]] if is_upgrade else [])
         return [replace(cause, upgrade=UNSET) if cause.upgrade == "only" else cause for cause in causes]
 
     def changed_criteria(self, control: str, runs: range, *, is_explained: bool) -> list[Cause]:

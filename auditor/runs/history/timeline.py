@@ -60,7 +60,12 @@ class Timeline(Struct, dict=True):
         if self.find_upgrade(run) is None:
             return UNSET
         keys = [key, *([(result.control, result.aspect, result.subject)] if result else [])]
-        return next((self.explained(run)[one].upgrade for one in keys if one in self.explained(run)), "only")
+        roles = (self.explained(run)[one].upgrade for one in keys if one in self.explained(run))
+        return next(roles, "only" if self.has_all_causes(run) else UNSET)
+
+    def has_all_causes(self, run: int) -> bool:
+        """Return whether the causes of a run come from a comparison with the run before it in this timeline."""
+        return run > 0 and self.runs[run - 1].run.number + 1 == self.runs[run].run.number
 
     def explained(self, run: int) -> dict[Key, Cause]:
         """Return the cause of each result that differs in a run."""
