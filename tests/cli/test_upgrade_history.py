@@ -152,7 +152,10 @@ def test_an_upgrade_on_an_ordinary_day_is_no_regression_and_no_fix(shop):
             words for words in ("new finding", "fixed finding", "incomplete", "scope.production") if words in text
         ] == []
     later = shop.deviations(first=2)
-    assert (len(later[UNSIGNED].causes), later["branches.no_bypass", "implementation", "my-org/shop@main"].causes) == (1, [])
+    assert (len(later[UNSIGNED].causes), later["branches.no_bypass", "implementation", "my-org/shop@main"].causes) == (
+        1,
+        [],
+    )
     assert "<failure" not in shop.auditor("diff", "1", "2", "--format", "junit").out
     shop.run()
     assert len(shop.webhook.got) == 1

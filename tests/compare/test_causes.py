@@ -212,9 +212,8 @@ def test_a_changed_policy_is_not_blamed_on_a_job(repository):
     assert alone.causes[0].results
 
     both = compare(Sides(old, new, "run 1", changes=Changes(old_evidence, evidence, {}), policies=policies))
-    assert [(cause.kind, bool(cause.results)) for cause in both.causes] == [("policy", False), ("unknown", True)]
-    assert "`duties.gate_quorum`" in both.causes[1].text
-    assert PIPELINE in both.causes[1].text
+    assert [(cause.kind, bool(cause.results)) for cause in both.causes] == [("policy", False), ("file", True)]
+    assert (both.causes[1].file, both.causes[1].upgrade, both.exit_code) == (PIPELINE, "possibly", 1)
 
 
 def test_a_policy_of_the_user_has_its_file_and_commit(repository):

@@ -70,12 +70,12 @@ class ChangedInputs(Struct, frozen=True, dict=True):
         quoted = {
             uri for one, report in zip(results, reports, strict=True) if one for uri in _quoted_sources(one, report)
         }
-        found = [*self._files(quoted), *self._unread(*results)]
+        found = list(self._unread(*results))
         if audits.changes is None:
-            found += self._without_facts(reads, container)
+            found += [*self._files(quoted), *self._without_facts(reads, container)]
         elif result is not None:
             subjects = {resource_id(one.subject) for one in results if one is not None} - {container}
-            found += self._through_facts(reads, container, subjects, result, is_number=name == PEOPLE_CONTROL)
+            found += self._through_facts(reads, container, subjects, result, quoted)
         return list(dict.fromkeys(found))
 
     def is_new_event(self, subject: str) -> bool:
@@ -98,13 +98,13 @@ class ChangedInputs(Struct, frozen=True, dict=True):
         return False
 
     def _through_facts(
-        self, reads: set[str], container: str, subjects: set[str], result: Result, *, is_number: bool
+        self, reads: set[str], container: str, subjects: set[str], result: Result, quoted: set[str]
     ) -> Iterator[Origin]:
         """Yield the inputs behind the changed facts that a control reads. Facts about files and the number of people
         also depend on settings, and on files without facts of their own, such as scripts."""
         visible = self._visible(container)
         kinds = {name.partition(".")[0] for name in reads}
-        is_derived = is_number or not kinds.isdisjoint(DERIVED_KINDS)
+        is_derived = not kinds.isdisjoint(DERIVED_KINDS)
         collectors: set[str] = set()
         for change in visible:
             fact = change.fact
@@ -118,6 +118,7 @@ class ChangedInputs(Struct, frozen=True, dict=True):
                 if is_own or not change.is_activity or (not subjects and result.aspect == "operation"):
                     yield from self._live_origin(change)
         if is_derived or collectors:
+            yield from self._files(quoted)
             yield from self._settings(
                 container, with_accounts=is_derived or not reads.isdisjoint(_GATES) or "gate" in kinds
             )
@@ -175,12 +176,13 @@ class ChangedInputs(Struct, frozen=True, dict=True):
         yield from (Origin("setting", uri) for uri in sorted(self._responses)[:1])
 
     def _unread(self, was: Result | None, now: Result | None) -> Iterator[Origin]:
-        """Yield the changed responses because of which only one of two results lacks evidence."""
+        """Yield the changed files and responses because of which only one of two results lacks evidence."""
         audits = self.origins.audits
         old, new = _gaps(was, audits.old), _gaps(now, audits.new)
         for gaps, others, report in ((new, old, audits.new), (old, new, audits.old)):
             for gap in (gaps[key] for key in sorted(gaps.keys() - others.keys())):
                 source = report.sources.get(gap.source)
+                yield from self._files([source.uri] if source else [])
                 if source.uri in self._responses if source else self._lost_responses and gap.origin != "file":
                     yield Origin("setting", gap.path)
 
