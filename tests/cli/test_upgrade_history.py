@@ -227,7 +227,7 @@ def test_a_run_without_the_decision_is_compared_again(shop):
     documents = {"evidence": store.evidence(run), "report": store.report(run), "policies": store.policies(run)}
     Path("../store/runs/00000002.json").unlink()
     store.add(NewRun(**documents, evidence_sha256="", report_sha256=""))
-    assert list_roles(shop.read("history")["news"]) == expected
+    assert (list_roles(shop.read("history")["news"]), expected[UNSIGNED]) == (expected, "only")
 
 
 def test_a_renamed_resource_keeps_its_deviation(shop, monkeypatch):
