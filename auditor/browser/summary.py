@@ -13,6 +13,7 @@ from auditor.runs.bundle.conclusion import NEVER_PROVEN, list_claims
 _CAVEATS = {
     "signature": "It is not proven who signed the bundle, so anyone who had the file could have changed its evidence.",
     "judgement": "It is not proven that these results follow from the evidence and unmodified policies.",
+    "messages": "For runs of earlier releases, the messages and locations are not proven.",
     "register": "It is not proven that the register follows from its readings.",
 }
 """Name of a check -> what the reader of the tables must know unless it is proven."""

@@ -84,7 +84,7 @@ class Check(Record, frozen=True, kw_only=True):
 
     what: str
     """Subject of the check: `file`, `contents`, `signature`, `time`, `runs`, `period`, `origin`, `judgement`,
-    `answers`, `register` or `pages`. Later versions can add checks."""
+    `messages`, `answers`, `register` or `pages`. Later versions can add checks."""
     state: State
     """Result."""
     said: str

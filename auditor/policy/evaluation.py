@@ -124,16 +124,19 @@ def evaluate(
         library.controls,
         reusing or policies,
         parameters,
-        in_production=controls_of_production(library.controls.values(), library.rules),
+        in_production=()
+        if "other_namespaces" in library.lacks
+        else controls_of_production(library.controls.values(), library.rules),
+        lacks=library.lacks,
         timeout=timeout,
         jobs=jobs,
         progress=progress,
     )
     if reusing is not None:
         reusing.save()
-    missing = missing_production.find(evidence)
+    missing = missing_production.find(evidence, library.lacks)
     if missing is not None:
-        evaluation, missing = missing_production.without_guesses(evaluation, missing, library.rules)
+        evaluation, missing = missing_production.without_guesses(evaluation, missing, library.rules, library.lacks)
     build_report = partial(
         assemble.report,
         evidence,
@@ -155,12 +158,22 @@ def evaluate(
         return report
     from auditor.policy.baseline import with_baseline
 
-    names, former = aliases(library.controls), FormerSubjects(evidence)
+    names, former = aliases(library.controls), FormerSubjects(evidence, library.lacks)
     baseline = [
         msgspec.structs.replace(former.update_finding(entry), control=names.get(entry.control, entry.control))
         for entry in evidence.known
     ]
-    return with_baseline(report, baseline)
+    return with_baseline(_without_outsider_paths(report) if "outsider_paths" in library.lacks else report, baseline)
+
+
+def _without_outsider_paths(report: Report) -> Report:
+    """Return the report without the numbers of these paths, so that they make no existing finding worse."""
+    replace = msgspec.structs.replace
+    results = [
+        replace(result, findings=[replace(finding, outsider_paths=msgspec.UNSET) for finding in result.findings])
+        for result in report.results
+    ]
+    return replace(report, results=results)
 
 
 def _with_earlier_answers(

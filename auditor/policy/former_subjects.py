@@ -7,7 +7,8 @@ in `store.renamed`. It can also name one variant of a resource (`model/variants.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
+from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
@@ -19,6 +20,9 @@ from auditor.model.record import is_within, prefixes
 from auditor.model.renames import resolve_renames
 from auditor.model.variants import resource_id
 from auditor.policy.waivers import matches_any
+
+if TYPE_CHECKING:
+    from auditor.releases import Step
 
 
 def current_ids(evidence: Evidence) -> dict[str, str]:
@@ -48,7 +52,8 @@ def _completed_renames(evidence: Evidence) -> dict[str, str]:
 class FormerSubjects:
     """Translates the resources in waivers and baselines."""
 
-    def __init__(self, evidence: Evidence) -> None:
+    def __init__(self, evidence: Evidence, lacks: Collection[Step] = ()) -> None:
+        self._joins_variants = "variants" not in lacks
         self._ids = current_ids(evidence)
         self._renames = _completed_renames(evidence)
         self._evidence = evidence
@@ -68,7 +73,11 @@ class FormerSubjects:
             for name in (resource_id(subject), *(self._with_label(subject) if has_label else ()))
             if name != subject and (name == waiver.subject if waiver.subject else matches_any(patterns, name))
         ]
-        return replace(waiver, subject="", subjects=[*patterns, *variants]) if variants else waiver
+        return (
+            replace(waiver, subject="", subjects=[*patterns, *variants])
+            if variants and self._joins_variants
+            else waiver
+        )
 
     def _with_label(self, subject: str) -> Iterator[str]:
         """Yield the ID that a resource has if there is another variant of it."""
@@ -107,7 +116,7 @@ class FormerSubjects:
             pipeline_ids.rename_in_message(self._rename_in_message(message), renamed, subject)
             for message in entry.findings
         ]
-        return replace(entry, subject=resource_id(subject), findings=messages)
+        return replace(entry, subject=resource_id(subject) if self._joins_variants else subject, findings=messages)
 
     def rename(self, subject: str) -> str:
         """Return an ID with the current name of its repository, cluster or namespace."""

@@ -6,6 +6,7 @@ import hashlib
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cached_property
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import msgspec
 from msgspec import Struct
@@ -19,6 +20,9 @@ from auditor.policy.metadata.metadata_cache import MetadataCache, control_of
 from auditor.readers.folders import walk_names
 from auditor.readers.text import files
 from auditor.readers.text.yaml import TextError, decode
+
+if TYPE_CHECKING:
+    from auditor.releases import Release, Step
 
 MAX_MODULES = 2_000
 MAX_MODULE_BYTES = 256 * 1024
@@ -37,6 +41,13 @@ class Library(Struct, frozen=True, dict=True):
     """Paths of the built-in modules."""
     test_files: dict[str, tuple[str, Path | None]]
     """Path -> test file, and the folder that must contain it. None for built-in tests."""
+    release: Release | None = None
+    """The release whose built-in policies a stored run has. None if there is none, or if they are not from a run."""
+
+    @property
+    def lacks(self) -> frozenset[Step]:
+        """Return the steps of the evaluation that the release of these policies did not have."""
+        return frozenset(self.release.lacks if self.release else ())
 
     @cached_property
     def tests(self) -> dict[str, str]:
@@ -84,14 +95,18 @@ def load(folders: Iterable[Path] = ()) -> Library:
     return Library(modules, _add_traps_and_sources(controls), frozenset(ours), tests)
 
 
-def load_stored(modules: Mapping[str, str]) -> Library:
-    """Load the policies that were stored with an earlier run. `modules` maps their paths to source text. Raises
-    PolicyError."""
+def load_stored(modules: Mapping[str, str], version: str = "") -> Library:
+    """Load the policies that were stored with an earlier run. `modules` maps their paths to source text, and `version`
+    is that of the run. Raises PolicyError."""
+    from auditor import releases
+
     controls: dict[str, Control] = {}
     for path, source in modules.items():
         if path.count("/") >= 2 and package_of(path, source)[0].startswith("controls."):
             _add_control(control_of(path, source), built_in=True, controls=controls)
-    return Library(dict(modules), _add_traps_and_sources(controls), frozenset(), {})
+    return Library(
+        dict(modules), _add_traps_and_sources(controls), frozenset(), {}, releases.recognize(modules, version)
+    )
 
 
 def _add_traps_and_sources(controls: Mapping[str, Control]) -> dict[str, Control]:

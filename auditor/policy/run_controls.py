@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterator, Mapping
 from datetime import date
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import msgspec
 from msgspec import Struct
@@ -30,6 +30,9 @@ from auditor.policy.processes import ServiceProcesses
 from auditor.policy.run_shards import run_shards
 from auditor.policy.shards import Shards, origin_for, reads_clusters
 from auditor.policy.variant_results import combine_variants
+
+if TYPE_CHECKING:
+    from auditor.releases import Step
 
 WAIVER_CONTROL = "audit.waivers_sound"
 DEFAULT_MAXIMUM_DAYS = 365
@@ -66,6 +69,7 @@ def evaluate(
     parameters: Mapping[str, Mapping[str, Any]],
     *,
     in_production: Collection[str] = (),
+    lacks: Collection[Step] = (),
     timeout: float = TIMEOUT,
     jobs: int = 0,
     progress: Callable[[str], None] = lambda _: None,
@@ -73,7 +77,8 @@ def evaluate(
     """Evaluate all selected controls. Raises EngineError only if no engine is available. An error in a policy is a
     result with the status `error`.
 
-    `in_production`: IDs of the controls that evaluate only workloads in production namespaces.
+    `in_production`: IDs of the controls that evaluate only workloads in production namespaces. `lacks`: the steps to
+    skip.
     """
     chosen: list[tuple[Control, Aspect]] = []
     skipped: dict[str, dict[Aspect, selection.Skip]] = defaultdict(dict)
@@ -93,7 +98,7 @@ def evaluate(
     by_waivers = group_by(chosen, lambda pair: _reads_waivers(pair[0]))
     first, last = by_waivers.get(False, []), by_waivers.get(True, [])
     rows = _run_controls(evidence, first, processes, policies, timeout, jobs, progress)
-    for control, aspect in first:
+    for control, aspect in () if "unread_ci" in lacks else first:
         skip = selection.find_unread_ci(control, aspect, evidence.assessable)
         if skip and processes.find_exclusion(control):
             continue
@@ -106,15 +111,15 @@ def evaluate(
         if identity in in_production:
             rows[identity, aspect] = without_subjects(results, elsewhere), population
     accounts = _change_authors(evidence)
-    former = FormerSubjects(evidence)
-    waivers = _waiver_states(evidence, controls, rows, parameters, accounts, former)
+    former = FormerSubjects(evidence, lacks)
+    waivers = _waiver_states(evidence, controls, rows, parameters, accounts, former, lacks)
     with_waivers = _with_waivers(evidence, waivers)
     rows.update(_run_controls(with_waivers, last, processes, policies, timeout, jobs, progress))
     all_results = [
         ControlResults(
             control,
             aspect,
-            _with_waivers_applied(control, rows[control.id, aspect][0], waivers, accounts, former),
+            _with_waivers_applied(control, rows[control.id, aspect][0], waivers, accounts, former, lacks),
             rows[control.id, aspect][1],
         )
         for control, aspect in chosen
@@ -257,6 +262,7 @@ def _waiver_states(
     parameters: Mapping[str, Mapping[str, Any]],
     accounts: waive.Accounts,
     former: FormerSubjects,
+    lacks: Collection[Step],
 ) -> list[tuple[WaiverSpec, str, list[str]]]:
     """Return each waiver with its state and the resources that it covers."""
     as_of = date.fromisoformat(evidence.as_of[:10])
@@ -268,9 +274,11 @@ def _waiver_states(
         aspects = [subject_results for (control, _), (subject_results, _) in rows.items() if control == identity]
         control_results = [result for results in aspects for result in results] if aspects else None
         translated = former.update_waiver(waiver, (result.subject for result in control_results or ()))
-        state = waive.state(translated, control_results, as_of, days, accounts)
+        state = waive.state(
+            translated, control_results, as_of, days, accounts, accepts_examples="placeholders" in lacks
+        )
         covered = waive.matching_subjects(translated, control_results or [], accounts)
-        states.append((waiver, state, sorted(set(map(resource_id, covered)))))
+        states.append((waiver, state, covered if "variants" in lacks else sorted(set(map(resource_id, covered)))))
     return states
 
 
@@ -318,6 +326,7 @@ def _with_waivers_applied(
     waivers: list[tuple[WaiverSpec, str, list[str]]],
     accounts: waive.Accounts,
     former: FormerSubjects,
+    lacks: Collection[Step],
 ) -> list[tuple[SubjectResult, int | None]]:
     """Return the results, each with the index of the waiver that covers it."""
     sound = {
@@ -325,4 +334,5 @@ def _with_waivers_applied(
         for number, (waiver, state, _) in enumerate(waivers)
         if state in waive.SOUND and waiver.control in {control.id, *control.aliases}
     }
-    return combine_variants(waive.apply_waivers(rows, sound, accounts))
+    waived = waive.apply_waivers(rows, sound, accounts)
+    return waived if "variants" in lacks else combine_variants(waived)

@@ -76,13 +76,16 @@ def is_placeholder(written: str) -> bool:
     return written.strip() in _EXAMPLE_VALUES or not {_letters(written), person(written)[0]}.isdisjoint(_PLACEHOLDERS)
 
 
-def find_fault(entry: WaiverSpec | ConfirmationSpec, as_of: date, maximum_days: int) -> Fault | None:
+def find_fault(
+    entry: WaiverSpec | ConfirmationSpec, as_of: date, maximum_days: int, *, accepts_examples: bool = False
+) -> Fault | None:
     """Return why a waiver or a confirmation is invalid, whatever it covers. None if its names, reason and date are
-    valid."""
+    valid. `accepts_examples`: whether the placeholders that fixes show count as values."""
     requester, approver = person(entry.requested_by), person(entry.approved_by)
     if not entry.expires or {_letters(entry.reason), requester[0], approver[0]} & _PLACEHOLDERS:
         return "incomplete"
-    if {entry.reason.strip(), entry.requested_by.strip(), entry.approved_by.strip()} & _EXAMPLE_VALUES:
+    values = {entry.reason.strip(), entry.requested_by.strip(), entry.approved_by.strip()}
+    if values & _EXAMPLE_VALUES and not accepts_examples:
         return "incomplete"
     if requester[0] == approver[0] and (requester[1] == approver[1] or "" in {requester[1], approver[1]}):
         return "approved by its requester"
@@ -105,10 +108,12 @@ def state(
     as_of: date,
     maximum_days: int,
     accounts: Accounts = NO_ACCOUNTS,
+    *,
+    accepts_examples: bool = False,
 ) -> str:
     """Return the state of a waiver, as in the fact `waiver`. `rows` are the results of its control, None if it was not
     evaluated."""
-    if fault := find_fault(waiver, as_of, maximum_days):
+    if fault := find_fault(waiver, as_of, maximum_days, accepts_examples=accepts_examples):
         return fault
     if not matching_subjects(waiver, rows or [], accounts):
         unsettled = rows is None or any(

@@ -9,11 +9,28 @@ import functools
 import hashlib
 from collections.abc import Mapping
 from pathlib import Path
+from typing import Literal
 
 import msgspec
 from msgspec import Struct
 
 FOLDER = Path(__file__).resolve().parent
+
+Step = Literal[
+    "missing_production",
+    "other_deployments",
+    "other_namespaces",
+    "outsider_paths",
+    "placeholders",
+    "releases_without_production",
+    "unread_ci",
+    "variants",
+]
+"""A step of the evaluation that is written in Python, and that changes statuses or exit codes for earlier evidence.
+
+A new step needs no name if only a new key in METADATA or a new field of the evidence enables it. Otherwise, name it
+here, add it to `lacks` of all releases, and skip it if it is in `Library.lacks`.
+"""
 
 
 class Release(Struct, frozen=True, kw_only=True, omit_defaults=True, forbid_unknown_fields=True):
@@ -25,6 +42,8 @@ class Release(Struct, frozen=True, kw_only=True, omit_defaults=True, forbid_unkn
     """The version that the release records, without the commit."""
     commit: str = ""
     """The whole commit of a release without a version of its own."""
+    lacks: list[Step] = []
+    """The steps that the release did not have. They are skipped when its runs are evaluated again."""
     policies: dict[str, str]
     """Path of each built-in policy -> SHA-256 of its text, as a run stores it."""
 
@@ -45,6 +64,13 @@ def recognize(modules: Mapping[str, str], version: str = "") -> Release | None:
     matching = [release for release in load() if release.policies.items() <= hashes]
     number = version.partition("+")[0]
     return max(matching, key=lambda release: (release.version == number, len(release.policies)), default=None)
+
+
+def find(version: str) -> Release | None:
+    """Return the release that records this version, such as `0.1.0+g670273b`."""
+    number, _, commit = version.partition("+g")
+    matching = (each for each in load() if each.version == number and each.commit[:7] in {"", commit})
+    return next(matching, None)
 
 
 def render_file(name: str, version: str, modules: Mapping[str, str]) -> bytes:

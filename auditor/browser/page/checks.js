@@ -10,6 +10,7 @@ const CHECK_TITLES = {
   period: "Period",
   origin: "Origin of the runs",
   judgement: "Results",
+  messages: "Messages of earlier releases",
   answers: "Server responses",
   register: "Register of changes",
   pages: "Pages and workbooks",

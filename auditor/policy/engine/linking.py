@@ -29,7 +29,7 @@ KEPT_MODULES = 64
 _OUTPUTS = ("subjects", "failures")
 _IMPORT = "import future.keywords.not"  # only for OPA; in regorus, an import slows down every call
 _STRING = r'"[^"\\\n]*(?:\\.[^"\\\n]*)*"|`[^`]*`'
-_PACKAGE = compile_lazily(r"(?:\s|#.*\n)*package[ \t]+([\w.]+)[ \t]*\r?\n", re.ASCII)
+_PACKAGE = compile_lazily(r"(?:\s|#[^\r\n\0]*\r?\n)*package[ \t]+([\w.]+)[ \t]*(?:#|\r?\n)", re.ASCII)
 _STATEMENT = compile_lazily(rf"(?:[^\"`#\n]+|{_STRING}|#.*|\n(?![A-Za-z_])|\n(?=else\b))+")
 _HEAD = compile_lazily(r"(?:default\s+)?([A-Za-z_]\w*)", re.ASCII)
 _TOKEN = compile_lazily(rf"({_STRING}|#.*|\.\w+|data(?:\.\w+)+|\w+)", re.ASCII)
@@ -63,7 +63,7 @@ class Linker:
         self._sources: dict[str, list[str]] = {}
         others = set()
         for path, source in modules.items():
-            package = match[1] if (match := _PACKAGE.match(source)) else ""
+            package = _find_package(source)
             if path in built_in:
                 self._sources.setdefault(package, []).append(source)
             else:
@@ -216,6 +216,18 @@ def _comparison(match: re.Match[str]) -> str:
 
 def _is_function(text: str) -> bool:
     return text.partition("(")[0].isidentifier()
+
+
+def find_overriding(modules: Mapping[str, str], built_in: Collection[str]) -> list[str]:
+    """Return the other modules that can add to built-in rules, to their parameters or to a family of built-in controls.
+    `modules` maps all paths to source text."""
+    packages = {".".join(_find_package(modules[path]).split(".")[:2]) for path in built_in} | {PACKAGE, "parameters"}
+    others = {path: _find_package(source) for path, source in modules.items() if path not in built_in}
+    return [path for path, other in others.items() if any(_overlaps(other, package) for package in packages)]
+
+
+def _find_package(source: str) -> str:
+    return match[1] if (match := _PACKAGE.match(source)) else ""
 
 
 def _overlaps(one: str, other: str) -> bool:

@@ -15,6 +15,7 @@ _CLAIMS = {
     "period": "each run that was due in the period exists",
     "origin": "when the runs were written",
     "judgement": "the results follow from the evidence and unmodified policies",
+    "messages": "the messages in the runs of earlier releases are unchanged",
     "answers": "the evidence matches the recorded responses",
     "register": "the register follows from its readings",
     "pages": "the pages, tables and workbooks show what the runs contain",

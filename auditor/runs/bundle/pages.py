@@ -9,13 +9,14 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping, Sequence
 
-from auditor import __version__, package_data
+from auditor import __version__, package_data, releases
 from auditor.model.bundle import Check, ExportInputs
 from auditor.model.register import Register
 from auditor.model.run import Run
 from auditor.runs.assessment.pseudonyms import ORIGINALS
 from auditor.runs.bundle import CLOSING, INPUTS, STORE, deriving, outcomes, register, workbook
 from auditor.runs.bundle.archive import NAME, BundleArchive, InvalidBundle
+from auditor.runs.bundle.earlier_releases import INSTALL
 from auditor.runs.bundle.reevaluate import MALFORMED, parse_version
 from auditor.runs.store import FILE, Store, record_path
 from auditor.runs.store.timestamps import timestamp_path
@@ -120,12 +121,18 @@ def check(archive: BundleArchive, inputs: ExportInputs, derived: Mapping[str, by
 def unverified(inputs: ExportInputs, *details: str) -> Check:
     """Return the check for pages that another build wrote, according to the bundle."""
     author = f"a later version, {inputs.version}," if is_later(inputs) else "another build of `auditor`"
+    hint = f"{READ_DERIVED} Or ask the organization for an export with this build."
+    release = releases.find(inputs.version)
+    if release and parse_version(release.version) < parse_version(__version__):
+        author = f"the release {release.name}"
+        if inputs.build:  # a release that does not record the inputs cannot derive the pages again
+            hint = f"{READ_DERIVED} To prove those in the bundle, verify it with release {release.name}. {INSTALL}"
     return Check(
         what=WHAT,
         state="not checked" if is_later(inputs) else "not proven",
         said=f"The pages are not verified. The bundle states that {author} wrote them.",
         details=list(details),
-        hint=f"{READ_DERIVED} Or ask the organization for an export with this build.",
+        hint=hint,
     )
 
 

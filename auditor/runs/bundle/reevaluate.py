@@ -7,7 +7,7 @@ import random
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing
-from itertools import groupby
+from itertools import groupby, islice
 from typing import Any, Literal, cast
 
 import msgspec
@@ -26,9 +26,11 @@ from auditor.model.run import DeclaredProcesses, Run, Tree
 from auditor.policy import evaluation
 from auditor.policy import library as policies
 from auditor.policy.engine.embedded import EmbeddedEngine
+from auditor.policy.engine.linking import find_overriding
 from auditor.policy.library import MAX_MODULE_BYTES, MAX_MODULES, Library
+from auditor.releases import Release
 from auditor.reports import json
-from auditor.runs.bundle import parallel
+from auditor.runs.bundle import earlier_releases, parallel
 from auditor.runs.bundle.archive import MAX_FILE, InvalidBundle
 from auditor.runs.store import Store
 from auditor.words import plural, shorten_lines
@@ -42,7 +44,14 @@ SHOWN = 5
 """Maximum number of entries in a list."""
 MALFORMED = (AuditorError, msgspec.MsgspecError, LookupError, ValueError, TypeError, RuntimeError, StopIteration)
 """Errors that damaged or forged contents can cause. RecursionError is a RuntimeError."""
-_Match = Literal["identical", "reworded", "incomplete"]
+
+
+class _Match(Struct, frozen=True):
+    """How a report with the right statuses compares with a new evaluation."""
+
+    kind: Literal["identical", "reworded", "incomplete"]
+    differences: list[str] = []
+    """For a run of an earlier release: the first values that differ, other than texts."""
 
 
 class Reevaluation(Struct, frozen=True):
@@ -51,7 +60,7 @@ class Reevaluation(Struct, frozen=True):
     evaluated: list[int]
     """Numbers of the runs that were evaluated."""
     exact: int
-    """Number of evaluated runs whose report is identical."""
+    """Number of evaluated runs whose report is identical, without those of earlier releases."""
     not_selected: int
     """Number of runs that were not selected for the sample."""
     later: list[int]
@@ -59,9 +68,17 @@ class Reevaluation(Struct, frozen=True):
     custom_policies: list[str]
     """Policies of the organization."""
     changed_policies: list[str]
-    """Built-in policies that differ from this build. Another build can have had them."""
+    """Built-in policies that differ from this build, in runs that have the policies of no release."""
     incomplete: list[int] = []
     """Numbers of the runs that match only if the engine discards findings of custom rules (`rule_heads.py`)."""
+    overriding_policies: list[str] = []
+    """Custom policies that can change built-in controls."""
+    releases: dict[int, Release] = {}
+    """Number of each run that has the policies of an earlier release -> this release."""
+    unproven_messages: dict[int, Release] = {}
+    """The same without the runs whose reports are identical, such as copies with pseudonyms."""
+    differences: list[str] = []
+    """The values other than texts that differ in such runs."""
 
 
 class _Answers:
@@ -107,15 +124,19 @@ class _Evaluator:
         )
         evidence, report = load_documents(store, run, self._sizes)
         try:
-            match: _Match = "identical" if _evaluate_again(run, evidence, report, evaluate) else "reworded"
+            new = _evaluate_again(run, evidence, report, evaluate)
         except InvalidBundle:
-            has_custom_policies = self._library.modules.keys() - _builtin_library().modules.keys()
-            if run.build == package_data.build_hash() or not has_custom_policies:
+            if run.build == package_data.build_hash() or not _custom_policies(self._library):
                 raise
             with evaluation.LoadedPolicies() as unguarded:  # not every build guards the heads of custom rules
                 cast("EmbeddedEngine", unguarded.start("embedded")).guards_heads = False
                 _evaluate_again(run, evidence, report, functools.partial(evaluate, loaded=unguarded, cache=None))
-            match = "incomplete"
+            return _Match("incomplete"), time.monotonic() - start
+        if _is_identical(run, report, new):
+            match = _Match("identical")
+        else:
+            differences = earlier_releases.find_differences(report, new) if self._library.release else ()
+            match = _Match("reworded", list(islice(differences, SHOWN)))
         return match, time.monotonic() - start
 
 
@@ -146,24 +167,37 @@ def check(
     incomplete: list[int] = []
     custom_policies: set[str] = set()
     changed_policies: set[str] = set()
-    for _, group in groupby(runs, lambda run: (run.policies, run.build)):
+    overriding: set[str] = set()
+    releases: dict[int, Release] = {}
+    unproven_messages: dict[int, Release] = {}
+    differences: list[str] = []
+    for _, group in groupby(runs, lambda run: (run.policies, run.build, run.tool)):
         same_policies = list(group)
         library = _load_library(store, same_policies[0])
-        custom_policies.update(library.modules.keys() - _builtin_library().modules.keys())
-        changed_policies.update(_changed_policies(library.modules))
+        custom_policies.update(_custom_policies(library))
+        overriding.update(find_overriding(library.modules, library.ours) if library.ours else ())
+        changed_policies.update(() if library.release else _changed_policies(library.modules))
+        identical = 0
         chosen = [run for run in same_policies if run.number in selected]
         evaluator = _Evaluator(library, sizes, answers)
         here = functools.partial(evaluator.evaluate, jobs=workers.jobs if workers else 0, progress=show)
         outcomes = parallel.check_runs(workers, store, chosen, evaluator.in_worker, here, show)
         with evaluator.loaded, closing(outcomes):
             for run, (match, seconds) in zip(chosen, outcomes, strict=True):
-                exact += match == "identical"
-                incomplete += [run.number] if match == "incomplete" else []
+                identical += match.kind == "identical"
+                incomplete += [run.number] if match.kind == "incomplete" else []
+                differences += [f"run {run.number}: {difference} differs" for difference in match.differences]
                 failure_time += seconds if run.summary.get("error") else 0
                 if failure_time > MAX_FAILURE_TIME:
                     raise InvalidBundle(
                         f"Run {run.number}: its policies fail, after {failure_time:,.0f} seconds in total."
                     )
+        if library.release:
+            numbers = dict.fromkeys((run.number for run in same_policies), library.release)
+            releases |= numbers
+            unproven_messages |= {} if identical == len(numbers.keys() & needed) else numbers
+        else:
+            exact += identical
     return Reevaluation(
         sorted(selected),
         exact,
@@ -172,6 +206,10 @@ def check(
         sorted(custom_policies),
         sorted(changed_policies),
         incomplete,
+        sorted(overriding),
+        releases,
+        unproven_messages,
+        differences,
     )
 
 
@@ -212,12 +250,14 @@ def _builtin_library() -> Library:
 
 
 def _load_library(store: Store, run: Run) -> Library:
-    """Return the policies of a run. Raises InvalidBundle if they are damaged, or if a built-in policy was changed."""
+    """Return the policies of a run, with `release` only for an earlier release. Raises InvalidBundle if they are
+    damaged, or if a built-in policy was changed."""
+    version = run.tool.get("version", "").partition("+")[0]
     try:
         modules = store.policies(run)
         if len(modules) > MAX_MODULES or any(len(text) > MAX_MODULE_BYTES for text in modules.values()):
             raise InvalidBundle(f"Run {run.number}: its policies exceed the maximum number or size.")
-        library = policies.load_stored(modules)
+        library = policies.load_stored(modules, version)
     except MALFORMED as error:
         raise InvalidBundle(f"Run {run.number}: its policies cannot be read: {error}") from None
     changed = _changed_policies(modules)
@@ -227,7 +267,15 @@ def _load_library(store: Store, run: Run) -> Library:
             shorten_lines(changed),
         )
     # answers are reused on another day only for built-in controls that are known not to read the time
-    return library if changed else replace(library, ours=frozenset(_builtin_library().modules))
+    release = library.release
+    if release and release.version == version and (changed or version != __version__):
+        return replace(library, ours=frozenset(release.policies))
+    return replace(library, ours=frozenset(() if changed else _builtin_library().modules), release=None)
+
+
+def _custom_policies(library: Library) -> set[str]:
+    """Return the policies of the organization."""
+    return library.modules.keys() - (library.ours or _builtin_library().modules.keys())
 
 
 def _changed_policies(modules: Mapping[str, str]) -> list[str]:
@@ -270,12 +318,8 @@ def load_documents(store: Store, run: Run, sizes: Mapping[str, int]) -> tuple[Ev
     return evidence, report
 
 
-def _evaluate_again(run: Run, evidence: Evidence, old: Report, evaluate: Callable[[Evidence], Report]) -> bool:
-    """Evaluate a run again. Return whether the report is identical, and not only its statuses. Raises InvalidBundle if
-    it differs.
-
-    The reports of other builds can differ.
-    """
+def _evaluate_again(run: Run, evidence: Evidence, old: Report, evaluate: Callable[[Evidence], Report]) -> Report:
+    """Evaluate a run again, and return the new report. Raises InvalidBundle if a status differs."""
     same_build = run.build == package_data.build_hash()
     try:
         new = evaluate(evidence)
@@ -289,6 +333,12 @@ def _evaluate_again(run: Run, evidence: Evidence, old: Report, evaluate: Callabl
             if same_build
             else f"The run was evaluated with another build of `auditor`, {run.tool.get('version', '?')}. Verify it with that build.",
         )
+    return new
+
+
+def _is_identical(run: Run, old: Report, new: Report) -> bool:
+    """Return whether the new report is the stored one. Raises InvalidBundle if not, unless another build wrote it."""
+    same_build = run.build == package_data.build_hash()
     # for another build, nothing has compared the hash in the record with the stored report
     expected = run.report.sha256 if same_build else json.sha256(old)
     is_identical = json.sha256(replace(new, engine=old.engine, tool=old.tool)) == expected

@@ -2,7 +2,7 @@
 reports.
 
 The checks run in this order: ZIP file, hashes, signature, timestamp, run records, period, origin of the runs,
-evaluation, API responses, register of changes, and pages. After a failed check, the others are skipped.
+evaluation, messages, API responses, register of changes, and pages. After a failed check, the others are skipped.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ import msgspec
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor import __version__
+from auditor import __version__, releases
 from auditor.errors import BundleError, StoreError
 from auditor.evidence.chunks import hash_pieces
 from auditor.model.bundle import BUNDLE_VERSION, Check, ExportInputs, Manifest, Verification
@@ -32,6 +32,7 @@ from auditor.runs.bundle import (
     SUMS,
     compare_replay,
     coverage,
+    earlier_releases,
     keyless,
     pages,
     provenance,
@@ -49,6 +50,7 @@ from auditor.runs.bundle.archive import (
     decompress,
 )
 from auditor.runs.bundle.conclusion import conclude
+from auditor.runs.bundle.earlier_releases import format_runs
 from auditor.runs.bundle.inputs import check_selection, read_inputs
 from auditor.runs.bundle.primitives import Primitives
 from auditor.runs.bundle.reevaluate import SHOWN
@@ -74,11 +76,13 @@ CHECKS = (
     "period",
     "origin",
     "judgement",
+    "messages",
     "answers",
     "register",
     "pages",
 )
-"""Checks in their order. Each is a method of `_BundleChecks`. `register` applies only to a bundle with a register."""
+"""Checks in their order. Each is a method of `_BundleChecks`. `messages` applies only to a bundle with runs of
+earlier releases, and `register` to one with a register."""
 Progress = Callable[[str], None]
 PagesHandler = Callable[[Mapping[str, bytes]], None]
 
@@ -212,6 +216,8 @@ class _BundleChecks:
         self._all_runs: list[Run] = []
         self._evaluated: frozenset[int] = frozenset()
         """Numbers of the runs whose documents were checked and evaluated again."""
+        self._releases: Mapping[int, releases.Release] = {}
+        """Number of each run whose messages only an earlier release can prove -> this release."""
         self._register: Register | None = None
         self.derived: Mapping[str, bytes] = {}
         """Pages as this build derives them."""
@@ -384,7 +390,7 @@ class _BundleChecks:
             return Check.not_proven("runs", "The bundle contains no runs.")
         first, last = all_runs[0], all_runs[-1]
         span = f"{first.as_of} to {last.as_of}. Each refers to the previous one" if last.number > 1 else first.as_of
-        said = f"The bundle contains {_format_runs(1, last.number)}, {span}."
+        said = f"The bundle contains {format_runs(1, last.number)}, {span}."
         return Check.proven("runs", said, details=list(self._describe_records()))
 
     def _describe_records(self) -> Iterator[str]:
@@ -394,7 +400,7 @@ class _BundleChecks:
         for first, final in ((1, limits[0]), (limits[1], last.number)):
             if first <= final:
                 records = "records" if first < final else "record"
-                yield f"For {_format_runs(first, final)}, the bundle contains only the {records}."
+                yield f"For {format_runs(first, final)}, the bundle contains only the {records}."
         if self._inputs.pseudonyms:
             yield "The runs are copies with pseudonyms. Only the original store shows whether they are accurate."
         if not end or last.as_of[:10] <= end:
@@ -426,10 +432,17 @@ class _BundleChecks:
         reevaluation = reevaluate.check(
             self._store, self._runs, self._sizes, self._most, self._progress, self._primitives.workers
         )
-        self._evaluated = frozenset(reevaluation.evaluated)
+        self._evaluated, self._releases = frozenset(reevaluation.evaluated), reevaluation.unproven_messages
+        overriding = reevaluation.overriding_policies
         details = [
+            *earlier_releases.list_runs(reevaluation.releases),
+            *shorten_lines(reevaluation.differences),
             *_describe_incomplete_runs(reevaluation.incomplete),
-            *(f"custom policy of the organization: {path}" for path in reevaluation.custom_policies),
+            *(
+                f"custom policy {'that can change built-in controls' if path in overriding else 'of the organization'}: "
+                f"{path}"
+                for path in reevaluation.custom_policies
+            ),
             *_describe_changed_policies(reevaluation.changed_policies),
         ]
         if reevaluation.later:
@@ -440,32 +453,35 @@ class _BundleChecks:
                 details=details,
                 hint="Use the version of `auditor` that wrote the bundle, or a later one.",
             )
-        evaluated, reworded = len(reevaluation.evaluated), len(reevaluation.evaluated) - reevaluation.exact
+        evaluated = len(reevaluation.evaluated)
+        reworded = len(self._evaluated - reevaluation.releases.keys()) - reevaluation.exact
         said = (
             f"{evaluated:,} of {plural(len(self._runs), 'run')} {inflect(evaluated, 'was', 'were')} evaluated again "
-            "with the policies in the bundle. "
+            "with the policies in the bundle."
         )
-        if reworded:
-            said += (
-                f"All statuses are the same, but other content differs in {plural(reworded, 'report')}, such as "
-                "messages. The records state that another build of `auditor` wrote them."
-            )
-        else:
-            said += inflect(evaluated, "The report is identical.", "All reports are identical.")
+        said = " ".join([said, *_describe_matches(reevaluation, reworded)])
         if reevaluation.not_selected:
             selected = f"selected at random: {', '.join(map(str, reevaluation.evaluated))}"
             hint = "To evaluate all runs, remove --most."
             return Check.not_proven(name, said, details=[selected, *details], hint=hint)
         if unchanged := len(self._runs) - evaluated:
             said += f" The data of {plural(unchanged, 'other run')} did not change."
-        if reworded or reevaluation.changed_policies:
+        if overriding:
+            hint = "Ask the organization why its policies add to the built-in ones, and review these files."
+            return Check.not_proven(name, said, details=details, hint=hint)
+        if reworded or reevaluation.changed_policies or reevaluation.differences or reevaluation.incomplete:
             hint = (
-                "This is expected after an upgrade of `auditor`, but this build cannot distinguish earlier policies and "
-                "messages from edited ones. Ask the organization which commit of `auditor` evaluated the runs. Install "
-                "it from a source that you trust, and verify the bundle with it."
+                "This build cannot distinguish the policies and reports of another build from edited ones. Ask the "
+                "organization which commit of `auditor` evaluated the runs. Install it from a source that you trust, "
+                "and verify the bundle with it."
             )
             return Check.not_proven(name, said, details=details, hint=hint)
         return Check.proven(name, said, details=details)
+
+    def messages(self) -> Check | None:
+        """State which releases can prove the messages of their runs, if there are runs of earlier releases."""
+        writer = releases.find(self._inputs.version)
+        return earlier_releases.check_messages(self._releases, writer) if self._releases else None
 
     def answers(self) -> Check:
         """Compare the evidence with the recorded API responses."""
@@ -514,16 +530,28 @@ def _describe_incomplete_runs(numbers: list[int]) -> list[str]:
 
 
 def _describe_changed_policies(paths: list[str]) -> list[str]:
-    """Return a note if built-in policies differ from this build."""
+    """Return a note if built-in policies differ from this build, and are not those of a release."""
     policies = plural(len(paths), "built-in policy differs", "built-in policies differ")
     names = ", ".join(shorten_lines([path.removeprefix("policies/") for path in paths]))
-    return (
-        [f"{policies} from this build of `auditor`, and may have been updated or weakened: {names}."] if paths else []
-    )
+    cause = "The policies are those of no release, and may have been updated or weakened"
+    return [f"{policies} from this build of `auditor`. {cause}: {names}."] if paths else []
 
 
-def _format_runs(first: int, last: int) -> str:
-    return f"runs {first:,} to {last:,}" if last > first else f"run {first:,}"
+def _describe_matches(reevaluation: reevaluate.Reevaluation, reworded: int) -> Iterator[str]:
+    """Yield how the reports compare with the new ones. `reworded` does not count runs of earlier releases."""
+    if reworded:
+        yield (
+            f"All statuses are the same, but other content differs in {plural(reworded, 'report')}, such as "
+            "messages. The records state that another build of `auditor` wrote them."
+        )
+    elif reevaluation.differences or (reevaluation.releases and reevaluation.incomplete):
+        yield "All statuses are the same, but the reports of earlier releases differ in more than their messages."
+    elif not reevaluation.releases:
+        yield inflect(reevaluation.exact, "The report is identical.", "All reports are identical.")
+    elif not reevaluation.not_selected and not reevaluation.overriding_policies:
+        yield earlier_releases.describe_proof(reevaluation.releases)
+        if reevaluation.exact:
+            yield inflect(reevaluation.exact, "The other report is identical.", "The other reports are identical.")
 
 
 class _VersionHeader(Struct):
