@@ -46,6 +46,10 @@ WORDING = {
         "Read the tables on this page instead of these files, or use the `verify.html` of the release "
         "that wrote the bundle."
     ),
+    f"{pages.READ_DERIVED} To prove those in the bundle, verify it": (
+        "Read the tables on this page instead of these files. To prove the files, verify the bundle"
+    ),
+    "follow the steps in `auditor verify --help`": "ask a colleague to follow the steps in the help of `auditor verify`",
     pages.READ_DERIVED: "Do not rely on these files. Ask the organization for a new export.",
 }
 """Text of the command line -> text of the page."""

@@ -76,9 +76,9 @@ def command(
     runs. It then evaluates the evidence again and compares the results. It also rebuilds the pages, tables, workbooks
     and the register of changes to check them. The last line states what is proven and what is not.
 
-    For runs of an earlier release, it proves the statuses, but not the messages. To prove these, unpack the bundle, and
-    delete store/register and the later runs in store/runs. With that release, run `auditor export --store store
-    --period FROM..TO` for the dates of its runs, and verify the new bundle.
+    For runs of an earlier release, it proves the statuses, but not the messages. That release can prove them, but
+    cannot read later runs. Unpack the bundle, and delete store/register and the later runs in store/runs. With that
+    release, run `auditor export --store store --period FROM..TO` for the dates of its runs, and verify the new bundle.
 
     The exit code is 0 if the bundle is valid, 1 if it is not, and 2 if this version cannot verify it completely.
     """

@@ -10,6 +10,7 @@ from itertools import groupby
 
 from msgspec import Struct
 
+from auditor import releases
 from auditor.model.bundle import Check
 from auditor.model.report import Report
 from auditor.releases import Release
@@ -72,18 +73,19 @@ def list_runs(runs: Mapping[int, Release]) -> list[str]:
     return shorten_lines([f"{format_runs(numbers[0], numbers[-1])}: release {name}" for name, numbers in spans])
 
 
-def check_messages(runs: Mapping[int, Release], writer: Release | None) -> Check:
-    """Return the check for the messages of these runs. `writer` is the release that wrote the bundle."""
-    is_readable = all(release == writer for release in runs.values())
+def check_messages(runs: Mapping[int, Release], version: str) -> Check:
+    """Return the check for the messages of these runs. `version` is the one that wrote the bundle."""
+    first, writer = next(iter(runs.values())), releases.find(version)
+    is_readable = (writer == first or version == first.version) and all(each == first for each in runs.values())
     step = (
         "To prove them, verify the bundle with that release."
         if is_readable
-        else "A release cannot read later runs, so `auditor verify --help` shows how to verify only its own."
+        else "To prove them, follow the steps in `auditor verify --help`."
     )
     return Check.not_proven(
         MESSAGES,
         f"The messages, locations and questions in {plural(len(runs), 'run')} are not verified, also where the pages "
-        f"show them. Only the {_name_releases(runs)} can prove them.",
+        f"show them. Only {_name_releases(runs)} can prove them.",
         hint=f"{step} {INSTALL}",
     )
 

@@ -124,7 +124,7 @@ def unverified(inputs: ExportInputs, *details: str) -> Check:
     hint = f"{READ_DERIVED} Or ask the organization for an export with this build."
     release = releases.find(inputs.version)
     if release and parse_version(release.version) < parse_version(__version__):
-        author = f"the release {release.name}"
+        author = f"release {release.name}"
         if inputs.build:  # a release that does not record the inputs cannot derive the pages again
             hint = f"{READ_DERIVED} To prove those in the bundle, verify it with release {release.name}. {INSTALL}"
     return Check(

@@ -16,12 +16,13 @@ import msgspec
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor import __version__, releases
+from auditor import __version__
 from auditor.errors import BundleError, StoreError
 from auditor.evidence.chunks import hash_pieces
 from auditor.model.bundle import BUNDLE_VERSION, Check, ExportInputs, Manifest, Verification
 from auditor.model.register import Register
 from auditor.model.run import Run
+from auditor.releases import Release
 from auditor.runs.assessment.period import Period
 from auditor.runs.bundle import (
     CLOSING,
@@ -216,7 +217,7 @@ class _BundleChecks:
         self._all_runs: list[Run] = []
         self._evaluated: frozenset[int] = frozenset()
         """Numbers of the runs whose documents were checked and evaluated again."""
-        self._releases: Mapping[int, releases.Release] = {}
+        self._releases: Mapping[int, Release] = {}
         """Number of each run whose messages only an earlier release can prove -> this release."""
         self._register: Register | None = None
         self.derived: Mapping[str, bytes] = {}
@@ -480,8 +481,7 @@ class _BundleChecks:
 
     def messages(self) -> Check | None:
         """State which releases can prove the messages of their runs, if there are runs of earlier releases."""
-        writer = releases.find(self._inputs.version)
-        return earlier_releases.check_messages(self._releases, writer) if self._releases else None
+        return earlier_releases.check_messages(self._releases, self._inputs.version) if self._releases else None
 
     def answers(self) -> Check:
         """Compare the evidence with the recorded API responses."""
