@@ -134,9 +134,9 @@ def evaluate(
     )
     if reusing is not None:
         reusing.save()
-    missing = missing_production.find(evidence, library.lacks)
+    missing = None if "missing_production" in library.lacks else missing_production.find(evidence)
     if missing is not None:
-        evaluation, missing = missing_production.without_guesses(evaluation, missing, library.rules, library.lacks)
+        evaluation, missing = missing_production.without_guesses(evaluation, missing, library.rules)
     build_report = partial(
         assemble.report,
         evidence,
@@ -163,17 +163,7 @@ def evaluate(
         msgspec.structs.replace(former.update_finding(entry), control=names.get(entry.control, entry.control))
         for entry in evidence.known
     ]
-    return with_baseline(_without_outsider_paths(report) if "outsider_paths" in library.lacks else report, baseline)
-
-
-def _without_outsider_paths(report: Report) -> Report:
-    """Return the report without the numbers of these paths, so that they make no existing finding worse."""
-    replace = msgspec.structs.replace
-    results = [
-        replace(result, findings=[replace(finding, outsider_paths=msgspec.UNSET) for finding in result.findings])
-        for result in report.results
-    ]
-    return replace(report, results=results)
+    return with_baseline(report, baseline)
 
 
 def _with_earlier_answers(

@@ -8,8 +8,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator
-from typing import TYPE_CHECKING
+from collections.abc import Iterable, Iterator
 
 import msgspec
 from msgspec import Struct
@@ -27,9 +26,6 @@ from auditor.policy.dependencies import Rules
 from auditor.policy.fold import SubjectResult
 from auditor.policy.run_controls import ControlResults, Evaluation
 from auditor.policy.selection import Skip
-
-if TYPE_CHECKING:
-    from auditor.releases import Step
 
 REASON = "no production environment was found: set `scope.production` in auditor.yaml"
 """Why a control was not evaluated."""
@@ -74,10 +70,8 @@ class _Deployments(Struct):
     """Whether there is a chart that counts as production. Without pipelines, this is also an assumption."""
 
 
-def find(evidence: Evidence, lacks: Collection[Step] = ()) -> MissingProduction | None:
+def find(evidence: Evidence) -> MissingProduction | None:
     """Return what exists instead of the production environment, None if production was found or nothing is deployed."""
-    if "missing_production" in lacks:
-        return None
     scope, deployments = evidence.scope, _deployments(evidence)
     if (
         deployments.in_namespace
@@ -93,7 +87,7 @@ def find(evidence: Evidence, lacks: Collection[Step] = ()) -> MissingProduction 
         return None
     policies = any(getattr(facts, kind) for kind in _PER_NAMESPACE for facts in (evidence, evidence.live))
     if not names and not policies and (configured or not _deploys_unread_content(evidence)):
-        jobs = [] if configured or "other_deployments" in lacks else _list_other_deployments(evidence)
+        jobs = [] if configured else _list_other_deployments(evidence)
         return MissingProduction(jobs=jobs) if jobs else None
     used = deployments.namespaces | deployments.of_charts
     return MissingProduction(
@@ -210,19 +204,14 @@ def _candidates(names: Iterable[str], scope: Scope) -> list[str]:
 
 
 def without_guesses(
-    evaluation: Evaluation, missing: MissingProduction, rules: Rules, lacks: Collection[Step] = ()
+    evaluation: Evaluation, missing: MissingProduction, rules: Rules
 ) -> tuple[Evaluation, MissingProduction]:
     """Return the evaluation without results that only say that nothing was found in production, and `missing` with the
     controls that they belong to.
 
     Controls without any other result count as not evaluated.
     """
-    keeps_releases = "releases_without_production" not in lacks
-    dependent = {
-        control.id
-        for control in (results.control for results in evaluation.results)
-        if not (keeps_releases and _evaluates_releases(control)) and _is_dependent(control, missing, rules)
-    }
+    dependent = {results.control.id for results in evaluation.results if _is_dependent(results.control, missing, rules)}
     kept: list[ControlResults] = []
     skipped = {identity: dict(skips) for identity, skips in evaluation.skipped.items()}
     affected = {
@@ -236,11 +225,7 @@ def without_guesses(
         skipped[identity]["design"] = Skip(REASON)
     for results in evaluation.results:
         control = results.control
-        rows = [
-            (row, waiver)
-            for row, waiver in results.rows
-            if control.id not in dependent or _stands(row, control, missing, keeps_releases=keeps_releases)
-        ]
+        rows = [entry for entry in results.rows if control.id not in dependent or _stands(entry[0], control, missing)]
         if len(rows) < len(results.rows):
             affected.add(control.id)
         if rows:
@@ -253,20 +238,17 @@ def without_guesses(
     )
 
 
-def _evaluates_releases(control: Control) -> bool:
-    """Return whether the control evaluates only releases. Its results are then correct without production."""
-    return _reads(control.subjects, ["job.publishes"]) and not _reads(control.subjects, ["job.touches"])
-
-
 def _is_dependent(control: Control, missing: MissingProduction, rules: Rules) -> bool:
     """Return whether the control would have other results if production was known."""
+    if _reads(control.subjects, ["job.publishes"]) and not _reads(control.subjects, ["job.touches"]):
+        return False  # its results for releases are correct without production
     settings = rules.production_settings(control.id) & _PLACES
     if settings == {"namespaces"} if missing.only_namespaces else settings:
         return True
     return _reads([*control.subjects, *control.reads], [*_PER_NAMESPACE, *_FOR_NAMESPACES, *_OF_DEPLOYMENTS])
 
 
-def _stands(row: SubjectResult, control: Control, missing: MissingProduction, *, keeps_releases: bool) -> bool:
+def _stands(row: SubjectResult, control: Control, missing: MissingProduction) -> bool:
     """Return whether a result of a dependent control is correct although production was not found."""
     if row.status in {"error", "not_applicable"}:
         return row.status == "error"
@@ -278,7 +260,7 @@ def _stands(row: SubjectResult, control: Control, missing: MissingProduction, *,
         return row.status != "unknown"  # without a configured scope, every chart counts as production
     if missing.only_namespaces and not _reads([*control.subjects, *control.reads], _FOR_NAMESPACES):
         return True
-    if keeps_releases and row.failures and all("repository.default_branch" in each.absent for each in row.failures):
+    if row.failures and all("repository.default_branch" in failure.absent for failure in row.failures):
         return True  # the default branch lacks a pipeline, whatever production is
     return row.status == "unknown" or (row.status == "fail" and not all(failure.absent for failure in row.failures))
 

@@ -98,7 +98,7 @@ def evaluate(
     by_waivers = group_by(chosen, lambda pair: _reads_waivers(pair[0]))
     first, last = by_waivers.get(False, []), by_waivers.get(True, [])
     rows = _run_controls(evidence, first, processes, policies, timeout, jobs, progress)
-    for control, aspect in () if "unread_ci" in lacks else first:
+    for control, aspect in first:
         skip = selection.find_unread_ci(control, aspect, evidence.assessable)
         if skip and processes.find_exclusion(control):
             continue

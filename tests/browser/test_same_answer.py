@@ -40,7 +40,7 @@ from tests import answering, auditing
 from tests.browser import driving, stamps
 from tests.readers.oci import writing
 from tests.readers.oci.keys import by_ed25519, by_rsa, on_curve
-from tests.runs.bundle import making, manipulations
+from tests.runs.bundle import making, manipulations, upgrades
 from tests.runs.bundle.making import read_zip, write_zip
 from tests.runs.bundle.manipulations import MANIPULATIONS
 from tests.runs.bundle.responses import change_response, collect_base, save_run
@@ -57,7 +57,7 @@ SELECTED = (
 )
 LIBRARY_TEXT = re.compile(r'(trusted authority|timestamp cannot be read): (?:[^"\\]|\\.)*')
 """Messages that continue with the text of a library."""
-CUSTOM_POLICY = "own/duties/own_quorum.rego"
+CUSTOM_POLICY = "own/acme/own_quorum.rego"
 DEMO_SIGNATURE = (
     "GET ghcr.io/v2/my-org/pay/manifests/sha256-b9545ff7f3c9244af4c18e9d6e91903120330cab582b85bde69f3644dede527c.sig"
 )
@@ -138,7 +138,7 @@ def test_progress_counts_the_runs(worker):
 
 def test_custom_policy_with_pseudonyms(worker, tmp_path):
     text = auditing.library().modules[manipulations.POLICY]
-    modules = {**auditing.library().modules, CUSTOM_POLICY: text.replace("gate_quorum", "own_quorum")}
+    modules = {**auditing.library().modules, CUSTOM_POLICY: text.replace("duties.gate_quorum", "acme.own_quorum")}
     report = evaluation.evaluate(making.daily_runs()[1][0], library.load_stored(modules))
     assert any("own_quorum" in result.control for result in report.results)
     Store(str(tmp_path / "runs")).add(manipulations.new_run(1, policies=modules, report=report))
@@ -149,6 +149,16 @@ def test_bundle_of_an_earlier_build(worker):
     folder = auditing.FIXTURES / "formats/1"
     states = compare(worker, (folder / "evidence.zip").read_bytes(), key=(folder / "evidence.pub").read_bytes())
     assert (states["signature"], "wrong" in states.values()) == ("proven", False)
+
+
+def test_runs_of_three_releases(worker):
+    states = compare(worker, upgrades.mixed_bundle())
+    assert (states["judgement"], states["messages"], states["pages"]) == ("proven", "not proven", "proven")
+
+
+def test_bundle_of_an_earlier_release(worker):
+    states = compare(worker, (auditing.FIXTURES / "formats/670273b7/evidence.zip").read_bytes())
+    assert (states["judgement"], states["messages"], states["pages"]) == ("proven", "not proven", "not proven")
 
 
 @pytest.mark.parametrize("name", MANIPULATIONS if os.environ.get("AUDITOR_ALL_MANIPULATIONS") else SELECTED)

@@ -158,10 +158,12 @@ def test_a_stored_access_review_still_matches_its_run(auditor):
 
 @pytest.mark.parametrize("release", WITH_DOCUMENTS)
 def test_a_stored_bundle_with_a_register_is_verified(auditor, release):
-    """It has no timestamp, its runs were written after their dates, and its policies are those of another build."""
+    """It has no timestamp, and its runs were written after their dates."""
     folder = STORED / release
     outcome = auditor("verify", folder / "evidence.zip", "--key", folder / "evidence.pub", "--format", "json")
     checks = {check["what"]: check for check in json.loads(outcome.out)["checks"]}
     assert outcome.code == 0
-    assert [checks[name]["state"] for name in ("signature", "runs", "answers", "register")] == ["proven"] * 4
+    assert [checks[name]["state"] for name in ("signature", "runs", "judgement", "answers", "register")] == [
+        "proven"
+    ] * 5
     assert checks["judgement"]["said"].startswith("2 of 2 runs were evaluated again")

@@ -1,0 +1,180 @@
+"""Runs of earlier releases stay proven, and a forger gains nothing by naming such a release."""
+
+import functools
+import gzip
+import json
+import typing
+
+import pytest
+from msgspec.structs import replace
+
+from auditor import evidence, releases
+from auditor.model.report import KnownLine, WaiverLine
+from auditor.policy import evaluation, library
+from auditor.policy.engine.linking import find_overriding
+from auditor.runs.bundle import earlier_releases, verifying
+from auditor.runs.store import Store
+from tests import auditing
+from tests.runs.bundle import making, manipulations, upgrades
+from tests.runs.bundle.upgrades import STORED, stored_run
+
+RELEASE = "670273b7"
+POLICY = manipulations.POLICY
+CUSTOM = "own/more.rego"
+
+
+def verify(data, folder):
+    """Return the checks of a bundle by their names."""
+    (folder / "evidence.zip").write_bytes(data)
+    return {check.what: check for check in verifying.verify(folder / "evidence.zip", verifying.TrustAnchors()).checks}
+
+
+def verify_run(folder, run):
+    """Return the check of the results for a bundle with this run."""
+    store = Store(str(folder / "store"))
+    store.add(run)
+    return verify(making.pack_store(store), folder)["judgement"]
+
+
+@functools.cache
+def stored_library(release):
+    return library.load_stored(stored_run(release).policies)
+
+
+@pytest.mark.slow
+def test_a_bundle_with_runs_of_three_releases_proves_the_results(tmp_path):
+    checks = verify(upgrades.mixed_bundle(), tmp_path)
+    results, messages = checks["judgement"], checks["messages"]
+    assert (results.state, messages.state, checks["pages"].state) == ("proven", "not proven", "proven")
+    assert "3 runs of the earlier releases 670273b7 and 52c0a9c7, this proves the status of each" in results.said
+    assert results.details == ["runs 1 to 2: release 670273b7", "run 3: release 52c0a9c7"]
+    assert "Only releases 670273b7 and 52c0a9c7 can prove them" in messages.said
+    assert "auditor verify --help" in messages.hint
+
+
+@pytest.mark.slow
+def test_an_old_bundle_names_the_release_that_proves_the_rest(tmp_path):
+    checks = verify((STORED / RELEASE / "evidence.zip").read_bytes(), tmp_path)
+    assert [checks[name].state for name in ("judgement", "messages", "pages")] == ["proven", *["not proven"] * 2]
+    assert "verify the bundle with that release" in checks["messages"].hint
+    assert f"verify it with release {RELEASE}" in checks["pages"].hint
+
+
+@pytest.mark.slow
+def test_a_run_without_a_commit_is_recognized_by_its_policies(tmp_path):
+    check = verify_run(tmp_path, stored_run("3d92a126"))
+    assert (check.state, check.details) == ("proven", ["run 1: release 3d92a126"])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("step", typing.get_args(releases.Step))
+def test_a_run_is_evaluated_without_the_steps_that_its_release_lacked(step):
+    case = json.loads(gzip.decompress((STORED / "steps.json.gz").read_bytes()))[step]
+    document, policies = evidence.decode(json.dumps(case["evidence"]).encode()), stored_library(case["release"])
+    report = evaluation.evaluate(document, replace(policies, ours=frozenset(policies.modules)))
+    assert sorted([*result.key, result.status] for result in report.results) == case["statuses"]
+    assert report.exit_code == case["exit_code"]
+
+
+def with_result(report, **fields):
+    """Return the report with changes to its first result, which fails."""
+    assert report.results[0].status == "fail"
+    return replace(report, results=[replace(report.results[0], **fields), *report.results[1:]])
+
+
+def with_control(report, **fields):
+    name = report.results[0].control
+    return replace(report, controls={**report.controls, name: replace(report.controls[name], **fields)})
+
+
+KNOWN = KnownLine(control="a.b", aspect="design", subject="c", since="2026-01-01", state="known")
+FORGERIES = {
+    "`exit_code`": lambda report: replace(report, exit_code=4),
+    "`summary`": lambda report: replace(report, summary={**report.summary, "fail": 0}),
+    "`fail_on`": lambda report: replace(report, fail_on="critical"),
+    "`known`": lambda report: replace(report, known=[*report.known, KNOWN]),
+    "`waivers`": lambda report: replace(report, waivers=[WaiverLine(control="a.b", state="in force", matched=[])]),
+    "`severity` of the control": lambda report: with_control(report, severity="low"),
+    "`frameworks` of the control": lambda report: with_control(report, frameworks={}),
+    "`enforced` of the result": lambda report: with_result(report, enforced=False),
+    "`confirmed_by` of the result": lambda report: with_result(report, confirmed_by=["a"]),
+    "the number of messages": lambda report: with_result(report, findings=[]),
+    "the number of results": lambda report: replace(report, results=[report.results[0], *report.results]),
+    "the prerequisite 1": lambda report: replace(report, prerequisites={}),
+}
+
+
+@pytest.mark.parametrize("difference", FORGERIES)
+def test_everything_but_the_texts_is_compared(difference):
+    report = stored_run(RELEASE).report
+    assert next(earlier_releases.find_differences(FORGERIES[difference](report), report)).startswith(difference)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("forge", "state", "text"),
+    [
+        (lambda report: with_result(report, status="pass"), "wrong", "pass in the report, fail in the new evaluation"),
+        (FORGERIES["`severity` of the control"], "not proven", "run 1: `severity` of the control"),
+        (lambda report: with_result(report, about="Harmless."), "proven", f"release {RELEASE}"),
+        (lambda report: replace(report, tool={"name": "auditor", "version": "0.2.0"}), "not proven", "no release"),
+    ],
+    ids=["status", "severity", "message", "version"],
+)
+def test_a_forged_report(tmp_path, forge, state, text):
+    run = stored_run(RELEASE)
+    check = verify_run(tmp_path, replace(run, report=forge(run.report)))
+    assert (check.state, text in " ".join(check.details)) == (state, True)
+
+
+EDITS = {
+    "changed": lambda modules: {**modules, POLICY: f"{modules[POLICY]}\n"},
+    "removed": lambda modules: {path: text for path, text in modules.items() if path != POLICY},
+    "mixed": lambda modules: {**modules, POLICY: stored_run("52c0a9c7").policies[POLICY]},
+}
+
+
+@pytest.mark.parametrize("edit", EDITS)
+def test_edited_policies_are_those_of_no_release(edit):
+    modules = stored_run(RELEASE).policies
+    assert releases.recognize({**modules, CUSTOM: "package own\n"}).name == RELEASE
+    assert releases.recognize(EDITS[edit](modules)) is None
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("release", "added", "state", "text"),
+    [
+        (RELEASE, {POLICY: "\n"}, "not proven", "The policies are those of no release"),
+        (RELEASE, {CUSTOM: "package lib.own\n"}, "proven", f"custom policy of the organization: {CUSTOM}"),
+        (RELEASE, {CUSTOM: "package lib.scope\n"}, "not proven", f"can change built-in controls: {CUSTOM}"),
+        ("", {CUSTOM: "package lib.scope\n"}, "not proven", f"can change built-in controls: {CUSTOM}"),
+    ],
+    ids=["changed", "custom", "overriding", "overriding in this version"],
+)
+def test_added_policy_text(tmp_path, release, added, state, text):
+    run = stored_run(release) if release else manipulations.new_run(0)
+    modules = {**run.policies, **{path: run.policies.get(path, "") + more for path, more in added.items()}}
+    report = replace(evaluation.evaluate(run.evidence, library.load_stored(modules)), tool=run.report.tool)
+    run = replace(run, policies=modules, report=report, report_sha256=manipulations.report_format.sha256(report))
+    check = verify_run(tmp_path, run)
+    assert (check.state, text in " ".join(check.details)) == (state, True)
+
+
+@pytest.mark.parametrize(
+    ("source", "overrides"),
+    [
+        ("# METADATA\npackage controls.acme.owners\n", False),
+        ("package lib.scopes # of the organization\n", False),
+        ("package controls.duties.gate_quorum\n", True),
+        ("package controls.duties.more\n", True),
+        ("package controls\n", True),
+        ('package lib["scope"]\n', True),
+        ("# package own\npackage lib.scope.more\n", True),
+        ("#\rpackage lib.scope\rtext := `\npackage own\n`", True),
+        ("package parameters\n", True),
+    ],
+)
+def test_which_custom_policies_can_change_built_in_controls(source, overrides):
+    modules = auditing.library().modules
+    assert find_overriding({**modules, CUSTOM: source}, modules) == [CUSTOM] * overrides
