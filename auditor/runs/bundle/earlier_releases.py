@@ -42,6 +42,8 @@ def find_differences(old: Report, new: Report) -> Iterator[str]:
     for name, result in before.items():
         if len(result.findings) != len(after[name].findings):
             yield f"the number of messages of the result {name}"
+        if [reason.gap for reason in result.reasons] != [reason.gap for reason in after[name].reasons]:
+            yield f"the list of gaps of the result {name}"
 
 
 def _different_entries(kind: str, old: Mapping[str, Struct], new: Mapping[str, Struct]) -> Iterator[str]:

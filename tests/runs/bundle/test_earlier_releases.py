@@ -9,7 +9,7 @@ import pytest
 from msgspec.structs import replace
 
 from auditor import evidence, releases
-from auditor.model.report import KnownLine, WaiverLine
+from auditor.model.report import KnownLine, Reason, WaiverLine
 from auditor.policy import evaluation, library
 from auditor.policy.engine.linking import find_overriding
 from auditor.runs.bundle import earlier_releases, verifying
@@ -87,7 +87,7 @@ def with_control(report, **fields):
     return replace(report, controls={**report.controls, name: replace(report.controls[name], **fields)})
 
 
-KNOWN = KnownLine(control="a.b", aspect="design", subject="c", since="2026-01-01", state="known")
+KNOWN = KnownLine(control="a.b", aspect="design", subject="c", since="2026-01-01", findings=[], state="known")
 FORGERIES = {
     "`exit_code`": lambda report: replace(report, exit_code=4),
     "`summary`": lambda report: replace(report, summary={**report.summary, "fail": 0}),
@@ -99,6 +99,7 @@ FORGERIES = {
     "`enforced` of the result": lambda report: with_result(report, enforced=False),
     "`confirmed_by` of the result": lambda report: with_result(report, confirmed_by=["a"]),
     "the number of messages": lambda report: with_result(report, findings=[]),
+    "the list of gaps": lambda report: with_result(report, reasons=[Reason(gap=0)]),
     "the number of results": lambda report: replace(report, results=[report.results[0], *report.results]),
     "the prerequisite 1": lambda report: replace(report, prerequisites={}),
 }
