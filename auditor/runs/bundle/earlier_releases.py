@@ -5,59 +5,63 @@ It evaluates such a run with the policies of its release, but with its own Pytho
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from itertools import groupby
+from typing import Any
 
-from msgspec import Struct
+from msgspec.structs import asdict, replace
 
 from auditor import releases
 from auditor.model.bundle import Check
-from auditor.model.report import Report
+from auditor.model.report import AskedControl, Reason, Report, Result
 from auditor.releases import Release
 from auditor.words import inflect, join_words, plural, shorten_lines
 
 MESSAGES = "messages"
 """Name of the check in the output."""
 INSTALL = "To get a release, check out its commit in a trusted clone of `auditor`, and use `uv run auditor` there."
-_NOT_COMPARED = {
-    "report": {"tool", "engine", "evidence_sha256", "configuration_sha256", "frameworks", "questions", "problems"},
-    "control": {"traps", "reason", "missing", "remediation_examples"},
-    "result": {"about", "findings", "reasons"},
-    "prerequisite": {"title"},
-}
-"""Fields with texts of the release's own Python, or with hashes of its own encoding. All others must be the same."""
-_COMPARED_BY_ENTRY = {"controls", "results", "prerequisites"}
+_OWN_FIELDS = ("tool", "engine", "evidence_sha256", "configuration_sha256")
+"""Fields of a report that identify the release, or depend on its encoding."""
+_TEXT_FIELDS = ("frameworks", "questions", "problems", "proposed_confirmations")
+"""Fields of a report that only explain its results."""
+_ENTRIES = {"controls": "control", "prerequisites": "prerequisite", "results": "result"}
+"""Field of a report whose entries are compared one by one -> name of an entry."""
 
 
 def find_differences(old: Report, new: Report) -> Iterator[str]:
-    """Yield each value other than a text that differs, such as a severity or the exit code. Both reports must have the
-    same statuses."""
-    yield from _different_fields(old, new, _NOT_COMPARED["report"] | _COMPARED_BY_ENTRY)
-    yield from _different_entries("control", old.controls, new.controls)
-    yield from _different_entries("prerequisite", old.prerequisites, new.prerequisites)
-    before, after = ({", ".join(result.key): result for result in report.results} for report in (old, new))
-    yield from _different_entries("result", before, after)
+    """Yield each value other than a text that differs, such as a severity or the exit code."""
+    before, after = _without_texts(old), _without_texts(new)
+    yield from (f"`{name}`" for name, value in before.items() if name not in _ENTRIES and value != after[name])
     if len(old.results) != len(new.results):
         yield "the number of results"
-    for name, result in before.items():
-        if len(result.findings) != len(after[name].findings):
-            yield f"the number of messages of the result {name}"
-        if [reason.gap for reason in result.reasons] != [reason.gap for reason in after[name].reasons]:
-            yield f"the list of gaps of the result {name}"
+    for field, kind in _ENTRIES.items():
+        yield from (f"the {kind} {name}" for name in sorted(before[field].keys() ^ after[field].keys()))
+        for name, entry in before[field].items():
+            if entry != (other := after[field].get(name, entry)):
+                keys = (key for key, value in asdict(entry).items() if value != getattr(other, key))
+                yield from (f"`{key}` of the {kind} {name}" for key in keys)
 
 
-def _different_entries(kind: str, old: Mapping[str, Struct], new: Mapping[str, Struct]) -> Iterator[str]:
-    yield from (f"the {kind} {name}" for name in sorted(old.keys() ^ new.keys()))
-    for name, entry in old.items():
-        if entry != new.get(name, entry):
-            fields = _different_fields(entry, new[name], _NOT_COMPARED[kind])
-            yield from (f"{field} of the {kind} {name}" for field in fields)
+def _without_texts(report: Report) -> dict[str, Any]:
+    """Return the fields of a report without the texts that a release words itself. A new field is compared unless it is
+    removed here."""
+    fields = {name: value for name, value in asdict(report).items() if name not in {*_OWN_FIELDS, *_TEXT_FIELDS}}
+    return fields | {
+        "gaps": [replace(gap, reason="") for gap in report.gaps],
+        "controls": {name: _control_without_texts(control) for name, control in report.controls.items()},
+        "prerequisites": {number: replace(entry, title="") for number, entry in report.prerequisites.items()},
+        "results": {", ".join(result.key): _result_without_texts(result) for result in report.results},
+    }
 
 
-def _different_fields(old: Struct, new: Struct, ignored: Collection[str]) -> Iterator[str]:
-    for name in old.__struct_fields__:
-        if name not in ignored and getattr(old, name) != getattr(new, name):
-            yield f"`{name}`"
+def _control_without_texts(control: AskedControl) -> AskedControl:
+    population = replace(control.population, how="")
+    return replace(control, traps=[], reason={}, missing={}, remediation_examples={}, population=population)
+
+
+def _result_without_texts(result: Result) -> Result:
+    reasons = [Reason(gap=reason.gap) for reason in result.reasons]
+    return replace(result, about="", findings=[None] * len(result.findings), reasons=reasons)
 
 
 def describe_proof(runs: Mapping[int, Release]) -> str:

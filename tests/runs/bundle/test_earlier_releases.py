@@ -9,6 +9,7 @@ import pytest
 from msgspec.structs import replace
 
 from auditor import evidence, releases
+from auditor.model.gap import Gap
 from auditor.model.report import KnownLine, Reason, WaiverLine
 from auditor.policy import evaluation, library
 from auditor.policy.engine.linking import find_overriding
@@ -98,8 +99,8 @@ FORGERIES = {
     "`frameworks` of the control": lambda report: with_control(report, frameworks={}),
     "`enforced` of the result": lambda report: with_result(report, enforced=False),
     "`confirmed_by` of the result": lambda report: with_result(report, confirmed_by=["a"]),
-    "the number of messages": lambda report: with_result(report, findings=[]),
-    "the list of gaps": lambda report: with_result(report, reasons=[Reason(gap=0)]),
+    "`findings` of the result": lambda report: with_result(report, findings=[]),
+    "`reasons` of the result": lambda report: with_result(report, reasons=[Reason(gap=0)]),
     "the number of results": lambda report: replace(report, results=[report.results[0], *report.results]),
     "the prerequisite 1": lambda report: replace(report, prerequisites={}),
 }
@@ -109,6 +110,15 @@ FORGERIES = {
 def test_everything_but_the_texts_is_compared(difference):
     report = stored_run(RELEASE).report
     assert next(earlier_releases.find_differences(FORGERIES[difference](report), report)).startswith(difference)
+
+
+def test_texts_that_a_release_words_itself_can_differ():
+    report = stored_run(RELEASE).report
+    population = report.controls[report.results[0].control].population
+    gap = Gap(kind="waiver.matched", path="organization/waiver/a", reason="It was not assessed.")
+    old = with_control(replace(report, gaps=[gap]), population=replace(population, how="facts of the kind job"))
+    new = replace(report, gaps=[replace(gap, reason="It was not evaluated.")])
+    assert list(earlier_releases.find_differences(old, new)) == []
 
 
 @pytest.mark.slow
