@@ -41,7 +41,7 @@ def cache(monkeypatch, module, name, key):
 @pytest.fixture
 def _cached_steps(monkeypatch):
     """Most bundles contain the same runs, so the slow steps get the same arguments."""
-    cache(monkeypatch, library, "load_stored", lambda modules: hash(frozenset(modules.items())))
+    cache(monkeypatch, library, "load_stored", lambda modules, version="": (hash(frozenset(modules.items())), version))
     cache(
         monkeypatch, reevaluate, "_evaluate_again", lambda run, *_: (run.report, run.evidence, run.policies, run.build)
     )
