@@ -27,7 +27,7 @@ def with_current_ids(entries: Iterable[Known], evidence: Evidence, library: Libr
     from auditor.policy.former_subjects import FormerSubjects
     from auditor.policy.library import aliases
 
-    names, former = aliases(library.controls), FormerSubjects(evidence)
+    names, former = aliases(library.controls), FormerSubjects(evidence, library.lacks)
     return [replace(former.update_finding(entry), control=names.get(entry.control, entry.control)) for entry in entries]
 
 

@@ -124,14 +124,17 @@ def evaluate(
         library.controls,
         reusing or policies,
         parameters,
-        in_production=controls_of_production(library.controls.values(), library.rules),
+        in_production=()
+        if "other_namespaces" in library.lacks
+        else controls_of_production(library.controls.values(), library.rules),
+        lacks=library.lacks,
         timeout=timeout,
         jobs=jobs,
         progress=progress,
     )
     if reusing is not None:
         reusing.save()
-    missing = missing_production.find(evidence)
+    missing = None if "missing_production" in library.lacks else missing_production.find(evidence)
     if missing is not None:
         evaluation, missing = missing_production.without_guesses(evaluation, missing, library.rules)
     build_report = partial(
