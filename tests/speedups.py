@@ -28,6 +28,7 @@ SHARED_INPUTS = (
     "tests/collectors/github",
     "tests/collectors/gocdnext/",
     "tests/compare/",
+    "tests/journeys/",
     "tests/policies/",
     "tests/reports/",
 )

@@ -1,0 +1,37 @@
+"""Follow the plan that `auditor explain SERVICE` prints."""
+
+from __future__ import annotations
+
+import re
+from textwrap import indent
+
+from tests.journeys import printed
+from tests.journeys.journey import Journey
+from tests.journeys.terminal import Output
+
+
+def follow_plan(journey: Journey, audit: Output) -> Output:
+    """Print the plan that an audit names, and do its steps in their order. Each must have a command or text to paste."""
+    plan = journey.run(printed.find_command(audit, f"auditor explain {journey.remote.name}"), 0)
+    for step in re.findall(r"(?m)^\d+\. .*\n(?:(?: .*)?\n)*", plan.text):
+        blocks = list(printed.list_blocks(step))
+        assert blocks, f"This step has nothing to run or to paste:\n{step}"
+        for before, block in blocks:
+            if "After you have merged these edits" in before:
+                journey.merge("ci: follow the plan")
+            if re.search(r"\bgh ", block):
+                journey.terminal.run_shell(block)
+            else:
+                _add_to_job(journey, before, block)
+        if journey.clone.has_changes:
+            journey.merge("ci: follow the plan")
+    return plan
+
+
+def _add_to_job(journey: Journey, instruction: str, block: str) -> None:
+    """Insert a block below the quoted line."""
+    match = re.search(r"(\S+):\d+\n +\d+ │ (.*)\n +Add (?:this line|these lines) to job", instruction)
+    assert match, f"This instruction needs a step of its own:\n{instruction}"
+    [line] = [line for line in journey.clone.read(match[1]).splitlines() if line.strip() == match[2] and line[0] == " "]
+    margin = " " * (len(line) - len(line.lstrip()) + 2)
+    journey.clone.edit({match[1]: (f"\n{line}\n", f"\n{line}\n{indent(block, margin)}\n")})

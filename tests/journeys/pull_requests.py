@@ -1,0 +1,23 @@
+"""Check pull requests with the generated workflow."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from tests.journeys.journey import Journey
+from tests.journeys.team import Change
+
+
+def check_changes(journey: Journey, changes: Sequence[Change]) -> None:
+    """Propose each change. A harmless one passes and is merged. A dangerous one fails with its cause and is closed."""
+    people = journey.team.people
+    for change in changes:
+        journey.clone.edit(change.edits)
+        pull = journey.clone.propose(change.title, people[-1])
+        output = journey.runner.run(journey.check_workflow, pull)
+        assert output.code == (1 if change.cause else 0), change.title
+        if change.cause:
+            assert change.cause in output, change.title
+            journey.clone.close(pull)
+        else:
+            journey.clone.merge(pull, *people[:-1][:1])
