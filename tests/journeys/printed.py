@@ -17,7 +17,7 @@ def list_blocks(text: str) -> Iterator[tuple[str, str]]:
     lines, start, number = text.splitlines(), 0, 1
     while number < len(lines):
         margin, end = _margin(lines[number - 1]), number
-        while end < len(lines) and lines[number - 1].strip() and _margin(lines[end]) > margin:
+        while end < len(lines) and lines[number - 1].strip() and len(lines[end]) - len(lines[end].lstrip()) > margin:
             end += 1
         if end > number:
             yield "\n".join(lines[start:number]), dedent("\n".join(lines[number:end]))
