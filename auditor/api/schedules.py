@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import io
 import json
 import os
 import re
+import zipfile
 from collections.abc import Sequence
 from importlib import metadata
 from pathlib import Path
@@ -22,6 +24,10 @@ from auditor.runs.store import objects
 
 _IMAGE = re.compile(r"[\w.:/-]+@sha256:[0-9a-f]{64}")
 _GITHUB_COMMIT = re.compile(r"\w+://(?:[^/@]*@)?github\.com/([\w-]+/[\w.-]+?)(?:\.git)?/? ([0-9a-f]{40})")
+_WHEEL = re.compile(r"auditor-[\w.+]+-py3-none-any\.whl", re.ASCII)
+_WHEEL_FOLDER = ".github"
+"""The code owner of this folder, who protects the workflows, then also protects the wheel."""
+_WORKFLOWS = frozenset({"github-workflow", schedules.CHECK})
 _PLAIN = re.compile(r"[\w./:@~+-]*")
 """Text that needs no quotes in YAML and in a shell."""
 
@@ -35,21 +41,29 @@ def store_line(place: str) -> str:
 
 
 def create_job_files(
-    names: Sequence[str], configuration: Configuration, image: str, runtime: Runtime
+    names: Sequence[str], configuration: Configuration, image: str, runtime: Runtime, wheel: Path | None = None
 ) -> dict[Path, str]:
     """Return the path and the content of the file for each scheduler. Raises UsageError."""
-    top = Path(os.path.relpath(git_root(configuration.root) or configuration.root))
+    top = _find_top(configuration)
     store = configuration.store
     if store is None and needs_store(names):
         raise UsageError(
             f"{configuration.path}: a scheduled job requires a run store",
             "Add this line to the file: store: {place: s3://my-bucket/audits, every: 24h}",
         )
-    setup = _setup(configuration, top, image)
+    setup = _setup(configuration, top, image, wheel)
     texts = {top / schedules.scheduler(name).PATH: _text(name, setup) for name in names}
     for module in map(schedules.scheduler, names):
         for line in module.advice(setup).splitlines() if hasattr(module, "advice") else ():
             runtime.note(line)
+    if wheel:
+        runtime.note(
+            "The workflows install the wheel with `pipx`, and the latest allowed versions of its dependencies."
+        )
+    elif not setup.action and not _WORKFLOWS.isdisjoint(names):
+        runtime.note(
+            "Workflows need a copy of `auditor` on GitHub. If you have only a wheel, add --force --wheel FILE."
+        )
     if list(names) == [schedules.CHECK]:
         return texts
     if store is None or not store.every:
@@ -64,12 +78,29 @@ def create_job_files(
     return texts
 
 
+def read_wheel(wheel: Path, configuration: Configuration) -> tuple[Path, bytes]:
+    """Return the path at which the workflows expect a wheel of `auditor`, and its content. Raises UsageError."""
+    hint = "Name the file from which you installed `auditor`. Keep its name, `auditor-VERSION-py3-none-any.whl`."
+    try:
+        content = wheel.read_bytes()
+    except OSError as error:
+        raise UsageError(f"--wheel {wheel}: cannot read the file: {error.strerror}", hint) from None
+    if not (_WHEEL.fullmatch(wheel.name) and zipfile.is_zipfile(io.BytesIO(content))):
+        raise UsageError(f"--wheel {wheel}: the file is not a wheel of `auditor`", hint)
+    return _find_top(configuration) / _WHEEL_FOLDER / wheel.name, content
+
+
 def needs_store(names: Sequence[str]) -> bool:
     """Return whether one of the jobs requires `store` in auditor.yaml."""
-    return not set(names) <= {"github-workflow", schedules.CHECK}
+    return not set(names) <= _WORKFLOWS
 
 
-def _setup(configuration: Configuration, top: Path, image: str) -> schedules.Setup:
+def _find_top(configuration: Configuration) -> Path:
+    """Return the root of the repository, relative to the current folder."""
+    return Path(os.path.relpath(git_root(configuration.root) or configuration.root))
+
+
+def _setup(configuration: Configuration, top: Path, image: str, wheel: Path | None) -> schedules.Setup:
     """Return the settings for the job files. Raises UsageError if a value is invalid."""
     store = configuration.store or StoreSettings(place="")
     if image and not _IMAGE.fullmatch(image):
@@ -94,6 +125,7 @@ def _setup(configuration: Configuration, top: Path, image: str) -> schedules.Set
         folder=folder,
         image=image,
         action=_find_action(),
+        wheel=f"{_WHEEL_FOLDER}/{wheel.name}" if wheel else "",
         github=any(entry.collector == "github" for entry in configuration.sources),
         enterprise_server=has_server and not (remote or "").startswith("github.com/"),
         wait=sum(options.max_wait_seconds for options in github),

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from pathlib import Path
 from typing import Any
 
 from auditor.api.files import write_file
-from auditor.api.schedules import create_job_files
+from auditor.api.schedules import create_job_files, read_wheel
 from auditor.cli import common
 from auditor.config import Configuration, schedules
 from auditor.errors import UsageError
@@ -22,7 +23,12 @@ _TITLES = {
 
 
 def options(command: Callable[..., Any]) -> Callable[..., Any]:
-    """Add `--image` and an option for each scheduler."""
+    """Add `--image`, `--wheel` and an option for each scheduler."""
+    command = common.option(
+        "--wheel",
+        metavar="FILE",
+        help="Wheel of `auditor` to copy to .github/. The workflows install it instead of using the action.",
+    )(command)
     command = common.option(
         "--image", metavar="IMAGE", help="Container image of `auditor` for the scheduled job, with its digest."
     )(command)
@@ -32,10 +38,13 @@ def options(command: Callable[..., Any]) -> Callable[..., Any]:
     return command
 
 
-def write(names: Sequence[str], configuration: Configuration, image: str, *, force: bool, stdout: bool) -> None:
+def write(
+    names: Sequence[str], configuration: Configuration, image: str, wheel: Path | None, *, force: bool, stdout: bool
+) -> None:
     """Write the file of each scheduler to its path in the repository. Raises UsageError if a file exists or a scheduler
     cannot use the run store. Then, no file is written."""
-    texts = create_job_files(names, configuration, image, common.open_runtime())
+    copy = read_wheel(wheel, configuration) if wheel else None
+    texts = create_job_files(names, configuration, image, common.open_runtime(), wheel)
     if stdout:
         common.print_document(text.encode() for text in texts.values())
         return
@@ -51,3 +60,6 @@ def write(names: Sequence[str], configuration: Configuration, image: str, *, for
         lines = schedules.lines_to_complete(text)
         where = f"{inflect(len(lines), 'line')} {', '.join(map(str, lines))}"
         common.print_note(f"Wrote {path}." + (f" Complete the values marked `TODO` in {where}." if lines else ""))
+    if copy:
+        write_file(copy[0], [copy[1]])
+        common.print_note(f"Wrote {copy[0]}. Commit it with the workflows.")

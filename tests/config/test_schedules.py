@@ -8,6 +8,7 @@ import os
 import re
 import subprocess
 import sys
+import zipfile
 from importlib import metadata
 from pathlib import Path
 
@@ -24,6 +25,7 @@ from tests.repositories import git
 IMAGE = "registry.example.com/security/auditor@sha256:" + "5e" * 32
 STORE = "store: {place: %s, every: 24h}\n"
 BUCKET = "s3://my-bucket/audits"
+WHEEL = "auditor-2.3.4-py3-none-any.whl"
 BASES = ("gocdnext-0.93", "kyverno")
 
 
@@ -162,6 +164,50 @@ def test_actionlint_accepts_the_workflows(place, tmp_path, monkeypatch):
     linted = [real.tool("actionlint"), *(folder / ".github/workflows" / name for name in ("audit.yml", "auditor.yml"))]
     result = subprocess.run(linted, capture_output=True, text=True, check=False)
     assert result.returncode == 0, result.stdout
+
+
+def write_wheel(folder, name=WHEEL):
+    with zipfile.ZipFile(folder / name, "w") as wheel:
+        wheel.writestr("auditor/__init__.py", "")
+    return str(folder / name)
+
+
+@pytest.mark.slow
+def test_workflows_can_install_a_wheel_from_the_repository(tmp, tmp_path, monkeypatch):
+    """They need no copy of `auditor` on GitHub, and add no finding."""
+    folder = repository(tmp_path / "here", base="kyverno")
+    generate(folder, monkeypatch, "--github-workflow", "--github-check", "--wheel", write_wheel(tmp_path))
+    assert (folder / ".github" / WHEEL).read_bytes() == (tmp_path / WHEEL).read_bytes()
+    paths = [folder / ".github/workflows" / name for name in ("audit.yml", "auditor.yml")]
+    for path in paths:
+        assert f'pipx install "./.github/{WHEEL}' in path.read_text()
+        assert "/auditor@" not in path.read_text()
+    (folder / "auditor.yaml").write_text((folder / "auditor.yaml").read_text().partition("store:")[0])
+    after = auditing.statuses(auditing.audit(folder)).items()
+    assert not [
+        key for key, status in after if status in {"fail", "unknown"} and base("kyverno", tmp).get(key) != status
+    ]
+    result = subprocess.run([real.tool("actionlint"), *paths], capture_output=True, text=True, check=False)
+    assert result.returncode == 0, result.stdout
+
+
+@pytest.mark.parametrize(
+    ("options", "message"),
+    [
+        (["--wheel", WHEEL], "--wheel requires --github-check or --github-workflow"),
+        (["--github-check", "--wheel", "missing.whl"], "--wheel missing.whl: cannot read the file"),
+        (["--github-check", "--wheel", "$(id).whl"], "is not a wheel of `auditor`"),
+        (["--github-check", "--wheel", WHEEL], "is not a wheel of `auditor`"),
+    ],
+)
+def test_invalid_wheels_are_rejected(options, message, tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "auditor.yaml").write_text("organization: my-org\n")
+    (tmp_path / WHEEL).write_text("<html>Not found</html>")
+    write_wheel(tmp_path, "$(id).whl")
+    assert run(["init", *options]) == 2
+    assert message in capsys.readouterr().err
+    assert not (tmp_path / ".github").exists()
 
 
 FAKE_GH = """#!/bin/sh

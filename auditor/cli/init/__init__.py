@@ -116,6 +116,9 @@ def command(
     names = [name for name in (*schedules.SCHEDULERS, schedules.CHECK) if chosen[name.replace("-", "_")]]
     if image and not names:
         raise UsageError("--image requires --cronjob or --gocdnext.", "Add one of these options.")
+    wheel = Path(chosen["wheel"]) if chosen["wheel"] else None
+    if wheel and not (chosen["github_check"] or chosen["github_workflow"]):
+        raise UsageError("--wheel requires --github-check or --github-workflow.", "Add one of these options.")
     options = _Options(
         chosen["job_names"],
         chosen["systems"],
@@ -150,7 +153,7 @@ def command(
             f"{path}: the file already exists, and {given} does not change it", "Edit the file, and remove this option."
         )
     if names:
-        scheduling.write(names, load(path), image or "", force=force, stdout=stdout)
+        scheduling.write(names, load(path), image or "", wheel, force=force, stdout=stdout)
     return 0
 
 

@@ -46,6 +46,8 @@ class Setup(Struct, frozen=True, kw_only=True):
     """Image of `auditor`, by digest. Empty if it is unknown."""
     action: str = ""
     """`OWNER/NAME@COMMIT` of the copy of `auditor` on GitHub. Empty if it is unknown."""
+    wheel: str = ""
+    """Path of a wheel of `auditor` in the repository. If it is set, workflows install it instead of using the action."""
     github: bool = False
     """Whether GitHub is a source."""
     enterprise_server: bool = False
@@ -80,6 +82,15 @@ class Setup(Struct, frozen=True, kw_only=True):
         )
         path = f"\n          path: {self.folder}" if self.folder else ""
         return f"      - id: auditor\n        uses: {action}\n        with:{path}"
+
+    def wheel_steps(self, command: str, options: str, extras: str = "") -> str:
+        """Return the steps that install the wheel and run a command, up to the first variable of this command."""
+        folder = f" -- {self.folder}" if self.folder else ""
+        return f"""\
+      - run: pipx install "./{self.wheel}{extras}"
+      - id: auditor
+        run: auditor {command} {options} --format "markdown=$GITHUB_STEP_SUMMARY"{folder}
+        env:"""
 
     def image_line(self, built: str = "") -> str:
         """Return the line with the image. `built` lists the options with which the image must be built."""

@@ -11,6 +11,10 @@ _SETTINGS = "".join(f"      {name}: read\n" for name in ("actions", "checks", "d
 
 def text(setup: Setup) -> str:
     """Return a workflow that needs no secret."""
+    steps = f'{setup.action_step()}\n          comment: "true"'
+    if setup.wheel:
+        steps = setup.wheel_steps("check", "--publish comment --format github")
+        steps += "\n          GITHUB_TOKEN: ${{ github.token }}"
     return f"""\
 # Reports what a pull request makes worse. Existing findings do not fail it.
 name: auditor
@@ -26,8 +30,7 @@ jobs:
 {_SETTINGS if setup.github else ""}      pull-requests: write  # for the comment
     steps:
 {CHECKOUT}
-{setup.action_step()}
-          comment: "true"
+{steps}
 """
 
 

@@ -74,6 +74,14 @@ def text(setup: Setup) -> str:
         place, permission = "the artifact `audit-runs`", "actions: read  # to download the earlier runs"
         before, after = _DOWNLOAD_RUNS, _UPLOAD_RUNS
         variables += "          AUDITOR_STORE: ${{ runner.temp }}/audit-runs\n"
+    steps = f"{setup.action_step()}\n          command: audit\n{token}        env:\n"
+    condition, report = "always() && steps.auditor.outputs.report != ''", "${{ steps.auditor.outputs.report }}"
+    if setup.wheel:
+        steps = setup.wheel_steps(
+            "audit", '--format text --format "html=$RUNNER_TEMP/report.html"', "[store,timestamp]"
+        )
+        steps += "\n" + token.replace("token:", "GITHUB_TOKEN:", 1)
+        condition, report = "always()", "${{ runner.temp }}/report.html"
     workflow = f"""\
 # Audits this repository on a schedule, and saves each run in {place}.
 name: audit
@@ -93,15 +101,12 @@ jobs:
     steps:
 {CHECKOUT}
 {before}
-{setup.action_step()}
-          command: audit
-{token}        env:
-{variables}          AUDITOR_NOTIFY_URL: ${{{{ secrets.AUDITOR_NOTIFY_URL }}}}
-{after}      - if: always() && steps.auditor.outputs.report != ''
+{steps}{variables}          AUDITOR_NOTIFY_URL: ${{{{ secrets.AUDITOR_NOTIFY_URL }}}}
+{after}      - if: {condition}
         uses: {_UPLOAD}
         with:
           name: audit
-          path: ${{{{ steps.auditor.outputs.report }}}}
+          path: {report}
 """
     if setup.enterprise_server:
         for original, replacement in _ON_SERVER.items():
