@@ -5,17 +5,26 @@ from __future__ import annotations
 import os
 import socket
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from unittest import mock
 
-from auditor.readers.text import times
 from tests.journeys.clone import Clone
 from tests.journeys.runner import Runner
 from tests.journeys.team import Team, build_world
 from tests.journeys.terminal import Output, Terminal
 from tests.servers.github.access import add_cli_token
 from tests.servers.github.server import GitHub
+
+_CLOCKS = (
+    "api.alerts",
+    "api.notify.overdue",
+    "api.store.runs",
+    "api.store.timelines",
+    "collectors.gocdnext.server.api",
+    "readers.text.times",
+)
+"""The modules that have the function `now`."""
 
 
 class Journey:
@@ -61,9 +70,8 @@ def start(team: Team, folder: Path) -> Iterator[Journey]:
             raise socket.gaierror(socket.EAI_NONAME, "A journey has no network")
         return resolve(host, *arguments, **options)
 
-    with (
-        GitHub(build_world(team), checked=False) as github,
-        mock.patch.object(times, "now", lambda: github.world.now),
-        mock.patch.object(socket, "getaddrinfo", resolve_locally),
-    ):
+    with GitHub(build_world(team), checked=False) as github, ExitStack() as patches:
+        patches.enter_context(mock.patch.object(socket, "getaddrinfo", resolve_locally))
+        for module in _CLOCKS:
+            patches.enter_context(mock.patch(f"auditor.{module}.now", lambda: github.world.now))
         yield Journey(team, github, folder)
