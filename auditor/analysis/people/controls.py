@@ -19,6 +19,18 @@ GATED = APPROVAL_CONTROL
 GATE_APPROVALS = "duties.gate_quorum"
 APPROVERS = "duties.approvers_staffed"
 ENVIRONMENTS = "duties.environments_guarded"
+NEED_SECOND_PERSON = (
+    "access.reviewed",
+    APPROVALS,
+    LAST_PUSH,
+    STALE_APPROVALS,
+    "duties.changes_reviewed",
+    "duties.code_owner*",
+    "duties.deployments_approved",
+    ENVIRONMENTS,
+    GATED,
+)
+"""Patterns for the controls that one person cannot meet, besides the number of people."""
 
 
 def is_single_branch(branch: Branch) -> bool:

@@ -24,6 +24,7 @@ from auditor.analysis.people.plans import EDIT, OWNER, REVIEW
 from auditor.analysis.people.routes import Path
 from auditor.analysis.people.steps import list_actors
 from auditor.analysis.people.words import quote
+from auditor.model.facts.services import FileEdit
 from auditor.model.setting_change import GithubSetting
 from auditor.words import plural
 
@@ -31,6 +32,16 @@ Remedy = tuple[Edit, ...]
 """Edits that belong together."""
 MOST_SECOND_ACCOUNTS = 3
 """With more second accounts in a group, requiring more approvals is a shorter fix than removing each of them."""
+_ADD_POLICY = (
+    "Keep this gate in the file. As an administrator of gocdnext, add the policy below for all projects, without a "
+    "position. Every pipeline then waits for these approvals first, including those of pull requests."
+)
+_POLICY = """\
+stages: [_compliance_approval]
+jobs:
+  _compliance_approve:
+    stage: _compliance_approval
+    approval: FILL_IN  # the value of `approval` in the file, after your changes"""
 
 
 def list_remedies(path: Path, solution: Solution, permissions: Permissions) -> Iterator[Remedy]:
@@ -96,17 +107,18 @@ def _shares_permission(gate: Gate, access: DirectAccess) -> bool:
 
 def _keep_on_server(gate: Gate, control: str) -> Edit:
     text = (
-        f"Move the approval gate {quote(gate.name)} into a compliance policy of the CI server, so that no change to "
+        f"Copy the approval gate {quote(gate.name)} to a compliance policy of the CI server, so that no change to "
         "the pipeline can remove it."
     )
     kept = set_gate(gate, control, text, kept_by_server=True)
+    fix = replace(kept.fix, edits=(FileEdit(text=_ADD_POLICY, example=_POLICY, at=gate.at),))
 
     def add_gate(access: DirectAccess) -> DirectAccess:
         if not _shares_permission(gate, access) or any(is_same(gate, other) for other in access.gates):
             return access
         return replace(access, gates=(*access.gates, gate))
 
-    return Edit(kept.fix, lambda before: kept.apply(replace(before, direct=tuple(map(add_gate, before.direct)))))
+    return Edit(fix, lambda before: kept.apply(replace(before, direct=tuple(map(add_gate, before.direct)))))
 
 
 def _require_gate_approvals(solution: Solution) -> Iterator[Remedy]:

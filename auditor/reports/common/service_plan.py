@@ -51,6 +51,11 @@ class Step(Struct, frozen=True):
         return self.fixes[0].order == "people"
 
     @property
+    def adds_writers(self) -> bool:
+        """Return whether the people that this step adds are reviewers of pull requests, not approvers of a gate."""
+        return self.adds_people and not self.fixes[0].control
+
+    @property
     def settings(self) -> list[GithubSetting]:
         """Return the settings on GitHub to change."""
         return list(dict.fromkeys(each for fix in self.fixes for each in fix.settings or ()))

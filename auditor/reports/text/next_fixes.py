@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from rich.text import Text
 
-from auditor.analysis.plan_limits import Limit, add_limit, remove_limit
+from auditor.analysis.plan_limits import Limit, add_limit, is_missing, remove_limit
 from auditor.model.control import SEVERITIES
 from auditor.model.report import Report
 from auditor.readers.text.images import shorten_digests
@@ -23,6 +23,7 @@ from auditor.words import plural
 _MOST_PLANS, _MOST_STEPS, _MOST_OTHERS, _MOST_ROWS = 3, 6, 3, 6
 """Maximum number of plans, of problems in a plan, of other problems, and of rows of a short fix."""
 _PROCESS = "`process: reviewed`"
+_ALONE = "If you work alone, you cannot complete them. The plan has an alternative."
 
 
 def parts(report: Report, problems: list[Problem], width: int, explain: str) -> Iterator[Part]:
@@ -72,8 +73,10 @@ def _plan(report: Report, row: services.Row, name: str, steps: list[Problem], wi
         title.append(f" ({number} shown)" * (0 < number < len(proven)), "dim")
         title.append("; questions remain" * (last.least < required and not bound), "dim")
         lines = [EMPTY, *hints.beside(Line(title), hints.command(explain, name), width)]
+        lines += [Line(Text(_ALONE, "yellow"))] * (required == 2 and any(step.adds_writers for step in proven))
         for index, each in enumerate(steps[:count]):
-            lines.append(fixes.title(each, _title(each, width - 3, f" in {name}")))
+            part = next((part for part in each.parts if part.steps and is_missing(part.plan_limit)), each)
+            lines.append(fixes.title(each, _title(part, width - 3, f" in {name}")))
             lines += _source(report, each, width) if index < quoted else []
             for step in (proven[position - 1] for position in each.steps if owners[position] == each.number):
                 text = " ".join(step.details) if step.details and is_whole else step.title

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator
 
 from rich.text import Text
 
+from auditor.analysis.people.controls import NEED_SECOND_PERSON
 from auditor.analysis.plan_limits import is_missing, select_limit
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.services import FileEdit, ProvenFix
@@ -21,6 +22,14 @@ from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
 from auditor.words import plural
 
 _INDENT = 3
+_ALONE = (
+    "If you work alone, no setting can require a second person. The audit can still fail if outsiders can change "
+    "production, or if something gets worse. For that, add these values to `controls` in auditor.yaml, and run "
+    "`auditor baseline`:"
+)
+_SETTINGS_ALONE = f"parameters: {{{PEOPLE_CONTROL}: {{minimum: 1}}}}\nadvise:" + "".join(
+    f"\n  - {control}" for control in NEED_SECOND_PERSON
+)
 
 
 def describe_plan(report: Report, row: services.Row, explain: str) -> Iterator[Line]:
@@ -35,6 +44,8 @@ def describe_plan(report: Report, row: services.Row, explain: str) -> Iterator[L
     if waiver := shared.describe_waiver(report, row.result):
         yield _sentence(f"Waiver: {waiver}", 2)
     yield from (line for text in _list_obstacles(steps, required) for line in (EMPTY, _sentence(text, 0, "yellow")))
+    if required == 2 and any(step.adds_writers for step in steps):
+        yield from (EMPTY, _sentence(_ALONE, 0), *_code(_SETTINGS_ALONE, 0))
     if steps:
         order = ", in this order" if steps[1:] else ""
         yield from (EMPTY, _sentence(f"{plural(len(steps), 'step')}{order}. `auditor` changes nothing itself.", 0))
@@ -178,8 +189,8 @@ def _list_findings(report: Report, at: At) -> Iterator[tuple[str, Finding]]:
     )
 
 
-def _code(text: str) -> Iterator[Line]:
-    return (unbroken(line, _INDENT + 2, "green") for line in escape_controls(text).strip("\n").split("\n") if text)
+def _code(text: str, indent: int = _INDENT) -> Iterator[Line]:
+    return (unbroken(line, indent + 2, "green") for line in escape_controls(text).strip("\n").split("\n") if text)
 
 
 def _sentence(text: str, indent: int, style: str = "") -> Line:

@@ -174,13 +174,17 @@ def _complete_fix(fix: ProvenFix, audit: Audit, repository: str) -> ProvenFix:
 
 
 def _name_pushing_jobs(fix: ProvenFix, audit: Audit, repository: str) -> ProvenFix:
-    """Return a fix that requires pull requests with the jobs whose pushes to the default branch it rejects."""
+    """Return a fix that requires pull requests with the jobs and keys whose pushes to the default branch it rejects."""
     name = audit.hosted_name(repository)
     hosted = audit.facts["hosted_repository"].get(name) if fix.control == controls.PULL_REQUEST else None
     branch = audit.facts["branch"].get(f"{name}@{hosted.default_branch}") if hosted is not None else None
-    if branch is None or not branch.pushing_jobs:
+    if branch is None:
         return fix
-    return replace(fix, text=f"{fix.text} {join_quoted(branch.pushing_jobs)} can then not push to `{branch.name}`.")
+    listed = audit.facts["deploy_keys"].get(f"{name}#deploy-keys") or audit.facts["writing_keys"].get(f"{name}#access")
+    titles = [key.title for key in listed.keys] if listed else []
+    keys = titles and f"The deploy key{'s' * bool(titles[1:])} {join_quoted(titles)}"
+    blocked = (each for each in (join_quoted(branch.pushing_jobs or []), keys) if each)
+    return replace(fix, text=fix.text + "".join(f" {each} can then not push to `{branch.name}`." for each in blocked))
 
 
 def _locate_steps(path: ProductionPath, service: At) -> ProductionPath:

@@ -14,6 +14,7 @@ from auditor.collect.resolve.services.audit import Audit, ask, doubt
 from auditor.collect.resolve.services.credentials.entrances import Entrance
 from auditor.collect.resolve.services.production_jobs import SelectedJob, is_deployment, list_changes
 from auditor.collect.resolve.services.refs import ANY_REF
+from auditor.collect.resolve.services.repository import Repository
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import LISTED_JOB, Secret
 from auditor.model.facts.pipelines import Job
@@ -95,7 +96,7 @@ def publishes_with_role(job: Job) -> bool:
     return has_role and find_key(job) is None and not (is_on_github or _uploads_package(job))
 
 
-def list_entrances(item: SelectedJob, own_refs: list[str]) -> tuple[list[Entrance], str]:
+def list_entrances(item: SelectedJob, repository: Repository, own_refs: list[str]) -> tuple[list[Entrance], str]:
     """Return the runs that can publish what a job publishes, and what was not evaluated for them."""
     job, key = item.job, find_key(item.job)
     is_trusted = bool(job.id_tokens) and _uploads_package(job) and not job.cloud_logins
@@ -117,8 +118,6 @@ def list_entrances(item: SelectedJob, own_refs: list[str]) -> tuple[list[Entranc
         return [Entrance(ANY_REF, job.environment)], OTHER_CREDENTIALS
     step = f"store `{key.name}` only there" if key else "require it in the trusted publisher of the registry"
     text = f"Give job `{item.name}` an environment that only production branches or release tags can use, and {step}."
-    return [
-        Entrance(
-            ANY_REF, fix=Fix(control="duties.environments_guarded", text=text, at=(key or job).at, needs="environments")
-        )
-    ], ""
+    settings = repository.move_secrets([key.name]) if key else ()
+    fix = Fix(control="duties.environments_guarded", text=text, at=(key or job).at, needs="environments", settings=settings)
+    return [Entrance(ANY_REF, fix=fix)], ""

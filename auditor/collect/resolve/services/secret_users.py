@@ -16,6 +16,11 @@ from auditor.model.facts.services import FileEdit, ProvenFix
 from auditor.model.setting_change import GithubSetting
 from auditor.words import join_quoted
 
+_REPLACE_TAGS = (
+    "Environment `{}` will reject tags. To start job {} manually on a production branch instead, replace the value of "
+    "`on` with `workflow_dispatch`."
+)
+
 
 def add_job_edits(fix: ProvenFix, audit: Audit, service: str) -> ProvenFix:
     """Return a fix with an edit for each job that would lose a secret. The changes of one environment are one step."""
@@ -45,7 +50,10 @@ def _list_edits(move: GithubSetting, branches: set[str], audit: Audit, service: 
             yield FileEdit(text=f"Where job {name} runs outside environment `{move.name}`, {other}.", at=job.at)
             continue
         text = f"Add this line to job {name}."
-        if any(_runs_elsewhere(start, branches) for start in (pipeline and pipeline.starts) or ()):
+        starts = (pipeline and pipeline.starts) or []
+        if starts and all(start.cause == "tag" for start in starts):
+            yield FileEdit(text=_REPLACE_TAGS.format(move.name, name), at=starts[0].at)
+        elif any(_runs_elsewhere(start, branches) for start in starts):
             text += f" It can then run only on production branches. If it must run elsewhere, {other}."
         if job.cloud_logins and job.id_tokens:
             text += f" First, let its cloud role accept the subject `repo:{move.repository}:environment:{move.name}`."

@@ -121,7 +121,7 @@ def test_the_process_changes_the_fixes_but_not_the_number(tmp_path):
         collect(tmp_path / name, files, settings(), process=name).service[PAY] for name in ("gated", "reviewed")
     )
     assert (gated.least, gated.most) == (reviewed.least, reviewed.most) == (2, 2)
-    assert any("Move the approval gate" in fix.text for fix in gated.fixes)
-    assert not any("Move the approval gate" in fix.text for fix in reviewed.fixes)
+    assert any("Copy the approval gate" in fix.text for fix in gated.fixes)
+    assert not any("Copy the approval gate" in fix.text for fix in reviewed.fixes)
     assert reviewed.fixes[-1].text == "Require 2 approvals for pull requests into `main`."
     assert not {CONTROL, "duties.gate_quorum"} & {name for path in reviewed.paths for name in path.closed_by}

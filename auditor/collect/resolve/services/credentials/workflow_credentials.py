@@ -65,7 +65,7 @@ class Credentials:
             accepted = self._roles.list_all_entrances(item, repository)
             return (accepted, "") if accepted else self._by_identity(item, repository, own_refs)
         if item.publishes:
-            return packages.list_entrances(item, own_refs)
+            return packages.list_entrances(item, repository, own_refs)
         if item.secret is None and (job.authentication == "identity" or (job.touches is None and job.cloud_logins)):
             return self._by_identity(item, repository, own_refs)
         if job.environment:  # a job with a stored key can also use a role
