@@ -21,8 +21,12 @@ _CLOCKS = (
     "api.notify.overdue",
     "api.store.runs",
     "api.store.timelines",
+    "cli.store",
     "collectors.gocdnext.server.api",
     "readers.text.times",
+    "runs.register.storing",
+    "runs.store",
+    "runs.store.pruning",
 )
 """The modules that have the function `now`."""
 
