@@ -99,6 +99,19 @@ def with_detected_sources(
     return replace(configuration, sources=detected.sources, scope=scope), [*_scope_assumptions(scope), *assumed]
 
 
+def with_checkout(configuration: Configuration) -> tuple[Configuration, list[Assumed]]:
+    """Like `with_detected_sources`, but also detect the sources of a folder whose files an audit reads from a server.
+    The server has only the default branch."""
+    tasks = [] if configuration.omits_sources else create_tasks(configuration)
+    is_hosted = any(task.collector.has_files(task.options) for task in tasks)
+    if not is_hosted or any("design" in task.aspects for task in tasks):
+        return with_detected_sources(configuration)
+    detected, assumed = with_detected_sources(replace(configuration, omits_sources=True))
+    configured = {entry.collector for entry in configuration.sources}
+    added = [entry for entry in detected.sources if entry.collector not in configured]
+    return replace(detected, sources=[*added, *configuration.sources]), assumed
+
+
 def _complete_charts(configuration: Configuration) -> Configuration:
     """Add the deployments and post-renderers of the configured charts, which may be newer than `auditor.yaml`."""
     root, entries = Path(os.path.normpath(configuration.root.absolute())), configuration.sources

@@ -17,7 +17,7 @@ from msgspec.structs import replace
 from auditor import evidence as documents
 from auditor.analysis.scope.services import has_other_system
 from auditor.collect.cache import CollectorCache
-from auditor.collect.defaults import assume, keep_admission, with_detected_sources
+from auditor.collect.defaults import assume, keep_admission, with_checkout
 from auditor.compare import Changes, Sides, compare
 from auditor.compare.changed_lines import add_locations
 from auditor.compare.check import entries, lines, missing_files, rules, settings, unknown_files, unread_changes
@@ -450,9 +450,9 @@ def _evaluate_by_own_rules(new: Side, evaluator: Evaluator) -> Evaluation | str:
 
 
 def _load_configuration(side: Side, cache: CollectorCache | None = None) -> LoadedConfiguration:
-    """Return the configuration of one side, or the sources that are found there if `auditor.yaml` names none."""
+    """Return the configuration of one side, with the sources that are found there if `auditor.yaml` names no files."""
     configuration = rules.read_rules(side).configuration
-    return with_detected_sources(configuration) if configuration is not None else assume(side.root, cache=cache)
+    return with_checkout(configuration) if configuration is not None else assume(side.root, cache=cache)
 
 
 def _with_first_workflows(old: Configuration, new: Configuration) -> Configuration:
