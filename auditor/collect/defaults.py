@@ -18,6 +18,7 @@ from auditor.analysis.production.mentions import UNDECLARED, Mentions, remove_gu
 from auditor.analysis.scope.declared import find_job_declaration
 from auditor.analysis.scope.services import get_entry
 from auditor.collect.discover import DiscoveryResult, notes, sources
+from auditor.collect.plan import without_inherited
 from auditor.collect.repositories import find_repositories, repository_at
 from auditor.collect.runner import Task, create_tasks, find_file_server
 from auditor.collect.settings import declared_tools
@@ -102,7 +103,7 @@ def with_detected_sources(
 def with_checkout(configuration: Configuration) -> tuple[Configuration, list[Assumed]]:
     """Like `with_detected_sources`, but also detect the sources of a folder whose files an audit reads from a server.
     The server has only the default branch."""
-    tasks = [] if configuration.omits_sources else create_tasks(configuration)
+    tasks = [] if configuration.omits_sources else without_inherited(create_tasks(configuration), configuration.root)
     is_hosted = any(task.collector.has_files(task.options) for task in tasks)
     if not is_hosted or any("design" in task.aspects for task in tasks):
         return with_detected_sources(configuration)
