@@ -10,7 +10,7 @@ from typing import Any, Literal, NamedTuple, get_args
 from msgspec.structs import replace
 
 from auditor.analysis.scope.declared import matches_any
-from auditor.collect.access.snapshots import Held, Snapshot
+from auditor.collect.access.snapshots import Held, Snapshot, list_unlisted_systems
 from auditor.model.configuration import Scope
 from auditor.model.facts.reviews import Leaver, SecretAccess
 from auditor.model.facts.settings import StoredNames, StoreLevel, names_id
@@ -101,7 +101,7 @@ class ProductionSecrets:
     def _check_sources(self, service: str) -> bool:
         """Return whether the jobs of a service and its lists of secrets were read."""
         access = self._facts["service_access"].get(service)
-        is_listed = access is not None and "github" not in access.unread_systems
+        is_listed = access is not None and "github" not in list_unlisted_systems(access)
         return is_listed and self._unread.isdisjoint(prefixes(service.lower()))
 
     def _find_secrets(self, service: str) -> Iterator[_Secret]:

@@ -12,7 +12,7 @@ from msgspec import Struct
 
 from auditor.collect.access.spelling import KnownNames
 from auditor.model.access import AccessRecord
-from auditor.model.facts.access import Grant, Permission
+from auditor.model.facts.access import Grant, Permission, ServiceAccess
 from auditor.model.facts.reviews import HeldAccount
 from auditor.model.record import Remark
 from auditor.words import join_quoted, shorten_list
@@ -81,7 +81,7 @@ class Snapshot:
     def _unread_services(self) -> dict[str, set[str]]:
         by_system: dict[str, set[str]] = {}
         for name, service in self.record.services.items():
-            for system in service.unread_systems:
+            for system in list_unlisted_systems(service):
                 by_system.setdefault(system, set()).add(name)
         return by_system
 
@@ -119,7 +119,7 @@ class Snapshot:
         access = self.record.services.get(service)
         if access is None:
             return f"`{service}` is not among the services that were read."
-        if unread := sorted(set(systems).intersection(access.unread_systems)):
+        if unread := sorted(list_unlisted_systems(access).intersection(systems)):
             groups = (self.record.groups.get(grant.group) for grant in access.grants)
             reasons = [group.incomplete for group in groups if group and group.incomplete] or access.unread
             what = "deploy keys" if unread[0] == "key" else f"accounts of `{unread[0]}`"
@@ -156,6 +156,11 @@ class Snapshot:
 def list_systems(accounts: Iterable[HeldAccount]) -> set[str]:
     """Return the systems of these accounts, as in `service_access.unread_systems`."""
     return {"app" if one.account.endswith("[bot]") else one.account.partition(":")[0] for one in accounts}
+
+
+def list_unlisted_systems(service: ServiceAccess) -> set[str]:
+    """Return the systems in which an account without a grant can have a permission."""
+    return set(service.unread_systems).difference(service.listed_systems)
 
 
 def count_days(start: str, end: str) -> int:

@@ -86,6 +86,9 @@ class ServiceAccess(Fact, frozen=True, kw_only=True):
     unread_systems: list[str] = []
     """Systems whose accounts can be missing because of `unread`: values of `access_account.system`, or `app` for the
     Apps on GitHub. The accounts of all other systems are complete."""
+    listed_systems: list[str] = []
+    """Those of `unread_systems` in which only bypass lists are unread. A bypass needs write access, so an account
+    without a grant has no permission."""
 
 
 class TwoFactorCoverage(Fact, frozen=True, kw_only=True):

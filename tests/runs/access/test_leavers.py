@@ -54,6 +54,18 @@ def test_an_unread_list_proves_no_removal(organization, monkeypatch):
     assert report.access.leavers[f"organization/{SAM}"].gone_at == ""
 
 
+def test_a_hidden_bypass_list_does_not_hide_a_removal(organization, monkeypatch):
+    monkeypatch.setenv("GITHUB_TOKEN", compliant.AUDITOR)
+    organization.scope = {"leavers": {"sam": "2026-11-20"}}
+    assert outcome(organization.audit("11-24"), SAM)[0] == "fail"
+
+    organization.remove("sam")
+    report = organization.audit("11-25")
+
+    assert "bypass list" in report.access.services["my-org/pay"].unread[0]
+    assert outcome(report, SAM) == ("pass", "")
+
+
 def test_leavers_are_found_in_earlier_runs_and_by_their_numeric_id(organization):
     users, collaborators = organization.world.users, organization.pay.collaborators
     history.people(organization.world, "kim", "lee")

@@ -37,6 +37,7 @@ _UNCONFIGURED = {
     clusters.TARGET_NOT_EVALUATED: CLUSTER,
     SERVER_SETTINGS: GOCDNEXT,
 }
+_BYPASS: Permission = "bypass rules"
 _RIGHTS: dict[Right, Permission] = {"push": "write", "approve": "approve", "merge": "merge", "start": "start"}
 
 
@@ -73,7 +74,8 @@ class AccessFacts:
                     through=name_account(through), at=location or group.at,
                 )  # fmt: skip
                 grants.setdefault((permission, identity, through), grant)
-        unread += [(each.group.system, each.group.unread) for each in holdings]
+        bypass_lists = [(each.group.system, each.group.unread) for each in holdings if each.permission == _BYPASS]
+        unread += [(each.group.system, each.group.unread) for each in holdings if each.permission != _BYPASS]
         unread += [(system, self._audit.explain_unhosted(paths.repository)) for system in (KEY, APP)]
         for job in paths.jobs:
             unread += [(GITHUB, branch.unread) for branch in (job.source, job.definition) if branch is not None]
@@ -81,6 +83,8 @@ class AccessFacts:
             unread += [(system, job.unread) for system in (GITHUB, GOCDNEXT, CLUSTER) if job.name == UNREAD_FILES]
         reasons = {(system, gap.reason) for system, gaps in unread for gap in gaps}
         reasons |= {(_UNCONFIGURED[it], f"The {it} were not read.") for it in paths.not_evaluated & {*_UNCONFIGURED}}
+        unlisted = {system for system, _ in reasons}
+        reasons |= {(system, gap.reason) for system, gaps in bypass_lists for gap in gaps}
         known = frozenset[Account]().union(*{each.group.accounts for each in holdings if each.state != "invited"})
         alone, possibly, doubts = self._find_alone(paths, known, least)
         certain, uncertain = self._find_pushers(paths, others)
@@ -92,6 +96,7 @@ class AccessFacts:
             possibly_alone=self._add_group(possibly, doubts, at) if possibly or doubts else "",
             unread=sorted({reason for _, reason in reasons})[:MAX_UNREAD],
             unread_systems=sorted({system for system, _ in reasons}),
+            listed_systems=sorted({system for system, _ in reasons} - unlisted),
         )
 
     def _find_alone(
@@ -194,7 +199,7 @@ def _list_holdings(job: Job) -> Iterator[Holding]:
                 if group and branch.code_owner_review
             ]
             found += [
-                Holding("bypass rules", bypass.group, "possible" if bypass.unread else "granted", at=bypass.at)
+                Holding(_BYPASS, bypass.group, "possible" if bypass.unread else "granted", at=bypass.at)
                 for bypass in branch.bypasses
             ]
     for gate in job.gates:

@@ -119,5 +119,7 @@ def list_entrances(item: SelectedJob, repository: Repository, own_refs: list[str
     step = f"store `{key.name}` only there" if key else "require it in the trusted publisher of the registry"
     text = f"Give job `{item.name}` an environment that only production branches or release tags can use, and {step}."
     settings = repository.move_secrets([key.name]) if key else ()
-    fix = Fix(control="duties.environments_guarded", text=text, at=(key or job).at, needs="environments", settings=settings)
+    fix = Fix(
+        control="duties.environments_guarded", text=text, at=(key or job).at, needs="environments", settings=settings
+    )
     return [Entrance(ANY_REF, fix=fix)], ""
