@@ -1,14 +1,18 @@
-"""The first days: earlier work, the comments in auditor.yaml, the generated workflows and their token."""
+"""The first days: earlier work, the comments in auditor.yaml, the generated workflows and their App."""
 
 from __future__ import annotations
 
 import re
+import subprocess
 from urllib.parse import parse_qsl
 
 from tests.journeys.journey import Journey
-from tests.servers.github.world import Token
+from tests.servers.github.world import App
 
-_TOKEN = "github_pat_journey"
+_CREATE_APP = (
+    r"( *# TODO: create the GitHub App that `(.*)` links to, and store its ID and key in these secrets\n)"
+    r".*secrets\.(\w+).*\n.*secrets\.(\w+)"
+)
 
 
 def work_for_months(journey: Journey) -> None:
@@ -34,9 +38,9 @@ def add_workflows(journey: Journey) -> None:
     for path in re.findall(r"Wrote (\S+\.yml)\. Complete the values marked `TODO`", output.words):
         text = journey.clone.read(path)
         text = re.sub(r"@0{40}  # TODO: your copy of auditor on GitHub, and its commit", f"@{'a1' * 20}", text)
-        if secret := re.search(r"secrets\.(\w+) }}(  # TODO: create this secret .* run `(.*)`\))", text):
-            _create_token(journey, secret[1], secret[3])
-            text = text.replace(secret[2], "")
+        if todo := re.search(_CREATE_APP, text):
+            _create_app(journey, *todo.groups()[1:])
+            text = text.replace(todo[1], "")
         assert "TODO" not in text
         journey.clone.edit({path: text})
         setattr(journey, "nightly_workflow" if "schedule:" in text else "check_workflow", path)
@@ -44,10 +48,11 @@ def add_workflows(journey: Journey) -> None:
     journey.clone.append(".gitignore", output.find(r"add `(\S+)` to \.gitignore") + "\n")
 
 
-def _create_token(journey: Journey, secret: str, command: str) -> None:
-    """Create the token of the link that a command prints, and store it as a secret of the repository."""
-    query = journey.run(command, 0).find(r"personal-access-tokens/new\?(\S+)")
-    permissions = {name.removeprefix("actions_"): level for name, level in parse_qsl(query) if level == "read"}
-    journey.world.tokens[_TOKEN] = Token(_TOKEN, journey.team.owner, permissions=permissions)
-    journey.remote.stored.setdefault(("secrets", "repository"), {})[secret] = ""
-    journey.runner.secrets[secret] = _TOKEN
+def _create_app(journey: Journey, command: str, *secrets: str) -> None:
+    """Install the App of the link that a command prints, and store its ID and key as secrets of the repository."""
+    fields = dict(parse_qsl(journey.run(command, 0).find(r"settings/apps/new\?(\S+)")))
+    permissions = {name.removeprefix("actions_"): level for name, level in fields.items() if level == "read"}
+    app = journey.world.apps[fields["name"]] = App(fields["name"], 7003, journey.remote.owner, permissions)
+    key = subprocess.run(["openssl", "genrsa", "2048"], capture_output=True, text=True, check=True).stdout
+    journey.remote.stored.setdefault(("secrets", "repository"), {}).update(dict.fromkeys(secrets, ""))
+    journey.runner.secrets.update(zip(secrets, (str(app.id), key), strict=True))

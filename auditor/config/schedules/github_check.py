@@ -37,6 +37,7 @@ jobs:
 def advice(_: Setup) -> str:
     """Return how to make the check mandatory."""
     return (
-        "Under Settings > Rules, require the status check `check` and a review from code owners. Give `.github/` and "
-        "auditor.yaml a code owner, because a pull request can edit them."
+        "Under Settings > Rules, require the status check `check` and a review from code owners. Give `.github/`, "
+        "auditor.yaml and auditor-baseline.yaml a code owner, because a pull request can edit them. Merge CODEOWNERS "
+        "first: the check rejects a new baseline without an owner."
     )

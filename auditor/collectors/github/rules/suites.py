@@ -52,5 +52,7 @@ def read_pages(repository: GithubRepository) -> list[ResponseDocument]:
             return []  # a rule that cannot exist cannot be bypassed
         if error.role or error.status != 403 or not is_fine_grained(error.message):
             raise
-        hint = repository.api.mark_access_hint(f"Fine-grained tokens cannot read this. {HINT_GITHUB_APP}")
-        raise RequestError(error.reason, hint, status=403, source=error.source) from None
+        hint = f"Fine-grained tokens cannot read past bypasses, even with this permission. {HINT_GITHUB_APP}"
+        raise RequestError(
+            error.reason, repository.api.mark_access_hint(hint), status=403, source=error.source
+        ) from None
