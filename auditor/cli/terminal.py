@@ -84,7 +84,7 @@ def explain_command() -> str:
         return f"auditor explain --report {shlex.quote(written)}"
     if context.info_name == "evaluate":
         return f"auditor evaluate {shlex.quote(str(arguments['evidence']))} --format json=report.json; auditor explain --report report.json"
-    folder = arguments.get("path")
+    folder = None if arguments.get("path") == Path() else arguments.get("path")
     options = (
         ["--demo"]
         if arguments.get("demo")

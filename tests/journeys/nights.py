@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import subprocess
 
 from tests.journeys.journey import Journey
@@ -20,10 +21,40 @@ def run_night(journey: Journey, code: int | None = 0) -> Output:
     return output
 
 
+def list_leaver(journey: Journey) -> str:
+    """Make today the last day of the team's last person, as the example of the control shows. Return the login."""
+    login, help_text = journey.team.people[-1], journey.run("auditor explain access.leavers_removed", 0)
+    example = help_text.find(r"Passes scope: {(leavers: {.*?})}")
+    entry = re.sub(r"{.*}", f"{{{login}: {journey.world.now[:10]}}}", example)
+    journey.clone.edit({"auditor.yaml": ("\nscope:\n", f"\nscope:\n  {entry}\n")})
+    journey.merge(f"chore: record the last day of {login}")
+    return login
+
+
+def remove_account(journey: Journey, login: str) -> None:
+    organization = journey.world.organizations[journey.remote.owner]
+    for members in (organization.members, *(team.members for team in organization.teams.values())):
+        members.discard(login)
+    journey.remote.collaborators.pop(login, None)
+
+
+def see_off_leaver(journey: Journey) -> Output:
+    """Run a night in which a leaver still has access, and one after the removal. Return the output of the last one."""
+    login = list_leaver(journey)
+    failed = run_night(journey, 1)
+    assert f"A person who has left can still change production: `leaver/{login}`" in failed
+    assert "Remove the accounts, invitations and deploy keys" in failed or f"Remove" in failed
+    remove_account(journey, login)
+    return run_night(journey)
+
+
 def export_and_verify(journey: Journey) -> Output:
     """Export the uploaded runs as a signed bundle, and return the output of its verification."""
     [store] = journey.runner.artifacts.iterdir()
     for command in ("genpkey -algorithm ed25519 -out key.pem", "pkey -in key.pem -pubout -out key.pub"):
         subprocess.run(["openssl", *command.split()], cwd=journey.folder, check=True)
     journey.run(f"auditor export --store {store} --framework soc2 --sign-key ../key.pem -o ../evidence.zip", 0)
-    return journey.run("auditor verify ../evidence.zip --key ../key.pub", 0)
+    output = journey.run("auditor verify ../evidence.zip --key ../key.pub", 0)
+    for check in ("contents", "signature", "runs", "period", "results", "pages"):
+        assert f"✓ proven {check}" in output
+    return output

@@ -32,6 +32,13 @@ def find_block(output: Output, first_words: str) -> str:
     return dedent(match[0])
 
 
+def find_block_after(output: Output, sentence: str) -> str:
+    """Return the first block after a sentence, which can be wrapped."""
+    match = re.search(r"(?m)^.*" + r"\s+".join(map(re.escape, sentence.split())) + r".*\n(?:.+\n)*", output.text)
+    assert match, f"The output does not contain: {sentence}"
+    return next(list_blocks(match[0]))[1]
+
+
 def find_command(output: Output, start: str) -> str:
     """Return a command that begins with these words, and stands in backticks or at the end of a line."""
     quoted = re.search(rf"`({re.escape(start)}[^`]*)`", output.words)
@@ -41,4 +48,4 @@ def find_command(output: Output, start: str) -> str:
 
 
 def _margin(line: str) -> int:
-    return re.match(r" *(?:(?:- |\d+\. |Q\d+ )(?=[A-Z`]))?", line).end()
+    return re.match(r" *(?:(?:- |\d+\. |Q\d+ )(?=[A-Z`]))?", line).end() + 2 * line.startswith("  Fix")

@@ -50,7 +50,9 @@ class Runner:
         action = Action(auditing.ROOT, {"token": token, "event": {"repository": {"default_branch": "main"}}})
         action.skip = {each["name"] for each in action.described["runs"]["steps"] if each.get("id") != "check"}
         action.contexts |= {"secrets": self._select_secrets(job), "runner": {"temp": str(temporary)}}
-        inputs, given = ({key: action.text(text) for key, text in step.get(part, {}).items()} for part in ("with", "env"))
+        inputs, given = (
+            {key: action.text(text) for key, text in step.get(part, {}).items()} for part in ("with", "env")
+        )
         python = temporary / "auditor/env/bin/python"
         python.parent.mkdir(parents=True)
         python.write_text(_RECORDER)

@@ -43,7 +43,7 @@ def parts(report: Report, problems: list[Problem], width: int, explain: str) -> 
             yield _listed(report, [worst], [Line(Text(f"Also {worst.severity}:", "bold"))], width, explain, Need.CAUSE)
     elif any(row.result.status == "unknown" for row in rows[:1]):
         shown = [each for each in others if _is_urgent(each) or (each is worst and report.exit_code == 1)]
-        head = [Line(Text("Already known:", "bold"))]
+        head = [Line(Text("Found so far:", "bold"))]
         if unread_settings.are_decisive(report):
             head = [Line(Text("From the files:", "bold")), *unread_settings.without_outsiders(report)]
         yield _listed(report, shown[:_MOST_OTHERS], head, width, explain, Need.SOURCE)
