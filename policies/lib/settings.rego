@@ -12,15 +12,18 @@ rule(id, branch, setting, purpose, text) := _combined_ruleset(id, split(id, "@")
 		setting, branch, repository,
 		"Or add this ruleset, which leaves existing rules unchanged.",
 	])
-	example := sprintf(
-		`gh api -X POST repos/%v/rulesets --input - <<'END'
+	example := ruleset(id, branch, purpose, text)
+}
+
+# The command that creates a ruleset with one rule, whose JSON is `text`.
+ruleset(id, branch, purpose, text) := sprintf(
+	`gh api -X POST repos/%v/rulesets --input - <<'END'
 {"name": "%v: %v", "target": "branch", "enforcement": "active",
  "conditions": {"ref_name": {"include": ["refs/heads/%v"], "exclude": []}},
  "rules": [%v]}
 END`,
-		[repository, _json(branch), purpose, _json(branch), text],
-	)
-}
+	[split(id, "@")[0], _json(branch), purpose, _json(branch), text],
+)
 
 # One ruleset for a branch without rules, in place of one ruleset for each control.
 _combined_ruleset(id, repository, branch) := {"fix": fix, "example": example} if {

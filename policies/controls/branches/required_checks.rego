@@ -70,7 +70,7 @@ subjects contains id if some id, _ in data.lib.hosting.branches
 
 failures contains {
 	"subject": id, "message": message, "at": branch.at, "absent": _absent, "fix": fix,
-	"needs": "rules",
+	"example": _command(id, branch), "needs": "rules",
 } if {
 	some id, branch in data.lib.hosting.branches
 	count(_required(id)) == 0
@@ -278,6 +278,23 @@ _pipeline_required(id, names) if {
 	some name in names
 	endswith(lower(check.name), lower(sprintf("/%v", [name])))
 }
+
+# The command for a ruleset with the checks of GitHub Actions. It is empty until each has reported under exactly this
+# name, because a required check that never reports blocks every merge.
+_command(id, branch) := data.lib.settings.ruleset(id, branch.name, "checks", rule) if {
+	repository := split(id, "@")[0]
+	count(_pipelines(repository)) == 0
+	names := _validating(repository)
+	count(names) > 0
+	every name in names { name in branch.reports }
+	checks := [sprintf(`{"context": %v, "integration_id": 15368}`, [json.marshal(name)]) | some name in names]
+	rule := sprintf(
+		`{"type": "required_status_checks", "parameters": {
+   "strict_required_status_checks_policy": false, "required_status_checks": [
+     %v]}}`,
+		[concat(",\n     ", checks)],
+	)
+} else := ""
 
 _absent := ["branch_rule"]
 

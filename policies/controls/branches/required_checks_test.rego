@@ -43,6 +43,19 @@ test_fail_none_required if {
 	failure.absent == ["branch_rule"]
 }
 
+test_fail_with_a_command_for_checks_that_have_reported if {
+	doc := object.union(data.lib.github_sample_test.sound, _document([], ["test"]))
+	some failure in data.controls.branches.required_checks.failures with input as doc
+	contains(failure.example, `{"context": "test", "integration_id": 15368}`)
+}
+
+test_fail_without_a_command_for_a_matrix if {
+	doc := object.union(data.lib.github_sample_test.sound, _document([], ["test (22)"]))
+	some failure in data.controls.branches.required_checks.failures with input as doc
+	contains(failure.fix, "Require `test`")
+	failure.example == ""
+}
+
 test_fail_never_reported if {
 	doc := _document([_check("pr / build", "7001")], ["gocdnext / pr"])
 	count(data.controls.branches.required_checks.failures) == 1 with input as doc
