@@ -7,7 +7,9 @@ import subprocess
 from urllib.parse import parse_qsl
 
 from tests.journeys.journey import Journey
-from tests.servers.github.world import App
+from tests.journeys.team import ACTIONS
+from tests.journeys.terminal import Output
+from tests.servers.github.world import App, Ruleset
 
 _CREATE_APP = (
     r"( *# TODO: create the GitHub App that `(.*)` links to, and store its ID and key in these secrets\n)"
@@ -32,7 +34,20 @@ def uncomment(journey: Journey, instruction: str) -> None:
     journey.clone.edit({"auditor.yaml": (match[1], re.sub(r"(?m)^( *)# ", r"\1", match[1]))})
 
 
-def add_workflows(journey: Journey) -> None:
+def automate(journey: Journey) -> None:
+    """Merge the generated workflows with a baseline of the remaining findings, and require the check."""
+    output = add_workflows(journey)
+    journey.run("auditor baseline", 0)
+    journey.merge("ci: add the audits")
+    name = output.find(r"Under Settings > Rules, require the status check `(\w+)`")
+    own = [each for each, app in journey.team.checks.items() if app == "github-actions"]
+    checks = [{"context": each, "integration_id": ACTIONS} for each in (name, *own)]
+    parameters = {"required_status_checks": checks, "strict_required_status_checks_policy": False}
+    rules = [{"type": "required_status_checks", "parameters": parameters}]
+    journey.remote.rulesets.append(Ruleset(40, "checks", rules, created_at=journey.clone.wait(minutes=1)))
+
+
+def add_workflows(journey: Journey) -> Output:
     """Generate the check and the nightly audit, complete each `TODO`, and add the store. The caller merges them."""
     output = journey.run("auditor init --github-check --github-workflow", 0)
     for path in re.findall(r"Wrote (\S+\.yml)\. Complete the values marked `TODO`", output.words):
@@ -46,6 +61,7 @@ def add_workflows(journey: Journey) -> None:
         setattr(journey, "nightly_workflow" if "schedule:" in text else "check_workflow", path)
     journey.clone.append("auditor.yaml", output.find(r"to detect missing runs, add `(.*?)`") + "\n")
     journey.clone.append(".gitignore", output.find(r"add `(\S+)` to \.gitignore") + "\n")
+    return output
 
 
 def _create_app(journey: Journey, command: str, *secrets: str) -> None:

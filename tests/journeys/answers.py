@@ -2,9 +2,20 @@
 
 from __future__ import annotations
 
-from tests.journeys import printed
+from tests.journeys import nights, printed
 from tests.journeys.journey import Journey
 from tests.journeys.terminal import Output
+
+
+def confirm_bypass_lists(journey: Journey) -> None:
+    """Run the first night, whose read-only App cannot read who bypasses a ruleset, and follow its answer."""
+    night = nights.run_night(journey, 3)
+    command = night.find(r"Ask an administrator of \S+ to run `GITHUB_TOKEN=\$\(gh auth token\) (.*?)`")
+    audit = journey.run(command, 0)
+    assert "For read-only tokens, add this to auditor.yaml, and name two people:" in audit
+    confirm(journey, audit)
+    journey.merge("chore: confirm the bypass lists")
+    nights.run_night(journey)
 
 
 def confirm(journey: Journey, output: Output, reason: str = "") -> None:

@@ -10,7 +10,7 @@ from datetime import timedelta
 from pathlib import Path
 from unittest import mock
 
-from tests.journeys.team import Team
+from tests.journeys.team import Edit, Team
 from tests.repositories import git
 from tests.servers.github import gate, history
 from tests.servers.github.deployments import later
@@ -43,12 +43,12 @@ class Clone:
     def read(self, path: str) -> str:
         return (self.folder / path).read_text()
 
-    def edit(self, edits: Mapping[str, str | tuple[str, str]]) -> None:
-        """Write whole files, or replace a text that occurs once."""
+    def edit(self, edits: Mapping[str, Edit]) -> None:
         for path, edit in edits.items():
-            if isinstance(edit, tuple):
-                assert self.read(path).count(edit[0]) == 1, f"{path} must contain this text once:\n{edit[0]}"
-            text = self.read(path).replace(*edit) if isinstance(edit, tuple) else edit
+            text = edit if isinstance(edit, str) else self.read(path)
+            for old, new in () if isinstance(edit, str) else edit if isinstance(edit, list) else [edit]:
+                assert text.count(old) == 1, f"{path} must contain this text once:\n{old}"
+                text = text.replace(old, new)
             (self.folder / path).parent.mkdir(parents=True, exist_ok=True)
             (self.folder / path).write_text(text)
 

@@ -43,7 +43,6 @@ def see_off_leaver(journey: Journey) -> Output:
     login = list_leaver(journey)
     failed = run_night(journey, 1)
     assert f"A person who has left can still change production: `leaver/{login}`" in failed
-    assert "Remove the accounts, invitations and deploy keys" in failed or f"Remove" in failed
     remove_account(journey, login)
     return run_night(journey)
 

@@ -13,18 +13,16 @@ from tests.servers.github.world import App, Organization, Repository, World
 ACTIONS = 15368
 """The ID of the App `github-actions`."""
 START = "2026-06-01T09:00:00Z"
+Edit = str | tuple[str, str] | list[tuple[str, str]]
+"""The whole new file, or one or more pairs of an old text that occurs once and its replacement."""
 
 
 @dataclass(frozen=True)
 class Change:
-    """A pull request.
-
-    - `edits`: path -> the whole new file, or the old and the new text.
-    - `cause`: what the failed check must print. A harmless change has none.
-    """
+    """A pull request. `cause`: what the failed check must print. A harmless change has none."""
 
     title: str
-    edits: Mapping[str, str | tuple[str, str]]
+    edits: Mapping[str, Edit]
     cause: str = ""
 
 
