@@ -34,6 +34,13 @@ def uncomment(journey: Journey, instruction: str) -> None:
     journey.clone.edit({"auditor.yaml": (match[1], re.sub(r"(?m)^( *)# ", r"\1", match[1]))})
 
 
+def uncomment_services(journey: Journey, proposal: str) -> None:
+    """Put the entries that are comments in a proposal into auditor.yaml, in place of the comments about services."""
+    pattern = r"(?m)^# services:.*\n(?:#  .*\n)*"
+    [entries], [comments] = (re.findall(pattern, text) for text in (proposal, journey.clone.read("auditor.yaml")))
+    journey.clone.edit({"auditor.yaml": (comments, re.sub(r"(?m)^# ", "", entries))})
+
+
 def automate(journey: Journey) -> None:
     """Merge the generated workflows with a baseline of the remaining findings, and require the check."""
     output = add_workflows(journey)

@@ -21,14 +21,13 @@ def run_night(journey: Journey, code: int | None = 0) -> Output:
     return output
 
 
-def list_leaver(journey: Journey) -> str:
-    """Make today the last day of the team's last person, as the example of the control shows. Return the login."""
-    login, help_text = journey.team.people[-1], journey.run("auditor explain access.leavers_removed", 0)
+def list_leaver(journey: Journey, login: str) -> None:
+    """Make today the last day of a person, as the example of the control shows."""
+    help_text = journey.run("auditor explain access.leavers_removed", 0)
     example = help_text.find(r"Passes scope: {(leavers: {.*?})}")
     entry = re.sub(r"{.*}", f"{{{login}: {journey.world.now[:10]}}}", example)
     journey.clone.edit({"auditor.yaml": ("\nscope:\n", f"\nscope:\n  {entry}\n")})
     journey.merge(f"chore: record the last day of {login}")
-    return login
 
 
 def remove_account(journey: Journey, login: str) -> None:
@@ -38,9 +37,10 @@ def remove_account(journey: Journey, login: str) -> None:
     journey.remote.collaborators.pop(login, None)
 
 
-def see_off_leaver(journey: Journey) -> Output:
+def see_off_leaver(journey: Journey, login: str = "") -> Output:
     """Run a night in which a leaver still has access, and one after the removal. Return the output of the last one."""
-    login = list_leaver(journey)
+    login = login or journey.team.people[-1]
+    list_leaver(journey, login)
     failed = run_night(journey, 1)
     assert f"A person who has left can still change production: `leaver/{login}`" in failed
     remove_account(journey, login)

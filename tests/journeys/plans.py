@@ -10,9 +10,9 @@ from tests.journeys.journey import Journey
 from tests.journeys.terminal import Output
 
 
-def follow_plan(journey: Journey, audit: Output) -> Output:
+def follow_plan(journey: Journey, audit: Output, service: str = "") -> Output:
     """Print the plan that an audit names, and do its steps in their order. Each must have a command or text to paste."""
-    plan = journey.run(printed.find_command(audit, f"auditor explain {journey.remote.name}"), 0)
+    plan = journey.run(printed.find_command(audit, f"auditor explain {service or journey.remote.name}"), 0)
     for step in re.findall(r"(?m)^\d+\. .*\n(?:(?: .*)?\n)*", plan.text):
         blocks = list(printed.list_blocks(step))
         assert blocks, f"This step has nothing to run or to paste:\n{step}"

@@ -55,7 +55,7 @@ def test_one_person_with_a_package_on_the_free_plan(tmp_path):
     with journey.start(TEAM, tmp_path) as team:
         adoption.work_for_months(team)
         assert "Correct and uncomment it" in team.run("auditor init", 0)
-        adoption.uncomment_services(team)
+        adoption.uncomment_services(team, team.clone.read("auditor.yaml"))
         audit = team.run("auditor audit", 1)
         assert "✕ One person can change production." in audit
         assert "If you work alone, you cannot complete them." in audit

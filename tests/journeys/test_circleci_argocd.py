@@ -1,0 +1,76 @@
+"""CircleCI builds the images of an application, and Argo CD deploys them from a GitOps repository. That repository has
+the auditor.yaml for both, although the token of its check cannot read the application."""
+
+from dataclasses import replace
+from urllib.parse import urlsplit
+
+import pytest
+
+from auditor.collectors.github import archives
+from tests.journeys import adoption, answers, fixes, journey, nights, plans, printed, pull_requests
+from tests.journeys.clone import Clone
+from tests.journeys.team import Change, Team
+from tests.servers.github import history
+from tests.servers.github.world import Key, Protection
+
+PRODUCTION, APPLICATION = "apps/api/production/kustomization.yaml", "argocd/api-production.yaml"
+TAG = "3f2a9c1d7b6e4f5a8c9d0e1f2a3b4c5d6e7f8a9b"
+APPLY = """\
+on: workflow_dispatch
+jobs:
+  apply:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v4
+      - run: mkdir -p ~/.kube && echo "$CONFIG" > ~/.kube/config
+        env:
+          CONFIG: ${{ secrets.PROD_KUBECONFIG }}
+      - run: kubectl apply --namespace production -k apps/api/production
+"""
+CHANGES = (
+    Change("feat: release the api", {PRODUCTION: (TAG, TAG[::-1])}),
+    Change("feat: run three replicas", {"apps/api/base/deployment.yaml": ("replicas: 2", "replicas: 3")}),
+    Change("test: try a branch in staging", {"argocd/api-staging.yaml": ("Revision: main", "Revision: next")}),
+    Change("fix: deploy a hotfix", {APPLICATION: ("Revision: main", "Revision: hotfix")}, "hotfix"),
+    Change("ci: apply without Argo CD", {".github/workflows/apply.yml": APPLY}, "apply.yml/apply"),
+    Change("chore: remove the code owners", {".github/CODEOWNERS": "# none\n"}, "CODEOWNERS"),
+)
+
+
+def prepare(world, repository):
+    """CircleCI pushes to the unprotected GitOps repository. Administrators can skip the review of the application."""
+    repository.keys = [Key("CircleCI", 5, read_only=False, added_by="dan")]
+    rule = Protection("main", approvals=1, checks=[("ci/circleci: test", None)])
+    history.repository(world, API.repository, teams={"developers": "write"}, protections=[rule])
+
+
+API = Team("circleci-argocd/api", "tidewater/api", "team")
+TEAM = Team("circleci-argocd/gitops", "tidewater/gitops", "team", prepare=prepare, checks={})
+
+
+@pytest.mark.slow
+def test_circleci_with_argo_cd(tmp_path, monkeypatch):
+    # The repositories on the simulated server are those of the clones, whose remotes name github.com.
+    monkeypatch.setattr(archives, "urlsplit", lambda url: urlsplit(url)._replace(netloc="github.com"))
+    with journey.start(TEAM, tmp_path) as team:
+        api = Clone(API, team.world, tmp_path / "api")
+        adoption.work_for_months(team)
+        created = team.run("auditor init --github 'tidewater/*'", 0)
+        adoption.uncomment_services(team, team.run(printed.find_command(created, "auditor init --services"), 0).text)
+        adoption.uncomment(team, "If the review is your approval, uncomment the next line.")
+        adoption.uncomment(team, "To report these findings without failing, uncomment the next two lines.")
+        team.merge("chore: configure the audit")
+        audit = team.run("auditor audit", 1)
+        assert "✕ 2 of 2 services can be changed without a second person." in audit
+        plan = plans.follow_plan(team, audit)
+        assert "The deploy key `CircleCI` can then not push to `main`." in plan
+        assert "Then a change needs 2 people." in plan
+        assert "Then a change needs 2 people." in plans.follow_plan(team, audit, "api")
+
+        report = team.run("auditor audit -v", 1)
+        fixes.add_code_owners(team, report)
+        adoption.automate(team)
+        answers.confirm_bypass_lists(team)
+        pull_requests.check_changes(team, CHANGES)
+        assert "✓ A change to production needs 2 people" in nights.see_off_leaver(team)
+        nights.export_and_verify(team)
