@@ -1,7 +1,6 @@
 """CircleCI builds the images of an application, and Argo CD deploys them from a GitOps repository. That repository has
 the auditor.yaml for both, although the token of its check cannot read the application."""
 
-from dataclasses import replace
 from urllib.parse import urlsplit
 
 import pytest
@@ -53,7 +52,7 @@ def test_circleci_with_argo_cd(tmp_path, monkeypatch):
     # The repositories on the simulated server are those of the clones, whose remotes name github.com.
     monkeypatch.setattr(archives, "urlsplit", lambda url: urlsplit(url)._replace(netloc="github.com"))
     with journey.start(TEAM, tmp_path) as team:
-        api = Clone(API, team.world, tmp_path / "api")
+        Clone(API, team.world, tmp_path / "api")
         adoption.work_for_months(team)
         created = team.run("auditor init --github 'tidewater/*'", 0)
         adoption.uncomment_services(team, team.run(printed.find_command(created, "auditor init --services"), 0).text)

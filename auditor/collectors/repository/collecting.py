@@ -26,6 +26,7 @@ from auditor.collectors.repository.owners import read_owners
 from auditor.collectors.repository.ownerships import RepositoryOwners
 from auditor.collectors.repository.patterns import PatternError
 from auditor.collectors.repository.risk_paths import Hit, find_hits
+from auditor.config.schedules import github_check, github_workflow
 from auditor.discovery import unsupported_ci
 from auditor.discovery.platforms import PLATFORMS
 from auditor.evidence.collected import Search, gaps_of_searches
@@ -273,7 +274,7 @@ def _repository_facts(
             remote=remote,
             default_branch=branch,
             named=repository.named,
-            has_pipelines=any((repository.root / folder).is_dir() for folder in pipeline_folders()),
+            has_pipelines=_has_pipelines(repository.root, files),
             other_pipelines=None if others else [],
             other_pipelines_may_scan=other_scans,
             deployed_by=deployed_by or UNSET,
@@ -467,3 +468,10 @@ def _rule_file_facts(
             else sorted({owner for ownership in pipeline_owners for owner in ownership.owners})
         )
         yield identity, RuleFile(at=at, role=role, ownerships=values["ownerships"], judged=judged)  # type: ignore[arg-type]
+
+
+def _has_pipelines(root: Path, files: Iterable[str]) -> bool:
+    """Return whether a repository has a folder for pipelines, unless it has only the workflows of `auditor init`."""
+    folders = tuple(f"{folder}/" for folder in pipeline_folders() if (root / folder).is_dir())
+    found = {path for path in files if path.startswith(folders)} if folders else set()
+    return bool(folders) and not (found and found <= {github_check.PATH, github_workflow.PATH})

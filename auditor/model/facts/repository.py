@@ -23,7 +23,8 @@ class Repository(Fact, frozen=True, kw_only=True):
     named: bool = True
     """Whether the configuration contains the path of the repository, not only a glob."""
     has_pipelines: bool = False
-    """Whether the repository contains a `.gocdnext` folder or another configured pipeline path."""
+    """Whether the repository contains a `.gocdnext` folder or another configured pipeline path. The workflows that
+    run `auditor` do not count."""
     other_pipelines: list[str] | None = []
     """Empty if there are no pipelines of other CI systems. `null` if there are, because they are not read."""
     other_pipelines_may_scan: bool | UnsetType = UNSET
