@@ -12,6 +12,8 @@ def confirm_bypass_lists(journey: Journey) -> None:
     night = nights.run_night(journey, 3)
     command = night.find(r"Ask an administrator of \S+ to run `GITHUB_TOKEN=\$\(gh auth token\) (.*?)`")
     audit = journey.run(command, 0)
+    if "confirmations to paste (print: -v)" in audit:
+        audit = journey.run(f"{command} -v", 0)
     assert "For read-only tokens, add this to auditor.yaml, and name two people:" in audit
     confirm(journey, audit)
     journey.merge("chore: confirm the bypass lists")

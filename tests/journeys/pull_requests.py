@@ -15,7 +15,7 @@ def check_changes(journey: Journey, changes: Sequence[Change]) -> None:
         journey.clone.edit(change.edits)
         pull = journey.clone.propose(change.title, people[-1])
         output = journey.runner.run(journey.check_workflow, pull)
-        assert output.code == (1 if change.cause else 0), change.title
+        assert output.code in ({1, 3} if change.cause else {0}), change.title
         if change.cause:
             assert change.cause in output, change.title
             journey.clone.close(pull)

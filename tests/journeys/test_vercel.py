@@ -1,5 +1,7 @@
 """Vercel deploys the site of a team on GitHub's Team plan. No workflow changes production."""
 
+from unittest import mock
+
 import pytest
 
 from tests.journeys import adoption, answers, fixes, journey, nights, plans, pull_requests
@@ -73,10 +75,10 @@ def test_vercel(tmp_path):
         assert "✓ A change to production through Git needs 2 people" in report
         fixes.add_code_owners(team, report)
 
-        outage = team.github.order("*", status=401, message="Bad credentials")
-        assert "auditor-baseline.yaml was not written" in team.run("auditor baseline", 2)
+        with mock.patch.dict(team.terminal.variables, GITHUB_TOKEN=""):
+            refusal = team.run("auditor baseline", 2)
+        assert "auditor-baseline.yaml was not written, because `sources.github` could not be read" in refusal
         assert not team.clone.has_changes
-        team.github.faults.remove(outage)
 
         adoption.automate(team)
         answers.confirm_bypass_lists(team)
