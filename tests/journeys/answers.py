@@ -14,8 +14,9 @@ def confirm_bypass_lists(journey: Journey) -> None:
     audit = journey.run(command, 0)
     if "confirmations to paste (print: -v)" in audit:
         audit = journey.run(f"{command} -v", 0)
-    assert "For read-only tokens, add this to auditor.yaml, and name two people:" in audit
-    confirm(journey, audit)
+    _, found, rest = audit.text.partition("For read-only tokens, add this to auditor.yaml, and name two people:")
+    assert found
+    confirm(journey, Output(audit.code, rest))
     journey.merge("chore: confirm the bypass lists")
     nights.run_night(journey)
 
