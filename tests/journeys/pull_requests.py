@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 
 from tests.journeys.journey import Journey
@@ -17,7 +18,8 @@ def check_changes(journey: Journey, changes: Sequence[Change]) -> None:
         output = journey.runner.run(journey.check_workflow, pull)
         assert output.code in ({1, 3} if change.cause else {0}), change.title
         if change.cause:
-            assert change.cause in output, change.title
+            annotations = re.findall(r"(?m)^::(?:error|warning) .*", output.text)
+            assert any(change.cause in each for each in annotations), change.title
             journey.clone.close(pull)
         else:
             journey.clone.merge(pull, *people[:-1][:1])

@@ -33,7 +33,7 @@ CHANGES = (
                 (CHECKOUT, CHECKOUT + "        with:\n          ref: ${{ inputs.ref }}\n"),
             ]
         },
-        "One person can now change production",
+        "uses the code of `inputs.ref`",
     ),
     Change("ci: restart with a comment", {".github/workflows/restart.yml": COMMAND}, "github.event.comment.body"),
     Change(
