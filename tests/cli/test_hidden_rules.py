@@ -25,6 +25,7 @@ class Team:
         self.pay = world.repositories[first_run.REPOSITORY]
         self.organization = world.organizations[first_run.OWNER]
         self.owner_token = world.tokens[first_run.TOKENS["owner"]]
+        self.app_token = world.tokens[first_run.TOKENS["app"]]
         self.configure(f"controls: {{select: [{CONTROLS}]}}")
 
     def run(self, role, *arguments):
@@ -180,3 +181,31 @@ def test_a_changed_service_keeps_the_number_that_confirmations_give(team):
     _, output = team.run("app", "check", "--base", "HEAD")
 
     assert re.search(r"in `?my-org/pay`?: still 2 people \(confirmed\)", " ".join(output.split())), output
+
+
+def test_assumptions_do_not_displace_the_questions_that_cause_the_exit_code(team):
+    edit(team.root / "auditor.yaml", CONTROLS, f"{CONTROLS}, duties.bypasses_explained")
+    team.pay.rulesets += [replace(team.pay.rulesets[0], id=number, name=f"more {number}") for number in (43, 44)]
+    team.paste_from_owner()
+    team.owner_token.permissions = team.app_token.permissions
+
+    code, output = team.run("owner", "audit", ".")
+
+    words = " ".join(output.split())
+    assert (code, "✓ A change to production needs 2 people" in words) == (3, True), output
+    assert "Fine-grained tokens cannot read past bypasses, even with this permission." in words
+    assert "All answers:" in words
+    assert "cd ." not in words
+
+
+def test_the_log_names_the_line_that_may_open_a_path(team):
+    edit(
+        team.root / ".github/workflows/deploy.yml",
+        "      - run: kubectl",
+        "      - run: ${{ vars.X }}\n      - run: kubectl",
+    )
+
+    code, output = team.run("action", "check", "--base", "HEAD", "--format", "github")
+
+    assert code == 3, output
+    assert re.search(r"deploy.yml,line=22,.*may open a path.*uses `vars.X` as a command", output), output

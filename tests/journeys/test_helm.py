@@ -43,15 +43,9 @@ CHANGES = (
     ),
     Change("ci: add hotfixes", {".github/workflows/hotfix.yml": HOTFIX}, "hotfix.yml/hotfix"),
     Change(
-        "ci: deploy a manifest of the wiki",
-        {
-            DEPLOY: (
-                "      - run: >-\n",
-                "      - run: curl -fsS https://wiki.example.com/extra.yaml | kubectl apply -n production -f -\n"
-                "      - run: >-\n",
-            )
-        },
-        "wiki.example.com",
+        "ci: allow a command before the deployment",
+        {DEPLOY: ("      - run: >-\n", "      - run: ${{ vars.PRE_DEPLOY }}\n      - run: >-\n")},
+        "uses `vars.PRE_DEPLOY` as a command",
     ),
 )
 

@@ -56,7 +56,9 @@ def annotate(report: Report, comparison: Comparison) -> list[Annotation]:
         found += _annotate_differences(report, locator, entry, results, fewer)
         annotated = {(annotation.path, annotation.line) for annotation, _ in found}
         for service, opened in entry.paths:
-            annotation = _annotate_path(locator, service.paths[opened.path], opened.at)
+            path = service.paths[opened.path]
+            is_cause = path.most or comparison.exit_code == 3  # the new question can be about a permission only
+            annotation = _annotate_path(locator, path, opened.at) if is_cause else None
             if annotation is not None and (annotation.path, annotation.line) not in annotated:
                 annotated.add((annotation.path, annotation.line))
                 found.append((annotation, False))
@@ -111,11 +113,12 @@ def _annotate_differences(
 
 
 def _annotate_path(locator: FileLocator, path: ProductionPath, at: At | None) -> Annotation | None:
-    """Return the annotation of the line that opened a path. None if the line is unknown, or the path is not proven."""
-    location = locator.in_repository(at) if at is not None and path.most else None
+    """Return the annotation of the line that opened a path. None if the line is unknown."""
+    location = locator.in_repository(at) if at is not None else None
     if location is None:
         return None
-    text = f"This line opens a path to production.\n{shorten(one_line(path.summary), LONGEST)}"
+    verb = "opens" if path.most else "may open"
+    text = f"This line {verb} a path to production.\n{shorten(one_line(path.summary), LONGEST)}"
     return Annotation(
         level="warning",
         path=location.path,

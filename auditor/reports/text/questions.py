@@ -32,7 +32,7 @@ def parts(report: Report, width: int, explain: str) -> Iterator[Part]:
     basis = basis if is_met else []
     named = {each.label for each in basis}
     found = [
-        _basis(basis, explain),
+        _basis(basis, explain, Need.WHOLE_FIX if report.exit_code == 3 else Need.PATHS),
         [(Need.DETAIL, [Line(Text(ALWAYS_ASSUMED, "dim"), 2, 2)])] if is_met else [],
         *_declarations(report, [each for each in entries if each.label not in named], rows, width),
         *_open(report, entries, rows, width, explain),
@@ -55,8 +55,8 @@ def _has_failure(report: Report) -> bool:
     return any(row.result.status == "fail" for row in services.rows(report))
 
 
-def _basis(entries: Sequence[Entry], explain: str) -> Part:
-    """Return the assumptions and confirmations behind a passed answer."""
+def _basis(entries: Sequence[Entry], explain: str, need: Need) -> Part:
+    """Return the assumptions and confirmations behind a passed answer. `need` applies to all but the first."""
     groups = list(group_by(entries, lambda each: (each.state, each.text)).values())
     lines = [
         _head(replace(each, location="", results=()), each.label if each.state == "assumed" else each.title)
@@ -66,10 +66,10 @@ def _basis(entries: Sequence[Entry], explain: str) -> Part:
     for count in range(1, len(lines) + 1):
         rest = len(entries) - count
         more = [Line(Text(f"{text} (all: -v)", "dim"), 2) for text in more_lines(rest)]
-        part.append((Need.ANSWER if count == 1 else Need.PATHS, lines[:count] + more))
+        part.append((Need.ANSWER if count == 1 else need, lines[:count] + more))
     if first := next((each for each in entries if each.state == "assumed"), None):
         hint = Line(Text(f"To confirm one: {hints.command(explain, first.label)}"), 2)
-        part.append((Need.SPACE, [*part[-1][1], EMPTY, hint]))
+        part.append((max(need, Need.SPACE), [*part[-1][1], EMPTY, hint]))
     return part
 
 

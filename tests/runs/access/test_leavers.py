@@ -55,6 +55,8 @@ def test_an_unread_list_proves_no_removal(organization, monkeypatch):
 
 
 def test_a_hidden_bypass_list_does_not_hide_a_removal(organization, monkeypatch):
+    organization.pay.protections = []
+    organization.world.tokens[compliant.AUDITOR].permissions |= dict.fromkeys(("secrets", "environments"), "read")
     monkeypatch.setenv("GITHUB_TOKEN", compliant.AUDITOR)
     organization.scope = {"leavers": {"sam": "2026-11-20"}}
     assert outcome(organization.audit("11-24"), SAM)[0] == "fail"
@@ -62,7 +64,7 @@ def test_a_hidden_bypass_list_does_not_hide_a_removal(organization, monkeypatch)
     organization.remove("sam")
     report = organization.audit("11-25")
 
-    assert "bypass list" in report.access.services["my-org/pay"].unread[0]
+    assert any("bypass list" in reason for reason in report.access.services["my-org/pay"].unread)
     assert outcome(report, SAM) == ("pass", "")
 
 
