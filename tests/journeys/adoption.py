@@ -41,9 +41,9 @@ def uncomment_services(journey: Journey, proposal: str) -> None:
     journey.clone.edit({"auditor.yaml": (comments, re.sub(r"(?m)^# ", "", entries))})
 
 
-def automate(journey: Journey) -> None:
+def automate(journey: Journey, **secrets: str) -> None:
     """Merge the generated workflows with a baseline of the remaining findings, and require the check."""
-    output = add_workflows(journey)
+    output = add_workflows(journey, **secrets)
     journey.run("auditor baseline", 0)
     journey.merge("ci: add the audits")
     name = output.find(r"Under Settings > Rules, require the status check `(\w+)`")
@@ -54,7 +54,7 @@ def automate(journey: Journey) -> None:
     journey.remote.rulesets.append(Ruleset(40, "checks", rules, created_at=journey.clone.wait(minutes=1)))
 
 
-def add_workflows(journey: Journey) -> Output:
+def add_workflows(journey: Journey, **secrets: str) -> Output:
     """Generate the check and the nightly audit, complete each `TODO`, and add the store. The caller merges them."""
     output = journey.run("auditor init --github-check --github-workflow", 0)
     for path in re.findall(r"Wrote (\S+\.yml)\. Complete the values marked `TODO`", output.words):
@@ -63,6 +63,9 @@ def add_workflows(journey: Journey) -> Output:
         if todo := re.search(_CREATE_APP, text):
             _create_app(journey, *todo.groups()[1:])
             text = text.replace(todo[1], "")
+        for todo, name in re.findall(r"(secrets\.(\w+) }}  # TODO: create this secret)", text):
+            _store_secret(journey, name, secrets[name])
+            text = text.replace(todo, todo.partition("  #")[0])
         assert "TODO" not in text
         journey.clone.edit({path: text})
         setattr(journey, "nightly_workflow" if "schedule:" in text else "check_workflow", path)
@@ -77,5 +80,10 @@ def _create_app(journey: Journey, command: str, *secrets: str) -> None:
     permissions = {name.removeprefix("actions_"): level for name, level in fields.items() if level == "read"}
     app = journey.world.apps[fields["name"]] = App(fields["name"], 7003, journey.remote.owner, permissions)
     key = subprocess.run(["openssl", "genrsa", "2048"], capture_output=True, text=True, check=True).stdout
-    journey.remote.stored.setdefault(("secrets", "repository"), {}).update(dict.fromkeys(secrets, ""))
-    journey.runner.secrets.update(zip(secrets, (str(app.id), key), strict=True))
+    for name, value in zip(secrets, (str(app.id), key), strict=True):
+        _store_secret(journey, name, value)
+
+
+def _store_secret(journey: Journey, name: str, value: str) -> None:
+    journey.remote.stored.setdefault(("secrets", "repository"), {})[name] = ""
+    journey.runner.secrets[name] = value

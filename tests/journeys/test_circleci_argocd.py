@@ -29,7 +29,7 @@ jobs:
 CHANGES = (
     Change("feat: release the api", {PRODUCTION: (TAG, TAG[::-1])}),
     Change("feat: run three replicas", {"apps/api/base/deployment.yaml": ("replicas: 2", "replicas: 3")}),
-    Change("test: try a branch in staging", {"argocd/api-staging.yaml": ("Revision: main", "Revision: next")}),
+    Change("test: keep manual edits in staging", {"argocd/api-staging.yaml": ("selfHeal: true", "selfHeal: false")}),
     Change("fix: deploy a hotfix", {APPLICATION: ("Revision: main", "Revision: hotfix")}, "hotfix"),
     Change("ci: apply without Argo CD", {".github/workflows/apply.yml": APPLY}, "apply.yml/apply"),
     Change("chore: remove the code owners", {".github/CODEOWNERS": "# none\n"}, "CODEOWNERS"),

@@ -8,7 +8,7 @@ import yaml
 from tests import pasting
 from tests.journeys import adoption, answers, fixes, journey, nights, plans, printed, pull_requests
 from tests.journeys.team import START, Change, Team
-from tests.servers.github.world import Protection
+from tests.servers.github.world import App, Protection
 from tests.servers.gocdnext.accounts import ADMIN
 from tests.servers.gocdnext.server import Gocdnext
 
@@ -51,6 +51,7 @@ class Server(Gocdnext):
 
     def prepare(self, world, repository):
         self.world = world
+        world.apps["gocdnext"] = App("gocdnext", 8400, repository.owner, {"checks": "write", "contents": "read"})
         repository.protections = [Protection("main", approvals=1)]
 
     def catch_up(self):
@@ -102,7 +103,14 @@ def test_gocdnext(tmp_path):
             server.add_group(name, server.people[login])
         policy = printed.find_block_after(plan, "add the policy below for all projects, without a position")
         server.add_policy("approval", policy.replace("FILL_IN", yaml.safe_dump(approval, default_flow_style=True, width=200).strip()))
+        team.clone.wait(days=2)  # an approval on the day of joining a group counts as a bypass
         team.merge("ci: require two approvals")
+
+        audit = team.run("auditor audit", 1)
+        assert "Q1: It is unknown who can publish the image" in audit
+        question = team.run(printed.find_command(audit, "auditor explain Q1"), 0)
+        answers.confirm(team, question, "Only the pipeline of main has the token of the registry.")
+        team.merge("chore: confirm who publishes the image")
 
         report = team.run("auditor audit -v", 1)
         assert "✓ A change to production needs 2 people" in report

@@ -266,6 +266,7 @@ def _repository_facts(
     renovate_file = next((repository.root / name for name in _RENOVATE_FILES if name in files), None)
     automerge = renovate.find_automerge(repository, context, renovate_file, unread) if renovate_file else UNSET
     yield from (*others, *unread)
+    only_audits = _has_only_audits(files)
     yield (
         repository.name,
         Repository(
@@ -273,8 +274,8 @@ def _repository_facts(
             path=context.uri(repository.root),
             remote=remote,
             default_branch=branch,
-            named=repository.named,
-            has_pipelines=_has_pipelines(repository.root, files),
+            named=repository.named and not only_audits,
+            has_pipelines=not only_audits and any((repository.root / folder).is_dir() for folder in pipeline_folders()),
             other_pipelines=None if others else [],
             other_pipelines_may_scan=other_scans,
             deployed_by=deployed_by or UNSET,
@@ -470,8 +471,8 @@ def _rule_file_facts(
         yield identity, RuleFile(at=at, role=role, ownerships=values["ownerships"], judged=judged)  # type: ignore[arg-type]
 
 
-def _has_pipelines(root: Path, files: Iterable[str]) -> bool:
-    """Return whether a repository has a folder for pipelines, unless it has only the workflows of `auditor init`."""
-    folders = tuple(f"{folder}/" for folder in pipeline_folders() if (root / folder).is_dir())
-    found = {path for path in files if path.startswith(folders)} if folders else set()
-    return bool(folders) and not (found and found <= {github_check.PATH, github_workflow.PATH})
+def _has_only_audits(files: Iterable[str]) -> bool:
+    """Return whether the workflows of `auditor init` are the only pipelines. They are no part of the delivery."""
+    folders = tuple(f"{folder}/" for folder in pipeline_folders())
+    found = {path for path in files if path.startswith(folders)}
+    return bool(found) and found <= {github_check.PATH, github_workflow.PATH}

@@ -76,7 +76,9 @@ def _describe_step(report: Report, step: Step, number: int) -> Iterator[Line]:
     if step.plan_limit and not step.plan_limit.is_missing:
         yield _sentence(step.plan_limit.text, _INDENT, "yellow")
     instructions = build_instructions(step.settings, report.sources)
-    for fix in {fix.at: fix for fix in step.fixes if not (instructions and fix.settings) and not fix.edits}.values():
+    edited = {edit.at for edit in step.edits}
+    others = (fix for fix in step.fixes if not (instructions and fix.settings) and not fix.edits)
+    for fix in {fix.at: fix for fix in others if fix.at not in edited}.values():
         yield from _locate(report, fix.at)
         yield from _code(_find_example(report, fix))
     if step.moves:

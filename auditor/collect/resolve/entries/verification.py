@@ -147,7 +147,6 @@ def _verify_repositories(scope: Scope, audited: Audited, found: dict[str, Declar
         hint = f"Did you mean `{close}`? Otherwise, add" if close else "Add"
         hint += " the repository to `sources`, or remove the entry."
         hint += " A folder gets its full name from the Git remote `origin`." if close and "/" not in close else ""
-        hint += " A token without access to the repository has the same effect." if audited.is_fixed else ""
         yield _build_gap(name, scope.places.get(f"services.{name}"), reason, hint)
     if unused:
         line = "to audit these repositories, add them to `sources`"
