@@ -64,6 +64,8 @@ def create_job_files(
         runtime.note(
             "Workflows need a copy of `auditor` on GitHub. If you have only a wheel, add --force --wheel FILE."
         )
+    if not (_WORKFLOWS.isdisjoint(names) or setup.folder or _reads_workflows(configuration)):
+        runtime.note(f"{configuration.path}: add `github_actions: {{path: .github/workflows}}` to `sources`.")
     if list(names) == [schedules.CHECK]:
         return texts
     if store is None or not store.every:
@@ -93,6 +95,12 @@ def read_wheel(wheel: Path, configuration: Configuration) -> tuple[Path, bytes]:
 def needs_store(names: Sequence[str]) -> bool:
     """Return whether one of the jobs requires `store` in auditor.yaml."""
     return not set(names) <= _WORKFLOWS
+
+
+def _reads_workflows(configuration: Configuration) -> bool:
+    """Return whether an audit reads the workflows of the repository. Otherwise, they make results unknown."""
+    is_listed = any(entry.collector == "github_actions" for entry in configuration.sources)
+    return is_listed or configuration.omits_sources or any(each.files for each in _github_options(configuration))
 
 
 def _find_top(configuration: Configuration) -> Path:

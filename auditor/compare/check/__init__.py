@@ -15,7 +15,6 @@ from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor import evidence as documents
-from auditor.analysis.scope.services import has_other_system
 from auditor.collect.cache import CollectorCache
 from auditor.collect.defaults import assume, keep_admission, with_checkout
 from auditor.compare import Changes, Sides, compare
@@ -456,12 +455,10 @@ def _load_configuration(side: Side, cache: CollectorCache | None = None) -> Load
 
 
 def _with_first_workflows(old: Configuration, new: Configuration) -> Configuration:
-    """Return the new configuration with a source for the first workflows of a service that another system deploys.
-    `sources` could not name them before, but they can push to the deployed branch."""
+    """Return the new configuration with a source for the first workflows of a repository. `sources` could not name
+    them before."""
     is_first = (new.root / _WORKFLOWS).is_dir() and not (old.root / _WORKFLOWS).exists()
-    if not (is_first and has_other_system(old.scope)) or any(
-        entry.collector == "github_actions" for entry in new.sources
-    ):
+    if not is_first or any(entry.collector == "github_actions" for entry in new.sources):
         return new
     added = from_sources(new.root, {"github_actions": {"path": _WORKFLOWS}}, new.scope)
     return replace(new, sources=[*new.sources, *added.sources])
