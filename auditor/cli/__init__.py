@@ -8,29 +8,41 @@ import click
 
 from auditor.version import full_version
 
-COMMANDS = {
-    "audit": "Evaluate a folder and report the findings.",
-    "check": "Report the regressions of a change, such as a pull request.",
-    "baseline": "Record existing findings, so that only new ones fail the audit.",
-    "waive": "Accept the findings of a problem until a date.",
-    "collect": "Collect evidence without evaluating it.",
-    "evaluate": "Evaluate collected evidence offline.",
-    "report": "Convert a report to other formats.",
-    "diff": "Compare two reports.",
-    "history": "Show when each control passed and failed.",
-    "changes": "List the changes that reached production, as a register.",
-    "access": "List who can change production.",
-    "store": "List, verify, search and prune the runs in a run store.",
-    "export": "Write an evidence bundle for an assessor.",
-    "verify": "Verify an evidence bundle offline.",
-    "trace": "Trace an image to its signatures, commit and approvals.",
-    "controls": "List the controls.",
-    "explain": "Explain a control, or a finding and its fix.",
-    "policy": "Create, check and test your own controls.",
-    "init": "Create auditor.yaml or a scheduled job.",
-    "doctor": "Check the installation and the access to sources.",
-    "schema": "Print a JSON Schema.",
+GROUPS = {
+    "Everyday commands": {
+        "audit": "Evaluate a folder and report the findings.",
+        "explain": "Explain a service, problem, question or control.",
+        "check": "Report the regressions of a change, such as a pull request.",
+        "waive": "Accept the findings of a problem until a date.",
+    },
+    "Setup": {
+        "init": "Create auditor.yaml or a scheduled job.",
+        "doctor": "Check the installation and the access to sources.",
+        "baseline": "Record existing findings, so that only new ones fail the audit.",
+    },
+    "Evidence for an assessor": {
+        "changes": "List the changes that reached production, as a register.",
+        "access": "List who can change production.",
+        "export": "Write an evidence bundle for an assessor.",
+        "verify": "Verify an evidence bundle offline.",
+    },
+    "Reports and stored runs": {
+        "report": "Convert a report to other formats.",
+        "diff": "Compare two reports.",
+        "history": "Show when each control passed and failed.",
+        "store": "List, verify, search and prune the runs in a run store.",
+        "trace": "Trace an image to its signatures, commit and approvals.",
+    },
+    "Policies and raw evidence": {
+        "controls": "List the controls.",
+        "policy": "Create, check and test your own controls.",
+        "collect": "Collect evidence without evaluating it.",
+        "evaluate": "Evaluate collected evidence offline.",
+        "schema": "Print a JSON Schema.",
+    },
 }
+"""Heading in `--help` -> command -> summary."""
+COMMANDS = {name: summary for commands in GROUPS.values() for name, summary in commands.items()}
 HELP = """Check who and what can change your production systems.
 
 To evaluate the current folder, run `auditor audit`. To see an example, run `auditor audit --demo`.
@@ -70,8 +82,10 @@ class _Lazy(click.Group):
         return super().resolve_command(ctx, args)
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        with formatter.section("Commands"):
-            formatter.write_dl(list(COMMANDS.items()))
+        width = max(map(len, COMMANDS))
+        for title, commands in GROUPS.items():
+            with formatter.section(title):
+                formatter.write_dl([(name.ljust(width), summary) for name, summary in commands.items()])
 
 
 @click.group(cls=_Lazy, help=HELP, context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 100})
