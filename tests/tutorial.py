@@ -1,18 +1,20 @@
 """Follow docs/tutorial.md: run its commands, apply its diffs, and do its steps on a simulated GitHub.
 
-`follow` returns the page with today's outputs. A line `…` in an output stands for lines that are left out.
+`follow` returns the page with today's outputs. A line `…` in an output stands for lines that are left out. A
+comment such as `<!-- test: run the plan -->` calls the method of `Reader` with this name.
 """
 
 from __future__ import annotations
 
 import contextlib
 import io
-import json
 import os
 import re
 import shlex
 import shutil
 import subprocess
+import textwrap
+import zipfile
 from difflib import SequenceMatcher
 from pathlib import Path
 from unittest import mock
@@ -20,23 +22,22 @@ from urllib.parse import parse_qsl
 
 import yaml
 
+from auditor import __version__
 from auditor.cli import run
-from tests import auditing
-from tests.servers.github import history
-from tests.servers.github.compliant import ADMINISTRATOR
-from tests.servers.github.environments import Environment
+from tests import auditing, real
+from tests.servers.github import history, shell
+from tests.servers.github.access import add_cli_token, add_workflow_token
 from tests.servers.github.server import GitHub
-from tests.servers.github.world import App, Organization, Ruleset, Team, Token, World
+from tests.servers.github.world import App, Organization, Team, Token, World
 
 PAGE = auditing.ROOT / "docs/tutorial.md"
 _CHECKS = ("check", "test")
 _TOKEN = "github_pat_tutorial"
-_YESTERDAY = "2026-11-23T10:00:00Z"
-_STEP = re.compile(r"(?ms)^```(console|diff)\n(.*?)^```$|^<!-- on GitHub: ([a-z ]+) -->$")
+_STEP = re.compile(r"(?ms)^```(console|diff)\n(.*?)^```$|^<!-- test: ([a-z ]+) -->$")
 
 
 class Reader:
-    """A reader of the tutorial, who owns the organization `acme`."""
+    """The engineer bo, who has write access to `acme/shop`. ada owns the organization, which has the Team plan."""
 
     def __init__(self, github: GitHub) -> None:
         self.github, world = github, github.world
@@ -44,13 +45,18 @@ class Reader:
         history.people(world, *sorted(developers))
         teams = {"developers": Team("developers", 300, developers)}
         world.organizations["acme"] = Organization(
-            "acme", 500, owners={"ada"}, members=developers - {"ada"}, teams=teams, requires_two_factor=True
+            "acme", 500, {"ada"}, developers - {"ada"}, teams, plan="team", requires_two_factor=True
         )
         world.apps["github-actions"] = App("github-actions", 15368, "acme", {"metadata": "read"})
-        world.tokens[ADMINISTRATOR] = Token(ADMINISTRATOR, "ada")
-        self.shop = history.repository(world, "acme/shop", {"README.md": b""}, teams={"developers": "write"})
+        self.engineer, self.administrator = add_cli_token(world, "bo"), add_cli_token(world, "ada", "admin:org")
+        shutil.copytree(auditing.FIXTURES / "tutorial", "shop")
+        self.shop = history.repository(world, "acme/shop", _read_files(Path("shop")), teams={"developers": "write"})
         self.shop.stored["secrets", "repository"] = {"PROD_KUBECONFIG": ""}
-        self.printed = ""
+        zipfile.ZipFile(os.environ["WHEEL"], "w").close()
+        os.chdir("shop")
+        _run_in_shell("git init -q -b main && git remote add origin https://github.com/acme/shop.git")
+        _run_in_shell("git add -A && git commit -q -m 'Add the shop'")
+        self.printed = self.latest = self.plan = ""
 
     def follow(self, step: re.Match[str]) -> str:
         """Do a step, and return its text with the current outputs."""
@@ -65,87 +71,139 @@ class Reader:
         return step[0]
 
     def _run(self, line: str) -> str:
-        words = shlex.split(line, comments=True)
+        words = shlex.split(os.path.expandvars(line), comments=True)
         match words:
             case ["auditor", *arguments]:
                 return self._run_auditor(arguments)
-            case ["cd", folder]:
-                os.chdir(folder)
             case ["export", "GITHUB_TOKEN=$(gh", "auth", "token)"]:
-                os.environ["GITHUB_TOKEN"] = ADMINISTRATOR
+                os.environ["GITHUB_TOKEN"] = self.engineer
             case ["git", "push", *_]:
-                self._push()
+                self._propose()
             case ["git", "pull", "-q"]:
-                subprocess.run(["git", "merge", "-q", "@{-1}"], check=True)
+                _run_in_shell("git merge -q @{-1}")
             case ["gh", "workflow", "run", name]:
-                self._run_workflow(name)
+                assert self._run_workflow(name, _TOKEN) == 3
             case ["gh", "run", "download", "--name", name, "--dir", folder]:
                 shutil.copytree(Path("..", name), folder, ignore=shutil.ignore_patterns("cache"))
             case _:
-                assert words[0] in {"cp", "echo", "git", "openssl"}, line
-                return subprocess.run(["sh", "-c", line], capture_output=True, text=True, check=True).stdout
+                assert words[0] in {"cat", "echo", "git", "openssl"}, line
+                return _run_in_shell(line)
         return ""
 
     def _run_auditor(self, arguments: list[str]) -> str:
         """Return stdout and stderr. A new auditor.yaml gets the address of the simulated server."""
+        path = Path("auditor.yaml")
+        is_configured = path.exists()
+        assert is_configured or "GITHUB_TOKEN" not in os.environ, "the token would go to github.com"
         output = io.TextIOWrapper(io.BytesIO(), encoding="utf-8", write_through=True)
         with contextlib.redirect_stdout(output), contextlib.redirect_stderr(output):
             code = run(arguments)
         output.seek(0)
-        text = output.read()
-        self.printed += text
-        assert code in ({0, 1} if arguments[0] in {"audit", "check"} else {0}), text
-        if arguments == ["init", "--no-input"]:
-            path = Path("auditor.yaml")
+        self.latest = output.read()
+        self.printed += self.latest
+        if arguments == ["explain", "shop"]:
+            self.plan = self.latest
+        assert code in ({0, 1, 3} if arguments[0] in {"audit", "check"} else {0}), self.latest
+        if path.exists() and not is_configured:
             path.write_text(path.read_text().replace("github: {", f'github: {{api_url: "{self.github.url}", '))
-        return text.replace(self.github.url, "https://github.com")
+            assert self.github.url in path.read_text()
+        return self.latest.replace(self.github.url, "https://github.com")
 
-    def _push(self) -> None:
-        """Push to `main`, or open a pull request if the branch has rules."""
-        paths = (path for path in Path().rglob("*") if path.is_file() and ".git" not in path.parts)
-        files = {path.as_posix(): path.read_bytes() for path in paths}
-        if self.shop.rulesets:
-            history.propose(self.shop, "ada", "ci: add the audits", dict(files), _YESTERDAY)
-            return
-        date, parents = "2026-01-05T10:00:00Z", (self.shop.branches["main"],)
-        change = history.commit(self.shop, files, "Follow the tutorial", date, "ada", parents=parents)
-        history.push(self.shop, "main", change.sha, "ada", date)
+    def _propose(self) -> None:
+        """Open a pull request with the files of the checkout."""
+        history.propose(self.shop, "bo", "ci: audit the shop", dict(_read_files(Path())), self._find_time(0))
 
-    def _run_workflow(self, name: str) -> None:
-        """Run the command of the workflow, with the token that the link of `auditor doctor` creates."""
+    def _find_time(self, minute: int) -> str:
+        """Return a time of yesterday, in the hour of the latest pull request."""
+        return f"2026-11-23T1{len(self.shop.pulls) + (minute == 0)}:{minute:02}:00Z"
+
+    def _run_workflow(self, name: str, token: str) -> int:
+        """Run the command of a generated workflow with its variables, and return the exit code."""
         [job] = yaml.safe_load(Path(".github/workflows", name).read_text())["jobs"].values()
+        scripts = [step.get("run", "") for step in job["steps"]]
+        [wheel] = re.findall(r'pipx install "(.*\.whl)', "\n".join(scripts))
+        assert Path(wheel).as_posix() in _run_in_shell("git ls-files").split()
         [step] = [step for step in job["steps"] if step.get("id") == "auditor"]
-        store = step["env"]["AUDITOR_STORE"].replace("${{ runner.temp }}", str(Path.cwd().parent))
+        temporary = str(Path.cwd().parent)
+        variables = {name: value.replace("${{ runner.temp }}", temporary) for name, value in step["env"].items()}
+        variables = {name: token if name == "GITHUB_TOKEN" else value for name, value in variables.items()}
+        variables = {name: value for name, value in variables.items() if "${{" not in value}
+        variables |= {"RUNNER_TEMP": temporary, "GITHUB_STEP_SUMMARY": f"{temporary}/summary.md"}
+        with mock.patch.dict(os.environ, variables):
+            return run(shlex.split(os.path.expandvars(step["run"]))[1:])
+
+    def store_the_token(self) -> None:
+        """Create the token of the link that `auditor doctor` has printed."""
         link = re.findall(r"personal-access-tokens/new\?(\S+)", self.printed)[-1]
         permissions = {name: level for name, level in parse_qsl(link) if level == "read"}
         self.github.world.tokens[_TOKEN] = Token(_TOKEN, "ada", permissions=permissions)
-        with mock.patch.dict(os.environ, AUDITOR_STORE=store, GITHUB_TOKEN=_TOKEN):
-            assert "exit code 0" in self._run_auditor([step["with"]["command"]])
+        self.shop.stored["secrets", "repository"]["AUDITOR_TOKEN"] = ""
 
-    def create_the_ruleset(self) -> None:
-        """Run the command that `auditor explain` has printed."""
-        body = re.findall(r"(?s)gh api -X POST repos/acme/shop/rulesets --input - <<'END'(.*?)END", self.printed)[-1]
-        self.shop.rulesets.append(Ruleset(40, **json.loads(body)))
+    def pass_the_nightly_audit(self) -> None:
+        assert self._run_workflow("audit.yml", _TOKEN) == 0
 
-    def create_the_environment(self) -> None:
-        self.shop.environments = [
-            Environment("production", 70, ["developers"], refs=["main"], administrators_bypass=False)
-        ]
-        self.shop.stored = {("secrets", "production"): {"PROD_KUBECONFIG": ""}}
+    def _pass_on(self, text: str, *, is_cleanup: bool = False) -> None:
+        """Run the printed `gh` commands as the administrator. Those that delete a secret are the cleanup."""
+        blocks = [block for block in re.findall(r"(?m)(?:^ {5}.*\n?)+", text) if re.search(r"\bgh ", block)]
+        commands = [block for block in blocks if ("/actions/secrets/" in block) == is_cleanup]
+        assert commands, text
+        for command in commands:
+            as_on_github = re.sub(r"--repo \S+/acme/", "--repo acme/", command.replace(f"{self.github.url}/", ""))
+            result = shell.run(textwrap.dedent(as_on_github), self.github, self.administrator)
+            assert result.returncode == 0, result.stderr
+
+    def run_the_plan(self) -> None:
+        self._pass_on(self.plan)
+
+    def delete_the_old_secret(self) -> None:
+        self._pass_on(self.plan, is_cleanup=True)
+
+    def add_the_rules(self) -> None:
+        """Run the printed commands of the findings with severity high."""
+        fixes = [text for text in self.latest.split("\nFix ") if "✕ HIGH" in text]
+        self._pass_on("".join(re.findall(r"(?ms)^ +gh api .*?^ +END\n\n", "".join(fixes))))
+
+    def paste_the_confirmations(self) -> None:
+        """Add the printed confirmations to auditor.yaml, with a value for each `TODO`."""
+        [block] = re.findall(r"(?m)^(?: +confirmations:\n)?(?: {7}- question: .*\n(?: {9}.*\n)+)+", self.latest)
+        text = re.sub("(?m)^ {5}", "", block)
+        for key, value in {"reason": "Checked on GitHub", "requested_by": "cleo", "approved_by": "ada"}.items():
+            text = text.replace(f"{key}: TODO", f"{key}: {value}")
+        before, key, after = Path("auditor.yaml").read_text().partition("\nconfirmations:\n")
+        Path("auditor.yaml").write_text(before + key + text + after)
+
+    def pass_the_check(self) -> None:
+        assert self._check_pull_request() == 0
+
+    def fail_the_check(self) -> None:
+        assert self._check_pull_request() == 1
+
+    def _check_pull_request(self) -> int:
+        """Run the generated check with the built-in token of its workflow."""
+        [job] = yaml.safe_load(Path(".github/workflows/auditor.yml").read_text())["jobs"].values()
+        permissions = {name.replace("-", "_"): level for name, level in job["permissions"].items()}
+        token = add_workflow_token(self.github.world, "acme/shop", metadata="read", **permissions)
+        with mock.patch.dict(os.environ, GITHUB_API_URL=self.github.url, GITHUB_REPOSITORY="acme/shop"):
+            return self._run_workflow("auditor.yml", token)
 
     def merge_the_pull_request(self) -> None:
-        [pull] = self.shop.pulls.values()
+        pull = self.shop.pulls[len(self.shop.pulls)]
         for name in _CHECKS:
-            result = {"name": name, "app": "github-actions", "conclusion": "success", "completed_at": _YESTERDAY}
-            self.shop.commits[pull.head].checks.append(result)
-        history.review(self.shop, pull, "bo", _YESTERDAY.replace("T10", "T11"))
-        history.merge(self.shop, pull, "ada", _YESTERDAY.replace("T10", "T12"))
-        history.delete(self.shop, pull.branch, "ada", _YESTERDAY.replace("T10", "T13"))
+            result = {"name": name, "app": "github-actions", "conclusion": "success"}
+            self.shop.commits[pull.head].checks.append(result | {"completed_at": self._find_time(10)})
+        history.review(self.shop, pull, "cleo", self._find_time(20))
+        history.merge(self.shop, pull, "bo", self._find_time(30))
+        history.delete(self.shop, pull.branch, "bo", self._find_time(40))
 
-    def require_the_check(self) -> None:
-        checks = [{"context": name, "integration_id": 15368} for name in _CHECKS]
-        parameters = {"required_status_checks": checks, "strict_required_status_checks_policy": True}
-        self.shop.rulesets[0].rules.append({"type": "required_status_checks", "parameters": parameters})
+
+def _read_files(folder: Path) -> dict[str, bytes]:
+    """Return path -> content of the files in a checkout."""
+    paths = (path for path in folder.rglob("*") if path.is_file() and ".git" not in path.parts)
+    return {path.relative_to(folder).as_posix(): path.read_bytes() for path in paths}
+
+
+def _run_in_shell(line: str) -> str:
+    return subprocess.run(["sh", "-c", line], capture_output=True, text=True, check=True).stdout
 
 
 def _apply(diff: str) -> None:
@@ -177,10 +235,11 @@ def follow(folder: Path) -> str:
     kept["AUDITOR_NO_PROGRESS"] = "1"
     with GitHub(World(), checked=False) as github, contextlib.chdir(folder):
         variables = {
-            **{f"GIT_{role}_{key}": "ada@example.com" for role in ("AUTHOR", "COMMITTER") for key in ("NAME", "EMAIL")},
+            **{f"GIT_{role}_{key}": "bo@example.com" for role in ("AUTHOR", "COMMITTER") for key in ("NAME", "EMAIL")},
             **{f"XDG_{name}_HOME": str(folder / name) for name in ("CACHE", "DATA")},
             "GIT_CONFIG_GLOBAL": os.devnull,
-            "CHECKOUT": str(auditing.ROOT),
+            "WHEEL": str(folder / f"auditor-{__version__}-py3-none-any.whl"),
+            "TOOLS": str(real.tools()),
             "AUDITOR_AS_OF": github.world.now,
             "COLUMNS": "80",
             "LC_ALL": "C.UTF-8",
