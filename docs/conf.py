@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 project = html_title = "auditor"
-extensions = ["myst_parser"]
+extensions = ["myst_parser", "sphinx_reredirects"]
 root_doc = "README"
 source_suffix = {".md": "markdown"}
 include_patterns = ["*.md", "docs/**", "policies/*.md", "reports/*.md", "fixtures/traps/README.md"]
@@ -21,6 +21,23 @@ suppress_warnings = [
 ]
 html_theme = "furo"
 html_copy_source = html_show_copyright = html_use_index = False
+
+MOVED = {
+    "docs/engine.md": "docs/contributing/engine.md",
+    "docs/evaluation.md": "docs/concepts/evaluation.md",
+    "docs/facts.md": "docs/reference/facts.md",
+    "docs/gocdnext.md": "docs/sources/gocdnext.md",
+    "docs/pull-requests.md": "docs/guides/pull-requests.md",
+    "docs/python.md": "docs/reference/python.md",
+    "docs/release-workflow.md": "docs/guides/release-workflow.md",
+    "policies/README.md": "docs/reference/controls.md",
+}
+"""Former path of a page -> its current path. The site redirects the former address, and keeps the anchor."""
+exclude_patterns += MOVED
+redirects = {"index": f"{root_doc}.html"} | {
+    former.removesuffix(".md"): Path(os.path.relpath(current, Path(former).parent)).with_suffix(".html").as_posix()
+    for former, current in MOVED.items()
+}
 
 CONTENTS = (Path(__file__).parent / "README.md").read_text("utf-8")
 SECTIONS = {
@@ -60,14 +77,7 @@ def offer_downloads(app: Any, tree: Any) -> None:
         link.replace_self(addnodes.download_reference("", "", *link.children, reftarget=path))
 
 
-def write_index(app: Any, _: Exception | None) -> None:
-    """Write the file that a web server returns for the folder."""
-    redirect = f'<!doctype html><meta http-equiv="refresh" content="0; url={root_doc}.html">\n'
-    Path(app.outdir, "index.html").write_text(redirect, "utf-8")
-
-
 def setup(app: Any) -> None:
     """Register the hooks."""
     app.connect("source-read", add_navigation)
     app.connect("doctree-read", offer_downloads, priority=400)  # before Sphinx collects the downloads
-    app.connect("build-finished", write_index)

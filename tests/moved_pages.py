@@ -1,35 +1,36 @@
-"""Generate a pointer at each former path of the documentation that a message, a help text or a hook has named."""
+"""Generate a pointer at each former path of the documentation that a release has printed.
+
+The site redirects all former paths (docs/conf.py). A checkout and GitHub cannot redirect, so they need these files.
+"""
 
 from __future__ import annotations
 
 import os
+import runpy
 from pathlib import Path
 
 from tests.auditing import ROOT
 
-MOVED = {
-    "docs/engine.md": "docs/contributing/engine.md",
-    "docs/evaluation.md": "docs/concepts/evaluation.md",
-    "docs/facts.md": "docs/reference/facts.md",
-    "docs/gocdnext.md": "docs/sources/gocdnext.md",
-    "docs/pull-requests.md": "docs/guides/pull-requests.md",
-    "docs/python.md": "docs/reference/python.md",
-    "docs/release-workflow.md": "docs/guides/release-workflow.md",
-    "policies/README.md": "docs/reference/controls.md",
+SITE = runpy.run_path(str(ROOT / "docs/conf.py"))
+MOVED: dict[str, str] = SITE["MOVED"]
+POINTERS = {
+    "docs/evaluation.md": ["Controls"],  # output of `auditor policy docs`
+    "docs/facts.md": [],  # error of `auditor collect --kind`
+    "docs/gocdnext.md": [],  # hint for the source gocdnext
+    "docs/pull-requests.md": [],  # .pre-commit-hooks.yaml
+    "policies/README.md": [],  # `auditor policy docs --help`
 }
-"""Former path -> current path."""
-HEADINGS = {"docs/evaluation.md": ["Controls"], "policies/README.md": ["Write your own policies"]}
-"""Former path -> the headings that links have named. The current page has them too."""
+"""Former path -> the headings that its links have named. The current page has them too."""
 
 
 def files() -> dict[Path, str]:
     """Return path -> text of each pointer."""
-    return {ROOT / former: _pointer(former, current) for former, current in MOVED.items()}
+    return {ROOT / former: _pointer(former, MOVED[former]) for former in POINTERS}
 
 
 def _pointer(former: str, current: str) -> str:
     link = os.path.relpath(current, Path(former).parent)
     text = f"# This page has moved\n\nSee [{current}]({link}).\n"
-    for heading in HEADINGS.get(former, []):
+    for heading in POINTERS[former]:
         text += f"\n## {heading}\n\nSee [{heading}]({link}#{heading.lower().replace(' ', '-')}).\n"
     return text
