@@ -117,7 +117,7 @@ def picture() -> None:
 
 def readme() -> str:
     """Return README.md with the current number of controls, and the first screen of the demo as its first block."""
-    text = role_table.page(ROOT / "README.md")
+    text = (ROOT / "README.md").read_text(encoding="utf-8")
     text, count = re.subn(r"\[\d+ controls\]", f"[{len(auditing.library().controls)} controls]", text)
     assert count == 1
     out = io.StringIO()

@@ -5,7 +5,6 @@ from __future__ import annotations
 import functools
 import html
 import re
-import runpy
 from collections import Counter
 from pathlib import Path
 from urllib.parse import unquote
@@ -13,12 +12,13 @@ from urllib.parse import unquote
 import cmarkgfm
 import pytest
 
-from auditor import config
+from auditor import __version__, config
+from auditor.cli import COMMANDS, run
 from tests import key_table, moved_pages, sources
 from tests.analysis.production import table as production_table
 from tests.auditing import ROOT
 
-POINTERS = {ROOT / former for former in moved_pages.MOVED}
+POINTERS = {ROOT / former for former in moved_pages.POINTERS}
 PAGES = set((ROOT / "docs").rglob("*.md")) - POINTERS
 GENERATED = {ROOT / f"docs/reference/{name}.md" for name in ("commands", "configuration", "controls", "facts")}
 DOCUMENTS = sorted(
@@ -26,11 +26,15 @@ DOCUMENTS = sorted(
 )
 PRINTED = [
     "CONTRIBUTING.md",
+    "docs/concepts/evaluation.md#controls",
     "docs/evaluation.md#controls",
     "docs/facts.md",
     "docs/gocdnext.md",
+    "docs/guides/pull-requests.md",
     "docs/pull-requests.md",
-    "docs/python.md",
+    "docs/reference/controls.md",
+    "docs/reference/facts.md",
+    "docs/sources/gocdnext.md",
     "policies/README.md",
     "policies/VOCABULARY.md",
 ]
@@ -76,6 +80,48 @@ def test_links_of_earlier_releases_still_work():
     assert [link for link in PRINTED if is_broken(link, ROOT / "README.md")] == []
 
 
+def test_only_printed_paths_have_a_pointer():
+    pointers = {path for path in DOCUMENTS if path.read_text(encoding="utf-8").startswith("# This page has moved")}
+    assert pointers == POINTERS
+    assert moved_pages.POINTERS.keys() <= {link.partition("#")[0] for link in PRINTED}
+
+
+def test_the_site_redirects_each_former_path_to_a_page():
+    redirects = moved_pages.SITE["redirects"]
+    assert redirects["docs/python"] == "reference/python.html"
+    assert redirects.keys() == {"index", *(former.removesuffix(".md") for former in moved_pages.MOVED)}
+    targets = {((ROOT / former).parent / target).with_suffix(".md").resolve() for former, target in redirects.items()}
+    assert targets <= {ROOT / "README.md", *PAGES}
+
+
+def test_help_groups_the_commands_and_starts_with_the_everyday_ones(capsys):
+    assert run(["--help"]) == 0
+    sections = re.findall(r"(?m)^(\w.*):\n((?:  [a-z].*\n(?: {4}.*\n)*)+)", capsys.readouterr().out)
+    groups = {title: re.findall(r"(?m)^  (\w+)", rows) for title, rows in sections}
+    assert next(iter(groups.items())) == ("Everyday commands", ["audit", "explain", "check", "waive"])
+    assert sorted(name for names in groups.values() for name in names) == sorted(COMMANDS)
+    assert max(map(len, groups.values())) <= 6
+
+
+def test_the_steps_for_upgrading_have_at_most_15_lines():
+    changelog = (ROOT / "CHANGELOG.md").read_text(encoding="utf-8")
+    assert f"\n## {__version__}\n" in changelog
+    sections = re.findall(r"(?ms)^### Upgrading\n(.*?)(?=^#|\Z)", changelog)
+    assert "auditor baseline --upgrade" in sections[-1]
+    for lines in (section.strip().splitlines() for section in sections):
+        assert len(lines) <= 15
+        assert max(map(len, lines)) <= 120
+
+
+def test_no_text_refers_to_a_tag_or_download_of_auditor():
+    """Users name their own copy by a commit or digest. The manual has no file name with a version."""
+    paths = [*(set(DOCUMENTS) - GENERATED), ROOT / "action.yml", ROOT / ".pre-commit-hooks.yaml"]
+    texts = [path.read_text(encoding="utf-8") for path in paths]
+    texts += [text for module in sources.modules().values() for _, text in module.strings]
+    tagged = r"auditor(?:\.git)?(?:[@:]v?\d+(?:\.|\b)|[@:]latest|/releases|-\d+\.\d)\S*|\brev: v?\d\S*"
+    assert re.findall(tagged, "\n".join(texts)) == []
+
+
 def test_messages_and_docstrings_name_current_pages():
     modules = sources.modules().values()
     texts = [text for module in modules for text in module.docstrings]
@@ -94,16 +140,16 @@ def test_troubleshooting_quotes_real_messages():
     assert [text for text in quoted if text not in messages] == []
 
 
-def test_the_manual_has_at_most_25000_words():
+def test_the_manual_has_at_most_23500_words():
     """Code blocks count, generated text does not. Before you add a paragraph, consider a docstring or `--help`."""
     pages = [ROOT / "README.md", *(PAGES - GENERATED)]
     generated = len(production_table.rows().split())
-    assert sum(len(page.read_text(encoding="utf-8").split()) for page in pages) - generated <= 25_000
+    assert sum(len(page.read_text(encoding="utf-8").split()) for page in pages) - generated <= 23_500
 
 
 def test_contents_and_navigation_list_each_page_once():
     """The navigation of the site is derived from docs/README.md. Pointers are not listed."""
-    sections = runpy.run_path(str(ROOT / "docs/conf.py"))["SECTIONS"]
+    sections = moved_pages.SITE["SECTIONS"]
     listed = [(ROOT / f"docs/{path}.md").resolve() for pages in sections.values() for _, path in pages]
     assert sorted(page for page in listed if ROOT / "docs" in page.parents) == sorted(PAGES - {ROOT / "docs/README.md"})
 

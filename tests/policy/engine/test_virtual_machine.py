@@ -1,5 +1,8 @@
 """Why policies are not compiled: the virtual machine of regorus answers differently from its interpreter.
 
+It treats a rule with an error as undefined, and gives wrong answers for default functions and for `else` after a loop.
+The controls also exceed its limit for instructions, which the Python binding cannot raise.
+
 If one of these tests fails after an update of regorus, remove the case and check docs/contributing/engine.md.
 """
 
