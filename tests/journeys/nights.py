@@ -43,6 +43,7 @@ def see_off_leaver(journey: Journey, login: str = "") -> Output:
     list_leaver(journey, login)
     failed = run_night(journey, 1)
     assert f"A person who has left can still change production: `leaver/{login}`" in failed
+    assert "Remove this account, invitation or key." in failed
     remove_account(journey, login)
     return run_night(journey)
 

@@ -130,6 +130,8 @@ class _Plan:
         for number, planned in enumerate(service_plan.list_steps(report, own.result.subject), 1):
             self._assign(report, candidates, number, planned.fixes)
         fixes = self._fixes.get(id(own), [])
+        for step in self.steps:
+            _show_fixed_finding(step, self._fixes[id(step)])
         self.steps = self.steps or [own]
         closing = (s for s in self.steps for fix in self._fixes.get(id(s), ()) if _closes(fix, service.paths[0]))
         self._first = next(closing, self.steps[0])
@@ -229,6 +231,15 @@ class _Plan:
                 step.effect = (
                     f"{f'With {names}, this' if names else 'This'} closes every confirmed path that needs only {who}."
                 )
+
+
+def _show_fixed_finding(entry: Problem, fixes: list[ProvenFix]) -> None:
+    """Give an entry the title of the finding that its step fixes, if the step leaves the first finding open."""
+    places = [fix.at for fix in fixes if fix.control == entry.result.control]
+    fixed = [each for each in entry.result.findings if each.risk and each.at in places]
+    if fixed and entry.finding.at not in places and entry.title.startswith(entry.risk):
+        entry.title = fixed[0].risk + entry.title.removeprefix(entry.risk)
+        entry.risk, entry.finding = fixed[0].risk, fixed[0]
 
 
 def _closes(fix: ProvenFix, path: ProductionPath) -> bool:

@@ -19,6 +19,7 @@ from auditor.model import Report
 from auditor.model.facts.services import FileEdit
 from auditor.readers.http.response_store import ResponseStore
 from auditor.reports.common import services
+from auditor.reports.common.problems import list_problems
 from auditor.reports.common.service_plan import list_fixes, list_steps
 from auditor.reports.text import lines
 from auditor.reports.text.service_plan import describe_plan
@@ -183,3 +184,13 @@ def test_the_plan_of_one_repository(tmp_path, monkeypatch, case, minimum):
     assert_promise(before, after, name)
     assert after.services[name].least >= minimum
     assert not case.startswith("classic") or not world.repositories[name].rulesets
+
+
+def test_a_step_has_the_title_of_the_finding_that_it_fixes(tmp_path, monkeypatch):
+    world = first_run.build_world("enterprise", "ruleset")
+    world.repositories[first_run.REPOSITORY].environments = [Environment("production", 71, ["payments"], True)]
+    monkeypatch.setenv("GITHUB_TOKEN", add_cli_token(world, "ada", "admin:org"))
+    with GitHub(world, checked=False) as github:
+        report = auditing.audit(first_run.write_checkout(tmp_path, github))
+    [step] = [each for each in list_problems(report) if each.steps]
+    assert step.title.startswith("Workflows can deploy unreviewed code to production"), step.fix
