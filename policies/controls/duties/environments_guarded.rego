@@ -203,7 +203,14 @@ _only_of_other_system(id, environment) if {
 	count([job_id | some job_id, _ in input.job; startswith(job_id, sprintf("%v#", [split(id, "#")[0]]))]) == 0
 }
 
-_fix(id, step) := sprintf("Under Settings > Environments > %v of %v, %v. %v", [
+_fix(id, step) := sprintf("Under Settings > Environments > %v of %v, %v.%v", [
 	data.lib.fixes.name(id), split(id, "#")[0], step,
-	"If the environment is no longer used, delete it.",
+	_alternative(id),
 ])
+
+_alternative(id) := "" if {
+	some job_id, job in input.job
+	data.lib.scope.repository_of(job_id) == data.lib.scope.repository_of(id)
+	is_string(job.environment)
+	lower(job.environment) == lower(input.environment[id].name)
+} else := " If the environment is no longer used, delete it."

@@ -193,4 +193,5 @@ def test_a_step_has_the_title_of_the_finding_that_it_fixes(tmp_path, monkeypatch
     with GitHub(world, checked=False) as github:
         report = auditing.audit(first_run.write_checkout(tmp_path, github))
     [step] = [each for each in list_problems(report) if each.steps]
-    assert step.title.startswith("Workflows can deploy unreviewed code to production"), step.fix
+    assert step.title.startswith("Workflows can deploy unreviewed code to production")
+    assert "delete it" not in step.fix

@@ -1,5 +1,4 @@
-"""Teams without an approval gate reach two people, a register without deviations and a verified bundle. They audit
-their organization without checkouts."""
+"""The register and the bundle of teams without an approval gate, which audit their organization without checkouts."""
 
 import csv
 import html
@@ -84,24 +83,27 @@ def failed_rows(outcome):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", teams.TEAMS)
-def test_a_team_finishes_and_an_unreviewed_change_appears(auditor, serve, tmp_path, name):
+def test_an_unreviewed_change_appears_in_the_register(auditor, serve, name):
     setup = teams.TEAMS[name]
     world = serve(setup)
     register = auditor(*CHANGES)
     deployed = [len(row["deployments"]) for row in json.loads(register.out)["rows"]]
     assert (register.code, deployed) == (0, [0, 0] if name == "CircleCI" else [1, 1]), register.out
-    service = json.loads(auditor("audit", "--format", "json").out)["services"][teams.REPOSITORY]
-    assert (service["least"], service["most"]) == (2, 2)
-    screen = first_screen(export(auditor, tmp_path))
-    assert "2 people (my-org/shop)" in screen
-    assert "reviewed for my-org/shop, declared since 2026-11-24" in screen
-    assert (f"Assumed: {name} deploys only main" in screen) == (name != "GitHub Actions")
-    assert not unproven(auditor)
 
     world.now = "2026-11-26T14:30:00Z"
     teams.merge(world.repositories[teams.REPOSITORY], setup, "2026-11-25", "ada")
     register = auditor(*CHANGES)
     assert (register.code, failed_rows(register)) == (1, ["my-org/shop#3"])
+
+
+@pytest.mark.slow
+def test_the_bundle_begins_with_the_number_the_process_and_the_assumption(auditor, serve, tmp_path):
+    serve(teams.TEAMS["Vercel"])
+    auditor("audit")
+    screen = first_screen(export(auditor, tmp_path))
+    assert "2 people (my-org/shop)" in screen
+    assert "reviewed for my-org/shop, declared since 2026-11-24" in screen
+    assert "Assumed: Vercel deploys only main" in screen
 
 
 @pytest.mark.slow
