@@ -9,12 +9,14 @@ from urllib.parse import parse_qsl
 from tests.journeys.journey import Journey
 from tests.journeys.team import ACTIONS
 from tests.journeys.terminal import Output
+from tests.servers.github.environments import Environment
 from tests.servers.github.world import App, Ruleset
 
 _CREATE_APP = (
     r"( *# TODO: create the GitHub App that `(.*)` links to, and store its ID and key in these secrets\n)"
     r".*secrets\.(\w+).*\n.*secrets\.(\w+)"
 )
+_CREATE_ENVIRONMENT = r"environment: (\w+)(  # TODO: create it for the default branch only, and store the secrets there)"
 
 
 def work_for_months(journey: Journey) -> None:
@@ -63,8 +65,12 @@ def add_workflows(journey: Journey, **secrets: str) -> Output:
         if todo := re.search(_CREATE_APP, text):
             _create_app(journey, *todo.groups()[1:])
             text = text.replace(todo[1], "")
+        place = "repository"
+        if todo := re.search(_CREATE_ENVIRONMENT, text):
+            place, text = todo[1], text.replace(todo[2], "")
+            journey.remote.environments.append(Environment(place, 80, refs=["main"]))
         for todo, name in re.findall(r"(secrets\.(\w+) }}  # TODO: create this secret)", text):
-            _store_secret(journey, name, secrets[name])
+            _store_secret(journey, name, secrets[name], place)
             text = text.replace(todo, todo.partition("  #")[0])
         assert "TODO" not in text
         journey.clone.edit({path: text})
@@ -86,6 +92,6 @@ def _create_app(journey: Journey, command: str, *secrets: str) -> None:
         _store_secret(journey, name, value)
 
 
-def _store_secret(journey: Journey, name: str, value: str) -> None:
-    journey.remote.stored.setdefault(("secrets", "repository"), {})[name] = ""
+def _store_secret(journey: Journey, name: str, value: str, place: str = "repository") -> None:
+    journey.remote.stored.setdefault(("secrets", place), {})[name] = ""
     journey.runner.secrets[name] = value

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from textwrap import indent
+
 from tests.journeys import nights, printed
 from tests.journeys.journey import Journey
 from tests.journeys.terminal import Output
@@ -14,7 +16,7 @@ def confirm_bypass_lists(journey: Journey) -> None:
     audit = journey.run(command, 0)
     if "confirmations to paste (print: -v)" in audit:
         audit = journey.run(f"{command} -v", 0)
-    _, found, rest = audit.text.partition("For read-only tokens, add this to auditor.yaml, and name two people:")
+    _, found, rest = audit.text.partition("For read-only tokens, add ")
     assert found
     confirm(journey, Output(audit.code, rest))
     journey.merge("chore: confirm the bypass lists")
@@ -23,7 +25,8 @@ def confirm_bypass_lists(journey: Journey) -> None:
 
 def confirm(journey: Journey, output: Output, reason: str = "") -> None:
     """Paste the printed confirmations into auditor.yaml, with the names of the first two people. The caller merges."""
-    block, (requester, approver) = printed.find_block(output, "confirmations:"), journey.team.people[:2]
+    entries, (requester, approver) = printed.find_block(output, "- question:"), journey.team.people[:2]
+    block = "confirmations:\n" + indent(entries, "  ")
     for key, value in {"reason": reason, "requested_by": requester, "approved_by": approver}.items():
         block = block.replace(f"{key}: TODO", f"{key}: {value}")
     key = "confirmations:\n"

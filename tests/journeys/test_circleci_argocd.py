@@ -71,5 +71,13 @@ def test_circleci_with_argo_cd(tmp_path, monkeypatch):
         adoption.automate(team)
         answers.confirm_bypass_lists(team)
         pull_requests.check_changes(team, CHANGES)
-        assert "✓ A change to production needs 2 people" in nights.see_off_leaver(team)
+
+        nights.list_leaver(team, "dan")
+        assert "A person who has left can still change production: `leaver/dan`" in nights.run_night(team, 1)
+        nights.remove_account(team, "dan")
+        assert "tidewater/gitops/settings/keys = Remove this access." in nights.run_night(team, 1)
+        team.remote.keys.clear()
+        night = nights.run_night(team)
+        assert "✓ gitops needs 2 people" in night
+        assert "✓ api needs 2 people" in night
         nights.export_and_verify(team)

@@ -114,9 +114,21 @@ def test_gocdnext(tmp_path):
 
         report = team.run("auditor audit -v", 1)
         assert "✓ A change to production needs 2 people" in report
+        fixes.turn_on(team, report, "Do not allow bypassing the above settings")
+        fixes.turn_on(team, report, "Require approval of the most recent reviewable push")
         fixes.add_code_owners(team, report)
         adoption.automate(team, GOCDNEXT_TOKEN=ADMIN)
         answers.confirm_bypass_lists(team)
         pull_requests.check_changes(team, CHANGES)
-        assert "✓ A change to production needs 2 people" in nights.see_off_leaver(team)
+
+        nights.list_leaver(team, "dan")
+        assert "A person who has left can still change production: `leaver/dan`" in nights.run_night(team, 1)
+        nights.remove_account(team, "dan")
+        assert "List all accounts of the person under one name in `scope.people`." in nights.run_night(team, 3)
+        example = "# people: {dana: [dana@example.com, dana-gh]}"
+        team.clone.edit({"auditor.yaml": (example, example[2:].replace("dana-gh", "dan").replace("dana", "dan"))})
+        team.merge("chore: list the accounts of dan")
+        assert "/admin/users = Remove this access." in nights.run_night(team, 1)
+        server.set_role(server.people["dan"], "viewer")
+        assert "✓ A change to production needs 2 people" in nights.run_night(team)
         nights.export_and_verify(team)

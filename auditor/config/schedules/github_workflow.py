@@ -62,6 +62,10 @@ _APP = f"""\
           GITHUB_APP_ID: ${{{{ secrets.AUDITOR_APP_ID }}}}
           GITHUB_APP_PRIVATE_KEY: ${{{{ secrets.AUDITOR_APP_PRIVATE_KEY }}}}
 """
+_ENVIRONMENT = f"""\
+    # A token for gocdnext may be able to change production, so other branches must not get it.
+    environment: audit  {TODO} create it for the default branch only, and store the secrets there
+"""
 
 
 def text(setup: Setup) -> str:
@@ -98,7 +102,7 @@ jobs:
   audit:
     runs-on: {setup.runner}
     timeout-minutes: {60 + setup.wait // 60}
-    permissions:
+{_ENVIRONMENT if setup.gocdnext_tokens else ""}    permissions:
       contents: read
       {permission}
     steps:

@@ -26,6 +26,8 @@ from auditor.words import shorten_list
 
 ANY_WORKFLOW = "a new workflow"
 """Name of the job on a path through a secret that no job is known to use."""
+_SERVER_TOKEN = "GOCDNEXT_TOKEN"  # noqa: S105 - the name of a variable
+"""The variable that `auditor` reads. With the role `admin`, the token can remove every approval gate."""
 _MOVE = "store a new value only in an environment that only production branches can use"
 
 
@@ -35,8 +37,11 @@ def add_listed_secrets(
     """Add a possible path for each secret that may change production, and one assumption for the others."""
     listed, is_complete = own.settings.list_secrets()
     others = []
-    for secret in (each for each in listed if _is_exposed(each, own)):
-        if find_declared(secret.name, own.audit) or _has_path(secret, paths, selected):
+    for secret in listed:
+        if secret.name == _SERVER_TOKEN and any(item.job.product == "gocdnext" for item in selected):
+            paths.jobs += _list_paths(secret, "its role on the gocdnext server is unknown", own, on_all_refs=True)
+            continue
+        if not _is_exposed(secret, own) or find_declared(secret.name, own.audit) or _has_path(secret, paths, selected):
             continue
         if why := _explain_production(secret, paths, selected, jobs, own):
             paths.jobs += _list_paths(secret, why, own)
@@ -110,20 +115,25 @@ def _explain_production(
     return ""
 
 
-def _list_paths(secret: ListedSecret, why: str, own: Repository) -> Iterator[Job]:
-    """Yield the paths on which a new workflow uses a secret."""
-    reason = f"Other branches can read {_describe(secret)}, which may change production: {why}."
+def _list_paths(secret: ListedSecret, why: str, own: Repository, *, on_all_refs: bool = False) -> Iterator[Job]:
+    """Yield the paths on which a new workflow uses a secret. `on_all_refs`: also on production branches, because the
+    secret avoids approval gates that follow their review."""
+    readers = "Other branches" if _is_exposed(secret, own) else "A workflow on a production branch"
+    reason = f"{readers} can read {_describe(secret)}, which may change production: {why}."
     answers = [
         Answer(type="edit", text=f"If no job needs `{secret.name}`, revoke it and delete the secret."),
         Answer(type="edit", text=f"Delete {_describe(secret)}, and {_MOVE}.", needs="environments"),
     ]
-    if secret.environment:
+    if not _is_exposed(secret, own):
+        answers[1] = Answer(type="edit", text="Require an approval of the most recent push on production branches.")
+    elif secret.environment:
         text = f"Allow only the production branches to deploy to environment `{secret.environment}`."
         answers.append(Answer(type="edit", text=text, needs="environments"))
     unread = doubt(reason, answers[1].text, secret.at, topic=_build_topic(secret, answers, own))
     fix = Fix(control="", text=answers[1].text, at=secret.at, needs="environments")
     gates = own.environments.find(secret.environment).gates if secret.environment else ()
-    for ref in _list_other_refs(secret.environment, own) if secret.environment else [ANY_REF]:
+    refs = own.environments.find(secret.environment).refs if secret.environment else (ANY_REF,)
+    for ref in (ref for ref in refs if on_all_refs or ref not in own.branches.production_refs):
         action = f"read{{s}} {_describe(secret)} with a workflow on a new branch" if ref == ANY_REF else ""
         named = JobInput(name=f"`{secret.name}`", action=action, fix=fix, entered=secret.at, at=secret.at)
         for source in own.branches.resolve(ref):
