@@ -28,11 +28,10 @@ from tests import auditing, real
 from tests.servers.github import history, shell
 from tests.servers.github.access import add_cli_token, add_workflow_token
 from tests.servers.github.server import GitHub
-from tests.servers.github.world import App, Organization, Team, Token, World
+from tests.servers.github.world import App, Organization, Team, World
 
 PAGE = auditing.ROOT / "docs/tutorial.md"
 _CHECKS = ("check", "test")
-_TOKEN = "github_pat_tutorial"
 _STEP = re.compile(r"(?ms)^```(console|diff)\n(.*?)^```$|^<!-- test: ([a-z ]+) -->$")
 
 
@@ -56,6 +55,7 @@ class Reader:
         os.chdir("shop")
         _run_in_shell("git init -q -b main && git remote add origin https://github.com/acme/shop.git")
         _run_in_shell("git add -A && git commit -q -m 'Add the shop'")
+        self.secrets: dict[str, str] = {}
         self.printed = self.latest = self.plan = ""
 
     def follow(self, step: re.Match[str]) -> str:
@@ -82,7 +82,7 @@ class Reader:
             case ["git", "pull", "-q"]:
                 _run_in_shell("git merge -q @{-1}")
             case ["gh", "workflow", "run", name]:
-                assert self._run_workflow(name, _TOKEN) == 3
+                assert self._run_workflow(name, self.secrets) == 0
             case ["gh", "run", "download", "--name", name, "--dir", folder]:
                 shutil.copytree(Path("..", name), folder, ignore=shutil.ignore_patterns("cache"))
             case _:
@@ -117,30 +117,31 @@ class Reader:
         """Return a time of yesterday, in the hour of the latest pull request."""
         return f"2026-11-23T1{len(self.shop.pulls) + (minute == 0)}:{minute:02}:00Z"
 
-    def _run_workflow(self, name: str, token: str) -> int:
-        """Run the command of a generated workflow with its variables, and return the exit code."""
+    def _run_workflow(self, name: str, expressions: dict[str, str]) -> int:
+        """Run the command of a generated workflow with these values for `${{ }}`, and return the exit code."""
         [job] = yaml.safe_load(Path(".github/workflows", name).read_text())["jobs"].values()
         scripts = [step.get("run", "") for step in job["steps"]]
         [wheel] = re.findall(r'pipx install "(.*\.whl)', "\n".join(scripts))
         assert Path(wheel).as_posix() in _run_in_shell("git ls-files").split()
         [step] = [step for step in job["steps"] if step.get("id") == "auditor"]
         temporary = str(Path.cwd().parent)
-        variables = {name: value.replace("${{ runner.temp }}", temporary) for name, value in step["env"].items()}
-        variables = {name: token if name == "GITHUB_TOKEN" else value for name, value in variables.items()}
-        variables = {name: value for name, value in variables.items() if "${{" not in value}
+        known = expressions | {"runner.temp": temporary}
+        variables = {
+            name: re.sub(r"\$\{\{ (\S+) }}", lambda found: known.get(found[1], ""), value)
+            for name, value in step["env"].items()
+        }
         variables |= {"RUNNER_TEMP": temporary, "GITHUB_STEP_SUMMARY": f"{temporary}/summary.md"}
         with mock.patch.dict(os.environ, variables):
             return run(shlex.split(os.path.expandvars(step["run"]))[1:])
 
-    def store_the_token(self) -> None:
-        """Create the token of the link that `auditor doctor` has printed."""
-        link = re.findall(r"personal-access-tokens/new\?(\S+)", self.printed)[-1]
-        permissions = {name: level for name, level in parse_qsl(link) if level == "read"}
-        self.github.world.tokens[_TOKEN] = Token(_TOKEN, "ada", permissions=permissions)
-        self.shop.stored["secrets", "repository"]["AUDITOR_TOKEN"] = ""
-
-    def pass_the_nightly_audit(self) -> None:
-        assert self._run_workflow("audit.yml", _TOKEN) == 0
+    def create_the_app(self) -> None:
+        """Install the App of the link that `auditor doctor` has printed, and store its ID and key."""
+        fields = parse_qsl(re.findall(r"settings/apps/new\?(\S+)", self.printed)[-1])
+        permissions = {name.removeprefix("actions_"): level for name, level in fields if level == "read"}
+        self.github.world.apps["auditor-acme"] = App("auditor-acme", 7003, "acme", permissions)
+        values = {"AUDITOR_APP_ID": "7003", "AUDITOR_APP_PRIVATE_KEY": _run_in_shell("openssl genrsa 2048")}
+        self.shop.stored["secrets", "repository"] |= dict.fromkeys(values, "")
+        self.secrets = {f"secrets.{name}": value for name, value in values.items()}
 
     def _pass_on(self, text: str, *, is_cleanup: bool = False) -> None:
         """Run the printed `gh` commands as the administrator. Those that delete a secret are the cleanup."""
@@ -165,12 +166,12 @@ class Reader:
 
     def paste_the_confirmations(self) -> None:
         """Add the printed confirmations to auditor.yaml, with a value for each `TODO`."""
-        [block] = re.findall(r"(?m)^(?: +confirmations:\n)?(?: {7}- question: .*\n(?: {9}.*\n)+)+", self.latest)
-        text = re.sub("(?m)^ {5}", "", block)
+        [block] = re.findall(r"(?m)^ +confirmations:\n(?: {7}.*\n)+", self.latest)
+        text = textwrap.dedent(block)
         for key, value in {"reason": "Checked on GitHub", "requested_by": "cleo", "approved_by": "ada"}.items():
             text = text.replace(f"{key}: TODO", f"{key}: {value}")
-        before, key, after = Path("auditor.yaml").read_text().partition("\nconfirmations:\n")
-        Path("auditor.yaml").write_text(before + key + text + after)
+        with Path("auditor.yaml").open("a") as file:
+            file.write(text)
 
     def pass_the_check(self) -> None:
         assert self._check_pull_request() == 0
@@ -184,7 +185,7 @@ class Reader:
         permissions = {name.replace("-", "_"): level for name, level in job["permissions"].items()}
         token = add_workflow_token(self.github.world, "acme/shop", metadata="read", **permissions)
         with mock.patch.dict(os.environ, GITHUB_API_URL=self.github.url, GITHUB_REPOSITORY="acme/shop"):
-            return self._run_workflow("auditor.yml", token)
+            return self._run_workflow("auditor.yml", {"github.token": token})
 
     def merge_the_pull_request(self) -> None:
         pull = self.shop.pulls[len(self.shop.pulls)]
