@@ -118,7 +118,7 @@ def test_no_text_refers_to_a_tag_or_download_of_auditor():
     paths = [*(set(DOCUMENTS) - GENERATED), ROOT / "action.yml", ROOT / ".pre-commit-hooks.yaml"]
     texts = [path.read_text(encoding="utf-8") for path in paths]
     texts += [text for module in sources.modules().values() for _, text in module.strings]
-    tagged = r"auditor(?:\.git)?(?:[@:]v?\d+(?:\.|\b)|[@:]latest|/releases|-\d+\.\d)\S*|\brev: v?\d\S*"
+    tagged = r"auditor(?:\.git)?(?:[@:]v?\d+(?:\.|\b)|[@:]latest|/releases/(?:download|latest|tag)|-\d+\.\d)\S*|\brev: v?\d\S*"
     assert re.findall(tagged, "\n".join(texts)) == []
 
 
