@@ -56,7 +56,9 @@ _UPLOAD_RUNS = f"""\
           retention-days: {RETENTION_DAYS}
 """
 
-_TOKEN = "          token: ${{ secrets.AUDITOR_TOKEN }}  # used without the App; cannot read checks and past bypasses\n"
+_FALLBACK = (
+    "          token: ${{ secrets.AUDITOR_TOKEN }}  # used without the App; cannot read checks and past bypasses\n"
+)
 _APP = f"""\
           {TODO} create the GitHub App that `auditor doctor` links to, and store its ID and key in these secrets
           GITHUB_APP_ID: ${{{{ secrets.AUDITOR_APP_ID }}}}
@@ -70,7 +72,7 @@ _ENVIRONMENT = f"""\
 
 def text(setup: Setup) -> str:
     """Return a workflow that audits the default branch, saves the run, and uploads the report."""
-    token, variables = (_TOKEN, _APP) if setup.github else ("", "")
+    token, variables = (_FALLBACK, _APP) if setup.github else ("", "")
     variables += "".join(
         f"          {name}: ${{{{ secrets.{name} }}}}  {TODO} create this secret\n" for name in setup.gocdnext_tokens
     )
