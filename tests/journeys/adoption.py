@@ -16,7 +16,9 @@ _CREATE_APP = (
     r"( *# TODO: create the GitHub App that `(.*)` links to, and store its ID and key in these secrets\n)"
     r".*secrets\.(\w+).*\n.*secrets\.(\w+)"
 )
-_CREATE_ENVIRONMENT = r"environment: (\w+)(  # TODO: create it for the default branch only, and store the secrets there)"
+_CREATE_ENVIRONMENT = (
+    r"environment: (\w+)(  # TODO: create it for the default branch only, and store the secrets there)"
+)
 
 
 def work_for_months(journey: Journey) -> None:

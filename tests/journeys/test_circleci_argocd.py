@@ -30,9 +30,11 @@ CHANGES = (
     Change("feat: release the api", {PRODUCTION: (TAG, TAG[::-1])}),
     Change("feat: run three replicas", {"apps/api/base/deployment.yaml": ("replicas: 2", "replicas: 3")}),
     Change("test: keep manual edits in staging", {"argocd/api-staging.yaml": ("selfHeal: true", "selfHeal: false")}),
-    Change("fix: deploy a hotfix", {APPLICATION: ("Revision: main", "Revision: hotfix")}, "hotfix"),
-    Change("ci: apply without Argo CD", {".github/workflows/apply.yml": APPLY}, "apply.yml/apply"),
-    Change("chore: remove the code owners", {".github/CODEOWNERS": "# none\n"}, "CODEOWNERS"),
+    Change("fix: deploy a hotfix", {APPLICATION: ("Revision: main", "Revision: hotfix")}, "The rules for `hotfix`"),
+    Change(
+        "ci: apply without Argo CD", {".github/workflows/apply.yml": APPLY}, "Unreviewed code from any branch can run"
+    ),
+    Change("chore: remove the code owners", {".github/CODEOWNERS": "# none\n"}, "has no code owner"),
 )
 
 

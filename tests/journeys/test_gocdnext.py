@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from tests import pasting
-from tests.journeys import adoption, answers, fixes, journey, nights, plans, printed, pull_requests
+from tests.journeys import adoption, answers, fixes, journey, nights, printed, pull_requests
 from tests.journeys.team import START, Change, Team
 from tests.servers.github.world import App, Protection
 from tests.servers.gocdnext.accounts import ADMIN
@@ -30,11 +30,13 @@ CHANGES = (
     Change("ci: run a linter", {PR: ("jobs:\n", f"jobs:\n{LINT}")}),
     Change("ci: explain the approval", {PROD: ("Deploy to production?", "Deploy the ledger to production?")}),
     Change("ci: approve faster", {PROD: ("required: 2", "required: 1")}, "requires 1 approval, not 2"),
-    Change("ci: deploy each merge", {MAIN: ("jobs:\n", f"jobs:\n{DEPLOY}")}, "Job `deploy` does not wait for an approval"),
+    Change(
+        "ci: deploy each merge", {MAIN: ("jobs:\n", f"jobs:\n{DEPLOY}")}, "Job `deploy` does not wait for an approval"
+    ),
     Change(
         "ci: test with real data",
         {PR: ("    image: golang:1.24\n", "    image: golang:1.24\n    secrets: [PROD_KUBECONFIG]\n")},
-        "PROD_KUBECONFIG",
+        "Pipeline `pr` has access to the production secret `PROD_KUBECONFIG`",
     ),
 )
 
@@ -92,7 +94,10 @@ def test_gocdnext(tmp_path):
         audit = team.run("auditor audit", 1)
         assert "by sending a pipeline to the CI server" in audit
 
-        plan, report = team.run(printed.find_command(audit, "auditor explain ledger"), 0), team.run("auditor audit -v", 1)
+        plan, report = (
+            team.run(printed.find_command(audit, "auditor explain ledger"), 0),
+            team.run("auditor audit -v", 1),
+        )
         assert "Require 2 approvals in `approve`." in plan
         gate = printed.find_block_after(report, "Set `required: 2` in `approve`.")
         pasting.paste(gate, team.clone.folder / PROD)
@@ -102,7 +107,9 @@ def test_gocdnext(tmp_path):
         for name, login in zip(approval["approver_groups"], PEOPLE[1:3], strict=True):
             server.add_group(name, server.people[login])
         policy = printed.find_block_after(plan, "add the policy below for all projects, without a position")
-        server.add_policy("approval", policy.replace("FILL_IN", yaml.safe_dump(approval, default_flow_style=True, width=200).strip()))
+        server.add_policy(
+            "approval", policy.replace("FILL_IN", yaml.safe_dump(approval, default_flow_style=True, width=200).strip())
+        )
         team.clone.wait(days=2)  # an approval on the day of joining a group counts as a bypass
         team.merge("ci: require two approvals")
 

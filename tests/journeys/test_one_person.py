@@ -37,9 +37,9 @@ CHANGES = (
     Change("chore: release 0.5.0", {"pyproject.toml": ("0.4.0", "0.5.0")}),
     Change("ci: run a linter", {TEST: (PYTEST, f"{PYTEST}      - run: pipx run ruff check .\n")}),
     Change("ci: build with Python 3.13", {RELEASE: ("3.12", "3.13")}),
-    Change("ci: publish previews", {".github/workflows/preview.yml": PREVIEW}, "preview.yml/preview"),
+    Change("ci: publish previews", {".github/workflows/preview.yml": PREVIEW}, "Job `preview` publishes a package"),
     Change("ci: greet reporters", {".github/workflows/greet.yml": ECHO}, "github.event.issue.title"),
-    Change("ci: ignore failed tests", {TEST: (PYTEST, "      - run: pytest || true\n")}, "pytest"),
+    Change("ci: ignore failed tests", {TEST: (PYTEST, "      - run: pytest || true\n")}, "`|| true` hides the failure"),
 )
 
 
@@ -70,7 +70,7 @@ def test_one_person_with_a_package_on_the_free_plan(tmp_path):
         team.merge("chore: configure the audit")
         assert "A change to production needs 1 person" in team.run("auditor audit", 0)
 
-        adoption.add_workflows(team)
+        assert "If you work alone, require no review." in adoption.add_workflows(team)
         team.merge("ci: add the audits")
         pull_requests.check_changes(team, CHANGES)
         nights.run_night(team)

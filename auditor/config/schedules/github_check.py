@@ -39,5 +39,5 @@ def advice(_: Setup) -> str:
     return (
         "Under Settings > Rules, require the status check `check` and a review from code owners. Give `.github/`, "
         "auditor.yaml and auditor-baseline.yaml a code owner, because a pull request can edit them. Merge CODEOWNERS "
-        "first: the check rejects a new baseline without an owner."
+        "first: the check rejects a new baseline without an owner. If you work alone, require no review."
     )

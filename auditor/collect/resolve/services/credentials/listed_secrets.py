@@ -37,11 +37,12 @@ def add_listed_secrets(
     """Add a possible path for each secret that may change production, and one assumption for the others."""
     listed, is_complete = own.settings.list_secrets()
     others = []
-    for secret in listed:
-        if secret.name == _SERVER_TOKEN and any(item.job.product == "gocdnext" for item in selected):
+    if any(item.job.product == "gocdnext" for item in selected):
+        for secret in _list_server_tokens(listed, jobs):
             paths.jobs += _list_paths(secret, "its role on the gocdnext server is unknown", own, on_all_refs=True)
-            continue
-        if not _is_exposed(secret, own) or find_declared(secret.name, own.audit) or _has_path(secret, paths, selected):
+        listed = [each for each in listed if each.name != _SERVER_TOKEN]
+    for secret in (each for each in listed if _is_exposed(each, own)):
+        if find_declared(secret.name, own.audit) or _has_path(secret, paths, selected):
             continue
         if why := _explain_production(secret, paths, selected, jobs, own):
             paths.jobs += _list_paths(secret, why, own)
@@ -60,6 +61,18 @@ def add_listed_secrets(
         text = "No secret that other branches can read gives access to production. The names of secrets were not read."
         permissions = "`Secrets: read` and `Environments: read`"
         paths.assumptions.append(own.settings.assume_unread("secrets", text, permissions))
+
+
+def _list_server_tokens(listed: list[ListedSecret], jobs: Mapping[str, pipelines.Job]) -> list[ListedSecret]:
+    """Return where the token for gocdnext is stored. The secrets of restricted environments are not listed, so a job
+    that uses the token shows its place."""
+    used = {
+        job.environment.lower(): ListedSecret(_SERVER_TOKEN, "environment", job.environment.lower(), "", secret.at)
+        for job in jobs.values()
+        for secret in job.secrets
+        if job.product == "GitHub Actions" and job.environment and secret.name.upper() == _SERVER_TOKEN
+    }
+    return [each for each in listed if each.name == _SERVER_TOKEN] or list(used.values())
 
 
 def _is_exposed(secret: ListedSecret, own: Repository) -> bool:
