@@ -77,7 +77,7 @@ def test_circleci_with_argo_cd(tmp_path, monkeypatch):
         nights.list_leaver(team, "dan")
         assert "A person who has left can still change production: `leaver/dan`" in nights.run_night(team, 1)
         nights.remove_account(team, "dan")
-        assert "tidewater/gitops/settings/keys = Remove this access." in nights.run_night(team, 1)
+        assert "tidewater/gitops/settings/keys = Remove this account, invitation or key." in nights.run_night(team, 1)
         team.remote.keys.clear()
         night = nights.run_night(team)
         assert "✓ gitops needs 2 people" in night

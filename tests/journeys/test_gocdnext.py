@@ -135,7 +135,7 @@ def test_gocdnext(tmp_path):
         example = "# people: {dana: [dana@example.com, dana-gh]}"
         team.clone.edit({"auditor.yaml": (example, example[2:].replace("dana-gh", "dan").replace("dana", "dan"))})
         team.merge("chore: list the accounts of dan")
-        assert "/admin/users = Remove this access." in nights.run_night(team, 1)
+        assert "/admin/users = Remove this account, invitation or key." in nights.run_night(team, 1)
         server.set_role(server.people["dan"], "viewer")
         assert "✓ A change to production needs 2 people" in nights.run_night(team)
         nights.export_and_verify(team)

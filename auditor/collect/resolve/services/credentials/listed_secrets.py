@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from msgspec.structs import replace
 
-from auditor.analysis.people.permissions import Fix, Job, JobInput, Machine
+from auditor.analysis.people.permissions import Branch, Fix, Job, JobInput, Machine
 from auditor.analysis.scope.declared import matches_any
 from auditor.analysis.vocabulary import secrets as vocabulary
 from auditor.analysis.vocabulary.stages import names_production
@@ -149,10 +149,18 @@ def _list_paths(secret: ListedSecret, why: str, own: Repository, *, on_all_refs:
     for ref in (ref for ref in refs if on_all_refs or ref not in own.branches.production_refs):
         action = f"read{{s}} {_describe(secret)} with a workflow on a new branch" if ref == ANY_REF else ""
         named = JobInput(name=f"`{secret.name}`", action=action, fix=fix, entered=secret.at, at=secret.at)
-        for source in own.branches.resolve(ref):
+        sources = own.branches.resolve(ref)
+        for source in _without_unread_rules(sources) if ref in own.branches.production_refs else sources:
             yield Job(
                 name=ANY_WORKFLOW, source=source, trigger=ON_PUSH, gates=gates, input=named, unread=unread, at=secret.at
             )
+
+
+def _without_unread_rules(branches: Iterable[Branch]) -> Iterator[Branch]:
+    """Yield production branches as far as their rules were read. The rest is a question about the branch itself."""
+    for branch in (each for each in branches if not each.unread):
+        known = tuple(each for each in branch.bypasses if not (each.unread or each.group.unread))
+        yield replace(branch, bypasses=known, workflows_unread=())
 
 
 def _list_approvers(secret: ListedSecret, jobs: Mapping[str, pipelines.Job], own: Repository) -> Iterator[Machine]:
