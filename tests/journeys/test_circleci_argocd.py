@@ -30,9 +30,11 @@ CHANGES = (
     Change("feat: release the api", {PRODUCTION: (TAG, TAG[::-1])}),
     Change("feat: run three replicas", {"apps/api/base/deployment.yaml": ("replicas: 2", "replicas: 3")}),
     Change("test: keep manual edits in staging", {"argocd/api-staging.yaml": ("selfHeal: true", "selfHeal: false")}),
-    Change("fix: deploy a hotfix", {APPLICATION: ("Revision: main", "Revision: hotfix")}, "hotfix"),
-    Change("ci: apply without Argo CD", {".github/workflows/apply.yml": APPLY}, "apply.yml/apply"),
-    Change("chore: remove the code owners", {".github/CODEOWNERS": "# none\n"}, "CODEOWNERS"),
+    Change("fix: deploy a hotfix", {APPLICATION: ("Revision: main", "Revision: hotfix")}, "The rules for `hotfix`"),
+    Change(
+        "ci: apply without Argo CD", {".github/workflows/apply.yml": APPLY}, "Unreviewed code from any branch can run"
+    ),
+    Change("chore: remove the code owners", {".github/CODEOWNERS": "# none\n"}, "has no code owner"),
 )
 
 
@@ -75,7 +77,7 @@ def test_circleci_with_argo_cd(tmp_path, monkeypatch):
         nights.list_leaver(team, "dan")
         assert "A person who has left can still change production: `leaver/dan`" in nights.run_night(team, 1)
         nights.remove_account(team, "dan")
-        assert "tidewater/gitops/settings/keys = Remove this access." in nights.run_night(team, 1)
+        assert "tidewater/gitops/settings/keys = Remove this account, invitation or key." in nights.run_night(team, 1)
         team.remote.keys.clear()
         night = nights.run_night(team)
         assert "✓ gitops needs 2 people" in night

@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from tests import pasting
-from tests.journeys import adoption, answers, fixes, journey, nights, plans, printed, pull_requests
+from tests.journeys import adoption, answers, fixes, journey, nights, printed, pull_requests
 from tests.journeys.team import START, Change, Team
 from tests.servers.github.world import App, Protection
 from tests.servers.gocdnext.accounts import ADMIN
@@ -36,7 +36,7 @@ CHANGES = (
     Change(
         "ci: test with real data",
         {PR: ("    image: golang:1.24\n", "    image: golang:1.24\n    secrets: [PROD_KUBECONFIG]\n")},
-        "PROD_KUBECONFIG",
+        "Pipeline `pr` has access to the production secret `PROD_KUBECONFIG`",
     ),
 )
 
@@ -135,7 +135,7 @@ def test_gocdnext(tmp_path):
         example = "# people: {dana: [dana@example.com, dana-gh]}"
         team.clone.edit({"auditor.yaml": (example, example[2:].replace("dana-gh", "dan").replace("dana", "dan"))})
         team.merge("chore: list the accounts of dan")
-        assert "/admin/users = Remove this access." in nights.run_night(team, 1)
+        assert "/admin/users = Remove this account, invitation or key." in nights.run_night(team, 1)
         server.set_role(server.people["dan"], "viewer")
         assert "✓ A change to production needs 2 people" in nights.run_night(team)
         nights.export_and_verify(team)
