@@ -12,11 +12,22 @@ rule(id, branch, setting, purpose, text) := _combined_ruleset(id, split(id, "@")
 		setting, branch, repository,
 		"Or add this ruleset, which leaves existing rules unchanged.",
 	])
-	example := ruleset(id, branch, purpose, text)
+	example := _ruleset(id, branch, purpose, text)
+}
+
+# The command that requires these status checks. 15368 is the ID of GitHub Actions.
+checks(id, branch, names) := _ruleset(id, branch, "checks", text) if {
+	entries := [sprintf(`{"context": "%v", "integration_id": 15368}`, [_json(name)]) | some name in names]
+	text := sprintf(
+		`{"type": "required_status_checks", "parameters": {
+   "strict_required_status_checks_policy": false, "required_status_checks": [
+     %v]}}`,
+		[concat(",\n     ", entries)],
+	)
 }
 
 # The command that creates a ruleset with one rule, whose JSON is `text`.
-ruleset(id, branch, purpose, text) := sprintf(
+_ruleset(id, branch, purpose, text) := sprintf(
 	`gh api -X POST repos/%v/rulesets --input - <<'END'
 {"name": "%v: %v", "target": "branch", "enforcement": "active",
  "conditions": {"ref_name": {"include": ["refs/heads/%v"], "exclude": []}},

@@ -279,21 +279,15 @@ _pipeline_required(id, names) if {
 	endswith(lower(check.name), lower(sprintf("/%v", [name])))
 }
 
-# The command for a ruleset with the checks of GitHub Actions. It is empty until each has reported under exactly this
-# name, because a required check that never reports blocks every merge.
-_command(id, branch) := data.lib.settings.ruleset(id, branch.name, "checks", rule) if {
+# The command for a ruleset with the checks of GitHub Actions. It is empty until each has reported under
+# exactly this name, because a required check that never reports blocks every merge.
+_command(id, branch) := data.lib.settings.checks(id, branch.name, names) if {
 	repository := split(id, "@")[0]
 	count(_pipelines(repository)) == 0
 	names := _validating(repository)
 	count(names) > 0
 	every name in names { name in branch.reports }
-	checks := [sprintf(`{"context": %v, "integration_id": 15368}`, [json.marshal(name)]) | some name in names]
-	rule := sprintf(
-		`{"type": "required_status_checks", "parameters": {
-   "strict_required_status_checks_policy": false, "required_status_checks": [
-     %v]}}`,
-		[concat(",\n     ", checks)],
-	)
+	not regex.match(`[\\\x00-\x1f]`, concat("", names)) # these characters could end the JSON or the command
 } else := ""
 
 _absent := ["branch_rule"]

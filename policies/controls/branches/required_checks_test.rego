@@ -56,6 +56,15 @@ test_fail_without_a_command_for_a_matrix if {
 	failure.example == ""
 }
 
+test_fail_without_a_command_for_a_name_with_a_line_break if {
+	name := "test\nEND"
+	job := {"job": {"o/r#ci.yml/test": {"check": name}}}
+	doc := object.union(object.union(data.lib.github_sample_test.sound, _document([], [name])), job)
+	some failure in data.controls.branches.required_checks.failures with input as doc
+	contains(failure.fix, "END")
+	failure.example == ""
+}
+
 test_fail_never_reported if {
 	doc := _document([_check("pr / build", "7001")], ["gocdnext / pr"])
 	count(data.controls.branches.required_checks.failures) == 1 with input as doc
