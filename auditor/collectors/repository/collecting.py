@@ -26,6 +26,7 @@ from auditor.collectors.repository.owners import read_owners
 from auditor.collectors.repository.ownerships import RepositoryOwners
 from auditor.collectors.repository.patterns import PatternError
 from auditor.collectors.repository.risk_paths import Hit, find_hits
+from auditor.config.schedules import github_check, github_workflow
 from auditor.discovery import unsupported_ci
 from auditor.discovery.platforms import PLATFORMS
 from auditor.evidence.collected import Search, gaps_of_searches
@@ -265,6 +266,7 @@ def _repository_facts(
     renovate_file = next((repository.root / name for name in _RENOVATE_FILES if name in files), None)
     automerge = renovate.find_automerge(repository, context, renovate_file, unread) if renovate_file else UNSET
     yield from (*others, *unread)
+    only_audits = _has_only_audits(files)
     yield (
         repository.name,
         Repository(
@@ -272,8 +274,8 @@ def _repository_facts(
             path=context.uri(repository.root),
             remote=remote,
             default_branch=branch,
-            named=repository.named,
-            has_pipelines=any((repository.root / folder).is_dir() for folder in pipeline_folders()),
+            named=repository.named and not only_audits,
+            has_pipelines=not only_audits and any((repository.root / folder).is_dir() for folder in pipeline_folders()),
             other_pipelines=None if others else [],
             other_pipelines_may_scan=other_scans,
             deployed_by=deployed_by or UNSET,
@@ -467,3 +469,10 @@ def _rule_file_facts(
             else sorted({owner for ownership in pipeline_owners for owner in ownership.owners})
         )
         yield identity, RuleFile(at=at, role=role, ownerships=values["ownerships"], judged=judged)  # type: ignore[arg-type]
+
+
+def _has_only_audits(files: Iterable[str]) -> bool:
+    """Return whether the workflows of `auditor init` are the only pipelines. They are no part of the delivery."""
+    folders = tuple(f"{folder}/" for folder in pipeline_folders())
+    found = {path for path in files if path.startswith(folders)}
+    return bool(found) and found <= {github_check.PATH, github_workflow.PATH}

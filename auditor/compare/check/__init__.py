@@ -15,9 +15,8 @@ from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor import evidence as documents
-from auditor.analysis.scope.services import has_other_system
 from auditor.collect.cache import CollectorCache
-from auditor.collect.defaults import assume, keep_admission, with_detected_sources
+from auditor.collect.defaults import assume, keep_admission, with_checkout
 from auditor.compare import Changes, Sides, compare
 from auditor.compare.changed_lines import add_locations
 from auditor.compare.check import entries, lines, missing_files, rules, settings, unknown_files, unread_changes
@@ -450,18 +449,16 @@ def _evaluate_by_own_rules(new: Side, evaluator: Evaluator) -> Evaluation | str:
 
 
 def _load_configuration(side: Side, cache: CollectorCache | None = None) -> LoadedConfiguration:
-    """Return the configuration of one side, or the sources that are found there if `auditor.yaml` names none."""
+    """Return the configuration of one side, with the sources that are found there if `auditor.yaml` names no files."""
     configuration = rules.read_rules(side).configuration
-    return with_detected_sources(configuration) if configuration is not None else assume(side.root, cache=cache)
+    return with_checkout(configuration) if configuration is not None else assume(side.root, cache=cache)
 
 
 def _with_first_workflows(old: Configuration, new: Configuration) -> Configuration:
-    """Return the new configuration with a source for the first workflows of a service that another system deploys.
-    `sources` could not name them before, but they can push to the deployed branch."""
+    """Return the new configuration with a source for the first workflows of a repository. `sources` could not name
+    them before."""
     is_first = (new.root / _WORKFLOWS).is_dir() and not (old.root / _WORKFLOWS).exists()
-    if not (is_first and has_other_system(old.scope)) or any(
-        entry.collector == "github_actions" for entry in new.sources
-    ):
+    if not is_first or any(entry.collector == "github_actions" for entry in new.sources):
         return new
     added = from_sources(new.root, {"github_actions": {"path": _WORKFLOWS}}, new.scope)
     return replace(new, sources=[*new.sources, *added.sources])

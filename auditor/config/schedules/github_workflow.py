@@ -56,15 +56,24 @@ _UPLOAD_RUNS = f"""\
           retention-days: {RETENTION_DAYS}
 """
 
+_FALLBACK = (
+    "          token: ${{ secrets.AUDITOR_TOKEN }}  # used without the App; cannot read checks and past bypasses\n"
+)
+_APP = f"""\
+          {TODO} create the GitHub App that `auditor doctor` links to, and store its ID and key in these secrets
+          GITHUB_APP_ID: ${{{{ secrets.AUDITOR_APP_ID }}}}
+          GITHUB_APP_PRIVATE_KEY: ${{{{ secrets.AUDITOR_APP_PRIVATE_KEY }}}}
+"""
+_ENVIRONMENT = f"""\
+    # A token for gocdnext may be able to change production, so other branches must not get it.
+    environment: audit  {TODO} create it for the default branch only, and store the secrets there
+"""
+
 
 def text(setup: Setup) -> str:
     """Return a workflow that audits the default branch, saves the run, and uploads the report."""
-    token = (
-        f"          token: ${{{{ secrets.AUDITOR_TOKEN }}}}  {TODO} create this secret (for its permissions, run `auditor doctor`)\n"
-        if setup.github
-        else ""
-    )
-    variables = "".join(
+    token, variables = (_FALLBACK, _APP) if setup.github else ("", "")
+    variables += "".join(
         f"          {name}: ${{{{ secrets.{name} }}}}  {TODO} create this secret\n" for name in setup.gocdnext_tokens
     )
     if setup.cloud == "s3":
@@ -74,6 +83,14 @@ def text(setup: Setup) -> str:
         place, permission = "the artifact `audit-runs`", "actions: read  # to download the earlier runs"
         before, after = _DOWNLOAD_RUNS, _UPLOAD_RUNS
         variables += "          AUDITOR_STORE: ${{ runner.temp }}/audit-runs\n"
+    steps = f"{setup.action_step()}\n          command: audit\n{token}        env:\n"
+    condition, report = "always() && steps.auditor.outputs.report != ''", "${{ steps.auditor.outputs.report }}"
+    if setup.wheel:
+        steps = setup.wheel_steps(
+            "audit", '--format text --format "html=$RUNNER_TEMP/report.html"', "[store,timestamp]"
+        )
+        steps += "\n" + token.replace("token:", "GITHUB_TOKEN:", 1)
+        condition, report = "always()", "${{ runner.temp }}/report.html"
     workflow = f"""\
 # Audits this repository on a schedule, and saves each run in {place}.
 name: audit
@@ -87,21 +104,18 @@ jobs:
   audit:
     runs-on: {setup.runner}
     timeout-minutes: {60 + setup.wait // 60}
-    permissions:
+{_ENVIRONMENT if setup.gocdnext_tokens else ""}    permissions:
       contents: read
       {permission}
     steps:
 {CHECKOUT}
 {before}
-{setup.action_step()}
-          command: audit
-{token}        env:
-{variables}          AUDITOR_NOTIFY_URL: ${{{{ secrets.AUDITOR_NOTIFY_URL }}}}
-{after}      - if: always() && steps.auditor.outputs.report != ''
+{steps}{variables}          AUDITOR_NOTIFY_URL: ${{{{ secrets.AUDITOR_NOTIFY_URL }}}}
+{after}      - if: {condition}
         uses: {_UPLOAD}
         with:
           name: audit
-          path: ${{{{ steps.auditor.outputs.report }}}}
+          path: {report}
 """
     if setup.enterprise_server:
         for original, replacement in _ON_SERVER.items():

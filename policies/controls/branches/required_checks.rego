@@ -70,7 +70,7 @@ subjects contains id if some id, _ in data.lib.hosting.branches
 
 failures contains {
 	"subject": id, "message": message, "at": branch.at, "absent": _absent, "fix": fix,
-	"needs": "rules",
+	"example": _command(id, branch), "needs": "rules",
 } if {
 	some id, branch in data.lib.hosting.branches
 	count(_required(id)) == 0
@@ -278,6 +278,17 @@ _pipeline_required(id, names) if {
 	some name in names
 	endswith(lower(check.name), lower(sprintf("/%v", [name])))
 }
+
+# The command for a ruleset with the checks of GitHub Actions. It is empty until each has reported under
+# exactly this name, because a required check that never reports blocks every merge.
+_command(id, branch) := data.lib.settings.checks(id, branch.name, names) if {
+	repository := split(id, "@")[0]
+	count(_pipelines(repository)) == 0
+	names := _validating(repository)
+	count(names) > 0
+	every name in names { name in branch.reports }
+	not regex.match(`[\\\x00-\x1f]`, concat("", names)) # these characters could end the JSON or the command
+} else := ""
 
 _absent := ["branch_rule"]
 

@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from msgspec.structs import replace
 
-from auditor.analysis.people.permissions import Fix, Job, JobInput, Machine
+from auditor.analysis.people.permissions import Branch, Fix, Job, JobInput, Machine
 from auditor.analysis.scope.declared import matches_any
 from auditor.analysis.vocabulary import secrets as vocabulary
 from auditor.analysis.vocabulary.stages import names_production
 from auditor.collect.resolve.services.audit import ask, doubt
 from auditor.collect.resolve.services.credentials.key_holders import list_environment_users, name_job
 from auditor.collect.resolve.services.credentials.machine_accounts import find_declared
+from auditor.collect.resolve.services.packages import find_key
 from auditor.collect.resolve.services.production_jobs import SIGNING_PREFIX, SelectedJob, is_system_key
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
@@ -25,6 +26,8 @@ from auditor.words import shorten_list
 
 ANY_WORKFLOW = "a new workflow"
 """Name of the job on a path through a secret that no job is known to use."""
+_SERVER_TOKEN = "GOCDNEXT_TOKEN"  # noqa: S105 - the name of a variable
+"""The variable that `auditor` reads. With the role `admin`, the token can remove every approval gate."""
 _MOVE = "store a new value only in an environment that only production branches can use"
 
 
@@ -34,6 +37,10 @@ def add_listed_secrets(
     """Add a possible path for each secret that may change production, and one assumption for the others."""
     listed, is_complete = own.settings.list_secrets()
     others = []
+    if any(item.job.product == "gocdnext" for item in selected):
+        for secret in _list_server_tokens(listed, jobs):
+            paths.jobs += _list_paths(secret, "its role on the gocdnext server is unknown", own, on_all_refs=True)
+        listed = [each for each in listed if each.name != _SERVER_TOKEN]
     for secret in (each for each in listed if _is_exposed(each, own)):
         if find_declared(secret.name, own.audit) or _has_path(secret, paths, selected):
             continue
@@ -56,6 +63,18 @@ def add_listed_secrets(
         paths.assumptions.append(own.settings.assume_unread("secrets", text, permissions))
 
 
+def _list_server_tokens(listed: list[ListedSecret], jobs: Mapping[str, pipelines.Job]) -> list[ListedSecret]:
+    """Return where the token for gocdnext is stored. The secrets of restricted environments are not listed, so a job
+    that uses the token shows its place."""
+    used = {
+        job.environment.lower(): ListedSecret(_SERVER_TOKEN, "environment", job.environment.lower(), "", secret.at)
+        for job in jobs.values()
+        for secret in job.secrets
+        if job.product == "GitHub Actions" and job.environment and secret.name.upper() == _SERVER_TOKEN
+    }
+    return [each for each in listed if each.name == _SERVER_TOKEN] or list(used.values())
+
+
 def _is_exposed(secret: ListedSecret, own: Repository) -> bool:
     return not secret.environment or bool(_list_other_refs(secret.environment, own))
 
@@ -73,6 +92,7 @@ def _has_path(secret: ListedSecret, paths: ServicePaths, selected: Sequence[Sele
         return True
     for item in (item for item in jobs if not item.job.environment):
         keys = [key.name for touch in item.changes for key in touch.access or () if key.kind == "key"]
+        keys += [key.name] if item.publishes and (key := find_key(item.job)) else []
         if secret.name in map(str.upper, [*keys, item.credential_name]):
             return True
     return any(is_system_key(secret.name, system.name) for system in paths.systems if system.basis == "declared")
@@ -108,26 +128,39 @@ def _explain_production(
     return ""
 
 
-def _list_paths(secret: ListedSecret, why: str, own: Repository) -> Iterator[Job]:
-    """Yield the paths on which a new workflow uses a secret."""
-    reason = f"Other branches can read {_describe(secret)}, which may change production: {why}."
+def _list_paths(secret: ListedSecret, why: str, own: Repository, *, on_all_refs: bool = False) -> Iterator[Job]:
+    """Yield the paths on which a new workflow uses a secret. `on_all_refs`: also on production branches, because the
+    secret avoids approval gates that follow their review."""
+    readers = "Other branches" if _is_exposed(secret, own) else "A workflow on a production branch"
+    reason = f"{readers} can read {_describe(secret)}, which may change production: {why}."
     answers = [
         Answer(type="edit", text=f"If no job needs `{secret.name}`, revoke it and delete the secret."),
         Answer(type="edit", text=f"Delete {_describe(secret)}, and {_MOVE}.", needs="environments"),
     ]
-    if secret.environment:
+    if not _is_exposed(secret, own):
+        answers[1] = Answer(type="edit", text="Require an approval of the most recent push on production branches.")
+    elif secret.environment:
         text = f"Allow only the production branches to deploy to environment `{secret.environment}`."
         answers.append(Answer(type="edit", text=text, needs="environments"))
     unread = doubt(reason, answers[1].text, secret.at, topic=_build_topic(secret, answers, own))
     fix = Fix(control="", text=answers[1].text, at=secret.at, needs="environments")
     gates = own.environments.find(secret.environment).gates if secret.environment else ()
-    for ref in _list_other_refs(secret.environment, own) if secret.environment else [ANY_REF]:
+    refs = own.environments.find(secret.environment).refs if secret.environment else (ANY_REF,)
+    for ref in (ref for ref in refs if on_all_refs or ref not in own.branches.production_refs):
         action = f"read{{s}} {_describe(secret)} with a workflow on a new branch" if ref == ANY_REF else ""
         named = JobInput(name=f"`{secret.name}`", action=action, fix=fix, entered=secret.at, at=secret.at)
-        for source in own.branches.resolve(ref):
+        sources = own.branches.resolve(ref)
+        for source in _without_unread_rules(sources) if ref in own.branches.production_refs else sources:
             yield Job(
                 name=ANY_WORKFLOW, source=source, trigger=ON_PUSH, gates=gates, input=named, unread=unread, at=secret.at
             )
+
+
+def _without_unread_rules(branches: Iterable[Branch]) -> Iterator[Branch]:
+    """Yield production branches as far as their rules were read. The rest is a question about the branch itself."""
+    for branch in (each for each in branches if not each.unread):
+        known = tuple(each for each in branch.bypasses if not (each.unread or each.group.unread))
+        yield replace(branch, bypasses=known, workflows_unread=())
 
 
 def _list_approvers(secret: ListedSecret, jobs: Mapping[str, pipelines.Job], own: Repository) -> Iterator[Machine]:

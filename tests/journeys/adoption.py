@@ -1,0 +1,99 @@
+"""The first days: earlier work, the comments in auditor.yaml, the generated workflows and their App."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+from urllib.parse import parse_qsl
+
+from tests.journeys.journey import Journey
+from tests.journeys.team import ACTIONS
+from tests.journeys.terminal import Output
+from tests.servers.github.environments import Environment
+from tests.servers.github.world import App, Ruleset
+
+_CREATE_APP = (
+    r"( *# TODO: create the GitHub App that `(.*)` links to, and store its ID and key in these secrets\n)"
+    r".*secrets\.(\w+).*\n.*secrets\.(\w+)"
+)
+_CREATE_ENVIRONMENT = (
+    r"environment: (\w+)(  # TODO: create it for the default branch only, and store the secrets there)"
+)
+
+
+def work_for_months(journey: Journey) -> None:
+    """Merge and deploy a change before the period that the first audit reads, and one within it."""
+    for days in (100, 50):
+        journey.clone.wait(days=days)
+        journey.clone.append("README.md", f"\nA note of {journey.world.now[:10]}.\n")
+        journey.merge("docs: add a note")
+    journey.clone.wait(days=3)
+
+
+def uncomment(journey: Journey, instruction: str) -> None:
+    """Uncomment the lines of auditor.yaml after a comment that ends with `instruction`."""
+    text, count = journey.clone.read("auditor.yaml"), 2 if "two lines" in instruction else 1
+    match = re.search(rf"{re.escape(instruction)}\n((?: *# .*\n){{{count}}})", text)
+    assert match, f"auditor.yaml has no comment: {instruction}"
+    journey.clone.edit({"auditor.yaml": (match[1], re.sub(r"(?m)^( *)# ", r"\1", match[1]))})
+
+
+def uncomment_services(journey: Journey, proposal: str) -> None:
+    """Put the entries that are comments in a proposal into auditor.yaml, in place of the comments about services."""
+    pattern = r"(?m)^# services:.*\n(?:#  .*\n)*"
+    [entries], [comments] = (re.findall(pattern, text) for text in (proposal, journey.clone.read("auditor.yaml")))
+    journey.clone.edit({"auditor.yaml": (comments, re.sub(r"(?m)^# ", "", entries))})
+
+
+def automate(journey: Journey, **secrets: str) -> None:
+    """Merge the generated workflows with a baseline of the remaining findings, and require the check."""
+    output = add_workflows(journey, **secrets)
+    journey.run("auditor baseline", 0)
+    journey.merge("ci: add the audits")
+    name = output.find(r"Under Settings > Rules, require the status check `(\w+)`")
+    own = [each for each, app in journey.team.checks.items() if app == "github-actions"]
+    checks = [{"context": each, "integration_id": ACTIONS} for each in (name, *own)]
+    parameters = {"required_status_checks": checks, "strict_required_status_checks_policy": False}
+    rules = [{"type": "required_status_checks", "parameters": parameters}]
+    journey.remote.rulesets.append(Ruleset(40, "checks", rules, created_at=journey.clone.wait(minutes=1)))
+
+
+def add_workflows(journey: Journey, **secrets: str) -> Output:
+    """Generate the check and the nightly audit, complete each `TODO`, and add the store. The caller merges them."""
+    output = journey.run("auditor init --github-check --github-workflow", 0)
+    for path in re.findall(r"Wrote (\S+\.yml)\. Complete the values marked `TODO`", output.words):
+        text = journey.clone.read(path)
+        text = re.sub(r"@0{40}  # TODO: your copy of auditor on GitHub, and its commit", f"@{'a1' * 20}", text)
+        if todo := re.search(_CREATE_APP, text):
+            _create_app(journey, *todo.groups()[1:])
+            text = text.replace(todo[1], "")
+        place = "repository"
+        if todo := re.search(_CREATE_ENVIRONMENT, text):
+            place, text = todo[1], text.replace(todo[2], "")
+            journey.remote.environments.append(Environment(place, 80, refs=["main"]))
+        for todo, name in re.findall(r"(secrets\.(\w+) }}  # TODO: create this secret)", text):
+            _store_secret(journey, name, secrets[name], place)
+            text = text.replace(todo, todo.partition("  #")[0])
+        assert "TODO" not in text
+        journey.clone.edit({path: text})
+        setattr(journey, "nightly_workflow" if "schedule:" in text else "check_workflow", path)
+    for source in re.findall(r"add `([^`]*)` to `sources`", output.words):
+        journey.clone.edit({"auditor.yaml": ("\nsources:\n", f"\nsources:\n  {source}\n")})
+    journey.clone.append("auditor.yaml", output.find(r"to detect missing runs, add `(.*?)`") + "\n")
+    journey.clone.append(".gitignore", output.find(r"add `(\S+)` to \.gitignore") + "\n")
+    return output
+
+
+def _create_app(journey: Journey, command: str, *secrets: str) -> None:
+    """Install the App of the link that a command prints, and store its ID and key as secrets of the repository."""
+    fields = dict(parse_qsl(journey.run(command, 0).find(r"settings/apps/new\?(\S+)")))
+    permissions = {name.removeprefix("actions_"): level for name, level in fields.items() if level == "read"}
+    app = journey.world.apps[fields["name"]] = App(fields["name"], 7003, journey.remote.owner, permissions)
+    key = subprocess.run(["openssl", "genrsa", "2048"], capture_output=True, text=True, check=True).stdout
+    for name, value in zip(secrets, (str(app.id), key), strict=True):
+        _store_secret(journey, name, value)
+
+
+def _store_secret(journey: Journey, name: str, value: str, place: str = "repository") -> None:
+    journey.remote.stored.setdefault(("secrets", place), {})[name] = ""
+    journey.runner.secrets[name] = value
