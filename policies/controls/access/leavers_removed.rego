@@ -48,7 +48,7 @@ subjects contains id if some id, _ in input.leaver
 failures contains {"subject": id, "message": _message(leaver, remark), "at": remark.at, "fix": fix} if {
 	some id, leaver in input.leaver
 	some remark in leaver.remaining
-	fix := "Remove this account, invitation or key. To see the settings that grant it, run `auditor access NAME`."
+	fix := "Remove this account, invitation or key. To see its permissions, run `auditor access NAME`."
 }
 
 failures contains {

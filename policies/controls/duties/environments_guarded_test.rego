@@ -129,3 +129,16 @@ test_fail_only_an_app_approves if {
 	_messages_with_apps(["guard"]) == {"Environment `Prod` waits only for an App, which is not a person: guard."}
 	_messages_with_apps([]) == {"Workflows can deploy to environment `Prod` without an approval."}
 }
+
+_fixes_beside(jobs) := {failure.fix | some failure in failures} if {
+	doc := object.union(_document({"administrators_bypass": true}), {"job": jobs})
+	failures := data.controls.duties.environments_guarded.failures with input as doc
+}
+
+test_fail_without_the_advice_to_delete_an_environment_that_a_job_uses if {
+	job := {"product": "GitHub Actions", "environment": "prod"}
+	some fix in _fixes_beside({"o/r#ci.yml/deploy": job})
+	contains(fix, "delete it") == false
+	some other in _fixes_beside({})
+	contains(other, "delete it")
+}
