@@ -219,8 +219,8 @@ def is_later(run: Run) -> bool:
 
 
 def parse_version(version: str) -> tuple[int, ...]:
-    """Return a version as numbers, so that 0.10.0 follows 0.9.1."""
-    return tuple(int(part) if part.isdecimal() else 0 for part in version.partition("+")[0].split("."))
+    """Return a version as numbers, so that 0.10.0 follows 0.9.1. A suffix such as `.dev0` is ignored."""
+    return tuple(int(part) if part.isdecimal() else 0 for part in version.partition("+")[0].split(".")[:3])
 
 
 def _runs_to_evaluate(runs: Sequence[Run]) -> Iterator[int]:
