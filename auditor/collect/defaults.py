@@ -110,7 +110,8 @@ def with_checkout(configuration: Configuration) -> tuple[Configuration, list[Ass
     if not is_hosted or any("design" in task.aspects for task in tasks):
         return with_detected_sources(configuration)
     detected, assumed = with_detected_sources(replace(configuration, omits_sources=True))
-    configured = {entry.collector for entry in configuration.sources}
+    with_files = {task.name for task in create_tasks(detected) if "design" in task.aspects}
+    configured = {entry.collector for entry in configuration.sources} - with_files
     added = [entry for entry in detected.sources if entry.collector not in configured]
     return replace(detected, sources=[*added, *configuration.sources]), assumed
 

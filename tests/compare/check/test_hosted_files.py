@@ -49,3 +49,15 @@ def test_the_generated_workflows_are_no_regression_as_the_first_ones(clone, capf
     assert run(["init", "--github-check", "--github-workflow"]) == 0
     assert "add `github_actions: {path: .github/workflows}` to `sources`" in capfd.readouterr().err
     assert check() == 0
+
+
+def test_manifests_are_read_if_only_a_cluster_is_configured(clone, tmp_path, capfd):
+    pod = "{apiVersion: v1, kind: Pod, metadata: {name: a, namespace: prod}, spec: {containers: [{name: a, image: X}]}}"
+    pinned, tagged = (
+        pod.replace("X", f'"ghcr.io/my-org/pay{version}"') for version in ("@sha256:" + "ab12" * 16, ":v1")
+    )
+    sources = 'sources: {github: {repositories: ["my-org/*"], files: true, URL}, kubernetes: {context: prod}}\n'
+    clone("scope: {production: {namespaces: [prod]}}\n" + sources, {"k8s/pod.yaml": pinned})
+    write_file(tmp_path, "k8s/pod.yaml", tagged)
+    assert run(["check", "--offline"]) == 3  # an unread pipeline may set the image
+    assert "prod/Pod/a" in capfd.readouterr().out
