@@ -273,7 +273,8 @@ def _summarize_path(report: Report, service: Service, opened: OpenedPath) -> Sum
 
 
 def _describe_input_fix(described: str, job: str) -> str:
-    """Return the fix for an input, given as in `ProductionPath.input`. Values, caches and runners cannot be pinned."""
+    """Return the fix for an input, given as in `ProductionPath.input`. Values, secrets, caches and runners cannot be
+    pinned."""
     value = described.removesuffix(" as a command")
     if described.startswith("the content of "):
         return f"Do not run {value}. Validate it before you write it to `GITHUB_ENV`."
@@ -284,6 +285,8 @@ def _describe_input_fix(described: str, job: str) -> str:
         return "Start the agent only for members: check `author_association` in the `if` of the job."
     if described.startswith(("the cache ", "the runner ", "the artifact ", "the code that ")):
         return f"Do not use {described} in `{job}`."
+    if described.strip("`").isidentifier():
+        return f"Store the secret {described} only in an environment that unreviewed changes cannot use."
     return f"Pin {described} to a commit, digest or checksum, or remove it from `{job}`."
 
 
