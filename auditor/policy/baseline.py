@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from typing import TYPE_CHECKING
 
 from msgspec import UNSET
@@ -20,6 +20,7 @@ from auditor.policy.finding_changes import changed_findings, compare_failures
 if TYPE_CHECKING:
     from auditor.model.evidence import Evidence
     from auditor.policy.library import Library
+    from auditor.releases import Step
 
 
 def with_current_ids(entries: Iterable[Known], evidence: Evidence, library: Library) -> list[Known]:
@@ -72,9 +73,9 @@ def _as_result(entry: Known) -> Result:
     return Result(control=control, aspect=aspect, subject=subject, container="", status="fail", findings=findings)
 
 
-def with_baseline(report: Report, baseline: Iterable[Known]) -> Report:
+def with_baseline(report: Report, baseline: Iterable[Known], lacks: Collection[Step] = ()) -> Report:
     """Return the report with the state of each existing finding. Existing findings that are not worse do not affect the
-    exit code."""
+    exit code. `lacks`: the steps to skip."""
     results = {entry.key: entry for entry in report.results}
     lines = []
     entries: dict[Key, list[Known]] = {}
@@ -82,7 +83,7 @@ def with_baseline(report: Report, baseline: Iterable[Known]) -> Report:
         entries.setdefault(entry.key, []).append(entry)
     for key, variants in entries.items():
         entry = _combine_entries(variants, results.get(key), report)
-        state = _state(entry, results.get(entry.key), report)
+        state = _state(entry, results.get(entry.key), report, lacks)
         lines.append(KnownLine(**{name: getattr(entry, name) for name in entry.__struct_fields__}, state=state))
     if not lines:
         return report
@@ -109,7 +110,7 @@ def _combine_entries(variants: list[Known], current: Result | None, report: Repo
     return replace(variants[0], findings=list(messages.elements()))
 
 
-def _state(entry: Known, current: Result | None, report: Report) -> State:
+def _state(entry: Known, current: Result | None, report: Report, lacks: Collection[Step]) -> State:
     """Return the state of an existing finding. `current` is the current result for its resource, None if there is
     none."""
     if current is None:
@@ -124,7 +125,9 @@ def _state(entry: Known, current: Result | None, report: Report) -> State:
     if current.status != "fail":
         return "open" if current.status in {"unknown", "error"} else "mended"
     previous = _as_result(entry)
-    return "worse" if compare_failures(previous, current, *changed_findings(previous, current)) == "worse" else "known"
+    new, fixed = changed_findings(previous, current)
+    change = compare_failures(previous, current, new, fixed, compares_lists="longer_lists" not in lacks)
+    return "worse" if change == "worse" else "known"
 
 
 def exit_code(report: Report) -> int:

@@ -158,7 +158,7 @@ def evaluate(
         return report
     from auditor.policy.baseline import with_baseline, with_current_ids
 
-    return with_baseline(report, with_current_ids(evidence.known, evidence, library))
+    return with_baseline(report, with_current_ids(evidence.known, evidence, library), library.lacks)
 
 
 def _with_earlier_answers(

@@ -29,10 +29,11 @@ def changed_findings(previous: Result | None, current: Result | None) -> tuple[l
 
 
 def compare_failures(
-    previous: Result, current: Result, new: list[int], fixed: list[str]
+    previous: Result, current: Result, new: list[int], fixed: list[str], *, compares_lists: bool = True
 ) -> Literal["worse", "fails otherwise"] | None:
     """Compare two failed results of a resource. Return `worse`, `fails otherwise` if it has different findings, or None
-    if nothing got worse. `new` and `fixed` come from `changed_findings`.
+    if nothing got worse. `new` and `fixed` come from `changed_findings`. `compares_lists`: whether a longer list of
+    names counts.
 
     A finding that replaces another is worse if it contains all words of the other message and more, or if a list
     of names in it has grown. For the number of people, only a lower number or another path for outsiders is worse: many
@@ -51,7 +52,7 @@ def compare_failures(
         return "worse"
     before_sizes = _measure_lists(fixed)
     now_sizes = _measure_lists([current.findings[number].message for number in new])
-    if any(size > before_sizes.get(name, size) for name, size in now_sizes.items()):
+    if compares_lists and any(size > before_sizes.get(name, size) for name, size in now_sizes.items()):
         return "worse"
     return None if all(any(words < fixed for fixed in fixed_messages) for words in new_messages) else "fails otherwise"
 

@@ -16,7 +16,7 @@ from msgspec import Struct
 
 FOLDER = Path(__file__).resolve().parent
 
-Step = Literal["missing_production", "other_namespaces", "placeholders", "variants"]
+Step = Literal["longer_lists", "missing_production", "other_namespaces", "placeholders", "variants"]
 """A step of the evaluation that is written in Python, and that changes statuses or exit codes for earlier evidence.
 
 A new step needs no name if only a new key in METADATA or a new field of the evidence enables it. Otherwise, name it
