@@ -26,7 +26,7 @@ from auditor.collectors.repository.owners import read_owners
 from auditor.collectors.repository.ownerships import RepositoryOwners
 from auditor.collectors.repository.patterns import PatternError
 from auditor.collectors.repository.risk_paths import Hit, find_hits
-from auditor.config.schedules import github_check, github_workflow
+from auditor.config.schedules import AUDIT_STEP, github_check, github_workflow
 from auditor.discovery import unsupported_ci
 from auditor.discovery.platforms import PLATFORMS
 from auditor.evidence.collected import Search, gaps_of_searches
@@ -266,7 +266,7 @@ def _repository_facts(
     renovate_file = next((repository.root / name for name in _RENOVATE_FILES if name in files), None)
     automerge = renovate.find_automerge(repository, context, renovate_file, unread) if renovate_file else UNSET
     yield from (*others, *unread)
-    only_audits = _has_only_audits(files)
+    only_audits = _has_only_audits(repository.root, files, context)
     yield (
         repository.name,
         Repository(
@@ -471,8 +471,11 @@ def _rule_file_facts(
         yield identity, RuleFile(at=at, role=role, ownerships=values["ownerships"], judged=judged)  # type: ignore[arg-type]
 
 
-def _has_only_audits(files: Iterable[str]) -> bool:
+def _has_only_audits(root: Path, files: Iterable[str], context: CollectContext) -> bool:
     """Return whether the workflows of `auditor init` are the only pipelines. They are no part of the delivery."""
     folders = tuple(f"{folder}/" for folder in pipeline_folders())
     found = {path for path in files if path.startswith(folders)}
-    return bool(found) and found <= {github_check.PATH, github_workflow.PATH}
+    if found and found <= {github_check.PATH, github_workflow.PATH}:
+        with suppress(Unreadable):
+            return all(AUDIT_STEP.encode() in context.document(root / path).data for path in sorted(found))
+    return False

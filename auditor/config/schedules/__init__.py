@@ -28,6 +28,8 @@ CHECKOUT = """\
           fetch-depth: 0
           persist-credentials: false"""
 ROLE = "arn:aws:iam::123456789012:role/auditor"
+AUDIT_STEP = "- id: auditor"
+"""First line of the step that runs `auditor` in a generated workflow."""
 
 
 class Setup(Struct, frozen=True, kw_only=True):
@@ -81,14 +83,14 @@ class Setup(Struct, frozen=True, kw_only=True):
             self.action or f"{self.owner}/auditor@{'0' * 40}  {TODO} your copy of auditor on GitHub, and its commit"
         )
         path = f"\n          path: {self.folder}" if self.folder else ""
-        return f"      - id: auditor\n        uses: {action}\n        with:{path}"
+        return f"      {AUDIT_STEP}\n        uses: {action}\n        with:{path}"
 
     def wheel_steps(self, command: str, options: str, extras: str = "") -> str:
         """Return the steps that install the wheel and run a command, up to the first variable of this command."""
         folder = f" -- {self.folder}" if self.folder else ""
         return f"""\
       - run: pipx install "./{self.wheel}{extras}"
-      - id: auditor
+      {AUDIT_STEP}
         run: auditor {command} {options} --format "markdown=$GITHUB_STEP_SUMMARY"{folder}
         env:"""
 

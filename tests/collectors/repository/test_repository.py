@@ -86,6 +86,15 @@ def test_a_folder_that_may_hold_what_a_line_names(tmp_path: Path, monkeypatch: p
     assert [(gap.kind, gap.path) for gap in gaps] == [("code_owners.idle", "my-org/app/CODEOWNERS")]
 
 
+@pytest.mark.parametrize(("step", "counts"), [("- id: auditor", False), ("- run: cargo audit && ./deploy", True)])
+def test_a_workflow_counts_unless_it_runs_the_audit(tmp_path: Path, step: str, counts: bool) -> None:
+    """Its name alone does not show this."""
+    write(tmp_path, {".github/workflows/audit.yml": f"jobs:\n  audit:\n    steps:\n      {step}\n"})
+    repository = run(tmp_path)[0]["my-org/app"]
+    assert isinstance(repository, Repository)
+    assert (repository.named, repository.has_pipelines) == (counts, counts)
+
+
 def test_a_repository(tmp_path: Path) -> None:
     """Owners, locations, skipped lines and risk paths of a typical repository."""
     write(tmp_path, FILES)
