@@ -219,7 +219,8 @@ def _verify_entries(plan: Plan, context: CollectContext, gathered: EvidenceBuild
     is_searched = any("job" in task.kinds for task in plan.selected) or (
         configuration.omits_sources and not is_filtered
     )
-    is_filtered |= configuration.omits_sources and bool(gathered.archives)  # a check, whose token reads one repository
+    # Only `auditor check` combines detected sources with archives. Its token may read just one of the repositories.
+    is_filtered |= configuration.omits_sources and bool(gathered.archives)
     audited = Audited(
         repositories={*context.by_name, *(name for name in hosted if "*" not in name)},
         with_pipelines={*(context.by_name if is_searched else ()), *(archive.name for archive in gathered.archives)},

@@ -107,7 +107,8 @@ class Run(Record, frozen=True, kw_only=True):
     lost: int = 0
     """Number of results of the previous run that are unknown or missing in this one."""
     changes: dict[str, int] = {}
-    """Type of change since the previous run, as in `auditor diff` -> number of results."""
+    """Type of change since the previous run, as in `auditor diff` -> number of results. Results that differ only
+    because of the version of `auditor` are counted under `changed by the version`."""
     size: int = 0
     """Number of bytes that the run added to the store, without its record."""
     writer: str = ""

@@ -19,6 +19,12 @@ FOLDER = Path(__file__).resolve().parent
 Step = Literal["longer_lists", "missing_production", "other_namespaces", "placeholders", "variants"]
 """A step of the evaluation that is written in Python, and that changes statuses or exit codes for earlier evidence.
 
+- `longer_lists`: a finding is worse than its entry in the baseline if a list of names in its message has grown.
+- `missing_production`: results that pass only because `scope.production` matches no deployment are discarded.
+- `other_namespaces`: some controls evaluate only the workloads in production namespaces.
+- `placeholders`: a waiver is incomplete if it still has the example values that fixes show.
+- `variants`: the variants of a resource have one result.
+
 A new step needs no name if only a new key in METADATA or a new field of the evidence enables it. Otherwise, name it
 here, add it to `lacks` of all releases, and skip it if it is in `Library.lacks`.
 """

@@ -29,7 +29,7 @@ Outcome = Literal[
     "new", "worse", "unknown", "not evaluated", "hidden", "accepted", "fixed", "known", "continues", "detected",
     "undetected", "doubted",
 ]  # fmt: skip
-"""The last three are those that only another version of `auditor` causes."""
+"""Only another version of `auditor` causes `detected`, `undetected` and `doubted` (newly unknown)."""
 _WORDS: dict[Outcome, tuple[str, str]] = {
     "new": ("new finding", "new findings"),
     "worse": ("worse finding", "worse findings"),

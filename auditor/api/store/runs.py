@@ -135,7 +135,7 @@ class Runs(Struct, frozen=True):
         """Save this run and prune old ones. The comparison with the previous run is not saved, because it can be
         calculated from the runs."""
         differences = report.comparison.differences if report.comparison is not None else []
-        changes = Counter("by the version" if one.upgrade == "only" else one.change for one in differences)
+        changes = Counter("changed by the version" if one.upgrade == "only" else one.change for one in differences)
         alone = msgspec.structs.replace(report, comparison=None, history=None)
         run = self.store.add(
             NewRun(

@@ -27,7 +27,7 @@ from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.question import Topic
 from auditor.model.record import Fact
-from auditor.words import join_quoted
+from auditor.words import inflect, join_quoted
 from auditor.workers import Workers
 
 _TOO_MANY = doubt(
@@ -182,7 +182,7 @@ def _name_pushing_jobs(fix: ProvenFix, audit: Audit, repository: str) -> ProvenF
         return fix
     listed = audit.facts["deploy_keys"].get(f"{name}#deploy-keys") or audit.facts["writing_keys"].get(f"{name}#access")
     titles = [key.title for key in listed.keys] if listed else []
-    keys = titles and f"The deploy key{'s' * bool(titles[1:])} {join_quoted(titles)}"
+    keys = titles and f"The deploy {inflect(len(titles), 'key')} {join_quoted(titles)}"
     blocked = (each for each in (join_quoted(branch.pushing_jobs or []), keys) if each)
     return replace(fix, text=fix.text + "".join(f" {each} can then not push to `{branch.name}`." for each in blocked))
 
