@@ -32,7 +32,7 @@ def parts(report: Report, width: int, explain: str) -> Iterator[Part]:
     basis = basis if is_met else []
     named = {each.label for each in basis}
     found = [
-        _basis(basis, explain, Need.WHOLE_FIX if report.exit_code == 3 else Need.PATHS),
+        _basis(basis, explain, Need.WHOLE_FIX if report.exit_code else Need.PATHS),
         [(Need.DETAIL, [Line(Text(ALWAYS_ASSUMED, "dim"), 2, 2)])] if is_met else [],
         *_declarations(report, [each for each in entries if each.label not in named], rows, width),
         *_open(report, entries, rows, width, explain),
