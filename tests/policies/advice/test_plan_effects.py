@@ -33,8 +33,9 @@ pytestmark = pytest.mark.slow
 def explain(tmp_path, monkeypatch, capsys):
     """Return a function that runs a command for `my-org/pay`, and returns its output without line breaks."""
 
-    def run_command(world, files=None, settings="", command=("explain", "pay")):
-        monkeypatch.setenv("GITHUB_TOKEN", add_cli_token(world, min(world.organizations["my-org"].owners), "admin:org"))
+    def run_command(world, files=None, settings="", command=("explain", "pay"), token=""):
+        owner = min(world.organizations["my-org"].owners)
+        monkeypatch.setenv("GITHUB_TOKEN", token or add_cli_token(world, owner, "admin:org"))
         with GitHub(world, checked=False) as github:
             root = first_run.write_checkout(tmp_path, github)
             for path, text in (files or {}).items():
@@ -89,3 +90,13 @@ def test_a_token_for_gocdnext_is_a_path_around_its_gates(explain, place, state):
     paths = explain(world, GOCDNEXT, command=("explain", "duties.two_people_at_least", first_run.REPOSITORY))
     assert paths.startswith(state)
     assert "`a new workflow` uses `GOCDNEXT_TOKEN`" in paths
+
+
+@pytest.mark.parametrize(("role", "is_assumed"), [("owner", False), ("app", True)])
+def test_unread_rules_that_protect_the_token_for_gocdnext_are_an_assumption(explain, role, is_assumed):
+    world = first_run.build_world("team", "ruleset")
+    pay = world.repositories[first_run.REPOSITORY]
+    pay.environments = [Environment("audit", 80, refs=["main"])]
+    pay.stored = {("secrets", "audit"): {"GOCDNEXT_TOKEN": ""}}
+    output = explain(world, GOCDNEXT, command=("audit", "-v"), token=first_run.TOKENS[role])
+    assert ("Nobody can use `GOCDNEXT_TOKEN` by bypassing unread branch rules." in output) == is_assumed

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Branch, Fix, Job, JobInput, Machine
+from auditor.analysis.questions.commands import ASK_ADMINISTRATOR
 from auditor.analysis.scope.declared import matches_any
 from auditor.analysis.vocabulary import secrets as vocabulary
 from auditor.analysis.vocabulary.stages import names_production
@@ -38,8 +39,10 @@ def add_listed_secrets(
     listed, is_complete = own.settings.list_secrets()
     others = []
     if any(item.job.product == "gocdnext" for item in selected):
-        for secret in _list_server_tokens(listed, jobs):
+        tokens = _list_server_tokens(listed, jobs)
+        for secret in tokens:
             paths.jobs += _list_paths(secret, "its role on the gocdnext server is unknown", own, on_all_refs=True)
+        paths.assumptions += _assume_rules(tokens, own)
         listed = [each for each in listed if each.name != _SERVER_TOKEN]
     for secret in (each for each in listed if _is_exposed(each, own)):
         if find_declared(secret.name, own.audit) or _has_path(secret, paths, selected):
@@ -157,10 +160,21 @@ def _list_paths(secret: ListedSecret, why: str, own: Repository, *, on_all_refs:
 
 
 def _without_unread_rules(branches: Iterable[Branch]) -> Iterator[Branch]:
-    """Yield production branches as far as their rules were read. The rest is a question about the branch itself."""
+    """Yield production branches as far as their rules were read. `_assume_rules` states the rest."""
     for branch in (each for each in branches if not each.unread):
         known = tuple(each for each in branch.bypasses if not (each.unread or each.group.unread))
         yield replace(branch, bypasses=known, workflows_unread=())
+
+
+def _assume_rules(tokens: list[ListedSecret], own: Repository) -> Iterator[Assumption]:
+    """Yield an assumption if a production branch whose rules were not read completely gets the token for gocdnext."""
+    refs = {ref for each in tokens if each.environment for ref in own.environments.find(each.environment).refs}
+    branches = [branch for ref in refs if ref in own.branches.production_refs for branch in own.branches.resolve(ref)]
+    if list(_without_unread_rules(branches)) != branches:
+        answers = (Answer(type="permission", text=ASK_ADMINISTRATOR),)
+        topic = ask("secret", _SERVER_TOKEN, "rules", of=own.branches.repository, hidden=True, answers=answers)
+        text = f"Nobody can use `{_SERVER_TOKEN}` by bypassing unread branch rules."
+        yield Assumption(topic=topic, text=text, at=tokens[0].at)
 
 
 def _list_approvers(secret: ListedSecret, jobs: Mapping[str, pipelines.Job], own: Repository) -> Iterator[Machine]:
