@@ -77,7 +77,7 @@ def mark_services(
     roles: Mapping[str, UpgradeRole],
 ) -> tuple[list[ServiceChange], list[FewerPeople], list[Cause]]:
     """Return the services, those that need fewer people, and the causes. If only an upgrade changes a service, no path
-    was opened or closed, and the cause names the lower number. `roles` are those of the services without a difference."""
+    was opened or closed, and the cause names the lower number. `roles` apply to services without a difference."""
     if not roles:
         return services, fewer_people, causes
     roles = {**roles, **{one.subject: one.upgrade for one in differences if one.control == PEOPLE_CONTROL}}

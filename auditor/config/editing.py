@@ -46,8 +46,8 @@ def extend_list(path: Path, data: bytes, key: str, entries: str, replaced: Colle
 def replace_entries(data: bytes, key: str, entries: Mapping[int, str], others: str | None) -> bytes:
     """Return the content of a file in which entries of the top-level list `key` are replaced at their positions.
 
-    `entries`: index -> an entry in block style, or "" to remove it. `others`: the text that replaces all other top-level
-    keys, None to keep them. Return b"" if this is not possible in the layout of the file.
+    `entries`: index -> an entry in block style, or "" to remove it. `others`: the text that replaces all other
+    top-level keys, None to keep them. Return b"" if this is not possible in the layout of the file.
     """
     mark = next(mark for mark in _ENCODINGS if data.startswith(mark))
     with contextlib.suppress(yaml.YAMLError, ValueError):

@@ -81,8 +81,8 @@ class Cause(Record, frozen=True, kw_only=True):
     results: list[Key] = []
     """Changed results that it explains: control, aspect and resource."""
     upgrade: UpgradeRole = UNSET
-    """`only`: this cause is another version of `auditor`, and nothing else explains its results. `possibly`: the version
-    changed too, and may explain the results instead. Missing otherwise, and in runs of earlier releases."""
+    """`only`: this cause is another version of `auditor`, and nothing else explains its results. `possibly`: the
+    version changed too, and may explain the results instead. Missing otherwise, and in runs of earlier releases."""
     renamed: list[tuple[Key, str]] | UnsetType = UNSET
     """For another version of `auditor`: each result whose resource has another ID, with the former ID. Missing if there
     are none."""

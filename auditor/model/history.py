@@ -88,8 +88,8 @@ class Stretch(Record, frozen=True, kw_only=True):
     waivers: list[Waived] = []
     """Waivers that covered the result. Several if a waiver was extended or replaced."""
     upgrade: UpgradeRole = UNSET
-    """`only`: the status began only because `first` has another version of `auditor`. `possibly`: the version or another
-    change began it. Missing otherwise."""
+    """`only`: the status began only because `first` has another version of `auditor`. `possibly`: the version or
+    another change began it. Missing otherwise."""
 
 
 class SubjectHistory(Record, frozen=True, kw_only=True):

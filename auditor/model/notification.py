@@ -105,8 +105,8 @@ class CauseLine(Record, frozen=True, kw_only=True):
     question: QuestionLine | UnsetType = UNSET
     """The question of a line with the effect `evidence lost`. Missing if the line is not about one new question."""
     upgrade: UpgradeRole = UNSET
-    """`only`: the line is about another version of `auditor`, and its results are no regressions. `possibly`: the version
-    may be the cause instead. Missing otherwise."""
+    """`only`: the line is about another version of `auditor`, and its results are no regressions. `possibly`: the
+    version may be the cause instead. Missing otherwise."""
 
 
 class Notification(Record, frozen=True, kw_only=True):

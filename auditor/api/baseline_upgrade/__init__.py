@@ -90,8 +90,8 @@ class _Upgrade:
         return {key for key, entry in self._in_files.items() if key not in entries or is_worse(entry, entries[key])}
 
     def _without_fixed_since(self, found: Entries, doubts: list[tuple[str, str]]) -> Entries:
-        """Return the findings without those that were fixed in between and came back. `doubts`: commits of the baseline,
-        each with a control whose findings it may have fixed."""
+        """Return the findings without those that were fixed in between and came back. `doubts`: commits of the
+        baseline, each with a control whose findings it may have fixed."""
         top = self._history.top
         if top is None or top not in self._commits:
             return found

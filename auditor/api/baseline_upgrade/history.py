@@ -81,7 +81,8 @@ class BaselineHistory:
         return starts
 
     def _find_addition(self, top: Path, missing: str) -> Start | None:
-        """Return the commit that added the file. None if the clone has no commit yet. `missing`: the recorded commit."""
+        """Return the commit that added the file. None if the clone has no commit yet. `missing`: the recorded commit,
+        if the clone lacks it."""
         committed = self.revisions[1:]
         reason = f"it added the baseline, and the recorded commit {missing[:12]} is not in this clone"
         reason = reason if missing else "it added the baseline"
@@ -128,8 +129,8 @@ class BaselineHistory:
         return next((each.path for each in self.revisions if each.commit == commit), self.revisions[-1].path)
 
     def list_removals(self, translate: Callable[[list[Known]], list[Known]]) -> Iterator[tuple[str, Key]]:
-        """Yield the entries that were removed or lost messages, each after the commit that did so, or "". `translate`
-        returns entries with their current IDs."""
+        """Yield the commit and the key of each entry that was removed or lost messages. The commit is "" for an
+        uncommitted change. `translate` returns entries with their current IDs."""
 
         def count_messages(entries: list[Known]) -> dict[Key, Counter[str]]:
             messages: dict[Key, Counter[str]] = {}

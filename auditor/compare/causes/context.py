@@ -25,8 +25,8 @@ from auditor.words import shorten, shorten_list
 Policies = tuple[Mapping[str, str], Mapping[str, str]]
 """The older and the newer policies: path -> text."""
 CheckCommits = Callable[[Evidence], Report | None]
-"""Returns the result of `auditor check` for the commits between two audits, with the data of servers from this evidence.
-None if it is not available."""
+"""Returns the result of `auditor check` for the commits between two audits, with the data of servers from this
+evidence. None if it is not available."""
 Setting = Sequence[str]
 """The keys that lead to a setting in `auditor.yaml`."""
 MOST_NAMES = 5

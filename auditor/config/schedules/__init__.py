@@ -49,7 +49,7 @@ class Setup(Struct, frozen=True, kw_only=True):
     action: str = ""
     """`OWNER/NAME@COMMIT` of the copy of `auditor` on GitHub. Empty if it is unknown."""
     wheel: str = ""
-    """Path of a wheel of `auditor` in the repository. If it is set, workflows install it instead of using the action."""
+    """Path of a wheel of `auditor` in the repository. If set, workflows install it instead of using the action."""
     github: bool = False
     """Whether GitHub is a source."""
     enterprise_server: bool = False

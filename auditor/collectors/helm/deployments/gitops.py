@@ -61,7 +61,7 @@ def find_deliveries(
 def read_deliveries(
     document: Node, path: Path, root: Path, charts: Mapping[Path, str], applied_from: Path
 ) -> Iterator[Delivery]:
-    """Yield the deployments that a document declares. `applied_from`: the folder of the kustomization that includes it."""
+    """Yield the deployments that a document declares. `applied_from`: the folder of its kustomization."""
     places = [place.relative_to(root).as_posix() for place in (path, applied_from) if place != path.parent]
     for obj in (*objects(document, _NO_FILE), *applications_in_document(document, _NO_FILE)):
         sources = read_sources(obj, path, root, lambda release: _locate_published(release, charts, root))
