@@ -28,6 +28,8 @@ CHECKOUT = """\
           fetch-depth: 0
           persist-credentials: false"""
 ROLE = "arn:aws:iam::123456789012:role/auditor"
+AUDIT_STEP = "- id: auditor"
+"""First line of the step that runs `auditor` in a generated workflow."""
 
 
 class Setup(Struct, frozen=True, kw_only=True):
@@ -47,7 +49,7 @@ class Setup(Struct, frozen=True, kw_only=True):
     action: str = ""
     """`OWNER/NAME@COMMIT` of the copy of `auditor` on GitHub. Empty if it is unknown."""
     wheel: str = ""
-    """Path of a wheel of `auditor` in the repository. If it is set, workflows install it instead of using the action."""
+    """Path of a wheel of `auditor` in the repository. If set, workflows install it instead of using the action."""
     github: bool = False
     """Whether GitHub is a source."""
     enterprise_server: bool = False
@@ -81,14 +83,14 @@ class Setup(Struct, frozen=True, kw_only=True):
             self.action or f"{self.owner}/auditor@{'0' * 40}  {TODO} your copy of auditor on GitHub, and its commit"
         )
         path = f"\n          path: {self.folder}" if self.folder else ""
-        return f"      - id: auditor\n        uses: {action}\n        with:{path}"
+        return f"      {AUDIT_STEP}\n        uses: {action}\n        with:{path}"
 
     def wheel_steps(self, command: str, options: str, extras: str = "") -> str:
         """Return the steps that install the wheel and run a command, up to the first variable of this command."""
         folder = f" -- {self.folder}" if self.folder else ""
         return f"""\
       - run: pipx install "./{self.wheel}{extras}"
-      - id: auditor
+      {AUDIT_STEP}
         run: auditor {command} {options} --format "markdown=$GITHUB_STEP_SUMMARY"{folder}
         env:"""
 
