@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import os
+import posixpath
 from collections.abc import Collection, Sequence
 from contextlib import suppress
 from difflib import SequenceMatcher
@@ -18,6 +19,7 @@ from auditor.compare.edits import MAX_LINES, block_lines
 from auditor.model.cause import Cause, Commit
 from auditor.model.report import Report
 from auditor.readers.git.blame import Blame, Probe
+from auditor.readers.git.commits import FILE
 from auditor.readers.text.files import Unreadable, git_root, read
 
 MAX_EDITS = 50
@@ -90,6 +92,22 @@ class Checkouts:
             repository, path = self._open(file)
             return repository.is_audited_commit and content_hash(repository.read(path)) == before
         return False
+
+    def list_deleted(self, folder: str, since: str) -> dict[str, str]:
+        """Return path -> SHA-256 of the files that commits deleted from a folder after a time. Empty for the clone with
+        the commit of the older audit, because its commits are evaluated."""
+        with suppress(Unreadable):
+            repository, path = self._open(f"{folder}/.git")
+            older = "" if repository.contains(repository.old) else repository.find_head(since)
+            newer = repository.new if self._current else repository.find_head(self._as_of)
+            if older and newer and older != newer:
+                prefix, remaining = path.removesuffix(".git"), repository.files(newer)
+                return {
+                    posixpath.normpath(f"{folder}/{name.removeprefix(prefix)}"): _hash_blob(repository, entry.id)
+                    for name, entry in repository.files(older).items()
+                    if entry.kind == FILE and name.startswith(prefix) and name not in remaining
+                }
+        return {}
 
     def find(self, file: str, probe: Probe, before: object, after: object) -> Commit | None:
         """Return the commit that changed a value in a file. None unless it is certain."""
@@ -181,6 +199,13 @@ class Checkouts:
 def content_hash(data: bytes) -> str:
     """Return the SHA-256 of a file, "" if it is empty or does not exist."""
     return hashlib.sha256(data).hexdigest() if data else ""
+
+
+def _hash_blob(repository: Blame, blob: str) -> str:
+    """Return the SHA-256 of a file in Git. If a partial clone lacks the content, return its ID instead."""
+    with suppress(Unreadable):
+        return hashlib.sha256(repository.content(blob)).hexdigest()
+    return blob
 
 
 def _count_lines(lines: list[bytes]) -> Probe:

@@ -35,9 +35,12 @@ class Origins(Struct, frozen=True, dict=True):
     @cached_property
     def changed_files(self) -> dict[str, tuple[str, str]]:
         """Path -> older and newer SHA-256 of each changed file. A file that was only moved did not change, nor
-        did one that only another version of `auditor` reads."""
+        did one that only another version of `auditor` reads. Across versions, a deleted file counts even if
+        neither audit read it, because the newer version might have."""
         old, new = self.audits.file_hashes
         old = {self.current_uri(uri): digest for uri, digest in old.items()}
+        for folder in self._repositories if self.audits.is_upgrade else ():
+            old = self.audits.checkouts.list_deleted(folder, self.audits.old.as_of) | old
         return {
             uri: (old.get(uri, ""), new.get(uri, ""))
             for uri in sorted({*old, *new})
@@ -61,8 +64,8 @@ class Origins(Struct, frozen=True, dict=True):
         """Return whether a file is the same, although only one of the versions read it.
 
         Audits record the commit only of the repository with `auditor.yaml`, and of archives. For other clones, the
-        dates of the commits decide. A commit can be pushed long after its date, so this applies only to files that add
-        no resource, such as scripts.
+        reflog or the dates of the commits decide. A commit can be pushed long after its date, so this applies only to
+        files that add no resource, such as scripts.
         """
         if before and after:
             return False

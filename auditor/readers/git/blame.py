@@ -7,6 +7,7 @@ import stat
 import sys
 from bisect import bisect_left
 from collections.abc import Callable, Iterator
+from contextlib import suppress
 from datetime import UTC, datetime
 from itertools import islice
 from pathlib import Path
@@ -14,10 +15,11 @@ from pathlib import Path
 from auditor.model.cause import Commit
 from auditor.readers.git.commits import FILE, Parents
 from auditor.readers.git.history import History
-from auditor.readers.git.repository import git_info
+from auditor.readers.git.repository import git_info, read_text
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.recent_results import Memo
 from auditor.readers.text.redact import remove_secrets
+from auditor.readers.text.regex import compile_lazily
 
 MAX_STEPS = 200_000
 """Maximum number of commits to visit in a repository, for all files together."""
@@ -25,6 +27,10 @@ MAX_VERSIONS = 100
 """Maximum number of versions of a file to read."""
 MAX_TEXT = 200
 """Maximum number of characters of an author or a title."""
+MAX_REFLOG = 8 * 1024 * 1024
+"""Maximum number of bytes of a reflog."""
+_MOVE = compile_lazily(r"(?m)^([0-9a-f]{40}) [^>\n]*> (\d{1,12}) ")
+"""Matches the former commit and the time in a line of a reflog."""
 Probe = Callable[[bytes], object]
 """Returns a value in the content of a file. A file that does not exist is empty."""
 
@@ -59,13 +65,24 @@ class Blame(History):
         return self._content(self._blob(self.new, path))
 
     def read_at(self, path: str, time: str) -> bytes:
-        """Return the content of a file in the last first parent that is not after a time. Empty if there is none."""
+        """Return the content that a file had at a time. Empty if it is unknown."""
+        commit = self.find_head(time)
+        return self._content(self._blob(commit, path)) if commit else b""
+
+    def find_head(self, time: str) -> str:
+        """Return the commit that was checked out at a time, "" if it is unknown. A commit can arrive long after its
+        date, so the dates of the first parents count only if the reflog does not show it."""
+        with suppress(Unreadable):
+            moves = _MOVE.findall(read_text(self.git_folder / "logs" / "HEAD", MAX_REFLOG))
+            commit = next((before for before, seconds in moves if _format_time(int(seconds)) > time), "")
+            if self.contains(commit):
+                return commit
         commit = self.new
         while self._describe(commit).time > time:
             if not (parents := self._parents(commit)):
-                return b""
+                return ""
             commit = parents[0]
-        return self._content(self._blob(commit, path))
+        return commit
 
     def versions(self, path: str) -> Iterator[bytes]:
         """Yield the contents of a file along the first parents, the newest first. The content in the older commit comes
@@ -189,9 +206,13 @@ class Blame(History):
             remove_secrets(text.decode(errors="replace").strip().partition("\n")[0])[:MAX_TEXT]
             for text in (commit.author.partition(b"<")[0], commit.message)
         )
-        try:
-            time = datetime.fromtimestamp(commit.commit_time, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
-        except (OverflowError, OSError, ValueError):
-            time = ""
         link = f"{self.page}/commit/{identity}" if self.page else ""
-        return Commit(id=identity, author=author, time=time, title=title, link=link)
+        return Commit(id=identity, author=author, time=_format_time(commit.commit_time), title=title, link=link)
+
+
+def _format_time(seconds: int) -> str:
+    """Return a time of Git in RFC 3339, "" if it is invalid."""
+    try:
+        return datetime.fromtimestamp(seconds, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+    except (OverflowError, OSError, ValueError):
+        return ""
