@@ -13,7 +13,7 @@ from auditor.config import baseline
 from auditor.config.editing import replace_entries
 from auditor.model.configuration import Known
 from auditor.model.control import PEOPLE_CONTROL
-from auditor.reports import markdown, text
+from auditor.reports import html, markdown, text
 from auditor.version import full_version
 from tests.compare.check.clones import commit, edit
 from tests.reports import minimal
@@ -390,7 +390,7 @@ def test_invalid_recorded_commit_is_reported_with_its_line(capfd):
 def test_failing_audit_names_the_command(version, code, is_advised):
     tool = {"name": "auditor", "version": "1.0.0+g2"}
     report = replace(minimal.full(), baseline_version=version, exit_code=code, tool=tool)
-    for output in (text.render(report), markdown.render(report)):
+    for output in (text.render(report), markdown.render(report), html.render(report)):
         assert ("auditor baseline --upgrade" in output) == is_advised
 
 
