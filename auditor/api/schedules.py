@@ -7,7 +7,7 @@ import json
 import os
 import re
 import zipfile
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from importlib import metadata
 from pathlib import Path
 from typing import Any
@@ -21,6 +21,7 @@ from auditor.readers.git.repository import git_info, git_root
 from auditor.readers.text.durations import parse_duration
 from auditor.readers.text.flow_style import flow_style
 from auditor.runs.store import objects
+from auditor.words import join_words
 
 _IMAGE = re.compile(r"[\w.:/-]+@sha256:[0-9a-f]{64}")
 _GITHUB_COMMIT = re.compile(r"\w+://(?:[^/@]*@)?github\.com/([\w-]+/[\w.-]+?)(?:\.git)?/? ([0-9a-f]{40})")
@@ -90,6 +91,16 @@ def read_wheel(wheel: Path, configuration: Configuration) -> tuple[Path, bytes]:
     if not (_WHEEL.fullmatch(wheel.name) and zipfile.is_zipfile(io.BytesIO(content))):
         raise UsageError(f"--wheel {wheel}: the file is not a wheel of `auditor`", hint)
     return _find_top(configuration) / _WHEEL_FOLDER / wheel.name, content
+
+
+def describe_other_wheels(wheel: Path) -> Iterator[str]:
+    """Yield what to do about each wheel of another version beside this one, as after an upgrade."""
+    for other in sorted(wheel.parent.glob("*.whl")):
+        if other != wheel and _WHEEL.fullmatch(other.name):
+            workflows = (path for path in sorted(wheel.parent.glob("workflows/*.y*ml")) if path.is_file())
+            users = [str(path) for path in workflows if other.name.encode() in path.read_bytes()]
+            step = f"Replace its name in {join_words(users)}, and delete it." if users else "Delete it."
+            yield f"{other} is another version. {step}"
 
 
 def needs_store(names: Sequence[str]) -> bool:

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 from auditor.api.files import write_file
-from auditor.api.schedules import create_job_files, read_wheel
+from auditor.api.schedules import create_job_files, describe_other_wheels, read_wheel
 from auditor.cli import common
 from auditor.config import Configuration, schedules
 from auditor.errors import UsageError
@@ -63,3 +63,5 @@ def write(
     if copy:
         write_file(copy[0], [copy[1]])
         common.print_note(f"Wrote {copy[0]}. Commit it with the workflows.")
+        for note in describe_other_wheels(copy[0]):
+            common.print_note(note)

@@ -191,6 +191,20 @@ def test_workflows_can_install_a_wheel_from_the_repository(tmp, tmp_path, monkey
     assert result.returncode == 0, result.stdout
 
 
+def test_wheel_of_another_version_is_reported_with_its_workflows(tmp_path, monkeypatch, capsys):
+    def init(name, *options):
+        assert run(["init", "--force", *options, "--wheel", str(write_wheel(tmp_path / "my files", name))]) == 0
+        return " ".join(capsys.readouterr().err.split())
+
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "auditor.yaml").write_text("organization: my-org\n")
+    (tmp_path / "my files").mkdir()
+    newer, start = "auditor-9.0.0-py3-none-any.whl", f".github/{WHEEL} is another version."
+    assert "another version" not in init(WHEEL, "--github-check", "--github-workflow")
+    assert f"{start} Replace its name in .github/workflows/audit.yml, and" in init(newer, "--github-check")
+    assert f"{start} Delete it." in init(newer, "--github-workflow")
+
+
 @pytest.mark.parametrize(
     ("options", "message"),
     [
