@@ -1,5 +1,6 @@
 """`auditor baseline` writes nothing if a source could not be read."""
 
+from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -10,8 +11,12 @@ from auditor.collectors.helm import render, rendering
 from auditor.config import baseline
 from auditor.readers.http import client
 from tests.api.shop import SHOP
+from tests.readers.http.registry import Registry
 from tests.servers.github import compliant
 from tests.servers.github.server import GitHub
+from tests.servers.github.wire import Answer
+from tests.servers.gocdnext.accounts import ADMIN
+from tests.servers.gocdnext.team import TOKEN_VARIABLE, Team
 
 FILE = Path(baseline.NAME)
 ENTRY = 'known:\n  - {control: duties.gate_quorum, subject: ".#a", since: 2026-11-01, findings: [x]}\n'
@@ -80,6 +85,29 @@ def test_unknown_cluster_prevents_writing(capfd, monkeypatch, tmp_path):
     monkeypatch.setenv("KUBECONFIG", str(tmp_path / "none"))
     configure("kubernetes: {cluster: production, context: production}")
     assert "`sources.kubernetes` could not be read for production" in refusal(capfd)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("fault", ["no token", "wrong token", "error", "login page", "other project"])
+def test_unreadable_gocdnext_server_prevents_writing(capfd, monkeypatch, tmp_path, fault):
+    with Team(tmp_path) as team:
+        monkeypatch.chdir(team.write_config({"project": "other"} if fault == "other project" else {}).parent)
+        monkeypatch.setenv(TOKEN_VARIABLE, {"no token": "", "wrong token": "gnk_wrong"}.get(fault, ADMIN))
+        if fault == "error":
+            team.server.faults.fail("*/secrets*")
+        elif fault == "login page":
+            team.server.faults.serve_html("*")
+        expected = "rejected the credentials" if fault == "wrong token" else "`sources.gocdnext` could not be read"
+        assert expected in refusal(capfd)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("status", [401, 404, 503])
+def test_unreadable_registry_prevents_writing(capfd, status):
+    with closing(Registry()) as registry:
+        registry.ordered = [Answer(status, {}, b"{}")] * 50
+        configure(f"registry: {{images: ['r.example/pay:v1'], hosts: {{r.example: {{url: '{registry.url}'}}}}}}")
+        assert "`sources.registry` could not be read" in refusal(capfd)
 
 
 def test_missing_path_prevents_writing(capfd):
