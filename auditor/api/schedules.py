@@ -69,6 +69,9 @@ def create_job_files(
         runtime.note(f"{configuration.path}: add `github_actions: {{path: .github/workflows}}` to `sources`.")
     if list(names) == [schedules.CHECK]:
         return texts
+    if not configuration.baseline.exists():
+        runtime.note("Existing findings can fail the job. Fix or waive them, or record them with `auditor baseline`.")
+    runtime.note("To give the runs to an assessor, run `auditor export --store RUNS --sign-key KEY`.")
     if store is None or not store.every:
         step = "`every: 24h` to `store`" if store else "`store: {place: audit-runs, every: 24h}`"
         local = "" if store else " Local audits then write to that folder, so add `/audit-runs/` to .gitignore."

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from pathlib import Path
 
 import click
@@ -90,4 +91,6 @@ def command(
         common.print_note(f"Wrote {target} with {plural(bundle.runs, 'run')}{changes}.{unsigned}")
         for line in bundle.summary:
             common.print_note(line)
+        if sign_key or sign_command:
+            common.print_note(f"To verify the bundle, run `auditor verify {shlex.quote(target)} --key PUBLIC_KEY`.")
     return 0

@@ -48,7 +48,7 @@ def uncomment_services(journey: Journey, proposal: str) -> None:
 def automate(journey: Journey, **secrets: str) -> None:
     """Merge the generated workflows with a baseline of the remaining findings, and require the check."""
     output = add_workflows(journey, **secrets)
-    journey.run("auditor baseline", 0)
+    journey.run(output.find(r"Existing findings can fail the job. .*? record them with `(.*?)`"), 0)
     journey.merge("ci: add the audits")
     name = output.find(r"Under Settings > Rules, require the status check `(\w+)`")
     own = [each for each, app in journey.team.checks.items() if app == "github-actions"]
@@ -77,6 +77,7 @@ def add_workflows(journey: Journey, **secrets: str) -> Output:
         assert "TODO" not in text
         journey.clone.edit({path: text})
         setattr(journey, "nightly_workflow" if "schedule:" in text else "check_workflow", path)
+    journey.export_command = output.find(r"To give the runs to an assessor, run `(.*?)`")
     for source in re.findall(r"add `([^`]*)` to `sources`", output.words):
         journey.clone.edit({"auditor.yaml": ("\nsources:\n", f"\nsources:\n  {source}\n")})
     journey.clone.append("auditor.yaml", output.find(r"to detect missing runs, add `(.*?)`") + "\n")

@@ -49,7 +49,7 @@ class Journey:
         token = add_cli_token(self.world, team.owner)
         self.terminal = Terminal(github, self.clone.folder, variables | {"GITHUB_TOKEN": token})
         self.runner = Runner(github, self.clone, folder / "runner", variables)
-        self.check_workflow = self.nightly_workflow = ""
+        self.check_workflow = self.nightly_workflow = self.export_command = ""
 
     def run(self, command: str, code: int | None = None) -> Output:
         """Run `auditor` in the clone, with the token that `gh auth token` prints for the owner."""

@@ -53,8 +53,8 @@ def export_and_verify(journey: Journey) -> Output:
     [store] = journey.runner.artifacts.iterdir()
     for command in ("genpkey -algorithm ed25519 -out key.pem", "pkey -in key.pem -pubout -out key.pub"):
         subprocess.run(["openssl", *command.split()], cwd=journey.folder, check=True)
-    journey.run(f"auditor export --store {store} --framework soc2 --sign-key ../key.pem -o ../evidence.zip", 0)
-    output = journey.run("auditor verify ../evidence.zip --key ../key.pub", 0)
+    export = journey.run(journey.export_command.replace("RUNS", str(store)).replace("KEY", "../key.pem"), 0)
+    output = journey.run(export.find(r"To verify the bundle, run `(.*?)`").replace("PUBLIC_KEY", "../key.pub"), 0)
     for check in ("contents", "signature", "runs", "period", "results", "pages"):
         assert f"✓ proven {check}" in output
     return output
