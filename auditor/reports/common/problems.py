@@ -155,12 +155,14 @@ class _Plan:
 
     def _assign(self, report: Report, entries: list[Problem], number: int, fixes: list[ProvenFix]) -> None:
         """Add the fixes of a step to the entries that require them. A fix that no finding requires is added to the text
-        of the step's first entry, or of the entry for its branch."""
+        of the step's first entry, or of an entry for its branch. A minor finding does not become the title of a
+        step."""
         found = [
             next((entry for entry in entries if any(same_fix.includes(report, r, fix) for r in entry.results)), None)
             for fix in fixes
         ]
-        branches = (entry for entry in entries if same_fix.changes_branch(report, entry.result, fixes[0]))
+        major = (entry for entry in entries if entry.steps or entry.severity in ("critical", "high"))
+        branches = (entry for entry in major if same_fix.changes_branch(report, entry.result, fixes[0]))
         first = next(filter(None, found), None) or next(branches, self.own)
         for fix, match in zip(fixes, found, strict=True):
             entry = match or first

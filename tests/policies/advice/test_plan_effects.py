@@ -10,7 +10,7 @@ from tests.servers.github import first_run
 from tests.servers.github.access import add_cli_token
 from tests.servers.github.environments import Environment
 from tests.servers.github.server import GitHub
-from tests.servers.github.world import Key
+from tests.servers.github.world import Key, Protection
 from tests.workflows import write_file
 
 DEPLOY = ".github/workflows/deploy.yml"
@@ -67,6 +67,15 @@ def test_required_pull_requests_name_the_deploy_keys_that_can_push(explain):
     plan = explain(world)
     assert "The deploy key `CI` can then not push to `main`." in plan
     assert ALONE not in plan
+
+
+def test_a_step_does_not_get_the_title_of_a_minor_finding_about_its_branch(explain):
+    world = first_run.build_world("team", "none")
+    pay = world.repositories[first_run.REPOSITORY]
+    pay.protections = [Protection("main", approvals=1, checks=[("test", None)])]
+    output = explain(world, command=("audit",), token=add_cli_token(world, "sam"))
+    assert "Do not allow an administrator to bypass the rules of `main`." in output
+    assert "unreviewed titles" not in output
 
 
 @pytest.mark.parametrize("command", [("audit",), ("explain", "pay")])
