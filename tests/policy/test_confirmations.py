@@ -6,6 +6,7 @@ import re
 import msgspec
 import pytest
 
+from auditor.analysis.questions.safe_answers import describe_check
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.gap import Gap
 from auditor.model.question import Answer, Topic
@@ -191,3 +192,4 @@ def test_a_confirmation_states_what_to_check(tmp_path):
     )
     assert "no person, team or App can bypass these rules. They confirm that" in bypass.answers[-1].text
     assert "who can change or replace this input" in action.answers[-1].text
+    assert "the classic branch protection requires" in describe_check(f"{PAY}#branch/main/protection")

@@ -9,7 +9,9 @@ from auditor.readers.text.flow_style import flow_style
 
 _CHECKS = {
     ("ruleset/*/bypass", "branch/*/bypass"): "on GitHub that no person, team or App can bypass these rules",
-    ("branch/*/protection",): "on GitHub that this rule requires an approval of the last push, and that no one can bypass it",
+    ("branch/*/protection",): (
+        "that the classic branch protection requires an approval of the last push, and that no one can bypass it"
+    ),
     ("permission/*",): "on GitHub, as an administrator, the settings that the token cannot read",
     ("teams/*", "collaborators"): "on GitHub who these accounts are, and that no person has two of them",
     ("secret/*/readers",): "that this secret is stored only in an environment that only production branches can use",
