@@ -173,7 +173,7 @@ def _assume_rules(tokens: list[ListedSecret], own: Repository) -> Iterator[Assum
     if list(_without_unread_rules(branches)) != branches:
         answers = (Answer(type="permission", text=ASK_ADMINISTRATOR),)
         topic = ask("secret", _SERVER_TOKEN, "rules", of=own.branches.repository, hidden=True, answers=answers)
-        text = f"Nobody can use `{_SERVER_TOKEN}` by bypassing unread branch rules."
+        text = f"No one can use `{_SERVER_TOKEN}` by bypassing unread branch rules."
         yield Assumption(topic=topic, text=text, at=tokens[0].at)
 
 
