@@ -214,7 +214,7 @@ class Selection(Record, frozen=True, kw_only=True):
     select: list[str] = msgspec.field(default_factory=lambda: ["*"])
     """Controls to evaluate."""
     ignore: list[str] = []
-    """Controls to skip."""
+    """Controls to skip, even if `select` matches them."""
     advise: list[str] = []
     """Controls that are reported, but do not affect the exit code."""
     require: list[str] = []

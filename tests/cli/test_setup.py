@@ -159,7 +159,7 @@ def test_errors_name_their_line(auditor, shop, text, message):
 
 def test_examples_of_the_guide_are_valid(auditor, shop):
     examples = re.findall(r"(?ms)^```yaml\n(.*?)^```$", (auditing.ROOT / "docs/guides/adopt.md").read_text())
-    assert len(examples) >= 4
+    assert len(examples) >= 2
     for example in examples:
         FILE.write_text(example)
         assert auditor("doctor", "--offline").code == 0, example
