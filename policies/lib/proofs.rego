@@ -99,7 +99,7 @@ _rejected(kind, pipeline, made) := {finding |
 	some resource in data.lib.releases.resources(pipeline, proof.target, proof.image)
 	finding := object.union(reason, {
 		"resource": resource, "at": proof.at,
-		"absent": array.concat(reason.absent, ["verify_rule.action" | input.verify_rule[id].action == null]),
+		"absent": array.concat(reason.absent, _unread_reach(id, kind, pipeline)),
 	})
 }
 
@@ -219,6 +219,16 @@ _coverage(kind) := [each | some each in input.admission_coverage] if {
 	kind == "signature"
 } else := [each | some each in input.attestation_coverage]
 
+# The facts whose absence can show that a rule does not reject the releases of a pipeline.
+_unread_reach(id, kind, pipeline) := array.concat(
+	["verify_rule.action" | input.verify_rule[id].action == null],
+	[_coverage_type(kind) | count(_targets(pipeline)) > 0],
+)
+
+_coverage_type(kind) := "admission_coverage" if {
+	kind == "signature"
+} else := "attestation_coverage"
+
 # A rule that covers no namespace completely is assumed to apply to those that no other rule covers.
 _namespaces_of(id, kind) := covered if {
 	covered := {each.namespace | some each in _coverage(kind); is_array(each.covered_by); id in each.covered_by}
@@ -227,6 +237,14 @@ _namespaces_of(id, kind) := covered if {
 
 # The repository of the pipeline deploys to some of the `namespaces`, but to none of the `covered` ones.
 deploys_elsewhere(pipeline, covered, namespaces) if {
+	targets := _targets(pipeline)
+	count(targets & namespaces) > 0
+	count(covered) > 0
+	count(targets & covered) == 0
+}
+
+# The namespaces to which the repository of a pipeline deploys, if all of them are known.
+_targets(pipeline) := targets if {
 	repository := data.lib.scope.repository_of(pipeline)
 	jobs := [job | some id, job in input.job; data.lib.scope.repository_of(id) == repository]
 	count([job | some job in jobs; not is_array(job.touches)]) == 0
@@ -237,9 +255,6 @@ deploys_elsewhere(pipeline, covered, namespaces) if {
 		not data.lib.jobs.on_stage(touch)
 	}
 	count(targets & {null, ""}) == 0
-	count(targets & namespaces) > 0
-	count(covered) > 0
-	count(targets & covered) == 0
 }
 
 _formats := {

@@ -114,6 +114,7 @@ def test_only_findings_of_the_commit_are_added(capfd):
         (".#reworded.yml/deploy", SINCE, 1),
         (".#dated.yml/deploy", "2026-02-01", 1),
         (".#a.yml/deploy", SINCE, 1),
+        (".#changed.yml/deploy", SINCE, 1),
     ]
     assert written.count(f"\n  # OPS-12\n  - control: {CONTROL}") == 2
     assert "was not changed" in upgrade(capfd)

@@ -34,7 +34,7 @@ def test_layout_line_endings_and_encoding_stay(before, after):
 
 
 def test_comments_of_a_replaced_entry_stay():
-    assert extend(b"w:\n  # a\n  - o: 1 # b\n    p: 2\n  - q: 1\n", [0]) == b"w:\n  # a\n     # b\n  - q: 1\n  - n: 1\n"
+    assert extend(b"w:\n  # a\n  - o: 1 # b\n    p: 2\n  - q: 1\n", [0]) == b"w:\n  # a\n  # b\n  - q: 1\n  - n: 1\n"
     assert extend(b"w: [{o: 1}, {q: 1}]", [0]) == b'w: [{q: 1}, {"n": 1}]'
 
 

@@ -1,9 +1,11 @@
 # Over the demo's sound service: what turns when the value of a field is broken, or why nothing does (`survives`), and why its loss goes unnoticed (`silent`).
 admission_coverage.cluster: {survives: 'it names the fact or one that it belongs to, and decides nothing'}
-admission_coverage.covered_by: {survives: 'it is told beside a finding, and decides nothing'}
+admission_coverage.covered_by:
+  fails: [signatures.release_signs_digest]
 admission_coverage.digest_escapes:
   fails: [signatures.admission_policy]
-admission_coverage.namespace: {survives: 'it names the fact or one that it belongs to, and decides nothing'}
+admission_coverage.namespace:
+  fails: [signatures.release_signs_digest]
 admission_coverage.near_misses: {survives: 'it is told beside a finding, and decides nothing'}
 admission_coverage.pattern: {survives: 'it names the fact or one that it belongs to, and decides nothing'}
 admission_coverage.tag_escapes:
@@ -43,18 +45,18 @@ applied.there:
   fails: [audit.cluster_matches_files]
 attestation_coverage.cluster: {survives: 'it names the fact or one that it belongs to, and decides nothing'}
 attestation_coverage.covered_by:
-  fails: [attestations.provenance_attested]
+  fails: [attestations.provenance_attested, attestations.sbom_attested]
 attestation_coverage.escapes:
   fails: [attestations.admission_requires]
 attestation_coverage.namespace:
-  fails: [attestations.provenance_attested]
+  fails: [attestations.provenance_attested, attestations.sbom_attested]
 attestation_coverage.near_misses: {survives: 'it is told beside a finding, and decides nothing'}
 attestation_coverage.pattern: {survives: 'it names the fact or one that it belongs to, and decides nothing'}
 attestor.alternatives: {survives: 'what the collector computes from it counts, not itself'}
 attestor.fingerprint:
   fails: [signatures.trust_anchor]
 attestor.form:
-  fails: [attestations.provenance_attested, attestations.sbom_attested, signatures.release_signs_digest, signatures.trust_anchor]
+  fails: [signatures.release_signs_digest, signatures.trust_anchor]
 attestor.identities:
   fails: [signatures.trust_anchor]
 attestor.ignores_certificate_transparency:

@@ -54,6 +54,7 @@
 #     - absent admission_policy.kind
 #     - absent admission_coverage.covered_by
 #     - absent admission_coverage.namespace
+#     - absent attestation_coverage
 #     - absent attestation_coverage.covered_by
 #     - absent attestation_coverage.namespace
 #   per: repository

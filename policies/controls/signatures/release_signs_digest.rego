@@ -54,6 +54,7 @@
 #     - absent attestor.purpose
 #     - absent admission_policy.engine
 #     - absent admission_policy.kind
+#     - absent admission_coverage
 #     - absent admission_coverage.covered_by
 #     - absent admission_coverage.namespace
 #     - absent attestation_coverage.covered_by
