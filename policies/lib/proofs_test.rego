@@ -100,7 +100,7 @@ test_unknown_another_pipeline_has_a_trusted_signer if {
 	doc := _trusting("key", {})
 	made := {doc.job[_job].pipeline: {_proof}, "other": {object.union(_proof, {"key": "kms"})}}
 	findings := data.lib.proofs.unusable("signature", made) with input as doc
-	{each.absent | some each in findings} == {["unread origins"]}
+	{each.absent | some each in findings} == {["unread origins", "admission_coverage"]}
 }
 
 test_pass_more_specific_rule_of_connaisseur if {

@@ -69,9 +69,10 @@ def test_sha256sum_accepts_the_hashes(tmp_path):
 
 
 def test_other_build_compares_statuses(tmp_path, monkeypatch):
-    """Messages and built-in policies of another build can differ."""
+    """Messages and built-in policies of a build that is no release can differ."""
     data = making.make_bundle()
     monkeypatch.setattr(reevaluate.package_data, "build_hash", lambda: "another")
+    monkeypatch.setattr("auditor.releases.recognize", lambda *_: None)
     numbers = itertools.count()
     monkeypatch.setattr(reevaluate.json, "sha256", lambda _: str(next(numbers)))
     monkeypatch.setattr(reevaluate, "_changed_policies", lambda _: ["policies/controls/duties/gate_quorum.rego"])
