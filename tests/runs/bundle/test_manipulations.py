@@ -66,7 +66,8 @@ def states(verification):
 def test_honest_bundle_is_proven_except_for_its_times(tmp_path):
     """The output and the manifest match their schemas."""
     result = verify(honest_bundle(), tmp_path)
-    assert states(result) == dict.fromkeys(verifying.CHECKS, "proven") | {"time": "not proven", "origin": "not proven"}
+    checks = set(verifying.CHECKS) - {"messages"}  # only for runs of earlier releases
+    assert states(result) == dict.fromkeys(checks, "proven") | {"time": "not proven", "origin": "not proven"}
     assert "show what the runs contain. Not proven: when the runs were written; when the bundle" in result.conclusion
     documents = {
         "verification": msgspec.to_builtins(result),
