@@ -18,7 +18,7 @@ from typing import NamedTuple
 from msgspec.structs import replace
 
 from auditor import evidence
-from auditor.cli.export import command as export_command
+from auditor.cli import cli
 from auditor.evidence.chunks import hash_pieces
 from auditor.policy import evaluation, library
 from auditor.reports import json as report_format
@@ -77,7 +77,7 @@ def export(runs: Iterable[NewRun], period: str = PERIOD, *, register: bool = Fal
             prune(store, 86400)
         Path("key.pem").write_bytes(making.KEY)
         options = ["--period", period] if period else []
-        export_command.main(["--store", "store", "--sign-key", "key.pem", *options], standalone_mode=False)
+        cli.main(["export", "--store", "store", "--sign-key", "key.pem", *options], standalone_mode=False)
         return Path("evidence.zip").read_bytes()
 
 
