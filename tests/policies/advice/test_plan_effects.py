@@ -108,4 +108,4 @@ def test_unread_rules_that_protect_the_token_for_gocdnext_are_an_assumption(expl
     pay.environments = [Environment("audit", 80, refs=["main"])]
     pay.stored = {("secrets", "audit"): {"GOCDNEXT_TOKEN": ""}}
     output = explain(world, GOCDNEXT, command=("audit", "-v"), token=first_run.TOKENS[role])
-    assert ("Nobody can use `GOCDNEXT_TOKEN` by bypassing unread branch rules." in output) == is_assumed
+    assert ("No one can use `GOCDNEXT_TOKEN` by bypassing unread branch rules." in output) == is_assumed
