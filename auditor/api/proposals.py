@@ -12,7 +12,7 @@ from auditor.analysis.scope.declared import lists_job, remove_variants
 from auditor.api.collection import collect_project
 from auditor.api.projects import Project, load_policies
 from auditor.api.runtime import Runtime
-from auditor.collect.defaults import assume, initial_text, list_checkouts
+from auditor.collect.defaults import assume, initial_text, list_checkouts, with_server
 from auditor.collect.discover import DiscoveryResult
 from auditor.collect.proposals import Answers, Candidate, Proposal, compare_entries, list_proposals, name_system
 from auditor.collect.repositories import find_repositories
@@ -30,11 +30,13 @@ NONE = "none"
 """The answer for a repository that no job deploys."""
 
 
-def detect_project(folder: Path, runtime: Runtime) -> Project:
+def detect_project(folder: Path, runtime: Runtime, api_url: str = "") -> Project:
     """Return the project of an audit without auditor.yaml. Raises AuditorError."""
     with runtime.steps("Looking for") as progress:
         progress("sources")
-        configuration, assumed = assume(folder, runtime.responses)
+        configuration, assumed = assume(folder, None if api_url else runtime.responses)
+        if api_url:
+            configuration = with_server(configuration, runtime.responses, api_url)
     return Project(configuration, load_policies(()), assumed)
 
 

@@ -202,12 +202,23 @@ def omits_servers(configuration: Configuration, answers: ResponseStore) -> bool:
         return False
     root = configuration.root.absolute()
     remote = repository_at(root, root, ORGANIZATION, named=True).remote
-    return collectors.load("github").for_checkouts([remote], answers) is not None
+    return collectors.load("github").for_checkouts([remote], answers, "") is not None
 
 
-def _hosting_sources(discovered: DiscoveryResult, answers: ResponseStore) -> dict[str, Mapping[str, Any]]:
+def with_server(configuration: Configuration, answers: ResponseStore, api_url: str) -> Configuration:
+    """Return a detected configuration that also reads its checkouts from the server that the user has named."""
+    servers = _hosting_sources(DiscoveryResult(configuration.root), answers, api_url)
+    added = config.from_sources(configuration.root, servers, configuration.scope).sources
+    return replace(configuration, sources=[*configuration.sources, *added])
+
+
+def _hosting_sources(
+    discovered: DiscoveryResult, answers: ResponseStore, api_url: str = ""
+) -> dict[str, Mapping[str, Any]]:
     remotes = _list_remotes(discovered)
-    options = {name: collector.for_checkouts(remotes, answers) for name, collector in collectors.load_all().items()}
+    options = {
+        name: collector.for_checkouts(remotes, answers, api_url) for name, collector in collectors.load_all().items()
+    }
     return {name: values for name, values in options.items() if values is not None}
 
 
@@ -349,7 +360,7 @@ def initial_text(root: Path, store: str = "", answers: Answers | None = None) ->
     declared = replace(UNDECLARED, services=answers.list_services() or UNSET)
     if _mark_other_systems(discovered, declared):
         _add_repositories(discovered)
-    lines = format_sources(discovered, remotes)
+    lines = format_sources(discovered, remotes, answers.api_url)
     scope = _configuration(root, _summarize(discovered, {}), declared=declared).scope
     return format_configuration(organization, scope, lines, store, answers)
 

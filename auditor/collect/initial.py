@@ -48,7 +48,7 @@ _WAIVERS = """\
 waivers:"""
 
 
-def format_sources(discovered: DiscoveryResult, remotes: Collection[str]) -> dict[str, list[str]]:
+def format_sources(discovered: DiscoveryResult, remotes: Collection[str], api_url: str = "") -> dict[str, list[str]]:
     """Return the lines below `sources:` for the files in a folder and the servers of its remotes, by source."""
     lines: dict[str, list[str]] = {}
     for name, discovery in discovered.by_collector.items():
@@ -62,7 +62,9 @@ def format_sources(discovered: DiscoveryResult, remotes: Collection[str]) -> dic
                 f"  # {name}: these paths are ignored, because they look like {kinds}:",
                 *[f"  #   {flow_style(discovered.tree.relative_path(path))}" for path in discovery.left_out],
             ]
-    servers = {name: list(collector.source_lines(remotes)) for name, collector in collectors.load_all().items()}
+    servers = {
+        name: list(collector.source_lines(remotes, api_url)) for name, collector in collectors.load_all().items()
+    }
     return lines | {name: server for name, server in servers.items() if server}
 
 
@@ -77,7 +79,7 @@ def _format_source(name: str, options: object) -> list[str]:
 def format_hosted(repositories: str, store: str = "", answers: Answers | None = None) -> str:
     """Return an auditor.yaml for the files and settings of repositories on GitHub, such as `my-org/*`. Raises ValueError
     for an invalid name."""
-    template = collectors.load("github").template(repositories)
+    template = collectors.load("github").template(repositories, answers.api_url if answers else "")
     return format_configuration(template.organization, None, {"github": template.lines}, store, answers or Answers())
 
 

@@ -112,6 +112,8 @@ class Answers(Struct, frozen=True, kw_only=True):
     process: Process | None = None
     """None without an answer."""
     postpones_prerequisites: bool = False
+    api_url: str = ""
+    """The API of GitHub, or "" for github.com."""
 
     def list_services(self) -> dict[str, ServiceEntry]:
         """Return the entries that are written, by their key."""

@@ -102,7 +102,7 @@ def _no_items(*_: Any) -> Iterable[Any]:
     return ()
 
 
-def _no_template(repositories: str) -> Template:
+def _no_template(repositories: str, api_url: str) -> Template:
     raise ValueError(f"nothing is known of a server that has {repositories}")
 
 
@@ -175,9 +175,10 @@ class Collector(Struct, frozen=True):
     # Sources that read a server
     without_credentials: Callable[[], str] = lambda: ""
     """Returns a message if there are no credentials for the server, otherwise ""."""
-    for_checkouts: Callable[[Collection[str], ResponseStore], Mapping[str, Any] | None] = _do_nothing
+    for_checkouts: Callable[[Collection[str], ResponseStore, str], Mapping[str, Any] | None] = _do_nothing
     """Returns the options that read the settings of checked-out repositories, such as `github.com/my-org/pay`, from their
-    server. None without credentials or recorded responses. They are used if there is no auditor.yaml."""
+    server. None without credentials or recorded responses. They are used if there is no auditor.yaml. The last argument
+    is the value of `--api-url`, or ""."""
     has_deployments: Callable[[Any, CollectContext], bool] = lambda *_: False
     """Returns whether its server has a deployment record for one of the repositories. False if the requests fail."""
     has_files: Callable[[Any], bool] = lambda _: False
@@ -200,11 +201,12 @@ class Collector(Struct, frozen=True):
     """Returns the file with the responses that only an administrator of the server can read. Raises UsageError."""
 
     # Setup: `auditor init` and `auditor doctor`
-    template: Callable[[str], Template] = _no_template
-    """Returns a new auditor.yaml for repositories with a name or glob (`my-org/*`). Raises ValueError for an invalid
-    name."""
-    source_lines: Callable[[Collection[str]], Iterable[str]] = _no_items
-    """Returns the lines below `sources:` that read the settings of repositories, such as `github.com/my-org/pay`."""
+    template: Callable[[str, str], Template] = _no_template
+    """Returns a new auditor.yaml for repositories with a name or glob (`my-org/*`), and the value of `--api-url`.
+    Raises ValueError for an invalid name."""
+    source_lines: Callable[[Collection[str], str], Iterable[str]] = _no_items
+    """Returns the lines below `sources:` that read the settings of repositories, such as `github.com/my-org/pay`. The
+    last argument is the value of `--api-url`, or ""."""
     credential_steps: Callable[[Any, ResponseStore], Iterable[str]] = _no_items
     """Returns how to create credentials for the server, for `auditor doctor`. It makes no request."""
     UNANSWERED: Mapping[str, str] = {}

@@ -24,6 +24,7 @@ from auditor.config import NAME, OTHER_NAME, find, load, schedules
 from auditor.errors import AuditorError, UsageError
 from auditor.model.control import PROCESSES, Process
 from auditor.readers.git.missing import NOT_IN_SPARSE_CHECKOUT, missing_parts
+from auditor.readers.http.address import find_url_problem
 from auditor.readers.text import memo
 from auditor.readers.text.decode import did_you_mean
 from auditor.words import and_more, clip, inflect, join_quoted, plural
@@ -33,6 +34,7 @@ _ANSWERS = {
     "systems": "--deployed-by",
     "process": "--process",
     "prerequisites": "--prerequisites",
+    "api_url": "--api-url",
 }
 
 
@@ -44,6 +46,7 @@ class _Options(NamedTuple):
     process: Process | None
     prerequisites: str
     has_dialog: bool
+    api_url: str
 
 
 @click.command("init")
@@ -54,6 +57,9 @@ class _Options(NamedTuple):
     "repositories",
     metavar="OWNER/NAME",
     help="GitHub repository to configure, or OWNER/* (default: this folder).",
+)
+@common.option(
+    "--api-url", metavar="URL", help="API of GitHub Enterprise, such as https://HOST/api/v3 (default: github.com)."
 )
 @common.option("--store", metavar="PLACE", help="Folder or bucket for the run store, such as s3://my-bucket/audits.")
 @common.option(
@@ -125,9 +131,10 @@ def command(
         cast("Process", _check_choice("--process", chosen["process"], PROCESSES)) or None,
         _check_choice("--prerequisites", chosen["prerequisites"], ("now", "later")),
         not (stdout or chosen["no_input"] or chosen["services"]) and dialog.is_possible(),
+        _check_api_url(chosen["api_url"] or ""),
     )
     if chosen["services"]:
-        if names or any(map(_is_given, ("store", "repositories", "force", "prerequisites"))):
+        if names or any(map(_is_given, ("store", "repositories", "force", "prerequisites", "api_url"))):
             hint = "Remove the options for files. For an organization, first run `auditor init --github 'OWNER/*'`."
             raise UsageError("--services only prints `services` and `process`.", hint)
         _print_services(options)
@@ -188,6 +195,13 @@ def _check_choice(option: str, value: str | None, choices: Sequence[str]) -> str
     return value or ""
 
 
+def _check_api_url(url: str) -> str:
+    """Return the value of `--api-url`. Raises UsageError if a token must not be sent to it."""
+    if problem := url and find_url_problem(url):
+        raise UsageError(f"--api-url: {problem}", "Use https://HOST/api/v3, or https://api.NAME.ghe.com.")
+    return url.rstrip("/")
+
+
 def _print_services(options: _Options) -> None:
     """Print the entries of auditor.yaml, and the proposals for the other repositories."""
     runtime = common.open_runtime()
@@ -204,7 +218,7 @@ def _configure_folder(store: str, options: _Options) -> tuple[str, Answers]:
     runtime = common.open_runtime()
     _ = runtime.responses  # an invalid option is an error
     try:
-        project = detect_project(current_folder(), runtime)
+        project = detect_project(current_folder(), runtime, options.api_url)
         proposals = propose_services(project, runtime)
     except AuditorError as error:
         if options.jobs or options.systems:
@@ -224,7 +238,9 @@ def _complete_answers(proposals: Sequence[Proposal], options: _Options) -> Answe
         process = process or dialog.ask_process(fits_reviewed(proposals))
         prerequisites = prerequisites or dialog.ask_prerequisites()
         click.echo()
-    return Answers(proposals=proposals, process=process, postpones_prerequisites=prerequisites == "later")
+    return Answers(
+        proposals=proposals, process=process, postpones_prerequisites=prerequisites == "later", api_url=options.api_url
+    )
 
 
 def _write(
@@ -250,6 +266,8 @@ def _write(
     else:
         with memo.share_caches():
             text, answers = _configure_folder(line, options)
+        if options.api_url and options.api_url not in text:
+            raise UsageError("--api-url: this folder has no remote on GitHub.", "Add `--github OWNER/NAME`.")
         _note_sparse_checkout(current_folder())
     if stdout:
         click.echo(text, nl=False)

@@ -199,13 +199,14 @@ def label_reader(config: Config) -> LabelReader:
     return GithubLabels(config)
 
 
-def template(repositories: str) -> Template:
+def template(repositories: str, api_url: str = "") -> Template:
     """Return an auditor.yaml for OWNER/NAME or OWNER/GLOB."""
     from auditor.collectors.github.repositories import find_error
 
     if problem := find_error(repositories):
         raise ValueError(problem)
     owner = repositories.partition("/")[0]
+    server = f", api_url: {json.dumps(api_url)}" if api_url else ""
     lines = [
         (
             "  # This source reads repository settings and merged changes. With `files: true`, it also reads\n"
@@ -215,16 +216,16 @@ def template(repositories: str) -> Template:
             "  # `since` is how far back to look. It is 28 days, because GitHub deletes records of bypasses after one month.\n"
             "  # To see which permissions GITHUB_TOKEN lacks, run `auditor doctor`."
         ),
-        f"  github: {{repositories: [{json.dumps(repositories)}], files: true, since: 28d}}",
+        f"  github: {{repositories: [{json.dumps(repositories)}], files: true, since: 28d{server}}}",
     ]
     return Template(owner, lines)
 
 
-def source_lines(remotes: Collection[str]) -> Iterator[str]:
+def source_lines(remotes: Collection[str], api_url: str = "") -> Iterator[str]:
     """Yield the lines below `sources:` for the remotes of checkouts."""
     from auditor.collectors.github import setup
 
-    return setup.format_sources(remotes)
+    return setup.format_sources(remotes, api_url)
 
 
 def credential_steps(config: Config, answers: ResponseStore) -> Iterator[str]:
@@ -234,18 +235,18 @@ def credential_steps(config: Config, answers: ResponseStore) -> Iterator[str]:
     return setup.describe_credentials(config, answers)
 
 
-def for_checkouts(remotes: Collection[str], answers: ResponseStore) -> Mapping[str, Any] | None:
-    """Return the options that read the settings of repositories on github.com. None if no token is set, or if the
-    recorded responses contain none of the repositories."""
+def for_checkouts(remotes: Collection[str], answers: ResponseStore, api_url: str = "") -> Mapping[str, Any] | None:
+    """Return the options that read the settings of repositories on github.com, or at `api_url`. None if no token is
+    set, or if the recorded responses contain none of the repositories."""
     if not answers.replay and (answers.offline or not _has_token()):
         return None
-    from auditor.collectors.github.repositories import find_error
+    from auditor.collectors.github import setup
 
-    parts = [remote.partition("/") for remote in remotes]
-    names = [name for host, _, name in parts if host == "github.com" and not find_error(name)]
+    options = setup.select_options(remotes, api_url) or {}
+    names = options.get("repositories", [])
     if answers.replay:
         names = [name for name in names if any(answers.find(f"GET /repos/{name}{end}") for end in ("", "#listed"))]
-    return {"repositories": names} if names else None
+    return options | {"repositories": names} if names else None
 
 
 def has_deployments(config: Config, context: CollectContext) -> bool:

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import json
 from collections.abc import Collection, Iterator
-from urllib.parse import urlencode
+from typing import Any
+from urllib.parse import urlencode, urlsplit
 
 from auditor.analysis.questions.commands import AUDIT
 from auditor.collectors.github import Config
 from auditor.collectors.github.credentials.auth import APP, KEY, TOKENS
 from auditor.collectors.github.credentials.granting import APPS_ONLY, MEMBERS, OF_ORGANIZATION, STATUSES
 from auditor.collectors.github.repositories import find_error, group_by_owner
+from auditor.readers import github_servers
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.flow_style import flow_style
 
@@ -34,26 +36,46 @@ PARAMETERS = {
 }
 """Each read permission that a request needs -> its name in the URL of a form (GitHub Docs, "Managing your personal
 access tokens" and "Registering a GitHub App using URL parameters")."""
-_OTHER_SERVERS = ("gitlab", "bitbucket", "codeberg", "gitea", "azure")
 _MAX_APP_NAME = 34
 _DAYS = 360
 """The lifetime of a token. GitHub's default is 30 days, and organizations allow a year by default."""
 
 
-def format_sources(remotes: Collection[str]) -> Iterator[str]:
-    """Yield the source for remotes on github.com. For another host, yield it as a comment, because the host would get
-    the token, and its name does not prove that it is GitHub."""
+def select_options(remotes: Collection[str], api_url: str = "") -> dict[str, Any] | None:
+    """Return the options that read the remotes on github.com, or on the server that the user has named. None if there
+    are no such remotes."""
+    by_host = _group_by_host(remotes)
+    if not api_url:
+        names = by_host.get(github_servers.PUBLIC_HOST)
+        return {"repositories": names} if names else None
+    host = (urlsplit(api_url).hostname or "").removeprefix("api.")
+    names = by_host.get(host) or [name for names in by_host.values() for name in names]  # SSH can have its own host
+    return {"repositories": names, "api_url": api_url} if names else None
+
+
+def format_sources(remotes: Collection[str], api_url: str = "") -> Iterator[str]:
+    """Yield the source for remotes on github.com or at `api_url`. For another host, yield it as a comment, because the
+    host would get the token, and its name does not prove that it is GitHub."""
+    if options := select_options(remotes, api_url):
+        yield f"  github: {flow_style(options)}"
+        return
+    for host, names in _group_by_host(remotes).items():
+        options = {"repositories": names}
+        if github_servers.is_enterprise(host):
+            options["api_url"] = github_servers.build_api_url(host)
+            yield f"  # If {host} is GitHub Enterprise, remove the `#` in the next line. The server then gets {TOKENS[0]}."
+        else:
+            yield f"  # If {host} is an SSH alias for github.com, remove the `#` in the next line."
+        yield f"  # github: {flow_style(options)}"
+
+
+def _group_by_host(remotes: Collection[str]) -> dict[str, list[str]]:
+    """Return the names of the repositories that can be on GitHub, by host."""
     by_host: dict[str, list[str]] = {}
     for host, _, name in (remote.partition("/") for remote in remotes):
-        if not find_error(name) and not any(word in host for word in _OTHER_SERVERS):
+        if not find_error(name) and github_servers.may_be_github(host):
             by_host.setdefault(host, []).append(name)
-    if names := by_host.get("github.com"):
-        yield f"  github: {flow_style({'repositories': names})}"
-        return
-    for host, names in by_host.items():
-        url = f"https://api.{host}" if host.endswith(".ghe.com") else f"https://{host}/api/v3"
-        yield f"  # If {host} is GitHub Enterprise, remove the `#` in the next line. The server then gets {TOKENS[0]}."
-        yield f"  # github: {flow_style({'repositories': names, 'api_url': url})}"
+    return by_host
 
 
 def describe_credentials(config: Config, responses: ResponseStore) -> Iterator[str]:

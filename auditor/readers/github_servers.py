@@ -1,0 +1,76 @@
+"""Decide whether github.com is the right server where the user has named none.
+
+A variable or a remote can prevent requests to github.com. A remote never selects the server that gets a token, because
+anyone can offer a repository to clone.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterable
+from typing import NamedTuple
+from urllib.parse import urlsplit
+
+from auditor.readers.git.ssh_aliases import is_alias
+
+PUBLIC_HOST = "github.com"
+PUBLIC_API = "https://api.github.com"
+_OTHER_PRODUCTS = ("gitlab", "bitbucket", "codeberg", "gitea", "azure")
+
+
+class OtherServer(NamedTuple):
+    """A server other than github.com that the environment names."""
+
+    named_by: str
+    """A variable, or `the Git remote`."""
+    host: str
+    api_url: str
+
+
+def may_be_github(host: str) -> bool:
+    """Return whether the host of a remote can be a GitHub server."""
+    return bool(host) and not any(word in host for word in _OTHER_PRODUCTS)
+
+
+def is_enterprise(host: str) -> bool:
+    """Return whether the host of a remote can be a GitHub server, and is neither github.com nor an SSH alias."""
+    return may_be_github(host) and not _is_public(host) and not is_alias(host)
+
+
+def build_api_url(host: str) -> str:
+    """Return the URL of the API of a GitHub Enterprise host."""
+    return f"https://api.{host}" if host.endswith(".ghe.com") else f"https://{host}/api/v3"
+
+
+def format_source(remote: str) -> str:
+    """Return the entry of `sources` that reads a repository, given as `HOST/OWNER/NAME`."""
+    host, _, name = remote.partition("/")
+    address = f", api_url: {build_api_url(host)}" if is_enterprise(host) else ""
+    return f"github: {{repositories: [{name}]{address}}}"
+
+
+def find_other_server(remote_hosts: Iterable[str]) -> OtherServer | None:
+    """Return the server that a variable names instead of github.com. Otherwise, return that of a remote, unless another
+    remote is on github.com."""
+    for name in ("GITHUB_API_URL", "GH_HOST"):
+        if value := os.environ.get(name, "").strip():
+            origin, path = _split_address(value)
+            host = origin.partition("://")[2]
+            if not _is_public(host.removesuffix(":443")):
+                return OtherServer(name, host, build_api_url(host) if name == "GH_HOST" else origin + path)
+    hosts = sorted(remote_hosts)
+    other = "" if any(map(_is_public, hosts)) else next(filter(is_enterprise, hosts), "")
+    return OtherServer("the Git remote", other, build_api_url(other)) if other else None
+
+
+def _is_public(host: str) -> bool:
+    return f".{host}".endswith(f".{PUBLIC_HOST}")
+
+
+def _split_address(value: str) -> tuple[str, str]:
+    """Return `SCHEME://HOST` and the path of a URL or a host name, without credentials. An invalid host is `HOST`."""
+    try:
+        parts = urlsplit(value if "://" in value else f"https://{value}")
+    except ValueError:
+        return "https://HOST", "/api/v3"
+    return f"{parts.scheme}://{parts.netloc.rpartition('@')[2].lower() or 'HOST'}", parts.path.rstrip("/")
