@@ -84,7 +84,7 @@ def collect_project(
         if reduced is None:
             raise
         evidence = read(*reduced)
-        runtime.note(f"{error} The settings of the repository were not read.")
+        runtime.note(f"{error} The settings of the repository were not read. {error.hint}".rstrip())
         return evidence
     if project.configuration.tentative_sources and not any(each.deployed_by for each in evidence.service.values()):
         reduced = without_servers(project.configuration, project.assumed)

@@ -37,6 +37,7 @@ from auditor.model.evidence import Assumed
 from auditor.model.facts.pipelines import Job
 from auditor.model.question import with_values
 from auditor.model.record import prefixes
+from auditor.readers.git.remotes import repository_key
 from auditor.readers.text import files
 from auditor.readers.text.files import Unreadable
 from auditor.workers import Workers
@@ -121,7 +122,7 @@ def read(
     done: dict[str, Task] = {}
     if context.file_server is not None:
         context = msgspec.structs.replace(context, file_server=KnownFiles(context.file_server))
-    checkouts = {place.remote.lower(): place for place in reversed(context.places)}
+    checkouts = {repository_key(place.remote): place for place in reversed(context.places)}
     archives = list(_for_workers(gathered.archives, context.places))
     with tempfile.TemporaryDirectory(prefix="auditor-") as name:
         trees = (create or UnpackedRepositories)(Path(name).resolve() / "files", context, gathered, tasks)
@@ -134,7 +135,7 @@ def read(
         )
         for number, (archive, output) in enumerate(zip(archives, outputs, strict=True), 1):
             context.progress(f"files of {archive.name}, {number} of {len(gathered.archives)}")
-            if (checkout := checkouts.get(archive.remote.lower())) is not None:
+            if (checkout := checkouts.get(repository_key(archive.remote))) is not None:
                 what, folder = f"files of {archive.name}", context.uri(checkout.root)
                 line = "to read them from GitHub, remove this folder from the sources"
                 value = f"the checkout in {folder}"
@@ -156,10 +157,10 @@ def read(
 def _for_workers(archives: list[Archive], places: list[RepositoryRoot]) -> Iterator[Archive]:
     """Yield the archives. Those that share their name or remote with another repository get no `download`, because
     their facts depend on that repository."""
-    remotes = {place.remote.lower() for place in places}
+    remotes = {repository_key(place.remote) for place in places}
     names = {prefix for place in places for prefix in prefixes(place.name)}
     for archive in archives:
-        is_shared = archive.name in names or archive.remote.lower() in remotes
+        is_shared = archive.name in names or repository_key(archive.remote) in remotes
         yield msgspec.structs.replace(archive, download=None) if is_shared else archive
         names.add(archive.name)
 

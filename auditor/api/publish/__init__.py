@@ -34,7 +34,7 @@ def publish(report: Report, destinations: list[Destination], code: int) -> Itera
     try:
         server = github.sender(target.api_url, target.owner)
     except TransportError as error:
-        yield PublicationOutcome(done=False, text=f"The report was not published on GitHub: {error}")
+        yield PublicationOutcome(done=False, text=f"The report was not published on GitHub: {error}", hint=error.hint)
         return
     for destination in destinations:
         try:

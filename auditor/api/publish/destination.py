@@ -14,9 +14,9 @@ from auditor.errors import UsageError
 from auditor.model.record import Record
 from auditor.model.report import Report
 from auditor.readers import ci_environment
+from auditor.readers.github_servers import PUBLIC_API, PUBLIC_HOST, find_other_server
 from auditor.readers.http import address
 
-DEFAULT_API_URL = "https://api.github.com"
 _REPOSITORY = re.compile(r"[A-Za-z0-9][A-Za-z0-9-]{0,38}/[A-Za-z0-9._-]{1,100}")
 _COMMIT = re.compile(r"[0-9a-f]{40}")
 
@@ -86,15 +86,23 @@ def _variable(name: str) -> str:
 
 
 def _api_url(page: str = "") -> str:
-    """Return the URL of the API, which gets the credentials. Raises UsageError if `page` is on another host than
-    github.com and no variable contains the URL of its API."""
-    configured, host = _variable("GITHUB_API_URL"), _split_url(page)[0]
-    if not configured and not _variable("GITHUB_REPOSITORY") and host not in {"", "github.com"}:
+    """Return the URL of the API, which gets the credentials. Raises UsageError if GITHUB_API_URL is not set, and
+    GH_HOST or `page` names another server than github.com."""
+    if configured := _variable("GITHUB_API_URL"):
+        return configured.rstrip("/")
+    if other := find_other_server([_split_url(page)[0]]):
         raise UsageError(
-            f"Cannot determine the API of the GitHub server {host}.",
-            "For GitHub Enterprise Server, set GITHUB_API_URL to https://HOST/api/v3.",
+            f"Cannot determine the API of the GitHub server {other.host}, which {other.named_by} names.",
+            f"Set GITHUB_API_URL to {other.api_url}. That server then gets the token. For github.com, use {PUBLIC_API}.",
         )
-    return (configured or DEFAULT_API_URL).rstrip("/")
+    return PUBLIC_API
+
+
+def _find_repository(page: str) -> str:
+    """Return OWNER/NAME from the variable, or from the URL of a repository or pull request on the selected server."""
+    host, path = _split_url(page)
+    is_on_server = host == PUBLIC_HOST or _variable("GITHUB_API_URL")
+    return _variable("GITHUB_REPOSITORY") or (path.partition("/pull/")[0] if is_on_server else "")
 
 
 def _from_github_actions() -> Target | None:
@@ -128,7 +136,7 @@ def _from_gocdnext(report: Report) -> Target | None:
     ref = f"refs/pull/{pull}/head" if pull else f"refs/heads/{_variable('CI_BRANCH')}"
     return Target(
         api_url=_api_url(page),
-        repository=_variable("GITHUB_REPOSITORY") or _split_url(page)[1].partition("/pull/")[0],
+        repository=_find_repository(page),
         commit=commit,
         number=pull,
         ref=ref,
@@ -143,7 +151,7 @@ def _from_checkout(report: Report) -> Target:
     branch, page = (checkout.branch, checkout.uri) if checkout else ("", "")
     return Target(
         api_url=_api_url(page),
-        repository=_variable("GITHUB_REPOSITORY") or _split_url(page)[1],
+        repository=_find_repository(page),
         commit=commit,
         number=0,
         ref=_variable("GITHUB_REF") or f"refs/heads/{branch}",

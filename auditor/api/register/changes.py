@@ -16,6 +16,7 @@ from auditor.model.assessment import Sample
 from auditor.model.readings import Reading
 from auditor.model.record import ORGANIZATION
 from auditor.model.register import Register
+from auditor.readers.github_servers import format_source, may_be_github
 from auditor.readers.text.durations import parse_duration
 from auditor.runs.register import build_register, intervals, load_readings, planning, register_settings
 
@@ -149,14 +150,12 @@ def _find_obstacle(configuration: Configuration, sources: ChangeSources, runtime
         return UsageError(
             "There is no token for GitHub.", "Set GITHUB_TOKEN, for example to the output of `gh auth token`."
         )
-    host, _, name = repository_at(configuration.root, configuration.root, ORGANIZATION, named=True).remote.partition(
-        "/"
-    )
-    if name and host != "github.com":
+    remote = repository_at(configuration.root, configuration.root, ORGANIZATION, named=True).remote
+    host = remote.partition("/")[0]
+    if may_be_github(host) and host != "github.com":
         return UsageError(
             f"This clone is from {host}. Without auditor.yaml, only repositories on github.com are read.",
-            "For GitHub Enterprise Server, create auditor.yaml with "
-            f"`sources: {{github: {{repositories: [{name}], api_url: https://{host}/api/v3}}}}`.",
+            f"If it is on GitHub, create auditor.yaml with `sources: {{{format_source(remote)}}}`.",
         )
     return UsageError(
         "This folder is not a clone of a repository on github.com.",

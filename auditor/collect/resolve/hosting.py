@@ -11,6 +11,7 @@ from auditor.analysis.questions.identities import build_source_id
 from auditor.model.gap import Gap
 from auditor.model.question import Answer, Topic
 from auditor.model.record import ORGANIZATION
+from auditor.readers.github_servers import format_source
 
 ENVIRONMENTS = "#environments/"
 """Part of the ID of an environment between its repository and its name."""
@@ -66,6 +67,6 @@ class Hosting(Struct, frozen=True):
             current = next((name for name in self.hosted if name.lower() != path.lower()), "")
             renamed = f"git remote set-url origin https://github.com/{current} && " if current else ""
             return f"Run `{renamed}{AUDIT}`."
-        server = "" if host == "github.com" else f", api_url: https://{host}/api/v3"
+        source = format_source(f"{host}/{path}")
         file = "auditor.yaml" if self.declared else "a new auditor.yaml (`auditor init`)"
-        return f"Add `github: {{repositories: [{path}]{server}}}` to `sources` in {file}, and set GITHUB_TOKEN."
+        return f"Add `{source}` to `sources` in {file}, and set GITHUB_TOKEN."

@@ -56,7 +56,6 @@ KINDS = (
     *LIST_KINDS,
 )
 ASPECTS = ("implementation", "operation")
-HOST = "https://api.github.com"
 MAX_DAYS = 365
 """How many days GitHub keeps the activity of a repository. Bypassed rules are kept for one month only."""
 
@@ -81,8 +80,10 @@ class Config(Record, frozen=True, kw_only=True):
     """Whether to read the files of the repositories as well, as if each were checked out. If a repository is checked
     out, the checkout is read instead. These files are not saved with a run. With `--replay`, the results that depend on
     them are therefore unknown."""
-    api_url: str = HOST
-    """For GitHub Enterprise Server, `https://HOST/api/v3`."""
+    api_url: str = ""
+    """`https://HOST/api/v3` for GitHub Enterprise Server, or `https://api.NAME.ghe.com`. The default is
+    `https://api.github.com`, unless `GITHUB_API_URL`, `GH_HOST` or the Git remote names another server. The key is then
+    required."""
     since: str = "28d"
     """How many days of changes and deployments to read. The maximum is one year."""
     insecure: bool = False
@@ -127,7 +128,7 @@ def check(config: Config, node: Node) -> None:
     for number, entry in enumerate(config.repositories):
         if problem := repositories.find_error(entry):
             raise Mismatch(f"sources.github.repositories: {problem}", node.get("repositories", number) or node)
-    if problem := address.find_url_problem(config.api_url, insecure=config.insecure):
+    if problem := config.api_url and address.find_url_problem(config.api_url, insecure=config.insecure):
         raise Mismatch(
             f"sources.github.api_url: {problem}",
             node.get("api_url") or node,

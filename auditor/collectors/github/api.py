@@ -24,7 +24,10 @@ from auditor.collectors.github.credentials.granting import (
 )
 from auditor.collectors.github.credentials.quota import Quota
 from auditor.collectors.github.variable_values import without_values
+from auditor.errors import UsageError
 from auditor.evidence.context import CollectContext
+from auditor.readers.git.repository import git_info, git_root
+from auditor.readers.github_servers import PUBLIC_API, find_other_server
 from auditor.readers.http.client import RETRY_HINT, Client, Server, Transport
 from auditor.readers.http.errors import RequestError
 from auditor.readers.http.response_store import Response, StoredResponse
@@ -68,7 +71,7 @@ class Api:
         *,
         key_prefix: str = "",
     ) -> None:
-        self.url = url.rstrip("/")
+        self.url = url.rstrip("/") or _default_url(context)
         self.context = context
         self.credentials = credentials
         self.quota = Quota()
@@ -275,6 +278,22 @@ class Api:
         from auditor.collectors.github.transport import GithubTransport
 
         return GithubTransport(self.url, self.credentials)
+
+
+def _default_url(context: CollectContext) -> str:
+    """Return the API for a source without `api_url`. Raises UsageError if requests could go to the wrong server."""
+    if context.answers.replay or context.answers.offline:
+        return PUBLIC_API
+    top = git_root(context.root.absolute())
+    remotes = [git_info(top).remote or "" if top else "", *(place.remote for place in context.places)]
+    if other := find_other_server(remote.partition("/")[0] for remote in remotes):
+        raise UsageError(
+            f"Nothing was sent to github.com, because {other.named_by} names {other.host} and `sources.github.api_url` "
+            "is not set.",
+            f"Add `api_url: {other.api_url}` to `sources.github` in auditor.yaml, or create the file with `auditor init "
+            f"--api-url {other.api_url}`. That server then gets the token. For github.com, use `{PUBLIC_API}`.",
+        )
+    return PUBLIC_API
 
 
 def query_key(name: str, **variables: Any) -> str:

@@ -25,6 +25,7 @@ from auditor.collectors.github.repositories import ConfiguredRepository
 from auditor.collectors.github.repository import GithubRepository
 from auditor.evidence.collected import Archive
 from auditor.evidence.context import CollectContext
+from auditor.readers.git.remotes import repository_key
 from auditor.readers.http.client import Client
 from auditor.readers.http.errors import RequestError, TransportError
 from auditor.readers.http.response_store import StoredResponse
@@ -48,7 +49,7 @@ def repository_archive(repository: GithubRepository) -> Archive:
     address = urlsplit(page)
     api, remote = repository.api, f"{address.hostname}{address.path}"
     is_for_worker = api.context.workers_download and not any(
-        place.remote.lower() == remote.lower() for place in api.context.places
+        repository_key(place.remote) == repository_key(remote) for place in api.context.places
     )
     if commit and not is_for_worker and f"{repository.name}@{commit}" not in api.context.reusable_commits:
         if api.takes_shortcuts and not (api.context.answers.replay or api.context.answers.offline):

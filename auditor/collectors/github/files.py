@@ -15,6 +15,7 @@ from auditor.collectors.github.repositories import EXCLUDE, owner_of
 from auditor.errors import UsageError
 from auditor.evidence.context import CollectContext, HostedFile
 from auditor.model.place import At
+from auditor.readers.github_servers import PUBLIC_API
 from auditor.readers.http.errors import RequestError
 from auditor.readers.http.response_store import StoredResponse
 from auditor.readers.text.files import Unreadable
@@ -56,7 +57,7 @@ class GithubFiles:
             data = base64.b64decode(str(value.get("content")))
         except ValueError:
             raise Unreadable(f"GitHub returned invalid content for {path}") from None
-        address = urlsplit(self._config.api_url)
+        address = urlsplit(self._config.api_url or PUBLIC_API)
         page = f"{address.scheme}://{address.netloc.removeprefix('api.')}/{repository}/blob/{commit}/{quote(path)}"
         return HostedFile(repository, commit, path, data, page)
 

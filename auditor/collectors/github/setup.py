@@ -80,7 +80,7 @@ def _group_by_host(remotes: Collection[str]) -> dict[str, list[str]]:
 
 def describe_credentials(config: Config, responses: ResponseStore) -> Iterator[str]:
     """Yield the links for each owner. The forms of some servers ignore the parameters, so the permissions follow."""
-    url = config.api_url.rstrip("/")
+    url = config.api_url.rstrip("/") or github_servers.PUBLIC_API
     site = url.removesuffix("/api/v3") if url.endswith("/api/v3") else url.replace("://api.", "://", 1)
     listed: dict[str, str] = {}
     for owner, _ in group_by_owner(config.repositories):

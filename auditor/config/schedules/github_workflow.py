@@ -14,7 +14,6 @@ _ON_SERVER = {
     _UPLOAD: _UPLOAD_ON_SERVER,
     "          overwrite: true\n": "",
     "GH_TOKEN:": "GH_ENTERPRISE_TOKEN:",
-    "          private=": '          export GH_HOST="${GITHUB_SERVER_URL#*://}"\n          private=',
 }
 """Text of the workflow -> its replacement for GitHub Enterprise Server."""
 _ASSUME_ROLE = f"""\
@@ -28,6 +27,7 @@ _DOWNLOAD_RUNS = """\
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
+          export GH_HOST="${GITHUB_SERVER_URL#*://}"
           private=$(gh api "repos/$GITHUB_REPOSITORY" --jq .private)
           if [ "$private" != true ]; then
             echo "::error::Anyone could download the evidence. Use a private repository or a bucket."

@@ -16,11 +16,12 @@ _ALIASES = {
 }
 
 
-def remote_name(url: str) -> str:
+def remote_name(url: str, *, is_own: bool = False) -> str:
     """Return `host/owner/name` for the URL of a remote, with the host in lower case. Return "" for a local path or an
     invalid URL.
 
     Subgroups are included (`gitlab.com/group/sub/name`). User names, passwords, ports, queries and `.git` are removed.
+    `is_own`: whether this machine uses the URL, so that its SSH aliases apply.
     """
     url = url.strip()
     scheme, separator, _ = url.partition("://")
@@ -34,7 +35,25 @@ def remote_name(url: str) -> str:
             return ""
     else:
         host, path = _split_scp_url(url)
-    return _join_name(host.lower().rstrip("."), unquote(path))
+    host = host.lower().rstrip(".")
+    if is_own and host and host != "github.com" and (not separator or "ssh" in scheme.lower()):
+        host = _resolve_alias(host)
+    return _join_name(host, unquote(path))
+
+
+def _resolve_alias(host: str) -> str:
+    """Return the server behind an SSH host. A name in the DNS remains, unless it leads to github.com, because its
+    `HostName` can be an address that only SSH uses."""
+    from auditor.readers.git.ssh_aliases import find_host_name, is_alias
+
+    name = find_host_name(host)
+    is_better = is_alias(host) or _ALIASES.get(name, name) == "github.com"
+    return name if name and is_better and _HOST.issuperset(name) else host
+
+
+def repository_key(remote: str) -> str:
+    """Return `owner/name` in lower case. One server can have several hosts, such as an SSH alias."""
+    return remote.partition("/")[2].lower()
 
 
 def _split_scp_url(url: str) -> tuple[str, str]:

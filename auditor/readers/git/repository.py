@@ -196,7 +196,7 @@ def _find_remote(settings: list[tuple[str, str, str]]) -> str:
     if matches:
         short, base = max(matches, key=lambda pair: len(pair[0]))
         url = base + url.removeprefix(short)
-    return remote_name(url)
+    return remote_name(url, is_own=True)
 
 
 def _find_default_branch(git_folder: Path, shared_folder: Path, settings: list[tuple[str, str, str]]) -> str:

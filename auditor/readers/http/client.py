@@ -30,7 +30,7 @@ from auditor.errors import UsageError
 from auditor.readers.http import rate_limits
 from auditor.readers.http.address import path_on_server
 from auditor.readers.http.authentication import Credentials
-from auditor.readers.http.errors import RequestError, TransportError
+from auditor.readers.http.errors import CertificateError, RequestError, TransportError
 from auditor.readers.http.pagination import make_links_relative, may_have_new_successor, next_page_url
 from auditor.readers.http.redirects import TO_CONTENT, TO_SAME_RESOURCE, follow_redirects
 from auditor.readers.http.response_store import KEPT_HEADERS, Response, ResponseStore, StoredResponse
@@ -178,6 +178,7 @@ class Client:
         self._backoff = rate_limits.Backoff(self.stopped, server.max_wait)
         self._credentials_accepted = False
         self._stop_reason: tuple[str, str] | None = None
+        self._untrusted: CertificateError | None = None
 
     def get(self, path: str) -> StoredResponse:
         """Return the response for `path`, which may contain a query string. Raises RequestError."""
@@ -360,6 +361,8 @@ class Client:
             if not busy.wait:
                 return self._check_status(busy.answer)
             raise self._stop_for_limit(busy) from None
+        except CertificateError as error:
+            raise self._explain_certificate(error) from None
         except TransportError as error:
             host = self.server.name if self.server.has_secret_url else urlsplit(self.server.url).hostname
             raise RequestError(
@@ -367,6 +370,16 @@ class Client:
                 f"Check `{self.server.option}` and the network connection." if error.is_retryable else "",
                 is_unreachable=error.is_retryable,
             ) from None
+
+    def _explain_certificate(self, error: CertificateError) -> RequestError:
+        """Return the same error for all requests to a host. If it is this server, no further connection is opened."""
+        is_own = error.host == urlsplit(self.server.url).hostname
+        if is_own:
+            self._untrusted = error
+        host = self.server.name if self.server.has_secret_url else error.host
+        return RequestError(
+            f"The certificate of {host} is not trusted: {error.cause}.", error.hint, is_unreachable=is_own
+        )
 
     def _check_stopped(self) -> None:
         if reason := self._stop_reason:
@@ -474,6 +487,8 @@ class Client:
         return answer
 
     def _send(self, request: _Request, stored: StoredResponse | None) -> Response:
+        if untrusted := self._untrusted:
+            raise CertificateError(untrusted.host, untrusted.cause, untrusted.hint)
         headers = dict(self.server.headers)
         if stored is not None and request.is_conditional(stored):
             headers["If-None-Match"] = stored.headers["etag"]
@@ -483,7 +498,8 @@ class Client:
         try:
             response = transport.send(request.method, request.path, headers, request.body)
         except TransportError as error:
-            raise TransportError(str(error), is_retryable=error.is_retryable and request.is_repeatable) from None
+            error.is_retryable &= request.is_repeatable
+            raise
         if request.version:
             return follow_redirects(response, self.server.url, request.path, transport, {}, TO_CONTENT)
         if self.server.follows_redirects and request.method == "GET":

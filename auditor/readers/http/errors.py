@@ -6,9 +6,19 @@ from __future__ import annotations
 class TransportError(Exception):
     """A request had no response. `is_retryable`: the same request may succeed later."""
 
+    hint = ""
+
     def __init__(self, reason: str, *, is_retryable: bool = False) -> None:
         super().__init__(reason)
         self.is_retryable = is_retryable
+
+
+class CertificateError(TransportError):
+    """A request was not sent, because the certificate of `host` is not trusted."""
+
+    def __init__(self, host: str, cause: str, hint: str) -> None:
+        super().__init__(f"the certificate of {host} is not trusted: {cause}")
+        self.host, self.cause, self.hint = host, cause, hint
 
 
 class RequestError(Exception):
@@ -19,7 +29,7 @@ class RequestError(Exception):
     - `status`, `message`: those of the server, or 0 and "".
     - `source`: the ID of the source that shows the error, or "".
     - `too_large`: the response was too large. A request for fewer entries may succeed.
-    - `is_unreachable`: the server was unreachable in all attempts.
+    - `is_unreachable`: the server was unreachable in all attempts, or its certificate is not trusted.
     - `is_stopped`: the client sends no more requests, because of a rate limit or rejected credentials.
     - `is_temporary`: the server reported an error that may not occur again.
     - `unrecorded`: the path of the request if a replay has no response for it, or "".

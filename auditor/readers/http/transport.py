@@ -20,6 +20,7 @@ from requests.adapters import HTTPAdapter
 from requests.utils import requote_uri
 
 from auditor import __version__
+from auditor.readers.http import trust
 from auditor.readers.http.authentication import Authentication
 from auditor.readers.http.errors import TransportError
 from auditor.readers.http.response_store import Response
@@ -55,6 +56,12 @@ class Session(requests.Session):
     """A session that ignores redirects. `requests` would otherwise read the body of a redirect completely, whatever its
     size."""
 
+    def __init__(self) -> None:
+        super().__init__()
+        adapter = TlsAdapter()
+        for scheme in ("http://", "https://"):  # the proxy for HTTP can use TLS too
+            self.mount(scheme, adapter)
+
     def get_redirect_target(self, resp: requests.Response) -> None:
         return None
 
@@ -72,22 +79,38 @@ class TlsSettings(NamedTuple):
     """The name that the certificate of the server must contain. "" means the host name of the URL."""
 
 
-class _TlsAdapter(HTTPAdapter):
-    """Connects to a server whose certificate contains a certain name. "" means the host name of the URL.
+class TlsAdapter(HTTPAdapter):
+    """Verifies the certificates of servers. Without an authority in `tls`, those of `trust.create_context` are trusted.
 
-    An HTTPS proxy is verified with the certificate authorities of the system, not with those of the server.
+    An HTTPS proxy is never verified with the authority of the server.
     """
 
-    def __init__(self, name: str) -> None:
-        self._server_name: dict[str, Any] = {"server_hostname": name} if name else {}
+    def __init__(self, tls: TlsSettings = TlsSettings()) -> None:  # noqa: B008 - frozen
+        self._authority = tls.authority
+        self._server_name: dict[str, Any] = {"server_hostname": tls.name} if tls.name else {}
         super().__init__()
+
+    @cached_property
+    def _context(self) -> ssl.SSLContext:
+        return trust.create_context()
 
     def init_poolmanager(self, *sizes: Any, **settings: Any) -> None:
         super().init_poolmanager(*sizes, **{**settings, **self._server_name})
 
+    def build_connection_pool_key_attributes(self, request: Any, verify: Any, cert: Any = None) -> Any:
+        host, settings = super().build_connection_pool_key_attributes(request, self._authority or True, cert)
+        if host["scheme"] == "https" and not self._authority:
+            settings["ssl_context"] = self._context
+        return host, settings
+
+    def cert_verify(self, conn: Any, url: str, verify: Any, cert: Any) -> None:
+        super().cert_verify(conn, url, self._authority or True, cert)
+        if not self._authority:
+            conn.ca_certs = None  # the context contains them already
+
     def proxy_manager_for(self, proxy: str, **settings: Any) -> Any:
-        if proxy.startswith("https:"):
-            settings["proxy_ssl_context"] = ssl.create_default_context()
+        if proxy.startswith("https:") and proxy not in self.proxy_manager:
+            settings["proxy_ssl_context"] = trust.create_context()
         return super().proxy_manager_for(proxy, **settings, **self._server_name)
 
 
@@ -113,15 +136,14 @@ class HttpTransport:
         self._request = self._session.prepare_request(requests.Request("GET", url.rstrip("/"), auth=_without_auth))
         self._url = str(self._request.url).rstrip("/")
         environment = self._session.merge_environment_settings(self._url, {}, None, None, None)
-        self._session.proxies, self._session.verify = environment["proxies"], environment["verify"]
+        self._session.proxies = environment["proxies"]
         self._session.trust_env = False
         self._headers = dict(self._request.headers)
-        if tls.authority:
-            self._session.verify = tls.authority
+        self._authority = "the certificate authority that is configured for this server" if tls.authority else ""
         if tls.certificate:
             self._session.cert = (tls.certificate, tls.key)
         if tls != TlsSettings():
-            self._session.mount("https://", _TlsAdapter(tls.name))
+            self._session.mount("https://", TlsAdapter(tls))
         if proxy:
             self._session.proxies = {"http": proxy, "https": proxy}
 
@@ -168,9 +190,9 @@ class HttpTransport:
                 response.close()
                 response.release_conn()
         except requests.RequestException as error:
-            raise to_transport_error(error) from None
+            raise to_transport_error(error, self._url) from None
         except urllib3.exceptions.HTTPError as error:
-            raise to_transport_error(_to_requests_error(error)) from None
+            raise to_transport_error(_to_requests_error(error), self._url, authority=self._authority) from None
         return reject_echoed_secret(result, authorization.partition(" ")[2])
 
     @cached_property
@@ -202,7 +224,7 @@ def download(address: str, headers: Mapping[str, str] | None = None) -> Response
         ) as response:
             return read_response(response, MAX_DOWNLOAD, MAX_DOWNLOAD_SECONDS)
     except requests.RequestException as error:
-        raise to_transport_error(error, "the server that stores it") from None
+        raise to_transport_error(error, address, "the server that stores it") from None
 
 
 def post(address: str, body: bytes, kind: str) -> Response:
@@ -222,7 +244,7 @@ def post(address: str, body: bytes, kind: str) -> Response:
         ):
             return read_response(response, MAX_BYTES, PATIENCE)
     except requests.RequestException as error:
-        raise to_transport_error(error) from None
+        raise to_transport_error(error, address) from None
 
 
 def read_response(response: requests.Response, limit: int, patience: float) -> Response:
@@ -280,8 +302,12 @@ def reject_echoed_secret(response: Response, secret: str) -> Response:
     return response
 
 
-def to_transport_error(error: requests.RequestException, host: str = "the server") -> TransportError:
+def to_transport_error(
+    error: requests.RequestException, url: str, host: str = "the server", authority: str = ""
+) -> TransportError:
     """Convert an error of requests. The text of the error is omitted, because it can contain a signed URL."""
+    if untrusted := trust.find_certificate_error(error, url, authority):
+        return untrusted
     if isinstance(error, ResponseLimitExceeded):
         return TransportError(str(error))
     again = isinstance(error, (requests.ConnectionError, requests.Timeout))

@@ -74,7 +74,7 @@ def request_timestamp(data: bytes, address: str, setting: str = "--timestamp-url
     try:
         response = post(address, request.as_bytes(), "application/timestamp-query")
     except TransportError as error:
-        raise BundleError(f"{setting}: {error}") from None
+        raise BundleError(f"{setting}: {error}", error.hint) from None
     if response.status != 200:
         raise BundleError(
             f"{setting}: the server returned status {response.status}",

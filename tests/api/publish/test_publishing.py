@@ -207,9 +207,16 @@ def test_target_in_github_actions(run, github, pay, tmp_path, monkeypatch):
             {"GITHUB_API_URL": "", "CI_PULL_REQUEST_URL": "https://git.example.com/my-org/pay/pull/7"},
             "the API of the GitHub server git.example.com",
         ),
+        (
+            {"GITHUB_API_URL": "", "CI_PULL_REQUEST_URL": "https://my.ghe.com/a/b/pull/7", "GITHUB_REPOSITORY": "a/b"},
+            "the API of the GitHub server my.ghe.com",
+        ),
+        ({"GITHUB_API_URL": "", "GH_HOST": "git.example.com"}, "which GH_HOST names"),
+        ({"GITHUB_API_URL": "", "CI_PULL_REQUEST_URL": "https://gitlab.com/a/b"}, "determine the GitHub repository"),
     ],
 )
-def test_invalid_targets_are_rejected(run, github, given, said):
+def test_invalid_targets_are_rejected(run, github, monkeypatch, given, said):
+    monkeypatch.setattr("auditor.readers.http.transport.HttpTransport.send", lambda *_: pytest.fail("request sent"))
     run(**({"GITHUB_TOKEN": BOT} | given))
     with pytest.raises(UsageError, match=said):
         publish_to(compared.report(), "comment")

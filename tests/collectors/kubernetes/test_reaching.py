@@ -92,7 +92,7 @@ def test_the_certificate_is_checked_against_the_name_that_is_given(serve, ask, t
     settings = {"server": server, "certificate-authority": str(authority)}
     assert ask(**settings, **{"tls-server-name": "cluster.example.com"}) == ["PodList"]
     for other in ({}, {"tls-server-name": "other.example.com"}):
-        with pytest.raises(RequestError, match="SSLError"):
+        with pytest.raises(RequestError, match="is not trusted: it was issued for another name"):
             ask(**settings, **other)
 
 
@@ -120,7 +120,7 @@ def test_a_proxy_over_tls_is_known_by_its_own_certificate(serve, ask, tmp_path, 
     server, _ = serve(Pods, certificate)
     proxy, heard = serve(Proxy, own)
     settings = {"server": server, "certificate-authority": str(authority), "proxy-url": proxy}
-    with pytest.raises(RequestError, match="did not respond"):
+    with pytest.raises(RequestError, match="is not trusted"):
         ask(**settings)
     assert heard.asked == []
     monkeypatch.setenv("SSL_CERT_FILE", str(trusted))

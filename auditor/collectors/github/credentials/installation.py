@@ -37,6 +37,7 @@ class _LimitedConnection:
     def __init__(self: Any, *args: Any, **settings: Any) -> None:
         super().__init__(*args, **settings)
         self.session.get_redirect_target = lambda _: None
+        self.session.mount("https://", transport.TlsAdapter())
 
     def getresponse(self: Any) -> RequestsResponse:
         url = f"{self.protocol}://{self.host}:{self.port}{self.url}"
@@ -74,7 +75,7 @@ def installation_token(url: str, credentials: Credentials) -> str:
         try:
             return _authenticate_installation(url, credentials).token
         except requests.RequestException as error:
-            raise transport.to_transport_error(error) from None
+            raise transport.to_transport_error(error, url) from None
         except (GithubException, RuntimeError, OSError) as error:
             raise TransportError(redact.remove_secrets(f"{type(error).__name__}: {str(error)[:200]}")) from None
 
@@ -110,5 +111,5 @@ def _authenticate_installation(url: str, credentials: Credentials) -> Auth.AppIn
             "Check that the key belongs to this App, and that the system clock is correct.",
         ) from None
     except requests.RequestException as error:
-        raise transport.to_transport_error(error) from None
+        raise transport.to_transport_error(error, url) from None
     return auth
