@@ -65,7 +65,10 @@ def words(outcome):
     return " ".join((outcome.out + outcome.err).split())
 
 
-@pytest.mark.parametrize("command", ["audit", "check --base main", "doctor", "changes", "access", "init --services"])
+@pytest.mark.parametrize(
+    "command",
+    ["audit", "check --base main", "check --base main --head main", "doctor", "changes", "access", "init --services"],
+)
 def test_no_command_sends_a_request_from_an_enterprise_clone(auditor, clone, hosts, command):
     workflow = clone("git@git.example.com:my-org/pay.git") / ".github/workflows/deploy.yml"
     workflow.write_text(WORKFLOW.replace("@main", "@v2"))
@@ -160,8 +163,7 @@ def test_doctor_reports_an_untrusted_certificate_once(auditor, clone, tmp_path):
     with serving.started(serving.Handler, certificates.made(tmp_path, "127.0.0.1")[1]) as server:
         clone(options=f"api_url: '{server.url}'")
         outcome = auditor("doctor")
-    print(outcome.out)
     assert outcome.code == 2
-    assert words(outcome).count("The certificate of 127.0.0.1 is not trusted") == 1
+    assert words(outcome).count("the certificate of 127.0.0.1 is not trusted") == 1
     assert "set SSL_CERT_FILE or REQUESTS_CA_BUNDLE" in words(outcome)
-    assert "network" not in words(outcome).replace(str(tmp_path), "")
+    assert words(outcome).count("SSL_CERT_FILE") == 1

@@ -152,6 +152,7 @@ class Client:
     - `audience`: identifies the server and the credentials. Stored responses are reused only for the same audience.
     - `limited_until`: when the rate limit that stopped the client ends, in seconds since 1970; otherwise 0.
     - `is_rejected`: whether the server has rejected the credentials.
+    - `untrusted`: why the certificate of the server is not trusted, or None.
     """
 
     def __init__(
@@ -164,6 +165,7 @@ class Client:
     ) -> None:
         self.limited_until = 0.0
         self.is_rejected = False
+        self.untrusted: CertificateError | None = None
         self._observer = observer
         self.server = server
         self.answers = answers or ResponseStore(_NO_FOLDER)
@@ -178,7 +180,6 @@ class Client:
         self._backoff = rate_limits.Backoff(self.stopped, server.max_wait)
         self._credentials_accepted = False
         self._stop_reason: tuple[str, str] | None = None
-        self._untrusted: CertificateError | None = None
 
     def get(self, path: str) -> StoredResponse:
         """Return the response for `path`, which may contain a query string. Raises RequestError."""
@@ -375,7 +376,7 @@ class Client:
         """Return the same error for all requests to a host. If it is this server, no further connection is opened."""
         is_own = error.host == urlsplit(self.server.url).hostname
         if is_own:
-            self._untrusted = error
+            self.untrusted = error
         host = self.server.name if self.server.has_secret_url else error.host
         return RequestError(
             f"The certificate of {host} is not trusted: {error.cause}.", error.hint, is_unreachable=is_own
@@ -487,7 +488,7 @@ class Client:
         return answer
 
     def _send(self, request: _Request, stored: StoredResponse | None) -> Response:
-        if untrusted := self._untrusted:
+        if untrusted := self.untrusted:
             raise CertificateError(untrusted.host, untrusted.cause, untrusted.hint)
         headers = dict(self.server.headers)
         if stored is not None and request.is_conditional(stored):

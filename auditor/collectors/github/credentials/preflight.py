@@ -63,6 +63,9 @@ def check_access(config: Config, context: CollectContext) -> Iterator[Access | N
         troubles = {f"{entry[0]}: {entry[1].reason}": entry[1].hint for entry in configured if isinstance(entry, tuple)}
         samples, own_roles = _select_samples(api, repositories)
         is_personal = _is_personal(api, owner)
+        if untrusted := api.client.untrusted:
+            yield Notice("problem", f"GitHub: {untrusted}. {untrusted.hint}")
+            return
         previous_requests = pool.request_count
         results = [(sample, read_with_any(pool, sample, files=config.files).content) for sample in samples]
         gaps = [item for item in arrange(results, set()) if isinstance(item, Gap)]
