@@ -104,7 +104,7 @@ class TlsAdapter(HTTPAdapter):
         return host, settings
 
     def cert_verify(self, conn: Any, url: str, verify: Any, cert: Any) -> None:
-        super().cert_verify(conn, url, self._authority or True, cert)
+        super().cert_verify(conn, url, self._authority or True, cert)  # type: ignore[no-untyped-call]
         if not self._authority:
             conn.ca_certs = None  # the context contains them already
 
