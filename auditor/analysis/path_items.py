@@ -7,9 +7,9 @@ all jobs of a pipeline that are reached in the same way.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 
-from auditor.analysis.extents import PART
+from auditor.analysis.extents import PART, Extent, exceeds
 from auditor.model.evidence import Evidence
 from auditor.model.facts.hosting import Way
 from auditor.model.facts.services import OUTSIDER, ProductionPath
@@ -74,6 +74,13 @@ def _name_ways(target: str, path: ProductionPath, service: str, evidence: Eviden
     yield f"{target}: {path.entry or 'direct'}{f' ({path.actor})' if path.actor else ''}"
     for bypass in bypasses:
         yield from (f"{target}: {_BYPASS}{bypass.actor}: {mode}" for mode in _MODES[bypass.way])
+
+
+def accepts_bypass(items: Sequence[str], actor: str, way: Way) -> bool:
+    """Return whether these items accept a bypass for each target for which they name bypasses."""
+    targets = {item.partition(PART)[0] for item in items if list_bypass_actors([item])}
+    needed = frozenset(f"{target}: {_BYPASS}{actor}: {mode}" for target in targets for mode in _MODES[way])
+    return not exceeds(Extent(needed), Extent(frozenset(items)))
 
 
 def list_bypass_actors(items: Iterable[str]) -> set[str]:

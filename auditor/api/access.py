@@ -35,7 +35,6 @@ def list_access(report: Report, name: str = "", *, pseudonyms: bool = False) -> 
 def select_access(report: Report, name: str) -> AccessList:
     """Return the list for everyone, or for a name. A name that is no service is taken as a person. Raises UsageError if
     it is ambiguous."""
-    report = listing.apply_confirmations(report)
     if not name:
         return listing.list_access(report)
     record, wanted = report.access or AccessRecord(), name.lower()

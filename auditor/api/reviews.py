@@ -15,11 +15,11 @@ from auditor.collect.access.reviews import FRESH_DAYS, explain_missing_writers, 
 from auditor.collect.access.snapshots import StoredRuns, count_days
 from auditor.config.baseline import quote
 from auditor.errors import AuditorError, StoreError, UsageError
-from auditor.model.access import AccessEntry, AccessRecord
+from auditor.model.access import AccessEntry, AccessRecord, SomeServices
 from auditor.model.report import Report
 from auditor.readers.text.text_cache import cache_separately
 from auditor.reports.access import wording
-from auditor.reports.access.listing import add_questions, apply_confirmations, list_access
+from auditor.reports.access.listing import add_questions, list_access
 from auditor.reports.common.words import one_line
 from auditor.runs.store import Store
 from auditor.runs.store.access import read_access
@@ -83,7 +83,7 @@ def start_review(runtime: Runtime, *, store: str | None = None, run: str = "late
 
 def _render(report: Report, record: AccessRecord, number: int) -> Iterator[str]:
     """Yield the lines of a review without decisions."""
-    access = add_questions(list_access(apply_confirmations(report)), report)
+    access = add_questions(list_access(report), report)
     yield f"# Access review of {one_line(report.organization)}: who could change production on {report.as_of[:10]}"
     yield _INSTRUCTIONS
     yield f"# To see the setting behind each permission, run `auditor access NAME --report {number}`."
@@ -100,7 +100,10 @@ def _render(report: Report, record: AccessRecord, number: int) -> Iterator[str]:
 def _describe(entry: AccessEntry) -> str:
     """Return what a reviewer must know about an entry. The state of the second factor does not belong in Git."""
     columns = {
-        "alone": entry.alone, "possibly alone": entry.possibly_alone, "with others": entry.with_others,
+        "alone": entry.alone, "alone (confirmed)": entry.confirmed_alone or SomeServices(),
+        "possibly alone": wording.subtract(entry.possibly_alone, entry.confirmed_alone),
+        "with others": wording.subtract(entry.with_others, entry.confirmed_with_others),
+        "with others (confirmed)": entry.confirmed_with_others or SomeServices(),
         "possibly": entry.possible, "can change the rules": entry.changes_rules, "invited": entry.invited,
     }  # fmt: skip
     parts = [entry.type + (f" held by {', '.join(entry.holders)}" if entry.holders else "")]

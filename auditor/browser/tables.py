@@ -165,7 +165,15 @@ def create_tables(assessment: Assessment, register: Register | None) -> list[Tab
             "How many people it took to change each service, and what this number does not cover.",
             _headings("Services"),
             partial(tables.service_rows, assessment),
-            ("Service", "People needed", "Cheapest path", "Not evaluated", "Not modeled", "Administrators"),
+            (
+                "Service",
+                "People needed",
+                "By evidence alone",
+                "Cheapest path",
+                "Not evaluated",
+                "Not modeled",
+                "Administrators",
+            ),
         )
         if assessment.services
         else None,

@@ -57,8 +57,12 @@ class AccessEntry(Record, frozen=True, kw_only=True):
     """Services that are proven to need no other person."""
     possibly_alone: SomeServices = SomeServices()
     """Further services that need no other person if unread evidence permits it."""
+    confirmed_alone: SomeServices | UnsetType = UNSET
+    """Those of `possibly_alone` that need no other person according to a confirmation. Missing if there are none."""
     with_others: SomeServices = SomeServices()
     """Further services with a permission other than `change the rules`."""
+    confirmed_with_others: SomeServices | UnsetType = UNSET
+    """Those of `with_others` that need another person only according to confirmations. Missing if there are none."""
     possible: SomeServices = SomeServices()
     """Further services with a permission that depends on evidence that was not read."""
     invited: SomeServices = SomeServices()
@@ -97,6 +101,8 @@ class ListedService(Record, frozen=True, kw_only=True):
     """Key in `groups` of the accounts that are proven to do so. Empty if there are none."""
     possibly_alone: str = ""
     """Key in `groups` of further accounts that can do so if unread evidence permits it. Empty if there are none."""
+    confirmed_alone: str | UnsetType = UNSET
+    """Key in `groups` of those in `possibly_alone` that can do so according to a confirmation. Missing if there are none."""
     outsiders: list[str] = []
     """People without write access who are proven to do so, such as "Anyone on GitHub". They have no entries."""
     accepted_bypass: str | UnsetType = UNSET

@@ -264,6 +264,19 @@ class ChangeDeviation(Record, frozen=True, kw_only=True):
     """Management's responses."""
 
 
+class Statement(Record, frozen=True, kw_only=True):
+    """A confirmation that the number of people of a service rests on."""
+
+    question: str
+    """ID of the question, as the confirmation spells it."""
+    requested_by: str
+    """Person who made the statement, according to `auditor.yaml`."""
+    approved_by: str
+    """Person who approved it."""
+    expires: str
+    """Expiry date (YYYY-MM-DD)."""
+
+
 class ServiceState(Record, frozen=True, kw_only=True):
     """What it took to change a service in consecutive runs."""
 
@@ -272,7 +285,13 @@ class ServiceState(Record, frozen=True, kw_only=True):
     status: Status | None
     """Result of the control that counts the people. null if it was not evaluated."""
     number: str = "unknown"
-    """Number of people as text, such as `1 or 2 people`."""
+    """Number of people as text, as the reports of these runs state it, such as `2 people`."""
+    by_evidence: str = "unknown"
+    """The same without confirmations, such as `1 or 2 people`."""
+    people: int = 0
+    """The smallest number in `number`. 0 if it is unknown."""
+    statements: list[Statement] = []
+    """The confirmations of its questions."""
     least: int = 0
     """Number of people that all evaluated paths need at least. 0 if it is unknown."""
     most: int = 0
@@ -534,6 +553,8 @@ class Assessment(Record, frozen=True, kw_only=True):
     """Deviations of the register that no control reports."""
     later_reviews: dict[str, str] = {}
     """ID of each change with a bypass and of each emergency change -> why it is marked, and its later review."""
+    answer: str = ""
+    """How many people a change needs, as the report of the last run states it. Empty if this run has no services."""
     services: list[ServiceState] = []
     """States of each service, the oldest first. The services that needed the fewest people are first."""
     readiness: RunReadiness | None = None

@@ -48,6 +48,8 @@ class Days(Record, frozen=True, kw_only=True):
     """First day in UTC (YYYY-MM-DD)."""
     count: int
     """Number of days."""
+    confirmed: bool | UnsetType = UNSET
+    """`true` if the state is `unknown`, and all unknown results rest on confirmations. Missing otherwise."""
 
     @property
     def last(self) -> str:
@@ -93,6 +95,8 @@ class Stretch(Record, frozen=True, kw_only=True):
     accepted_bypass: str | UnsetType = UNSET
     """The number of people with its accepted exception, as text. If only the exception remains, the status is `waived`,
     also in runs that rest on a confirmation. Missing if there is no accepted bypass."""
+    confirmed: bool | UnsetType = UNSET
+    """`true` if the status is `unknown`, and rests on confirmations. Missing otherwise."""
 
 
 class SubjectHistory(Record, frozen=True, kw_only=True):
@@ -119,6 +123,8 @@ class ControlHistory(Record, frozen=True, kw_only=True):
     """Whether findings currently affect the exit code."""
     state: State
     """State in the last run."""
+    confirmed: bool | UnsetType = UNSET
+    """`true` if this state is `unknown`, and all unknown results rest on confirmations. Missing otherwise."""
     since: str
     """First day since when all runs had this state. Passed and not applicable count as the same state. In this case, it
     is the day of the first run that evaluated a resource."""
@@ -260,6 +266,8 @@ class Line(Record, frozen=True, kw_only=True):
     """Day since when the control has its current state, as in `ControlHistory`."""
     days: list[tuple[State, int]]
     """State and number of consecutive days, the latest last."""
+    confirmed: list[int] | UnsetType = UNSET
+    """Indexes of the entries of `days` whose unknown results all rest on confirmations. Missing if there are none."""
 
 
 class RunTotals(Record, frozen=True, kw_only=True):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 from msgspec import UNSET
 
@@ -14,6 +14,7 @@ from auditor.model.evidence import Evidence
 from auditor.model.facts.hosting import Branch, Way
 from auditor.model.facts.refs import RefRules
 from auditor.model.question import Question, Topic
+from auditor.model.record import group_by
 from auditor.model.report import Report
 from auditor.policy.waivers import SOUND
 from auditor.words import capitalize
@@ -34,11 +35,13 @@ class RuleQuestions:
             for name, fact in evidence.branch.items()
             if fact.possible_bypasses
         }
-        self._with_waiver = {
-            name
-            for each in report.waivers
-            if each.control == PEOPLE_CONTROL and each.state in SOUND
-            for name in each.matched
+        self._waivers = [each for each in report.waivers if each.control == PEOPLE_CONTROL and each.state in SOUND]
+        rules = group_by(evidence.branch_rule.values(), lambda rule: rule.branch)
+        self._only_reviews = {
+            (name.partition("@")[0], each.id)
+            for name, fact in evidence.branch.items()
+            if [bool(rule.reviews) for rule in rules.get(name, ())] == [True]
+            for each in fact.questions or ()
         }
         # a classic rule can prevent a bypass of a ruleset, but its changes do not end that confirmation
         self._beside_classic = {
@@ -77,11 +80,25 @@ class RuleQuestions:
 
     def accepts_actors(self, entry: ConfirmationSpec, question: Question) -> bool:
         """Return whether the actors of a confirmation are declared. Those of a hidden rule are a proven path for other
-        tokens, so its services also need a waiver."""
+        tokens, so its services also need a waiver that accepts them."""
         if not entry.bypass_actors:
             return True
-        has_waivers = question.id not in self._questions or self._with_waiver.issuperset(question.services)
+        has_waivers = question.id not in self._questions or all(
+            self._is_waived(name, question.id, entry.bypass_actors) for name in question.services
+        )
         return has_waivers and all(is_declared(self._declared, actor) for actor in entry.bypass_actors)
+
+    def _is_waived(self, service: str, identity: str, actors: Mapping[str, Way]) -> bool:
+        """Return whether a waiver of a service accepts these actors. They are compared only for the single rule of one
+        of its own branches: items omit an actor that another rule stops, or that bypasses no review."""
+        from auditor.analysis.path_items import accepts_bypass
+
+        is_named = (service, identity) in self._only_reviews
+        return any(
+            not is_named or all(accepts_bypass(each.items or (), actor, way) for actor, way in actors.items())
+            for each in self._waivers
+            if service in each.matched
+        )
 
     def list_actors(self, identity: str) -> dict[str, Way]:
         """Return the actors that the confirmation of a question must name."""

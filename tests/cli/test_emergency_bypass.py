@@ -1,5 +1,6 @@
 """A team keeps a bypass for its two owners. It pastes only what `auditor` prints, and signs nothing untrue."""
 
+import copy
 import json
 import re
 import shlex
@@ -17,6 +18,7 @@ from auditor.reports.common.service_plan import list_steps
 from tests.cli.teams import open_team
 from tests.compare.check.clones import commit, edit
 from tests.policy.confirming import fill_in
+from tests.runs.assessment.stories import rows, text_of
 from tests.servers.github import history, rulesets
 from tests.servers.github.world import Actors
 
@@ -137,7 +139,10 @@ def test_the_history_of_the_nights_names_the_exception(team, tmp_path):
     assert "unknown" not in control
 
 
-def test_the_owners_are_possibly_alone_if_their_bypass_is_confirmed(team, tmp_path):
+def test_the_owners_are_alone_on_a_confirmation_of_their_bypass(team, tmp_path):
+    history.people(team.world, "cy")
+    team.organization.members.add("cy")
+    team.pay.collaborators["cy"] = "admin"
     keep_bypass(team)
     team.paste_from_owner()
 
@@ -145,7 +150,57 @@ def test_the_owners_are_possibly_alone_if_their_bypass_is_confirmed(team, tmp_pa
 
     entries = json.loads((tmp_path / "access.json").read_text())["entries"]
     assert [each["name"] for each in entries if each["possibly_alone"]["count"]] == ["ada", "bo"]
+    assert [each["name"] for each in entries if "confirmed_alone" in each] == ["ada", "bo"]
     assert not [each for each in entries if each["alone"]["count"]]
+
+
+def test_the_bundle_gives_the_answer_of_the_night(team, tmp_path):
+    store = ("--store", str(tmp_path / "store"))
+    team.run("app", "audit", *store)
+    keep_bypass(team)
+    team.paste_from_owner()
+    headline = re.search(r"◇ (A change .*?)\.", read(team, "app", "audit", *store)[1])[1]
+
+    assert run(["export", *store, "-o", str(tmp_path / "night.zip")]) == 0
+
+    with zipfile.ZipFile(tmp_path / "night.zip") as archive:
+        cover = text_of(archive.read("index.html").partition(b"</header>")[0])
+        service, access = rows(archive.read("tables/services.csv"))[-1], rows(archive.read("tables/access.csv"))
+    assert headline.endswith("on 1 statement of management")
+    assert f"{headline}. The answer changed during the period, and holds only since run 2 " in cover
+    assert "Evidence alone shows 1 or 2 people (my-org/pay). The statement is by ada, bo, in force since" in cover
+    assert [service[name] for name in ("People needed", "By evidence alone", "Result", "At least")] == [
+        f"{EXCEPTION}, on 1 statement of management", "1 or 2 people", "unknown", "1",
+    ]  # fmt: skip
+    assert service["Statements of management"].startswith("`my-org/pay#ruleset/42/bypass`: ada and bo, until ")
+    alone = {row["Name"]: row["Alone"] for row in access if row["Alone"] and row["Last run"] == "2"}
+    assert alone == dict.fromkeys(("ada", "bo"), "confirmed: my-org/pay")
+
+
+@pytest.mark.parametrize(
+    "actors", ['"organization owners": "always"', '"organization owners": "pull requests", ada: always']
+)
+def test_a_confirmation_cannot_name_more_than_the_waiver_accepts(team, actors):
+    keep_bypass(team)
+    team.paste_from_owner()
+    edit(team.root / "auditor.yaml", '["organization owners"]', '["organization owners", ada]')
+
+    edit(team.root / "auditor.yaml", '"organization owners": "pull requests"', actors)
+
+    code, words = read(team, "app")
+    assert (code, "accepted bypass" in words) == (3, False), words
+
+
+def test_the_waiver_need_not_name_the_actors_that_bypass_only_checks(team):
+    (reviews,) = team.pay.rulesets
+    checks = copy.deepcopy(reviews)
+    checks.id, checks.bypass_actors = 43, [OWNERS | {"bypass_mode": "always"}]
+    checks.rules = [{"type": "required_linear_history"}]
+    team.pay.rulesets.append(checks)
+    keep_bypass(team)
+    team.paste_from_owner()
+
+    assert_accepted(team, "app")
 
 
 def test_the_short_fix_names_all_bypass_actors(team):

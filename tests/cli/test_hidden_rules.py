@@ -1,5 +1,6 @@
 """An owner's run prints the confirmations with which read-only tokens reach ✓."""
 
+import json
 import re
 from dataclasses import replace
 
@@ -32,6 +33,20 @@ def test_the_confirmation_of_a_bypass_list_lasts_until_the_ruleset_changes(team)
     code, output = team.run("app")
     assert (code != 0, "lapsed" in output) == (True, True), output
     assert "replace these `confirmations`" in team.run("owner")[1]
+
+
+def test_the_history_tells_confirmed_from_unknown(team, tmp_path):
+    store, page = ("--store", str(tmp_path / "store")), tmp_path / "report.html"
+    team.paste_from_owner()
+    team.run("app", "audit", *store)
+    team.run("app", "audit", *store, f"--format=html={page}")
+
+    overview, control = (team.run("app", "history", *name, *store)[1] for name in ([], ["branches.no_bypass"]))
+    recorded = json.loads(team.run("app", "history", *store, "--format=json")[1])["controls"]["branches.no_bypass"]
+
+    assert ("≈  confirmed since" in overview, "unknown" in overview + control) == (True, False), overview + control
+    assert "confirmed on 1 day" in page.read_text()
+    assert (recorded["state"], recorded["confirmed"], recorded["days"][0]["state"]) == ("unknown", True, "unknown")
 
 
 def test_a_new_actor_ends_the_confirmation_although_the_time_is_the_same(team):

@@ -109,7 +109,7 @@ def test_a_question_stays_text(name):
 @pytest.mark.parametrize("name", FOR_PEOPLE)
 def test_a_confirmed_service_is_neither_unknown_nor_passed(confirmed, name):
     text = page(confirmed, name)
-    assert re.search(r"A change to production needs 2 people[^.]*, with 1 confirmation", text)
+    assert re.search(r"A change to production needs 2 people[^.]*, on 1 statement of management", text)
     assert "1 confirmed" in text
     assert ("Confirmed as safe" if name == "terminal" else "Zoe has read the settings.") in text
     assert not re.search(r"It is unknown|\b1 unknown", text)

@@ -91,6 +91,7 @@ def test_no_person_is_possibly_alone_in_a_confirmed_service(confirmed_by, names)
     results = [replace(each, status="unknown", confirmed_by=confirmed_by) for each in report.results]
     entries = select_access(replace(report, access=record, results=results), "").entries
     assert {each.name for each in entries if each.possibly_alone.count} == names
+    assert {each.name for each in entries if each.confirmed_with_others} == {"sam", "bot"} - names
     assert len(entries) == 2
 
 

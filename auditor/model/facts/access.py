@@ -4,6 +4,8 @@ import hashlib
 from collections.abc import Sequence
 from typing import Literal
 
+from msgspec import UNSET, UnsetType
+
 from auditor.model.place import At
 from auditor.model.record import Fact, Record
 
@@ -37,6 +39,9 @@ class AccessAccount(Fact, frozen=True, kw_only=True):
     """Whether the account has a second factor on GitHub. Empty for other systems, and for Apps."""
     last_used: str = ""
     """For a deploy key, the date of its last use. Empty if GitHub shows none."""
+    owns: list[str] | UnsetType = UNSET
+    """Organizations on GitHub that it is an owner of, in lower case. Missing if there are none, or if not all owners
+    were read."""
 
 
 class AccountGroup(Fact, frozen=True, kw_only=True):

@@ -25,10 +25,10 @@ from auditor.model.access import (
     SomeServices,
 )
 from auditor.model.control import PEOPLE_CONTROL
-from auditor.model.facts.access import AccountGroup, AccountType, Permission, ServiceAccess, group_id
+from auditor.model.facts.access import AccountType, Permission, ServiceAccess
 from auditor.model.facts.services import OtherSystem
 from auditor.model.report import Report
-from auditor.reports.common.services import find_confirmed
+from auditor.reports.access.confirmed import Confirmed, apply_confirmations
 from auditor.reports.common.shared import evidence_location, page_url
 from auditor.words import plural, sentence
 
@@ -38,7 +38,8 @@ NOT_RECORDED = "Access is not recorded in this report. To record it, run a new a
 NO_SERVICES = "No repository was found that changes production. Check `scope.production` in `auditor.yaml`."
 RULES: Permission = "change the rules"
 Holding = dict[str, int]
-"""Permission, `alone`, `possibly alone`, `possible` or `invited` -> bit mask of the services."""
+"""Permission, `alone`, `possibly alone`, `confirmed alone`, `confirmed with others`, `possible` or `invited` -> bit mask
+of the services."""
 
 
 class Holder(NamedTuple):
@@ -54,9 +55,9 @@ class Holder(NamedTuple):
 def list_access(report: Report, *, person: str = "", service: str = "") -> AccessList:
     """Return who can change production. `person` limits the list to the entries with this name or account, and
     `service` to this repository. A name that matches nothing gives no entries."""
-    record = report.access or AccessRecord()
+    record, confirmed = apply_confirmations(report)
     names = [name for name in sorted(record.services) if service in {"", name}]
-    held = holdings(report, names)
+    held = _find_holdings(record, names, confirmed)
     holders = find_holders(record, person) if person else list_holders(record)
     most = len(names) if person else MOST_SERVICES
     entries = [
@@ -66,12 +67,12 @@ def list_access(report: Report, *, person: str = "", service: str = "") -> Acces
     ]
     groups = _Groups(record, {one for entry in entries for one in (*entry.accounts, *entry.holds)} if person else None)
     grants = [grant for name in names for grant in _grants(report, name, record.services[name], groups)]
-    services = {name: _service(report, name, record.services[name], groups) for name in names}
+    services = {name: _service(report, name, record.services[name], confirmed.get(name), groups) for name in names}
     for name in services.keys() & {*accepted_bypasses.find_accepted(report), *accepted_bypasses.find_unsettled(report)}:
         (sentence,) = accepted_bypasses.describe_services(report, [name])
         services[name] = replace(services[name], accepted_bypass=sentence)
     with_grants = {grant.service for grant in grants}
-    incomplete = _count_services(_incomplete(report, record, names, service), len(names))
+    incomplete = _count_services(_incomplete(report, report.access or record, names, service), len(names))
     if missing := held.keys() - record.accounts.keys():
         incomplete.append(f"The report does not describe {plural(len(missing), 'account')} with a permission")
     uncovered = (
@@ -100,70 +101,22 @@ def list_access(report: Report, *, person: str = "", service: str = "") -> Acces
     )
 
 
-def apply_confirmations(report: Report) -> Report:
-    """Return the report in which no person is possibly alone in a service that is confirmed to need several. Accounts
-    without a holder stay, because the count of people omits them. A service with an accepted bypass keeps all its
-    accounts, and gains those that a confirmed actor can include. Bundles list only evidence, and do not use this
-    function."""
-    if not (record := report.access):
-        return report
-    services, groups = dict(record.services), dict(record.groups)
-    held = {name for name, account in record.accounts.items() if account.type == "person" or account.holders}
-    accepted = accepted_bypasses.find_accepted(report)
-    for name, people in find_confirmed(report).items():
-        if (
-            people > 1
-            and name in services
-            and name not in accepted
-            and (group := groups.get(services[name].possibly_alone))
-        ):
-            rest = [account for account in group.accounts if account not in held]
-            if identity := group_id(rest, group.incomplete) if rest else "":
-                groups[identity] = replace(group, accounts=rest)
-            services[name] = replace(services[name], possibly_alone=identity)
-    for result in report.results:
-        actors = result.accepted_bypass.actors if result.accepted_bypass else result.confirmed_bypass
-        if actors and result.status == "unknown" and (service := services.get(result.subject)):
-            group = groups.get(service.possibly_alone) or AccountGroup(at=service.at, accounts=[])
-            members = {account for actor in actors for account in _list_possible_members(record, service, actor)}
-            accounts = sorted(members.union(group.accounts))
-            groups[identity := group_id(accounts, group.incomplete)] = replace(group, accounts=accounts)
-            services[result.subject] = replace(service, possibly_alone=identity)
-    return replace(report, access=replace(record, services=services, groups=groups))
-
-
-def _list_possible_members(record: AccessRecord, service: ServiceAccess, actor: str) -> set[str]:
-    """Return the writers that a bypass actor can include. The report has no members of the actors on a hidden list."""
-
-    def list_groups(permission: Permission) -> list[AccountGroup]:
-        grants = (each for each in service.grants if each.permission == permission and each.state != "invited")
-        return [record.groups[each.group] for each in grants if each.group in record.groups]
-
-    writers = {account for group in list_groups("write") for account in group.accounts}
-    if actor.startswith("user "):
-        return writers & {f"github:{actor.removeprefix('user ').lower()}"}
-    administrators = list_groups(RULES) if actor in {"organization owners", "role admin"} else []
-    if administrators and not any(group.incomplete for group in administrators):
-        return writers & {account for group in administrators for account in group.accounts}
-    return writers
-
-
 def add_questions(access: AccessList, report: Report) -> AccessList:
     """Return the list with the questions of its services."""
     found = (each for each in list_questions(report) if each.services and access.service in {"", *each.services})
     return replace(access, questions=[ListedQuestion(id=each.id, state=each.state, text=each.text) for each in found])
 
 
-def holdings(report: Report, services: Sequence[str] | None = None) -> dict[str, Holding]:
-    """Return what each account can do. Bit N stands for `services[N]` (default: all, sorted). To compare reports, pass
-    the same services each time."""
-    record = report.access or AccessRecord()
+def _find_holdings(
+    record: AccessRecord, names: Sequence[str], confirmed: Mapping[str, Confirmed]
+) -> dict[str, Holding]:
+    """Return what each account can do. Bit N stands for `names[N]`."""
     by_group: dict[str, Holding] = {}
-    for number, name in enumerate(sorted(record.services) if services is None else services):
-        if (service := record.services.get(name)) is None:
-            continue
+    for number, name in enumerate(names):
+        service, stated = record.services[name], confirmed.get(name, Confirmed("", ""))
         pairs = [(one.group, one.permission if one.state == "granted" else one.state) for one in service.grants]
-        for group, what in (*pairs, (service.alone, "alone"), (service.possibly_alone, "possibly alone")):
+        alone = (service.alone, "alone"), (service.possibly_alone, "possibly alone"), (stated.alone, "confirmed alone")
+        for group, what in (*pairs, *alone, (stated.with_others, "confirmed with others")):
             if group in record.groups:
                 _add(by_group.setdefault(group, {}), {what: 1 << number})
     by_account: dict[str, Holding] = {}
@@ -220,6 +173,7 @@ def _entry(
     for permission in permissions:
         granted |= 0 if permission == RULES else holding[permission]
     alone, possibly_alone = holding.get("alone", 0), holding.get("possibly alone", 0)
+    with_others, cleared = granted & ~alone & ~possibly_alone, holding.get("confirmed with others", 0)
     factors = {record.accounts[account].two_factor for account in holder.accounts}
     return AccessEntry(
         name=holder.name,
@@ -231,8 +185,10 @@ def _entry(
         permissions=permissions,
         alone=select(alone),
         possibly_alone=select(possibly_alone & ~alone),
-        with_others=select(granted & ~alone & ~possibly_alone),
-        possible=select(holding.get("possible", 0) & ~granted & ~alone & ~possibly_alone),
+        confirmed_alone=select(mask) if (mask := holding.get("confirmed alone", 0) & ~alone) else UNSET,
+        with_others=select(with_others),
+        confirmed_with_others=select(mask) if (mask := with_others & cleared) else UNSET,
+        possible=select((holding.get("possible", 0) | cleared) & ~granted & ~alone & ~possibly_alone),
         invited=select(holding.get("invited", 0)),
         changes_rules=select(holding.get(RULES, 0)),
         administers=sorted({record.accounts[account].system for account in usable if RULES in held[account]}),
@@ -292,11 +248,14 @@ def _grants(report: Report, name: str, service: ServiceAccess, groups: _Groups) 
     return list(dict.fromkeys(listed))
 
 
-def _service(report: Report, name: str, service: ServiceAccess, groups: _Groups) -> ListedService:
+def _service(
+    report: Report, name: str, service: ServiceAccess, confirmed: Confirmed | None, groups: _Groups
+) -> ListedService:
     paths = report.services[name].open_paths if name in report.services else []
     return ListedService(
         alone=groups.key(service.alone),
         possibly_alone=groups.key(service.possibly_alone),
+        confirmed_alone=(confirmed and groups.key(confirmed.alone)) or UNSET,
         outsiders=sorted({path.outsider or "A person without write access" for path in paths}),
     )
 

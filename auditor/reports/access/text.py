@@ -105,6 +105,11 @@ def _person(access: AccessList, most: int) -> Iterator[Line]:
     names = sorted(grants, key=lambda name: (not services[name].alone, not services[name].possibly_alone))
     for name in names[:most]:
         how = ": alone" if services[name].alone else ": possibly alone" if services[name].possibly_alone else ""
+        how = (
+            ": alone, according to a confirmation"
+            if services[name].confirmed_alone and not services[name].alone
+            else how
+        )
         yield from (EMPTY, _line(name + how, style="bold"))
         yield from _grants(grants[name], lambda key: f"as {', '.join(access.groups[key].accounts)}" * has_several)
     if len(names) > most:

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable
 
+from msgspec import UnsetType
+
 from auditor.model.access import AccessChange, AccessEntry, AccessList, ListedGrant, ListedQuestion, SomeServices
 from auditor.model.record import group_by
 from auditor.words import and_more, inflect, join_words, plural, shorten_list
@@ -19,6 +21,10 @@ MEANINGS = {
     "Can change the rules": "An administrator can remove the rules, and can then act alone.",
     "Possibly": "This depends on evidence that was not read.",
 }
+CONFIRMED = (
+    "`confirmed:` marks what rests on statements of management, which were not tested. Evidence alone does not show "
+    "whether these accounts can act alone."
+)
 SIGNS = {"gained": "+", "lost": "-", "temporary": "~", "unknown": "?"}
 CHANGES = {"gained": "gained", "lost": "lost", "temporary": "gained and lost", "unknown": "may still have"}
 UNPROVEN = "no later run proves a removal"
@@ -58,21 +64,37 @@ def held_by(entry: AccessEntry, most: int) -> list[str]:
 
 def name_services(services: SomeServices, *, short: bool = False) -> str:
     """Return the names of services. `short`: return only their number if there are several."""
-    if short and services.count > 1:
+    if (short and services.count > 1) or (services.count and not services.names):
         return plural(services.count, "service")
     return ", ".join(services.names) + and_more(services.count - len(services.names))
+
+
+def subtract(services: SomeServices, part: SomeServices | UnsetType) -> SomeServices:
+    """Return the services that are not in a part of them."""
+    if not part:
+        return services
+    return SomeServices(count=services.count - part.count, names=[it for it in services.names if it not in part.names])
 
 
 def reach(entry: AccessEntry, *, short: bool = False) -> tuple[str, str, str]:
     """Return what an entry can change alone, with others, and by changing the rules. A text can have several lines."""
 
-    def describe(*parts: tuple[str, SomeServices]) -> str:
-        return "\n".join(prefix + name_services(some, short=short) for prefix, some in parts if some.count)
+    def describe(*parts: tuple[str, SomeServices | UnsetType]) -> str:
+        return "\n".join(prefix + name_services(some, short=short) for prefix, some in parts if some and some.count)
 
     systems = ", ".join(sorted({_SYSTEMS.get(system, system) for system in entry.administers}))
     return (
-        describe(("", entry.alone), ("possibly ", entry.possibly_alone)),
-        describe(("", entry.with_others), ("possibly ", entry.possible), ("invited to ", entry.invited)),
+        describe(
+            ("", entry.alone),
+            ("confirmed: ", entry.confirmed_alone),
+            ("possibly ", subtract(entry.possibly_alone, entry.confirmed_alone)),
+        ),
+        describe(
+            ("", subtract(entry.with_others, entry.confirmed_with_others)),
+            ("confirmed: ", entry.confirmed_with_others),
+            ("possibly ", entry.possible),
+            ("invited to ", entry.invited),
+        ),
         systems if short else describe((f"{systems}: ", entry.changes_rules)),
     )
 
@@ -92,10 +114,11 @@ def describe_outsiders(access: AccessList) -> list[str]:
 
 
 def describe_assumptions(access: AccessList) -> list[str]:
-    """Return a sentence for each accepted bypass, and for each other system that deploys a service. The members of such
-    a system are not in the list."""
+    """Return what rests on confirmations, and a sentence for each accepted bypass and for each other system that
+    deploys a service. The members of such a system are not in the list."""
+    stated = [CONFIRMED] * any(each.confirmed_alone or each.confirmed_with_others for each in access.entries)
     bypasses = [each.accepted_bypass for each in access.services.values() if each.accepted_bypass]
-    return [*bypasses, *(f"Assumed: {text}" for text in _name_questions(access, access.assumed or ()))]
+    return [*stated, *bypasses, *(f"Assumed: {text}" for text in _name_questions(access, access.assumed or ()))]
 
 
 def limits(access: AccessList) -> list[tuple[str, str]]:

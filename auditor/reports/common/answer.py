@@ -93,6 +93,12 @@ def answer(report: Report, *, is_brief: bool = False) -> Answer:
     return replace(found, detail=sentences([found.detail, accepted, verdict]))
 
 
+def state_number(report: Report) -> str:
+    """Return the headline of `answer`, for a page that describes the rest itself. Empty for a report without services."""
+    rows = services.rows(report)
+    return _count_people(report, rows, is_brief=False).headline if rows else ""
+
+
 def _count_people(report: Report, rows: list[services.Row], *, is_brief: bool) -> Answer:
     required, first = services.minimum(report), rows[0]
     process = services.describe_process(rows) if first.service.process == "reviewed" else ""

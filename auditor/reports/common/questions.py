@@ -55,6 +55,11 @@ def count_basis(report: Report, services: Collection[str]) -> tuple[int, int]:
 
 
 def describe_basis(assumptions: int, confirmations: int) -> str:
-    """Return `, if 3 assumptions hold, with 2 confirmations`, without the parts that are zero."""
+    """Return `, if 3 assumptions hold, on 2 statements of management`, without the parts that are zero."""
     condition = f", if {plural(assumptions, 'assumption')} {inflect(assumptions, 'holds', 'hold')}"
-    return condition * bool(assumptions) + f", with {plural(confirmations, 'confirmation')}" * bool(confirmations)
+    return condition * bool(assumptions) + f", on {count_statements(confirmations)}" * bool(confirmations)
+
+
+def count_statements(number: int) -> str:
+    """Return a number of confirmations as an answer names them: `2 statements of management`."""
+    return f"{plural(number, 'statement')} of management"

@@ -96,7 +96,7 @@ def _build_row(result: Result, service: Service, required: int, assumptions: int
     number = one_line(accepted_bypasses.add_exception(describe_number(service, required), result.confirmed_bypass))
     if result.status == CONFIRMED:
         paths = sorted(service.paths, key=lambda path: (not path.most, path.most, not path.entry))
-        service = replace(service, least=max(service.most, required), paths=paths)
+        service = replace(service, least=count_confirmed(service, required), paths=paths)
     if bypass := result.accepted_bypass:
         service, result = replace(service, least=bypass.people, most=bypass.people), replace(result, status="waived")
         number = one_line(accepted_bypasses.describe_number(bypass)) + " (confirmed)" * bool(result.confirmed_by)
@@ -107,10 +107,15 @@ def _build_row(result: Result, service: Service, required: int, assumptions: int
     return Row(result.subject, service, result, number + _ASSUMED * bool(result.assumed_jobs), assumptions)
 
 
+def count_confirmed(service: Service, required: int) -> int:
+    """Return the number of people that a service needs if all of its open questions are confirmed."""
+    return max(service.most, required)
+
+
 def find_confirmed(report: Report) -> dict[str, int]:
     """Return the number of people of each service whose result rests on confirmations."""
     return {
-        result.subject: max(service.most, minimum(report))
+        result.subject: count_confirmed(service, minimum(report))
         for result in report.results
         if result.confirmed_by and (service := service_of(report, result)) is not None
     }

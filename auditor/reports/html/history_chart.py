@@ -6,9 +6,12 @@ from collections import Counter
 
 from auditor.model.history import IN_FORCE, Line, Past, State
 from auditor.model.record import Record
+from auditor.reports.common.words import CONFIRMED
 from auditor.words import plural
 
-HEIGHTS: dict[State, int] = {"fail": 10, "error": 10, "unknown": 7, "waived": 5, "pass": 2, "not_applicable": 2}
+HEIGHTS: dict[State, int] = {
+    "fail": 10, "error": 10, "unknown": 7, "waived": 5, CONFIRMED: 4, "pass": 2, "not_applicable": 2,
+}  # fmt: skip
 """Status -> height of the bar, at most 10. Other states are gaps: a missing run, or a control that was not
 evaluated."""
 WIDTH = 120
@@ -16,10 +19,12 @@ WIDTH = 120
 _STATE_TEXTS: dict[State, str] = {
     "fail": "failed on {}", "error": "error on {}", "unknown": "unknown on {}", "waived": "waived on {}",
     "not asked": "not evaluated on {}", "no longer kept": "no longer stored for {}", "not observed": "no run on {}",
+    CONFIRMED: "confirmed on {}",
 }  # fmt: skip
 """State -> text for the number of days."""
 CURRENT_STATE: dict[State, str] = {
     "fail": "failed", "error": "error", "unknown": "unknown", "waived": "waived", "not_applicable": "not applicable",
+    CONFIRMED: "confirmed",
 }  # fmt: skip
 
 
@@ -50,14 +55,15 @@ def _chart(line: Line) -> Chart:
     paths: dict[str, str] = {}
     counts: Counter[State] = Counter()
     number = 0
-    for state, count in line.days:
+    days = [(CONFIRMED if index in (line.confirmed or ()) else state, n) for index, (state, n) in enumerate(line.days)]
+    for state, count in days:
         if height := HEIGHTS.get(state):
             name = "pass" if state in IN_FORCE else state
             paths[name] = f"{paths.get(name, '')}M{number} {10 - height}h{count}v{height}h-{count}z"
         counts["pass" if state in IN_FORCE else state] += count
         number += count
     texts = [text.format(plural(counts[state], "day")) for state, text in _STATE_TEXTS.items() if counts[state]]
-    current = line.days[-1][0]
+    current = days[-1][0]
     return Chart(
         number=number,
         width=min(3 * number, WIDTH),

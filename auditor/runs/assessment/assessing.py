@@ -118,6 +118,7 @@ def _assess_runs(store: Store, runs: Sequence[Run], options: Options) -> Assessm
         evidence[PEOPLE_CONTROL] = services.add_limits(evidence[PEOPLE_CONTROL], states)
     return replace(
         summary,
+        answer=services.state_answer(last.report),
         services=states,
         readiness=readiness.find_readiness(
             last.report, run_reference(timeline.runs[-1]), reader.current_names(timeline.runs[-1])

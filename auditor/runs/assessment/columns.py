@@ -126,6 +126,8 @@ SERVICES = (
     Column("First run at", 20, "Time of this run.", "time"),
     Column("Last run", 9, "Last run with these values.", "number"),
     Column("Last run at", 20, "Time of this run.", "time"),
+    Column("By evidence alone", 18, "`People needed` without the statements of management. `Result`, `At least` and `Enough` also count only evidence."),
+    Column("Statements of management", 60, "Confirmations that `People needed` rests on, with their people and expiry, one in each line. They were not tested."),
 )  # fmt: skip
 RUNS = (
     Column("Run", 7, "Number of the run.", "number"),
@@ -255,7 +257,7 @@ POPULATION_PATH = "csv/CONTROL.csv"
 FILES: dict[str, Sequence[Column]] = {
     POPULATION_PATH: (*POPULATION[:-1], _VERSION, POPULATION[-1]),
     "tables/deviations.csv": (*DEVIATIONS[:-5], _VERSION, *DEVIATIONS[-5:]),
-    "tables/services.csv": (*SERVICES, _VERSION),
+    "tables/services.csv": (*SERVICES[:-2], _VERSION, *SERVICES[-2:]),
     "tables/not-observed.csv": (*UNOBSERVED, _VERSION),
     "tables/runs.csv": (*RUNS, _VERSION),
     **{OPTIONAL_PATHS[name]: (*columns, _VERSION) for name, columns in OPTIONAL_SHEETS.items()},

@@ -8,19 +8,18 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
-from auditor.model.assessment import Assessment, ChangeDeviation, ServiceState
+from auditor.model.assessment import Assessment, ChangeDeviation
 from auditor.model.record import group_by
 from auditor.reports.common.register.services import OTHER_SYSTEMS
-from auditor.reports.common.words import one_line, sentences
-from auditor.runs.assessment import company, deviation_text, findings, observation, services, wording
+from auditor.reports.common.words import one_line
+from auditor.runs.assessment import company, deviation_text, findings, observation, wording
+from auditor.runs.assessment.answer import describe_answer
 from auditor.words import capitalize, plural, shorten, shorten_list
 
 MAX_HEADLINES = 4
 """Maximum number of deviations on the first screen."""
 MAX_STATEMENTS = 3
 """Maximum number of statements about processes, and about other systems, that are not folded."""
-_MAX_NUMBERS = 3
-"""Maximum number of different numbers of people in the answer."""
 _MAX_NAME = 44
 _MAX_TITLE = 80
 _MAX_EVENT = 200
@@ -46,7 +45,7 @@ class Headline(NamedTuple):
 
 def answer(assessment: Assessment) -> Iterator[str]:
     """Yield how many people it took to change production, and the results of the controls and of the changes."""
-    yield from _describe_numbers(assessment)
+    yield from describe_answer(assessment)
     if assessment.company_controls:
         yield company.summarize(assessment)
     if counts := Counter(map(wording.counted_result, assessment.controls.values())):
@@ -56,28 +55,6 @@ def answer(assessment: Assessment) -> Iterator[str]:
         yield f"{plural(counts.total(), 'control')}: {results}."
     if register := dict(assessment.register):
         yield f"Changes: {register['Results']}."
-
-
-def _describe_numbers(assessment: Assessment) -> Iterator[str]:
-    """Yield the smallest number of people that each service needed in the period, as one statement."""
-    lowest = services.lowest_states(assessment.services)
-    outsiders, numbers = (
-        [
-            f"{number} ({_name_services(states)})"
-            for number, states in group_by(part, lambda state: state.number).items()
-        ]
-        for part in ([state for state in lowest if state.is_open], [state for state in lowest if not state.is_open])
-    )
-    label = "Fewest people needed to change production, on the evaluated paths"
-    counted = f"{label}: {shorten_list(numbers, _MAX_NUMBERS, '; ')}" if numbers else ""
-    if lowest:
-        yield sentences([*outsiders, counted])
-    elif assessment.controls:
-        yield "No run recorded how many people it takes to change production."
-
-
-def _name_services(states: list[ServiceState]) -> str:
-    return one_line(states[0].service) if len(states) == 1 else plural(len(states), "service")
 
 
 def other_systems(assessment: Assessment) -> list[str]:

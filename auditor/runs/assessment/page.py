@@ -27,6 +27,7 @@ from auditor.reports.html.pages import mark_code
 from auditor.runs.assessment import company, deviation_text, findings, observation, opening, tables, wording
 from auditor.runs.assessment.access.tables import excerpts
 from auditor.runs.assessment.readiness import list_lines
+from auditor.runs.assessment.services import describe_number, list_statements
 from auditor.words import plural, shorten_list
 
 MAX_EVENTS = 25
@@ -137,6 +138,8 @@ def _environment() -> Any:
         observation=observation,
         opening=opening,
         services=services,
+        describe_number=describe_number,
+        list_statements=list_statements,
         readiness=readiness,
         readiness_layout=readiness_layout,
         MAX_READINESS=MAX_READINESS,

@@ -3,25 +3,48 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
+import msgspec
+from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.questions import accepted_bypasses
 from auditor.analysis.scope.services import describe_assumption
 from auditor.compare.facts import rename_id
-from auditor.model.assessment import OPEN, ControlEvidence, ServiceState
+from auditor.model.assessment import OPEN, ControlEvidence, ServiceState, Statement
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.services import OtherSystem, Service
 from auditor.model.history import Seen
 from auditor.model.record import group_by
-from auditor.reports.common import services
+from auditor.model.report import ConfirmationLine, Report
+from auditor.reports.common import answer, services
+from auditor.reports.common.baseline import mark_existing
+from auditor.reports.common.questions import describe_basis
 from auditor.reports.common.words import one_line
-from auditor.runs.history.reading import Reader, StoredResult, load_member
+from auditor.runs.history.reading import Reader, RunEntry, StoredControl, StoredResult, load_member
 from auditor.runs.history.timeline import Timeline, run_reference
-from auditor.words import join_quoted, shorten_list
+from auditor.words import shorten_list
 
 _MOST_LIMITS = 12
+
+
+class _Question(Struct, frozen=True, gc=False):
+    services: list[str] = []
+    confirmation: int | None = None
+
+
+class _Basis(Struct, frozen=True):
+    """What the numbers of one run rest on, besides its evidence."""
+
+    required: int
+    statements: Mapping[str, list[Statement]]
+    """Confirmations by the current name of their service."""
+
+
+def state_answer(report: Report) -> str:
+    """Return the sentence with which a stored report begins. Empty if it has no services."""
+    return one_line(answer.state_number(mark_existing(report)))
 
 
 def find_states(timeline: Timeline, reader: Reader) -> list[ServiceState]:
@@ -33,7 +56,8 @@ def find_states(timeline: Timeline, reader: Reader) -> list[ServiceState]:
     current: dict[str, StoredResult] = {}
     states: dict[str, list[ServiceState]] = defaultdict(list)
     previous = None
-    for index, (entry, stored) in enumerate(load_member(reader.store, timeline.runs, "services", dict[str, Service])):
+    counts = load_member(reader.store, timeline.runs, "services", dict[str, Service])
+    for index, ((entry, stored), basis) in enumerate(zip(counts, _load_bases(timeline.runs, reader), strict=True)):
         current = {
             name: result
             for name, result in (current | changes[index]).items()
@@ -42,7 +66,7 @@ def find_states(timeline: Timeline, reader: Reader) -> list[ServiceState]:
         run, names = run_reference(entry), reader.current_names(entry)
         found = {rename_id(name, names): service for name, service in (stored or {}).items()}
         for name in found.keys() | current.keys():
-            state = _create_state(name, found.get(name), current.get(name), reader, run)
+            state = _create_state(name, found.get(name), current.get(name), basis, reader, run)
             last = states[name][-1] if states[name] else None
             if last is not None and last.last == previous and replace(last, first=run, last=run) == state:
                 states[name][-1] = replace(last, last=run)
@@ -53,25 +77,56 @@ def find_states(timeline: Timeline, reader: Reader) -> list[ServiceState]:
     return [state for name in ordered for state in states[name]]
 
 
+def _load_bases(runs: Sequence[RunEntry], reader: Reader) -> Iterator[_Basis]:
+    """Yield the basis of each run. Raises StoreError."""
+    for (entry, controls), (_, lines) in zip(
+        load_member(reader.store, runs, "controls", dict[str, StoredControl]),
+        load_member(reader.store, runs, "confirmations", list[ConfirmationLine]),
+        strict=True,
+    ):
+        statements: dict[str, list[Statement]] = defaultdict(list)
+        if lines:
+            [(_, questions)] = load_member(reader.store, [entry], "questions", list[_Question])
+            names = reader.current_names(entry)
+            for question in questions or ():
+                if question.confirmation is not None:
+                    statement = msgspec.convert(lines[question.confirmation], Statement, from_attributes=True)
+                    for name in question.services:
+                        statements[rename_id(name, names)].append(statement)
+        control = (controls or {}).get(PEOPLE_CONTROL)
+        minimum = msgspec.json.decode(control.values.get("minimum", b"null")) if control else None
+        yield _Basis(minimum if isinstance(minimum, int) else 2, statements)
+
+
 def _create_state(
-    name: str, service: Service | None, result: StoredResult | None, reader: Reader, run: Seen
+    name: str, service: Service | None, result: StoredResult | None, basis: _Basis, reader: Reader, run: Seen
 ) -> ServiceState:
     unread = reader.messages(result) if result is not None and result.status in OPEN else []
-    if result is not None and result.confirmed_by:
-        unread = [f"Management has confirmed {join_quoted(result.confirmed_by)}. This was not tested.", *unread]
     state = ServiceState(service=name, status=result.status if result else None, unread=unread, first=run, last=run)
     if service is None:
         return state
     is_open = bool(service.open_paths)
     declared = {describe_assumption(system) for system in service.list_systems("declared")}
-    number = (
+    by_evidence = (
         services.describe_number(service, 0) if is_open else services.describe_interval(service.least, service.most)
     )
-    number = accepted_bypasses.add_exception(number, result.confirmed_bypass if result else ())
-    bypass = result.accepted_bypass if result else None
+    number, people, statements = by_evidence, service.least, basis.statements.get(name, [])
+    if result is not None and (bypass := result.accepted_bypass):
+        number, people = accepted_bypasses.describe_number(bypass), bypass.people
+        if (others := service.declared_bypass) and others.least >= people:
+            by_evidence = number
+    elif result is not None and result.confirmed_by:
+        number = services.describe_people(people := services.count_confirmed(service, basis.required))
+    elif result is not None and result.confirmed_bypass:
+        number = accepted_bypasses.add_exception(number, result.confirmed_bypass)
+    elif result is None or result.status != "pass":
+        statements = []  # they do not settle the number
     return replace(
         state,
-        number=accepted_bypasses.describe_number(bypass) if bypass else number,
+        number=number,
+        by_evidence=by_evidence,
+        people=people,
+        statements=sorted(statements, key=lambda statement: statement.question),
         least=service.least,
         most=service.most,
         is_open=is_open,
@@ -89,9 +144,24 @@ def _describe_system(system: OtherSystem) -> str:
     return f"GitHub has records of deployments by {system.name}, which `services` does not declare."
 
 
-def _order(state: ServiceState) -> tuple[bool, bool, int, bool, int]:
-    """Return the sort key that puts the fewest people first. A proven finding precedes an unknown number."""
-    return not state.is_open, state.status not in {"fail", "waived"}, state.least, not state.most, state.most
+def describe_number(state: ServiceState) -> str:
+    """Return `2 people, on 3 statements of management`."""
+    return one_line(state.number) + describe_basis(0, len(state.statements))
+
+
+def list_statements(state: ServiceState) -> list[str]:
+    """Return a line for each statement that a number rests on."""
+    return [
+        one_line(f"`{each.question}`: {each.requested_by} and {each.approved_by}, until {each.expires}")
+        for each in state.statements
+    ]
+
+
+def _order(state: ServiceState) -> tuple[bool, bool, int, int, bool, int]:
+    """Return the sort key that puts the fewest people first. A proven finding precedes an unknown number, unless it is
+    an accepted bypass."""
+    is_proven = state.status in {"fail", "waived"} and state.people == state.least
+    return not state.is_open, not is_proven, state.people, state.least, not state.most, state.most
 
 
 def lowest_states(states: Sequence[ServiceState]) -> list[ServiceState]:

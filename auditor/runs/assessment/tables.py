@@ -31,6 +31,7 @@ from auditor.runs.assessment import (
     wording,
 )
 from auditor.runs.assessment.access import tables as access
+from auditor.runs.assessment.services import describe_number, list_statements
 from auditor.words import capitalize
 
 Row = Sequence[str | int]
@@ -327,7 +328,7 @@ def service_rows(assessment: Assessment) -> Iterator[Row]:
     for state in assessment.services:
         yield (
             state.service,
-            state.number,
+            describe_number(state),
             wording.STATUS_NAMES[state.status],
             state.path,
             "\n".join(map(one_line, [*(state.assumptions or state.not_evaluated), *state.other_systems])),
@@ -340,6 +341,8 @@ def service_rows(assessment: Assessment) -> Iterator[Row]:
             state.first.as_of,
             state.last.run,
             state.last.as_of,
+            one_line(state.by_evidence),
+            "\n".join(list_statements(state)),
         )
 
 

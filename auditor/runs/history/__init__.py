@@ -16,7 +16,7 @@ from msgspec import UNSET, Struct
 from auditor.analysis.questions.accepted_bypasses import add_exception, describe_number
 from auditor.errors import StoreError
 from auditor.evidence.earlier import results_by_part
-from auditor.model.control import Key, Status, worst_status
+from auditor.model.control import Key, Status
 from auditor.model.history import (
     IN_FORCE,
     ControlHistory,
@@ -36,11 +36,20 @@ from auditor.model.renames import resolve_renames
 from auditor.model.report import Report
 from auditor.model.run import Run, Tree
 from auditor.readers.text.times import parse_time
+from auditor.reports.common.words import CONFIRMED
 from auditor.runs import provenance
 from auditor.runs.history import days
 from auditor.runs.history.control_status import control_states
 from auditor.runs.history.news import compare_latest_runs
-from auditor.runs.history.reading import Reader, RunEntry, StoredResult, controls_in, load_runs, show_status
+from auditor.runs.history.reading import (
+    Reader,
+    RunEntry,
+    StoredResult,
+    controls_in,
+    load_runs,
+    record_state,
+    show_status,
+)
 from auditor.runs.history.timeline import ResultChange, Timeline, create_timeline, run_reference
 from auditor.runs.history.trend import load_trend
 from auditor.runs.store import Store
@@ -152,9 +161,14 @@ def past(
         if name in statuses:
             states: list[State] = [
                 *days.states_by_run(earlier.get(name, []), entries[:-1]),
-                worst_status(statuses[name]) or "not asked",
+                min(statuses[name], key=days.SEVERITY_ORDER.index),
             ]
-            controls[name] = Line(since=days.first_unchanged_day(states, entries), days=calendar.days(states, first))
+            periods = calendar.days(states, first)
+            controls[name] = Line(
+                since=days.first_unchanged_day(states, entries),
+                days=[(record_state(state), count) for state, count in periods],
+                confirmed=[index for index, (state, _) in enumerate(periods) if state == CONFIRMED] or UNSET,
+            )
     return Past(
         first=first.isoformat(),
         runs=len(entries),
@@ -181,13 +195,15 @@ def _control_history(
     periods = []
     day_count = 0
     for state, count in calendar.days(states, first):
-        periods.append(Days(state=state, first=(first + timedelta(days=day_count)).isoformat(), count=count))
+        day = (first + timedelta(days=day_count)).isoformat()
+        periods.append(Days(state=record_state(state), first=day, count=count, confirmed=state == CONFIRMED or UNSET))
         day_count += count
     return ControlHistory(
         title=definition.title,
         severity=definition.severity,
         enforced=definition.enforced,
-        state=states[-1],
+        state=record_state(states[-1]),
+        confirmed=states[-1] == CONFIRMED or UNSET,
         since=days.first_unchanged_day(states, entries),
         days=periods,
         subjects=subjects,
@@ -231,12 +247,13 @@ def _periods(key: Key, changes: list[ResultChange], timeline: Timeline, reader: 
         messages = [text for change in group if change.result is not None for text in reader.messages(change.result)]
         waivers = {change.waiver: None for change in group if change.waiver is not None}
         yield Stretch(
-            status=show_status(result),
+            status=record_state(show_status(result)),
+            confirmed=show_status(result) == CONFIRMED or UNSET,
             first=timeline.reference(start),
             last=timeline.reference(end - 1),
-            before=show_status(previous) if previous is not None else None,
+            before=record_state(show_status(previous)) if previous is not None else None,
             earlier=timeline.reference(start - 1) if start else None,
-            after=show_status(next_result) if next_result is not None else None,
+            after=record_state(show_status(next_result)) if next_result is not None else None,
             later=timeline.reference(end) if after is not None else None,
             found=list(dict.fromkeys(messages)),
             waivers=[
@@ -253,4 +270,4 @@ def _describe_outcome(result: StoredResult) -> tuple[Status, str]:
     if result.accepted_bypass:
         return show_status(result), describe_number(result.accepted_bypass) + " (confirmed)" * bool(result.confirmed_by)
     actors = result.confirmed_bypass
-    return result.status, add_exception("an unknown number of people", actors) if actors else ""
+    return show_status(result), add_exception("an unknown number of people", actors) if actors else ""

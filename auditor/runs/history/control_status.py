@@ -10,11 +10,11 @@ import msgspec
 from msgspec import Struct
 
 from auditor.evidence.chunks import hash_content
-from auditor.model.control import STATUSES, Status
+from auditor.model.control import Status
 from auditor.model.facts.services import AcceptedBypass
 from auditor.model.history import State
 from auditor.model.report import Result
-from auditor.runs.history.reading import RunEntry, show_status
+from auditor.runs.history.reading import SHOWN_STATUSES, RunEntry, show_status
 from auditor.runs.store import Store
 
 StateChanges = list[tuple[int, State]]
@@ -25,6 +25,7 @@ class _Result(Struct, frozen=True, gc=False):
     control: str
     status: Status
     accepted_bypass: AcceptedBypass | None = None
+    confirmed_by: tuple[str, ...] = ()
 
 
 class _Piece(Struct, frozen=True):
@@ -73,7 +74,7 @@ def control_states(
                         counts[control][status] += sign * amount
                         changed_controls.add(control)
             for control in changed_controls:
-                state: State = next((status for status in STATUSES if counts[control][status]), "not asked")
+                state: State = next((status for status in SHOWN_STATUSES if counts[control][status]), "not asked")
                 if not changes[control] or changes[control][-1][1] != state:
                     changes[control].append((number, state))
             previous_names = current_names

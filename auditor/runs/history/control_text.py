@@ -9,7 +9,7 @@ from rich.text import Text
 from auditor.model.cause import Cause
 from auditor.model.history import IN_FORCE, History, Stretch, SubjectHistory
 from auditor.model.record import group_by
-from auditor.reports.common.words import ASPECT_NAMES, one_line
+from auditor.reports.common.words import ASPECT_NAMES, CONFIRMED, one_line
 from auditor.reports.text.lines import EMPTY, Line
 from auditor.runs.history import sparkline
 from auditor.runs.history.text import MAX_ENTRIES, dated_lines, omitted_line
@@ -78,7 +78,8 @@ def _periods_with_findings(subject: SubjectHistory) -> list[Stretch]:
 
 def _group_key(period: Stretch) -> tuple[object, ...]:
     """Return what two resources must have in common to be listed together."""
-    return period.status, period.first.run, period.last.run, tuple(period.found), period.upgrade, period.accepted_bypass
+    runs = period.first.run, period.last.run
+    return period.status, period.confirmed, runs, tuple(period.found), period.upgrade, period.accepted_bypass
 
 
 def _period_lines(period: Stretch) -> Iterator[Line]:
@@ -98,11 +99,8 @@ def _period_lines(period: Stretch) -> Iterator[Line]:
         adjacent = []
     neighbors = [f"{format_run(run)} {_STATUS_TEXTS.get(status, 'had an unknown result')}" for run, status in adjacent]
     text = "; ".join([time, ", ".join(neighbors)] if neighbors else [time])
-    yield Line(
-        Text.assemble((f"{sparkline.STATE_NAMES[period.status]:<10}  ", sparkline.COLORS.get(period.status, "")), text),
-        2,
-        12,
-    )
+    status = CONFIRMED if period.confirmed else period.status
+    yield Line(Text.assemble((f"{sparkline.STATE_NAMES[status]:<10}  ", sparkline.COLORS.get(status, "")), text), 2, 12)
     if period.accepted_bypass:
         yield Line(Text(f"A change needs {one_line(period.accepted_bypass)}."), 14, 2)
     if period.upgrade:

@@ -10,14 +10,12 @@ from auditor.model.history import IN_FORCE, Irregular, State
 from auditor.model.run import Run
 from auditor.readers.text.durations import count_overdue, grace_period
 from auditor.readers.text.times import parse_time
-from auditor.runs.history.reading import RunEntry
+from auditor.runs.history.reading import SHOWN_STATUSES, RunEntry
 from auditor.runs.history.timeline import run_reference
 
 MAX_DAYS = 3660
 """Maximum number of days in a history. Earlier days are omitted."""
-SEVERITY_ORDER: tuple[State, ...] = (
-    "fail", "error", "unknown", "waived", "pass", "not_applicable", "not asked", "no longer kept", "not observed",
-)  # fmt: skip
+SEVERITY_ORDER: tuple[State, ...] = (*SHOWN_STATUSES, "not asked", "no longer kept", "not observed")
 """States in order. If there are several runs on a day, the first of their states counts."""
 
 

@@ -21,9 +21,12 @@ from auditor.model.control import STATUSES, Aspect, Key, Severity, Status
 from auditor.model.facts.services import AcceptedBypass
 from auditor.model.run import Run
 from auditor.model.variants import resource_id
+from auditor.reports.common.words import CONFIRMED
 from auditor.runs.store import CONTENTS, Store
 
 _T = TypeVar("_T")
+SHOWN_STATUSES: tuple[Status, ...] = ("fail", "error", "unknown", CONFIRMED, "waived", "pass", "not_applicable")
+"""The values of `show_status`. The first one among the results of a control is its state."""
 
 
 class Finding(Struct, frozen=True, gc=False):
@@ -62,11 +65,19 @@ class _Outcome(Protocol):
     def status(self) -> Status: ...
     @property
     def accepted_bypass(self) -> object: ...
+    @property
+    def confirmed_by(self) -> object: ...
 
 
 def show_status(result: _Outcome) -> Status:
-    """Return the status of a result in a history. As in reports, an accepted bypass is waived with every token."""
-    return "waived" if result.accepted_bypass else result.status
+    """Return the status of a result in a history. As in reports, an accepted bypass is waived with every token, and
+    another result that rests on confirmations is `confirmed`."""
+    return "waived" if result.accepted_bypass else CONFIRMED if result.confirmed_by else result.status
+
+
+def record_state(state: _T) -> _T | Status:
+    """Return a state as JSON has it. A confirmation is no evidence, so `confirmed` is `unknown` there."""
+    return "unknown" if state == CONFIRMED else state
 
 
 def _combine_variants(results: list[StoredResult]) -> Iterable[StoredResult]:

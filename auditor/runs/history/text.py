@@ -164,7 +164,8 @@ def _control_lines(history: History, width: int, *, verbose: bool) -> Iterator[L
             passed_count += 1
         else:
             days = tuple(
-                (period.state if period.state not in IN_FORCE else "", period.count) for period in control.days
+                (sparkline.show_state(period) if period.state not in IN_FORCE else "", period.count)
+                for period in control.days
             )
             groups.setdefault(days, []).append(name)
     yield EMPTY
@@ -221,7 +222,7 @@ def _sort_key(control: ControlHistory, names: list[str]) -> tuple[object, ...]:
     """Return the sort key: controls that currently fail, then those that failed, by severity."""
     states = {period.state for period in control.days}
     return (
-        SEVERITY_ORDER.index(control.state) if control.state not in IN_FORCE else len(SEVERITY_ORDER),
+        SEVERITY_ORDER.index(sparkline.show_state(control)) if control.state not in IN_FORCE else len(SEVERITY_ORDER),
         "fail" not in states,
         len(names) > 1,
         -SEVERITIES.index(control.severity),

@@ -14,11 +14,11 @@ from msgspec import UNSET, Struct
 from auditor.compare.facts import rename_id
 from auditor.compare.policy_logic import has_same_logic
 from auditor.model.cause import Cause, UpgradeRole
-from auditor.model.control import Key, Status, worst_status
+from auditor.model.control import Key, Status
 from auditor.model.history import Redefined, Seen, State
 from auditor.model.record import ORGANIZATION
 from auditor.model.variants import resource_id
-from auditor.runs.history.reading import Reader, RunEntry, StoredControl, StoredResult, Waiver
+from auditor.runs.history.reading import SHOWN_STATUSES, Reader, RunEntry, StoredControl, StoredResult, Waiver
 from auditor.runs.history.rules import SettingChanges
 from auditor.runs.history.upgrades import load_causes
 
@@ -176,9 +176,7 @@ class _TimelineBuilder:
                 changed_controls.add(key[0])
         for control in sorted(changed_controls):
             states = self.timeline.states[control]
-            state: State = (
-                worst_status(status for status, count in self.counts[control].items() if count) or "not asked"
-            )
+            state: State = next((status for status in SHOWN_STATUSES if self.counts[control][status]), "not asked")
             if not states or states[-1][1] != state:
                 states.append((number, state))
 

@@ -61,6 +61,16 @@ def test_a_service_has_a_row_for_each_state(week):
         ["2 people", "passed", "4", "4"],
     ]
     assert f"on the evaluated paths: 1 person ({APP})" in first_screen(week)
+    assert "The answer changed during the period, and holds only since run 4 " in first_screen(week)
+
+
+def test_an_unchanged_number_holds_only_for_the_time_of_the_runs(tmp_path):
+    story = Story(tmp_path / "store")
+    add_run(story, 2, 2, "pass")
+    add_run(story, 3, 2, "pass")
+    cover = first_screen(story.files(period="2020-01-01.."))
+    assert "A change to production needs 2 people" in cover
+    assert "The number was the same in all 2 evaluated runs. No run shows the number before " in cover
 
 
 def test_all_formats_state_path_limits_and_administrators(week):

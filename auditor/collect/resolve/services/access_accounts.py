@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
+from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import People, Unread
@@ -22,7 +23,7 @@ from auditor.model.facts.access import (
 from auditor.model.facts.account_lists import SecondFactors, WritingKey, accounts_id
 from auditor.model.gap import Gap
 from auditor.model.place import At
-from auditor.model.record import Fact, group_by
+from auditor.model.record import ORGANIZATION, Fact, group_by
 
 _GROUPS = {OUTSIDERS: "people without write access", ANONYMOUS: "anyone who can reach the gocdnext server"}
 _COVERAGE = "two_factor_coverage"
@@ -52,6 +53,11 @@ class AccountFacts:
         for identity, fact in audit.facts["repository_access"].items() if self._lacks_members() else ():
             if (factors := self._factors.get(accounts_id(identity))) and factors.required:
                 self._enabled.update(map(str.lower, fact.writers))
+        self._owned: dict[str, list[str]] = {}
+        for identity, fact in sorted(audit.facts["team"].items()):
+            folder, _, organization = identity.rpartition("/")
+            for login in fact.members if folder == f"{ORGANIZATION}/owners" and fact.complete else ():
+                self._owned.setdefault(f"{GITHUB}:{login.lower()}", []).append(organization)
         self._keys: dict[str, list[WritingKey]] = {}
         for identity, fact in audit.facts["writing_keys"].items():
             for key in fact.keys:
@@ -90,6 +96,7 @@ class AccountFacts:
             holders=sorted({holder.removeprefix(f"{GITHUB}:") for holder in holders}),
             two_factor=self._find_factor(name) if is_user else "",
             last_used=max((key.last_used for key in keys), default=""),
+            owns=self._owned.get(identity, UNSET),
         )
 
     def _find_factor(self, login: str) -> TwoFactor:

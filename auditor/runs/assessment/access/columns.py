@@ -49,7 +49,8 @@ TABLES = {
     ACCESS: AccessTable(
         "tables/access.csv",
         "Each row shows what a person or an account could change from `First seen` to `Last seen`. `Alone` means "
-        "without another person. An account that can change the rules can remove them, and can then act alone. The "
+        "without another person. An account that can change the rules can remove them, and can then act alone. "
+        "`confirmed:` marks what rests on statements of management, which were not tested. The "
         f"state between two runs is unknown. Rows with the name {UNKNOWN_NAME} show when accounts can be missing.",
         (
             _NAME,

@@ -10,7 +10,9 @@ from msgspec.structs import replace
 
 from auditor.model.access import AccessChange, AccessList
 from auditor.model.assessment import AccessRow, Assessment
+from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.gap import Gap
+from auditor.model.report import Report
 from auditor.model.run import Run
 from auditor.reports.access import wording
 from auditor.reports.access.listing import list_access
@@ -49,7 +51,8 @@ def add_access(
         log.add(run, record)
         recorded += 1
         services = entry.members.get("services") or report.services
-        previous, listed = listed, (record.accounts, record.groups, record.services, services, gaps.read(entry))
+        previous = listed
+        listed = record.accounts, record.groups, record.services, services, gaps.read(entry), _list_stated(report)
         if latest is not None and listed == previous:  # the complete report is slow to load
             latest = replace(latest, as_of=run.as_of)
             periods.repeat(run)
@@ -66,6 +69,15 @@ def add_access(
     }
     statements = _summarize(latest, tables, recorded, timeline.limits())
     return replace(assessment, access=[*statements], access_tables=tables)
+
+
+def _list_stated(report: Report) -> object:
+    """Return what decides how the confirmations of a report change its list, besides its services."""
+    if not report.confirmations:
+        return None
+    questions = [(each.id, each.state, each.services) for each in report.questions if each.services]
+    waivers = [(each.matched, each.items, each.is_valid) for each in report.waivers if each.control == PEOPLE_CONTROL]
+    return questions, waivers, [each.bypass_actors for each in report.confirmations]
 
 
 class _Piece(Struct):
@@ -119,6 +131,8 @@ def _summarize(
     headline = wording.headline(latest).removeprefix(f"{latest.organization}: ")
     alone = [entry.name for entry in latest.entries if entry.alone.count]
     further = [f"Without another person: {shorten_list(alone)}."] * bool(alone) + wording.describe_outsiders(latest)
+    if stated := [entry.name for entry in latest.entries if entry.confirmed_alone]:
+        further.append(f"Without another person, according to statements of management: {shorten_list(stated)}.")
     yield wording.TITLE, " ".join([f"{headline[:1].upper()}{headline[1:]}.", *further])
     unknown = [status for status in ("incomplete", "not recorded", "no run") if status in cells(ACCESS, "Status")]
     limits = [f"Accounts can be missing on some days ({', '.join(unknown)})."] * bool(unknown)
