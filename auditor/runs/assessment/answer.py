@@ -9,7 +9,7 @@ from auditor.model.history import Seen
 from auditor.model.record import group_by
 from auditor.reports.common.words import one_line, sentences
 from auditor.runs.assessment import services
-from auditor.words import inflect, plural, shorten_list
+from auditor.words import inflect, join_words, plural, shorten_list
 
 _MAX_NUMBERS = 3
 """Maximum number of different numbers of people in a statement."""
@@ -91,7 +91,8 @@ def _describe_statements(assessment: Assessment, states: Sequence[ServiceState])
     )
     numbers = shorten_list(_list_numbers(states, lambda state: state.by_evidence), _MAX_NUMBERS, "; ")
     subject = inflect(len(statements), "The statement is", "The statements are")
+    names = shorten_list(list(people), _MAX_NAMES) if len(people) > _MAX_NAMES else join_words(list(people))
     return one_line(
-        f"Evidence alone shows {numbers}. {subject} by {shorten_list(list(people), _MAX_NAMES)}, in force since "
+        f"Evidence alone shows {numbers}. {subject} by {names}, {'all ' * bool(statements[1:])}in force since "
         f"{since}, and not tested. The table of services names {inflect(len(statements), 'it', 'them')}."
     )
