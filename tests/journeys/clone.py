@@ -75,21 +75,22 @@ class Clone:
         result = {"name": name, "app": app, "conclusion": "success" if has_passed else "failure"}
         self.remote.commits[pull.head].checks.append(result | {"completed_at": self.wait(minutes=1)})
 
-    def merge(self, pull: Pull, reviewer: str = "") -> None:
-        """Approve, squash and deploy a pull request. The rules of the branch must allow this without a bypass."""
-        if reviewer:
+    def merge(self, pull: Pull, *reviewers: str, by: str = "", is_bypass: bool = False) -> None:
+        """Approve, squash and deploy a pull request. By default, its author merges it and needs no bypass."""
+        for reviewer in reviewers:
             history.review(self.remote, pull, reviewer, self.wait(minutes=5))
-        decision = gate.can_merge(self.world, self.remote, pull, pull.author, method="squash")
-        assert (decision.refused, decision.waived) == ((), ())
+        by = by or pull.author
+        decision = gate.can_merge(self.world, self.remote, pull, by, method="squash")
+        assert (decision.refused, bool(decision.waived)) == ((), is_bypass)
         self.git("switch", "-q", "main")
         self.git("merge", "-q", "--squash", pull.branch)
         self.wait(minutes=5)
         with self._commit(f"{pull.title} (#{pull.number})", pull.author):
-            history.merge(self.remote, pull, pull.author, self.world.now)
+            history.merge(self.remote, pull, by, self.world.now, result="bypass" if is_bypass else "pass")
         self.close(pull)
         working = {run.job for run in jobs.list_working(self.world, self.remote)}
         assert working >= set(self.team.jobs), f"GitHub rejects a deployment after: {pull.title}"
-        self.team.deploy(self.remote, self.wait(minutes=1), pull.author, reviewer)
+        self.team.deploy(self.remote, self.wait(minutes=1), by, reviewers[0] if reviewers else "")
         self.wait(minutes=10)
 
     def close(self, pull: Pull) -> None:

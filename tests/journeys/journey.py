@@ -57,11 +57,11 @@ class Journey:
         return self.terminal.run(command, code)
 
     def merge(self, title: str) -> None:
-        """Merge the edits in the clone. The owner proposes them, the check passes, and the second person approves."""
+        """Merge the edits in the clone. The owner proposes them, the check passes, and the next people approve."""
         pull = self.clone.propose(title, self.team.owner)
         if self.check_workflow:
             assert self.runner.run(self.check_workflow, pull).code == 0, f"The check blocks the pull request: {title}"
-        self.clone.merge(pull, *self.team.people[1:2])
+        self.clone.merge(pull, *self.team.people[1:][: self.team.approvals])
 
 
 @contextmanager

@@ -22,4 +22,4 @@ def check_changes(journey: Journey, changes: Sequence[Change]) -> None:
             assert any(change.cause in each for each in annotations), change.title
             journey.clone.close(pull)
         else:
-            journey.clone.merge(pull, *people[:-1][:1])
+            journey.clone.merge(pull, *people[:-1][: journey.team.approvals])

@@ -34,6 +34,7 @@ class Team:
     - `deploy` records the deployment of the head of `main`. It gets the time, the author and the reviewer.
     - `jobs`: the jobs of GitHub Actions that deploy. They must be able to run after each merge.
     - `checks`: the name of each check of pull requests -> its App. Those of the generated workflows are added.
+    - `approvals`: how many people approve each pull request.
     """
 
     name: str
@@ -45,6 +46,7 @@ class Team:
     deploy: Callable[[Repository, str, str, str], object] = lambda *_: None
     jobs: tuple[str, ...] = ()
     checks: Mapping[str, str] = field(default_factory=lambda: {"test": "github-actions"})
+    approvals: int = 1
 
     @property
     def folder(self) -> Path:
