@@ -15,7 +15,7 @@ from auditor.api.runtime import Runtime
 from auditor.collect.defaults import assume, initial_text, list_checkouts
 from auditor.collect.discover import DiscoveryResult
 from auditor.collect.proposals import Answers, Candidate, Proposal, compare_entries, list_proposals, name_system
-from auditor.collect.repositories import find_repositories
+from auditor.collect.repositories import find_repositories, repository_at
 from auditor.collect.runner import create_tasks
 from auditor.config import Configuration
 from auditor.config.services import MAX_NAME, explain_wrong_system
@@ -23,7 +23,9 @@ from auditor.discovery.platforms import find_platforms
 from auditor.errors import UsageError
 from auditor.evidence.context import RepositoryRoot
 from auditor.model.evidence import Evidence
+from auditor.model.record import ORGANIZATION
 from auditor.readers.text.decode import did_you_mean
+from auditor.readers.text.files import git_root
 from auditor.words import clip
 
 NONE = "none"
@@ -38,13 +40,25 @@ def detect_project(folder: Path, runtime: Runtime) -> Project:
     return Project(configuration, load_policies(()), assumed)
 
 
+def load_hosted_project(folder: Path, text: str) -> Project:
+    """Return the project of a new auditor.yaml for repositories on GitHub, before the file is written."""
+    return Project(config.load_text(folder / config.NAME, text), load_policies(()))
+
+
+def find_own_repository(folder: Path) -> str:
+    """Return `OWNER/NAME` of the clone that contains a folder, "" if there is none."""
+    top = (git_root(folder) or folder).absolute()
+    place = repository_at(top, top, ORGANIZATION, named=True)
+    return place.name if place.remote else ""
+
+
 def propose_services(project: Project, runtime: Runtime) -> list[Proposal]:
     """Return what may deploy each repository of a project. Raises AuditorError."""
     evidence = collect_project(project, runtime, use_store=False)
     if reason := _explain_unread_server(evidence):
         runtime.note(f"GitHub could not be read, so deployment records are missing from the proposals. {reason}")
     platforms = {place.name: find_platforms(place.root) for place in _list_checkouts(project.configuration)}
-    return list_proposals(evidence, platforms)
+    return list_proposals(evidence, platforms, find_own_repository(project.configuration.root))
 
 
 def create_configuration(project: Project, runtime: Runtime, store: str, answers: Answers) -> tuple[str, Answers]:
@@ -69,6 +83,17 @@ def create_configuration(project: Project, runtime: Runtime, store: str, answers
             return text, answers
     answers = replace(answers, proposals=proposals)
     return initial_text(root, store, answers), answers
+
+
+def verify_hosted_entries(project: Project, runtime: Runtime, answers: Answers) -> Answers:
+    """Return the answers for repositories on GitHub. An entry that the user has not selected becomes a comment if an
+    audit with it would count other jobs."""
+    if not any(each.selected is None and each.entry and each.jobs for each in answers.proposals):
+        return answers
+    scope = replace(project.configuration.scope, services=answers.list_services())
+    trial = replace(project, configuration=replace(project.configuration, scope=scope))
+    evidence = collect_project(trial, runtime, use_store=False)
+    return replace(answers, proposals=compare_entries(answers.proposals, evidence))
 
 
 def _explain_unread_server(evidence: Evidence) -> str:
@@ -112,19 +137,23 @@ def select_system(proposal: Proposal, name: str) -> Candidate:
     return next(known, None) or name_system(name)
 
 
-def apply_options(proposals: Sequence[Proposal], jobs: Sequence[str], systems: Sequence[str]) -> list[Proposal]:
-    """Return the proposals with the answers in `--job` and `--deployed-by`. Raises UsageError."""
+def apply_options(
+    proposals: Sequence[Proposal], jobs: Sequence[str], systems: Sequence[str], own: str = ""
+) -> list[Proposal]:
+    """Return the proposals with the answers in `--job` and `--deployed-by`. `own`: the repository of the current
+    folder, which an option can leave out. Raises UsageError."""
+    own = own if any(each.repository.lower() == own.lower() for each in proposals) else ""
     selected: dict[str, list[Candidate]] = {}
     for value in jobs:
         repository, _, name = value.rpartition("#")
         owners = [each for each in proposals if not repository and _has_job(each, name)]
-        proposal = owners[0] if len(owners) == 1 else _find_proposal(proposals, repository, "--job", "#", name)
+        proposal = owners[0] if len(owners) == 1 else _find_proposal(proposals, repository or own, "--job", "#", name)
         if not name.strip():
             raise UsageError("--job: the name is empty.", "Use a name such as `deploy.yml/deploy`.")
         selected.setdefault(proposal.repository, []).extend([] if name == NONE else [select_job(proposal, name)])
     for value in systems:
         repository, _, name = value.rpartition("=")
-        proposal = _find_proposal(proposals, repository, "--deployed-by", "=", name)
+        proposal = _find_proposal(proposals, repository or own, "--deployed-by", "=", name)
         chosen = selected.setdefault(proposal.repository, [])
         if any(each.system for each in chosen):
             raise UsageError(f"--deployed-by: `{proposal.repository}` can have only one system.", "Remove the others.")

@@ -34,8 +34,10 @@ _PLAIN = re.compile(r"[\w./:@~+-]*")
 
 
 def store_line(place: str) -> str:
-    """Return the line for the run store in a new auditor.yaml. Raises StoreError if `place` is neither a folder nor a
-    bucket."""
+    """Return the line for the run store in a new auditor.yaml. Without `place`, the scheduled workflow keeps the runs.
+    Raises StoreError if `place` is neither a folder nor a bucket."""
+    if not place:
+        return "store: {every: 24h}  # the scheduled workflow keeps the runs in its artifact\n"
     if not place.startswith(objects.BUCKETS):
         objects.open_objects(place)
     return f"store: {flow_style({'place': place, 'every': '24h'})}\n"
@@ -47,7 +49,7 @@ def create_job_files(
     """Return the path and the content of the file for each scheduler. Raises UsageError."""
     top = _find_top(configuration)
     store = configuration.store
-    if store is None and needs_store(names):
+    if not (store and store.place) and needs_store(names):
         raise UsageError(
             f"{configuration.path}: a scheduled job requires a run store",
             "Add this line to the file: store: {place: s3://my-bucket/audits, every: 24h}",
@@ -73,9 +75,8 @@ def create_job_files(
         runtime.note("Existing findings can fail the job. Fix or waive them, or record them with `auditor baseline`.")
     runtime.note("To give the runs to an assessor, run `auditor export --store RUNS --sign-key KEY`.")
     if store is None or not store.every:
-        step = "`every: 24h` to `store`" if store else "`store: {place: audit-runs, every: 24h}`"
-        local = "" if store else " Local audits then write to that folder, so add `/audit-runs/` to .gitignore."
-        runtime.note(f"{configuration.path}: to detect missing runs, add {step}.{local}")
+        step = "`every: 24h` to `store`" if store else "`store: {every: 24h}`"
+        runtime.note(f"{configuration.path}: to detect missing runs, add {step}.")
     for context in filter(None, (cluster.get("context") for cluster in _clusters(configuration))):
         runtime.note(
             f"The job cannot read the cluster with the context {context}, because it has no kubeconfig. To read the cluster"

@@ -17,6 +17,7 @@ from auditor.api.projects import load_policies
 from auditor.api.register.location import load_configuration
 from auditor.api.runtime import Runtime, current_folder
 from auditor.api.store.default_place import default_place
+from auditor.api.store.lookup import has_place
 from auditor.cli import common, terminal
 from auditor.collect import archives, runner, settings
 from auditor.collect.defaults import detect_source_lines, with_detected_sources
@@ -162,7 +163,7 @@ def _sources(runtime: Runtime) -> Iterator[tuple[str, str]]:
         yield "✕", _with_hint(config.missing_sources(path))
     yield from tools
     yield from _missing_paths(run, configuration.root)
-    if configuration.store is None:
+    if not has_place(configuration):
         yield from _register_without_store(configuration)
     for task in run:
         for sign, text in _access(task, configuration, library, runtime):

@@ -22,16 +22,16 @@ _BUILDERS = {
 }
 """Examples of `builder.id` by source."""
 _PEOPLE = "  # people: {dana: [dana@example.com, dana-gh]}  # all accounts of a person in Git, gocdnext and GitHub"
-_CHOICE = """\
-# Every finding with severity high or critical fails the audit. Your team may need time to set up signatures,
-# digests, migrations, rollouts and attestations. To report these findings without failing, uncomment the next two lines.
-# controls:
-#   advise: ["signatures.*", "digests.*", "migrations.*", "rollouts.*", "attestations.*"]"""
-_POSTPONED = """\
-# Findings about signatures, digests, migrations, rollouts and attestations are reported, but do not fail the audit.
-# When your team has set them up, remove the next two lines.
-controls:
-  advise: ["signatures.*", "digests.*", "migrations.*", "rollouts.*", "attestations.*"]"""
+_CHOICE = (
+    "# Every finding with severity high or critical fails the audit. Your team may need time to set up signatures,",
+    "# digests, migrations, rollouts and attestations. To report these findings without failing, uncomment the next {}.",
+)
+_POSTPONED = (
+    "# Findings about signatures, digests, migrations, rollouts and attestations are reported, but do not fail the audit.",
+    "# When your team has set them up, remove the next {}.",
+)
+_ADVISE = 'advise: ["signatures.*", "digests.*", "migrations.*", "rollouts.*", "attestations.*"]'
+_IGNORE = "ignore: [branches.conventional_titles]  # remove this line if your titles follow Conventional Commits"
 _SERVICES = "# An entry lists everything that deploys a repository to production. `auditor` then stops guessing."
 _UNDECIDED = "# Entries in comments need your decision: delete the lines that do not apply, and uncomment the rest."
 _EXAMPLE = """\
@@ -104,10 +104,20 @@ def format_configuration(
         *store.splitlines(),
         *_format_unanswered(sources, is_hosted=scope is None),
         "fail_on: high",
-        _POSTPONED if answers.postpones_prerequisites else _CHOICE,
+        *_format_controls(answers),
         _WAIVERS,
     ]
     return "\n".join(lines) + "\n"
+
+
+def _format_controls(answers: Answers) -> Iterator[str]:
+    """Yield `controls`. A team that deploys each reviewed merge derives no releases from the titles of commits."""
+    comments, mark = (_POSTPONED, "") if answers.postpones_prerequisites else (_CHOICE, "# ")
+    if answers.process == "reviewed":
+        yield from ("controls:", f"  {_IGNORE}", *(f"  {line.format('line')}" for line in comments))
+        yield f"  {mark}{_ADVISE}"
+    else:
+        yield from (*(line.format("two lines") for line in comments), f"{mark}controls:", f"{mark}  {_ADVISE}")
 
 
 def format_declarations(answers: Answers, existing: Scope | None = None) -> Iterator[str]:
@@ -122,7 +132,7 @@ def format_declarations(answers: Answers, existing: Scope | None = None) -> Iter
     for proposal in answers.proposals:
         if (entry := proposal.entry) is not None:
             written += [f"  {line}" for line in _format_entry(proposal, entry)]
-        elif proposal.candidates:
+        elif proposal.has_content:
             undecided += _format_entry(proposal, proposal.candidates)
     yield _SERVICES
     yield from [_UNDECIDED] if undecided else []
@@ -140,6 +150,9 @@ def _format_entry(proposal: Proposal, candidates: Sequence[Candidate]) -> Iterat
     def explain(line: str, candidate: Candidate) -> str:
         return f"{line}  # {candidate.evidence}" if candidate.reason else line
 
+    if (found := proposal.without_deployment) and not candidates:
+        yield f"{format_entry(proposal.key, found.entry)}  # {proposal.doubt or found.evidence}"
+        return
     yield f"{flow_style(proposal.key)}:" + (f"  # {proposal.doubt}" if proposal.doubt else "")
     systems = [(each, each.system) for each in candidates if each.system]
     for number, (candidate, system) in enumerate(systems):

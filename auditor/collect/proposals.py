@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Literal, get_args
 
@@ -13,6 +14,7 @@ from auditor.analysis.scope.declared import remove_variants
 from auditor.analysis.scope.entry_lines import escape_name, escape_repository
 from auditor.analysis.scope.recorded_systems import APP_SUFFIX
 from auditor.analysis.scope.services import find_service
+from auditor.collect.resolve.entries.non_production import find_used_repositories
 from auditor.collect.resolve.services.other_systems import find_platform
 from auditor.collect.resolve.services.production_jobs import list_changes
 from auditor.config.services import MAX_NAME
@@ -25,7 +27,7 @@ from auditor.model.facts.pipelines import Job
 from auditor.model.facts.services import OtherSystem
 from auditor.model.gap import JOB_QUESTIONS, Gap
 from auditor.model.place import At
-from auditor.model.record import group_by, is_within
+from auditor.model.record import container_of, group_by, is_within
 from auditor.reports.common.words import one_line
 from auditor.words import and_more, clip
 
@@ -33,6 +35,9 @@ CandidateBasis = Literal["declared", "observed", "named", "assumed", "open quest
 _ORDER: tuple[CandidateBasis, ...] = get_args(CandidateBasis)
 _CERTAIN = _ORDER[:3]
 _UNREAD_FILES = frozenset({"pipeline", "job"})
+_HIDE_DEPLOYMENTS = frozenset({"service", "deployment_record", "repository.other_pipelines"})
+_NO_DEPLOYMENT = "no job, platform file or deployment record shows a deployment"
+_HAS_RULES = "its branch rules protect auditor.yaml"
 _OMITTED = "it may change production with the targets in `scope`"
 _CHANGES_JOBS = "this entry changes which jobs count, for example the variants of a matrix"
 
@@ -68,6 +73,13 @@ class Candidate(Struct, frozen=True, kw_only=True):
         return one_line(f"{text} ({self.location})" if self.location else text)
 
 
+class NoDeployment(Struct, frozen=True):
+    """The entry for a repository that nothing deploys."""
+
+    entry: ServiceEntry
+    evidence: str
+
+
 class Proposal(Struct, frozen=True, kw_only=True):
     """What may deploy a repository, and what the user has selected."""
 
@@ -83,6 +95,8 @@ class Proposal(Struct, frozen=True, kw_only=True):
     """The answer of the user. None without an answer."""
     is_skipped: bool = False
     """Whether the user wants to decide later."""
+    without_deployment: NoDeployment | None = None
+    """What the evidence suggests if it has no candidate. None if it suggests no entry."""
 
     @property
     def key(self) -> str:
@@ -95,7 +109,12 @@ class Proposal(Struct, frozen=True, kw_only=True):
         if self.selected is not None:
             return self.selected
         is_certain = all(each.is_certain for each in self.candidates) and count_systems(self.candidates) <= 1
-        return self.candidates if self.candidates and is_certain and not (self.doubt or self.is_skipped) else None
+        return self.candidates if self.has_content and is_certain and not (self.doubt or self.is_skipped) else None
+
+    @property
+    def has_content(self) -> bool:
+        """Return whether there is an entry to write or to decide."""
+        return bool(self.candidates or self.without_deployment)
 
     @property
     def likely(self) -> list[Candidate]:
@@ -115,11 +134,13 @@ class Answers(Struct, frozen=True, kw_only=True):
 
     def list_services(self) -> dict[str, ServiceEntry]:
         """Return the entries that are written, by their key."""
-        return {each.key: _create_entry(each.entry) for each in self.proposals if each.entry is not None}
+        return {each.key: _create_entry(each, each.entry) for each in self.proposals if each.entry is not None}
 
 
-def _create_entry(candidates: Sequence[Candidate]) -> ServiceEntry:
+def _create_entry(proposal: Proposal, candidates: Sequence[Candidate]) -> ServiceEntry:
     """Return the entry with the jobs and the first system among the candidates."""
+    if proposal.without_deployment and not candidates:
+        return proposal.without_deployment.entry
     system = next((each.system for each in candidates if each.system), ServiceEntry())
     return replace(system, jobs=[each.pattern for each in candidates if not each.system])
 
@@ -129,9 +150,11 @@ def count_systems(candidates: Iterable[Candidate]) -> int:
     return sum(each.system is not None for each in candidates)
 
 
-def list_proposals(evidence: Evidence, platforms: Mapping[str, Sequence[tuple[str, list[str]]]]) -> list[Proposal]:
+def list_proposals(
+    evidence: Evidence, platforms: Mapping[str, Sequence[tuple[str, list[str]]]], own: str = ""
+) -> list[Proposal]:
     """Return a proposal for each repository that has no entry yet. `platforms`: name of each checkout -> the platforms
-    that have files in it."""
+    that have files in it. `own`: the repository of auditor.yaml."""
     jobs, questions = _group_jobs(evidence)
     unread = [gap for gap in evidence.gaps if gap.kind in _UNREAD_FILES]
     checkouts = {name.lower() for name in platforms}
@@ -155,7 +178,47 @@ def list_proposals(evidence: Evidence, platforms: Mapping[str, Sequence[tuple[st
                 doubt=next((_explain_unread(gap, evidence) for gap in unread if is_within(gap.path, name)), ""),
             )
         )
-    return proposals
+    if not (evidence.service or any(each.candidates for each in proposals)):
+        return proposals  # an audit without any production evaluates nothing
+    used = find_used_repositories(evidence.job, evidence.deployed_branch) | {own.lower(): _HAS_RULES}
+    doubts = _find_doubts(evidence)
+    return [each if each.candidates else _propose_no_deployment(each, evidence, used, doubts) for each in proposals]
+
+
+def _propose_no_deployment(
+    proposal: Proposal, evidence: Evidence, used: Mapping[str, str], doubts: Mapping[str, str]
+) -> Proposal:
+    """Return a proposal without candidates, with an entry if the files and the deployment records were read."""
+    name = proposal.repository
+    if name not in evidence.hosted_repository or name not in evidence.repository:
+        return proposal
+    reason = "its content is deployed to production" if name in evidence.service else used.get(name.lower())
+    if reason:
+        found = NoDeployment(ServiceEntry(), one_line(f"no job deploys, but {reason}"))
+        return replace(proposal, without_deployment=found)
+    found = NoDeployment(ServiceEntry(production=False), _NO_DEPLOYMENT)
+    return replace(proposal, without_deployment=found, doubt=proposal.doubt or doubts.get(name, ""))
+
+
+def _find_doubts(evidence: Evidence) -> dict[str, str]:
+    """Return why a repository can affect production although no deployment was found, by its name."""
+    names = set(evidence.hosted_repository)
+    paths = {source: _remove_commit(evidence.sources[source].uri) for source in _list_deployable_sources(evidence)}
+    doubts = {container_of(path, names): f"something else may apply {path}" for path in sorted(paths.values())}
+    doubts |= {each.partition("#")[0]: "it has deployment records" for each in evidence.deployment_record}
+    doubts |= {container_of(gap.path, names): gap.reason for gap in evidence.gaps if gap.kind in _HIDE_DEPLOYMENTS}
+    return {name: one_line(text) for name, text in doubts.items()}
+
+
+def _list_deployable_sources(evidence: Evidence) -> set[str]:
+    """Return the files that describe production, which a person or an unread system can apply."""
+    kinds = (evidence.federation_trust, evidence.chart, evidence.workload, evidence.migration)
+    return {fact.at.source for facts in kinds for fact in facts.values() if fact.at.source in evidence.sources}
+
+
+def _remove_commit(uri: str) -> str:
+    """Return `OWNER/NAME/PATH` for the file `OWNER/NAME@COMMIT/PATH` of an archive."""
+    return re.sub(r"@[0-9a-f]{12}/", "/", uri, count=1)
 
 
 def compare_entries(proposals: Sequence[Proposal], evidence: Evidence) -> list[Proposal]:
@@ -314,4 +377,4 @@ def _explain_unread(gap: Gap, evidence: Evidence) -> str:
 
 def _locate(at: At, evidence: Evidence) -> str:
     source = evidence.sources.get(at.source)
-    return f"{source.uri}:{at.line}".removesuffix(":0") if source is not None else ""
+    return f"{_remove_commit(source.uri)}:{at.line}".removesuffix(":0") if source is not None else ""

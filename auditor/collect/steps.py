@@ -145,6 +145,11 @@ def resolve_references(
     resolve_services(context, gathered, hosting, workers, _verify_entries(plan, context, gathered))
     if _contains(gathered, "job"):
         _explain_entries(context, gathered)
+    if any(entry.production is False for entry in (context.scope.services or {}).values()):
+        from auditor.collect.resolve.entries.non_production import list_contradictions
+
+        repositories = _list_repositories(context, gathered)
+        gathered.gaps += list(list_contradictions(gathered.facts, gathered.gaps, context.scope, repositories))
 
 
 def _classify_gaps(plan: Plan, gathered: EvidenceBuilder) -> None:

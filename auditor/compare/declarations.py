@@ -10,7 +10,14 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.scope.declared import is_listed
-from auditor.analysis.scope.services import DeclaredService, find_service, get_entry, get_process, list_invalid_entries
+from auditor.analysis.scope.services import (
+    DeclaredService,
+    find_service,
+    get_entry,
+    get_process,
+    is_non_production,
+    list_invalid_entries,
+)
 from auditor.compare.marks import ChangedCell, find_changed_cells
 from auditor.model.configuration import Scope, ServiceEntry
 from auditor.model.control import Process
@@ -59,7 +66,8 @@ def find_unlinked_cells(old: Report, new: Report) -> Iterator[ChangedCell]:
 
 
 def _normalize(entry: ServiceEntry) -> ServiceEntry:
-    return replace(entry, jobs=sorted(set(entry.jobs)), tags=sorted(entry.tag_patterns), process=UNSET)
+    jobs, production = sorted(set(entry.jobs)), False if entry.production is False else UNSET
+    return replace(entry, jobs=jobs, tags=sorted(entry.tag_patterns), process=UNSET, production=production)
 
 
 def find_new_errors(old: Report, new: Report) -> dict[str, Gap]:
@@ -96,6 +104,14 @@ def find_changed_processes(old: Scope, new: Scope, repositories: Sequence[str]) 
         ):
             changed[entry.name, now] = None
     yield from changed
+
+
+def find_new_non_production(old: Scope, new: Scope, repositories: Iterable[str]) -> list[str]:
+    """Return the entries whose `production: false` newly applies to a repository or glob. The entries of repositories
+    that the audit does not read also count."""
+    names = (*(old.services or ()), *(new.services or ()), *repositories) if old.services != new.services else ()
+    found = (find_service(new, name) for name in names if not is_non_production(old, name))
+    return list(dict.fromkeys(each.name for each in found if each and each.entry.production is False))
 
 
 def describe_process(name: str, process: Process, verb: str) -> str:

@@ -58,10 +58,12 @@ def check_services(
         if (first := spellings.setdefault(name.lower(), name)) != name:
             message = f"services: `{first}` and `{name}` are the same repository"
             raise Mismatch(message, section, "Combine them in one entry.", place=section.keys[name])
-        if not entry.deployed_by.strip() and ((jobs := node.get("jobs")) is None or jobs.is_null):
+        if entry.production is False:
+            _check_non_production(name, node)
+        elif not entry.deployed_by.strip() and ((jobs := node.get("jobs")) is None or jobs.is_null):
             hint = (
                 "Add `jobs: [deploy.yml/deploy]`, or name another system with `deployed_by: Vercel`. "
-                "If no job and no other system deploys it, write `jobs: []`."
+                "If no job and no other system deploys it, write `jobs: []`, or `production: false` to skip its branches."
             )
             message = f"services: `{name}` does not state what deploys it"
             raise Mismatch(message, section, hint, place=section.keys[name])
@@ -115,6 +117,14 @@ def _is_omitted(name: str, evaluated: Sequence[str]) -> bool:
     name = name.lower()
     is_listed = any(fnmatchcase(name, each) or each.startswith(f"{name}/") for each in map(str.lower, evaluated))
     return bool(evaluated) and not is_listed and set(name).isdisjoint("*?[")
+
+
+def _check_non_production(name: str, node: Node) -> None:
+    """Raise Mismatch if an entry with `production: false` has another key."""
+    if key := next((key for key, _ in node.pairs() if key != "production"), ""):
+        message = f"services: `{name}` has `production: false`, so it cannot have `{key}`"
+        hint = f"If nothing in the repository reaches production, remove `{key}`. Otherwise, remove `production`."
+        raise Mismatch(message, node, hint, place=node.keys[key])
 
 
 def _check_system(name: str, entry: ServiceEntry, node: Node) -> None:

@@ -56,8 +56,9 @@ class Stage(Record, frozen=True, kw_only=True):
 
 
 class ServiceEntry(Record, frozen=True, kw_only=True):
-    """Everything that deploys a repository to production. It needs `jobs`, `deployed_by` or both. An entry cannot hide
-    a job that uses a production environment or credential, or a deployment that GitHub has recorded."""
+    """Everything that deploys a repository to production. It needs `jobs`, `deployed_by` or both, or else
+    `production: false`. An entry cannot hide a job that uses a production environment or credential, or a deployment
+    that GitHub has recorded."""
 
     jobs: list[str] = []
     """All jobs of the repository that change production, written as in `scope.production.jobs`. Write `[]` if there are
@@ -78,6 +79,10 @@ class ServiceEntry(Record, frozen=True, kw_only=True):
     namespaces: list[str] | msgspec.UnsetType = msgspec.UNSET
     """Production namespaces in which the service runs. Set this if the files do not show them. Namespaces that the files
     show still count."""
+    production: bool | msgspec.UnsetType = msgspec.UNSET
+    """`false` if nothing in the repository reaches production. It then has no production branch, and its branch rules,
+    code owners and changes are not evaluated. If it deploys, or if a production job uses one of its branches or tags,
+    the audit reports this. The entry can have no other key."""
 
     @property
     def tag_patterns(self) -> list[str]:
@@ -323,9 +328,10 @@ class CompanyControl(Record, frozen=True, kw_only=True):
 class StoreSettings(Record, frozen=True, kw_only=True):
     """Where the runs of this audit are kept."""
 
-    place: str
+    place: str = ""
     """Folder, relative to `auditor.yaml`, or a bucket: `s3://BUCKET/PATH`, `gs://BUCKET/PATH` or
-    `az://CONTAINER/PATH`."""
+    `az://CONTAINER/PATH`. Without it, a run is saved only with `--store` or `AUDITOR_STORE`, which the workflow of
+    `auditor init --github-workflow` sets."""
     every: str = ""
     """Interval between scheduled runs, such as `24h`. Empty if the audit has no schedule. It can be 1, 2, 3, 4, 6,
     8, 12 or 24 hours, or `7d`. You cannot make up for a missing run by backdating an audit with `--as-of`."""

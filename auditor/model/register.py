@@ -215,6 +215,8 @@ class RegisterService(Record, frozen=True, kw_only=True):
     """The entry of `services`, if it names another system."""
     has_records: bool = False
     """Whether this system records its deployments on GitHub."""
+    omitted_changes: int | UnsetType = UNSET
+    """For a repository with `production: false`, the number of its changes, which are not tested. Missing for others."""
 
 
 class Register(Record, frozen=True, kw_only=True):

@@ -2,10 +2,11 @@ package lib.hosting
 
 import future.keywords.not
 
-# The repositories in scope, with their settings on GitHub: id -> repository.
+# The repositories in scope that have a production branch, with their settings on GitHub: id -> repository.
 repositories[id] := repository if {
 	some id, repository in input.hosted_repository
 	data.lib.scope.production_repository(id)
+	not data.lib.services.non_production(id)
 }
 
 # Their production branches: id -> branch.

@@ -1,9 +1,12 @@
 package lib.repositories
 
-# Repositories in scope: id -> repository.
+import future.keywords.not
+
+# Repositories in scope that have a production branch: id -> repository.
 production[id] := repository if {
 	some id, repository in input.repository
 	data.lib.scope.production_repository(id)
+	not data.lib.services.non_production(id)
 }
 
 # A path in one of them.

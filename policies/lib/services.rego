@@ -20,6 +20,9 @@ branches(id) := array.concat(input.scope.production.branches, [entry(id).branch]
 	entry(id).branch != ""
 } else := input.scope.production.branches
 
+# The repository has no production branch.  Evidence against this is a gap of its service.
+non_production(id) if entry(id).production == false
+
 # The entry of `services`, undefined if there is none.  An exact name outranks a glob, and a longer glob
 # outranks a shorter one.  Case does not matter.
 entry(id) := _find(_paths(lower(split(split(id, "#")[0], "@")[0]))) if _entries != {}

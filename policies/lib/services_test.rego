@@ -35,3 +35,16 @@ test_the_most_specific_entry_decides if {
 	_process(scope, "o/store") == "gated"
 	_process(scope, "local#main") == "reviewed"
 }
+
+test_only_production_false_ends_the_production_branch if {
+	doc := {
+		"scope": {
+			"production": {"repositories": []},
+			"services": {"o/*": {"jobs": [], "production": false}, "o/shared": {"jobs": []}},
+		},
+		"hosted_repository": {"o/docs": {}, "o/shared": {}},
+		"repository": {"o/docs": {}, "o/shared": {}},
+	}
+	object.keys(data.lib.hosting.repositories) == {"o/shared"} with input as doc
+	object.keys(data.lib.repositories.production) == {"o/shared"} with input as doc
+}

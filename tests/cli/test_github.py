@@ -308,7 +308,7 @@ def test_init_configuration_works(collect, auditor, github, tmp_path, monkeypatc
     """The written configuration reads the settings and files of the repositories in it."""
     collect("my-org/pay")
     (tmp_path / "auditor.yaml").unlink()
-    assert auditor("init", "--github", "my-org/*").code == 0
+    assert auditor("init", "--github", "my-org/*", "--offline").code == 0
     text = (tmp_path / "auditor.yaml").read_text()
     (tmp_path / "auditor.yaml").write_text(text.replace("files: true", f"files: true, api_url: {github.url}"))
     evidence = json.loads(auditor("collect", *AS_OF).out)

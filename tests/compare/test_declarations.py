@@ -103,3 +103,12 @@ def test_a_description_weakens_the_rules_only_if_it_ends_a_result(diff, program,
         [("tools", weakens)],
         False,
     )
+
+
+@pytest.mark.parametrize("name", ["my-org/shop", "my-org/unread"])
+def test_production_false_weakens_the_rules_without_any_finding(diff, name):
+    jobs = {"lint": job(step("make lint", ""))}
+    kept, ended = (f"services:\n  {name}: {{{keys}}}\n" for keys in ("jobs: []", "production: false"))
+    [cause] = [one for one in diff((kept, jobs), (ended, jobs))["causes"] if "declaration" in one]
+    assert (cause["declaration"], cause["weakens"]) == (f"services.{name}", True)
+    assert f"`services.{name}.production` was set to `false`" in json.dumps(cause)

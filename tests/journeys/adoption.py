@@ -81,7 +81,6 @@ def add_workflows(journey: Journey, **secrets: str) -> Output:
     for source in re.findall(r"add `([^`]*)` to `sources`", output.words):
         journey.clone.edit({"auditor.yaml": ("\nsources:\n", f"\nsources:\n  {source}\n")})
     journey.clone.append("auditor.yaml", output.find(r"to detect missing runs, add `(.*?)`") + "\n")
-    journey.clone.append(".gitignore", output.find(r"add `(\S+)` to \.gitignore") + "\n")
     return output
 
 

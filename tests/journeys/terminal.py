@@ -18,7 +18,7 @@ from unittest import mock
 
 from auditor.cli import run
 from auditor.collectors import github as collector
-from tests.servers.github import shell
+from tests.servers.github import pointing, shell
 from tests.servers.github.server import GitHub
 
 
@@ -61,6 +61,7 @@ class Terminal:
             mock.patch.object(  # without auditor.yaml, a token adds the source `github`
                 collector, "for_checkouts", lambda *each: (found := for_checkouts(*each)) and found | {"api_url": url}
             ),
+            pointing.point_init_to(url),
             contextlib.chdir(self.folder),
             contextlib.redirect_stdout(stream),
             contextlib.redirect_stderr(stream),

@@ -56,7 +56,7 @@ def test_circleci_with_argo_cd(tmp_path, monkeypatch):
     with journey.start(TEAM, tmp_path) as team:
         Clone(API, team.world, tmp_path / "api")
         adoption.work_for_months(team)
-        created = team.run("auditor init --github 'tidewater/*'", 0)
+        created = team.run("auditor init --github 'tidewater/*' --offline", 0)
         adoption.uncomment_services(team, team.run(printed.find_command(created, "auditor init --services"), 0).text)
         adoption.uncomment(team, "If the review is your approval, uncomment the next line.")
         adoption.uncomment(team, "To report these findings without failing, uncomment the next two lines.")

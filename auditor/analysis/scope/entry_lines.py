@@ -39,14 +39,15 @@ def keep_declarations(entry: ServiceEntry, scope: Scope, repository: str) -> Ser
 
 
 def select_set_keys(entry: ServiceEntry) -> dict[str, object]:
-    """Return the keys of an entry that have a value. `images: []` states that there are no images."""
-    return {key: value for key, value in msgspec.to_builtins(entry).items() if value or key == "images"}
+    """Return the keys of an entry that have a value. `images: []` and `production: false` are values too."""
+    return {key: value for key, value in msgspec.to_builtins(entry).items() if value or key in {"images", "production"}}
 
 
 def format_entry(key: str, entry: ServiceEntry) -> str:
     """Return the line below `services:`, such as `my-org/shop: {jobs: [deploy.yml/deploy]}`."""
     values = select_set_keys(entry)
-    return f"{flow_style(key)}: {flow_style(values if entry.deployed_by else {'jobs': []} | values)}"
+    is_complete = entry.deployed_by or entry.production is False
+    return f"{flow_style(key)}: {flow_style(values if is_complete else {'jobs': []} | values)}"
 
 
 def format_setting(repository: str, entry: ServiceEntry) -> str:
@@ -68,7 +69,7 @@ def propose_entry(
     uses `scope`, another system deploys too, or the line would be too long.
     """
     if (declared := find_service(scope, repository)) is not None:
-        entry = declared.entry
+        entry = replace(declared.entry, production=msgspec.UNSET) if added else declared.entry
     else:
         entry = list_as_entry(name for name in (service and service.bases) or () if name != removed)
         has_system = service is not None and bool(service.deployed_by)

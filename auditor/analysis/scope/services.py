@@ -58,6 +58,11 @@ def get_entry(scope: Scope, identity: str) -> ServiceEntry:
     return service.entry if service else _NO_ENTRY
 
 
+def is_non_production(scope: Scope, identity: str) -> bool:
+    """Return whether the entry for a repository, or for one of its resources, has `production: false`."""
+    return get_entry(scope, identity).production is False
+
+
 def has_other_system(scope: Scope) -> bool:
     """Return whether any entry has `deployed_by`."""
     return any(entry.deployed_by for entry in (scope.services or {}).values())

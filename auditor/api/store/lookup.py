@@ -36,13 +36,20 @@ MOST_CLOCK_SKEW = 300
 _NAME = re.compile(r"[0-9]{1,8}|latest|previous|[0-9]{4}-[0-9]{2}-[0-9]{2}")
 
 
+def has_place(configuration: config.Configuration) -> bool:
+    """Return whether auditor.yaml has `store.place`. An empty value is the folder of the file."""
+    document = configuration.document
+    is_written = document is not None and document.get("store", "place") is not None
+    return configuration.store is not None and (is_written or bool(configuration.store.place))
+
+
 def configured_store(configuration: config.Configuration | None, store_option: str | None) -> StoreSettings | None:
     """Return the settings of the run store from auditor.yaml, with the location from `--store` if it is given. A folder
     in auditor.yaml becomes relative to the current one. Returns None if no store is configured."""
     configured = configuration.store if configuration is not None else None
     if store_option:
         return replace(configured or StoreSettings(place=store_option), place=store_option)
-    if configuration is None or configured is None:
+    if configuration is None or configured is None or not has_place(configuration):
         return None
     place = os.path.expanduser(configured.place)  # noqa: PTH111 - Path would take the second / from s3://
     if not place.startswith(BUCKETS) and SCHEME.match(place):

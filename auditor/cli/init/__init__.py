@@ -3,15 +3,25 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any, NamedTuple, cast
 
 import click
 
 from auditor import collectors
+from auditor.analysis.scope.services import is_glob
 from auditor.api.files import write_file
 from auditor.api.projects import load_project
-from auditor.api.proposals import apply_options, create_configuration, detect_project, propose_services
+from auditor.api.proposals import (
+    apply_options,
+    create_configuration,
+    detect_project,
+    find_own_repository,
+    load_hosted_project,
+    propose_services,
+    verify_hosted_entries,
+)
 from auditor.api.runtime import current_folder
 from auditor.api.schedules import needs_store, store_line
 from auditor.cli import common, scheduling
@@ -26,7 +36,7 @@ from auditor.model.control import PROCESSES, Process
 from auditor.readers.git.missing import NOT_IN_SPARSE_CHECKOUT, missing_parts
 from auditor.readers.text import memo
 from auditor.readers.text.decode import did_you_mean
-from auditor.words import and_more, clip, inflect, join_quoted, plural
+from auditor.words import and_more, clip, inflect, join_quoted, plural, shorten_list
 
 _ANSWERS = {
     "job_names": "--job",
@@ -101,7 +111,8 @@ def command(
     """Create auditor.yaml for this folder or for repositories on GitHub.
 
     In a terminal, you select the jobs or the system that deploy each repository. Otherwise, entries with clear evidence
-    are written, and the others become comments. With a token, the proposals include GitHub's deployment records.
+    are written, and the others become comments. With a token, the proposals include GitHub's deployment records, and
+    --github proposes an entry for each repository. --job and --deployed-by apply to the repository of this folder.
 
     To run the audit every night, add --cronjob, --github-workflow or --gocdnext. To check pull requests, add
     --github-check. These options do not change an existing auditor.yaml. With --kubernetes, the command only prints a manifest to apply.
@@ -142,7 +153,8 @@ def command(
                 "A scheduled job requires an auditor.yaml with a run store.",
                 "To create it, run `auditor init --store s3://my-bucket/audits`.",
             )
-        _write(path, repositories, store, options, force=force, stdout=stdout)
+        line = store_line(store or "") if store or chosen["github_workflow"] else ""
+        _write(path, repositories, line, options, force=force, stdout=stdout)
     elif any(map(_is_given, ("store", "repositories"))):
         raise UsageError(
             f"{path}: the file already exists, and --store and --github do not change it",
@@ -193,7 +205,8 @@ def _print_services(options: _Options) -> None:
     runtime = common.open_runtime()
     with memo.share_caches():
         project = load_project(None, runtime)
-        proposals = apply_options(propose_services(project, runtime), options.jobs, options.systems)
+        proposals = propose_services(project, runtime)
+    proposals = apply_options(proposals, options.jobs, options.systems, find_own_repository(current_folder()))
     lines = format_declarations(Answers(proposals=proposals, process=options.process), project.configuration.scope)
     common.print_document(f"{line}\n".encode() for line in lines)
 
@@ -215,9 +228,31 @@ def _configure_folder(store: str, options: _Options) -> tuple[str, Answers]:
     return create_configuration(project, runtime, store, _complete_answers(proposals, options))
 
 
+def _answer_for_hosted(repositories: str, options: _Options) -> Answers:
+    """Return the answers for repositories on GitHub. With a token, read them, and propose an entry for each one. Outside
+    of their clones, an option without a repository applies to all of them."""
+    runtime, own = common.open_runtime(), find_own_repository(current_folder())
+    default = own if fnmatchcase(own.lower(), repositories.lower()) else repositories
+    prefixes = [job.rpartition("#")[0] for job in options.jobs] + [name.rpartition("=")[0] for name in options.systems]
+    named = dict.fromkeys(prefix or default for prefix in prefixes)
+    can_read = runtime.is_replay or not (runtime.offline or collectors.load("github").without_credentials())
+    if can_read and not any(map(is_glob, named)):
+        unanswered = _complete_answers([], options._replace(jobs=(), systems=(), has_dialog=False))
+        try:
+            project = load_hosted_project(current_folder(), format_hosted(repositories, "", unanswered))
+            proposals = propose_services(project, runtime)
+        except AuditorError as error:
+            common.print_note(f"No services are proposed: {error} {error.hint}")
+        else:
+            if any(not is_glob(each.repository) for each in proposals):
+                return verify_hosted_entries(project, runtime, _complete_answers(proposals, options))
+    known = [name for name in named if name == repositories or fnmatchcase(name.lower(), repositories.lower())]
+    return _complete_answers([Proposal(repository=name) for name in known or [default] * bool(named)], options)
+
+
 def _complete_answers(proposals: Sequence[Proposal], options: _Options) -> Answers:
     """Return the answers in the options. In a terminal, ask for the missing ones."""
-    proposals = apply_options(proposals, options.jobs, options.systems)
+    proposals = apply_options(proposals, options.jobs, options.systems, find_own_repository(current_folder()))
     process, prerequisites = options.process, options.prerequisites
     if options.has_dialog:
         proposals = dialog.ask_services(proposals)
@@ -227,11 +262,8 @@ def _complete_answers(proposals: Sequence[Proposal], options: _Options) -> Answe
     return Answers(proposals=proposals, process=process, postpones_prerequisites=prerequisites == "later")
 
 
-def _write(
-    path: Path, repositories: str | None, store: str | None, options: _Options, *, force: bool, stdout: bool
-) -> None:
-    """Write or print an auditor.yaml."""
-    line = store_line(store) if store else ""
+def _write(path: Path, repositories: str | None, line: str, options: _Options, *, force: bool, stdout: bool) -> None:
+    """Write or print an auditor.yaml. `line`: the line for the run store."""
     try:
         _ = repositories and format_hosted(repositories)
     except ValueError as error:
@@ -239,13 +271,13 @@ def _write(
     if path.exists() and not (force or stdout):
         step = (
             f"To configure the run store, add this line to the file: {line.strip()}"
-            if store
+            if line
             else "To print the new file, add --stdout, or --services for its entries. To replace the file, add --force."
         )
         raise UsageError(f"{path}: the file already exists", step)
     if repositories:
-        has_answer = options.jobs or options.systems
-        answers = _complete_answers([Proposal(repository=repositories)] if has_answer else [], options)
+        with memo.share_caches():
+            answers = _answer_for_hosted(repositories, options)
         text = format_hosted(repositories, line, answers)
     else:
         with memo.share_caches():
@@ -271,10 +303,16 @@ def _describe_next_step(path: Path, answers: Answers, *, is_hosted: bool) -> str
         )
     needs_token = "github" in sources and collectors.load("github").without_credentials()
     step = "`auditor doctor`, which helps you create a token for GitHub" if needs_token else "`auditor audit`"
-    if is_hosted and not answers.proposals:
+    if is_hosted and all(each.jobs is None for each in answers.proposals):
         first = f"Run {step}. Then, to" if needs_token else "To"
         return f"Wrote {path}. {first} get the entries for `services`, run `auditor init --services`."
-    if count := sum(each.entry is None and bool(each.candidates) for each in answers.proposals):
+    wrote = f"Wrote {path}."
+    if names := [name for name, entry in answers.list_services().items() if entry.production is False]:
+        wrote += (
+            f" No deployment was found for {shorten_list(names)}, so `production: false` skips "
+            f"{inflect(len(names), 'its', 'their')} branches and changes."
+        )
+    if count := sum(each.entry is None and each.has_content for each in answers.proposals):
         entries = f"{plural(count, 'entry', 'entries')} in `services` {inflect(count, 'is a comment', 'are comments')}"
-        return f"Wrote {path}. {entries}. Correct and uncomment {inflect(count, 'it', 'them')}, then run {step}."
-    return f"Wrote {path}. Check what it lists as production, then run {step}."
+        return f"{wrote} {entries}. Correct and uncomment {inflect(count, 'it', 'them')}, then run {step}."
+    return f"{wrote} Check what {'the file' if names else 'it'} lists as production, then run {step}."

@@ -43,7 +43,7 @@ def is_possible() -> bool:
 
 def ask_services(proposals: Sequence[Proposal]) -> list[Proposal]:
     """Return the proposals with the user's selections. Raises click.Abort at the end of the input."""
-    pending = [each for each in proposals if each.selected is None and (each.candidates or len(proposals) == 1)]
+    pending = [each for each in proposals if each.selected is None and (each.has_content or len(proposals) == 1)]
     if len(pending) > MOST_PROMPTS:
         pending = _ask_whether_to_review(pending)
     answers: dict[str, Sequence[Candidate] | None] = {}
@@ -100,14 +100,15 @@ def _show_candidates(proposal: Proposal, position: str) -> None:
     if not proposal.candidates:
         _print("No job, file or deployment record shows a deployment.")
     if proposal.doubt:
-        _print(f"{capitalize(proposal.doubt)}.")
+        _print(f"{capitalize(proposal.doubt).removesuffix('.')}.")
 
 
 def _ask_candidates(proposal: Proposal, *, may_stop: bool) -> list[Candidate] | str:
     """Return the selected candidates, or else the word that leaves the decision open."""
     numbers = [proposal.candidates.index(each) + 1 for each in proposal.likely]
     is_range = len(numbers) > 3 and numbers[-1] - numbers[0] < len(numbers)
-    default = f"{numbers[0]}-{numbers[-1]}" if is_range else " ".join(map(str, numbers)) or _SKIP
+    default = f"{numbers[0]}-{numbers[-1]}" if is_range else " ".join(map(str, numbers))
+    default = default or (NONE if proposal.entry is not None else _SKIP)
     words = [_OTHER, NONE, _SKIP, *([_STOP] if may_stop else [])]
     _print(
         f"Enter {'all numbers that apply, ' if proposal.candidates else ''}`{_OTHER}` for another system, "

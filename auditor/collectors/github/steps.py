@@ -6,6 +6,7 @@ import logging
 from collections.abc import Callable, Iterable, Iterator
 from typing import TypeVar
 
+from auditor.analysis.scope.services import is_non_production
 from auditor.collectors.github import (
     REPOSITORY_KINDS,
     archives,
@@ -52,6 +53,9 @@ STEPS: tuple[tuple[Callable[[GithubRepository], Iterator[Item]], tuple[str, ...]
     (recorded.read, (recorded.KIND,)),
 )
 """What is read for a repository, and which types of facts become gaps if a step raises RequestError."""
+_ACTIVITY = (changes.read, suites.read)
+"""The steps that a repository with `production: false` does not need. Its rules are read, because the number of people
+needs them if production uses the repository after all."""
 _TAGS = ("hosted_repository.release_tags",)
 
 
@@ -114,7 +118,8 @@ def read_repository(api: Api, configured: ConfiguredRepository, *, files: bool) 
     if check_format(lambda: repository.is_empty):
         return repository.name, None
     items: list[Item] = []
-    for step, kinds in STEPS:
+    skipped = _ACTIVITY if is_non_production(api.context.scope, repository.name) else ()
+    for step, kinds in (each for each in STEPS if each[0] not in skipped):
         try:
             items += check_format(lambda step=step: list(step(repository)))  # type: ignore[misc]
         except RequestError as error:

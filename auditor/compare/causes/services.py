@@ -28,7 +28,10 @@ def service_changes(audits: Audits) -> Iterator[RuleChange]:
     yield from _process_changes(audits, old, repositories)
     changed = declarations.find_changed_entries(old, new, repositories)
     unlinked = {cell.service for cell in declarations.find_unlinked_cells(audits.old, audits.new)}
-    for name, entries in group_by(changed, partial(_find_edited_name, old, new)).items():
+    by_name = group_by(changed, partial(_find_edited_name, old, new))
+    exempt = declarations.find_new_non_production(old, new, repositories)
+    unread = (name for name in exempt if (old.services or {}).get(name) != (new.services or {}).get(name))
+    for name, entries in ({name: [] for name in unread} | by_name).items():
         affected = [entry for entry in entries if _may_change_results(audits, entry)]
         narrowed = {entry.repository for entry in affected if not _only_adds_jobs(audits, entry)}
         cause = audits.setting_cause(
@@ -36,7 +39,8 @@ def service_changes(audits: Audits) -> Iterator[RuleChange]:
             _describe_entry(name, *((scope.services or {}).get(name) for scope in (old, new))),
             ["services", name],
             weakens=any(_hides_question(audits, repository) for repository in narrowed)
-            or any(entry.repository in unlinked for entry in entries),
+            or any(entry.repository in unlinked or _ends_production(entry) for entry in entries)
+            or name in exempt,
             line=_find_line(new, f"services.{name}"),
         )
         yield RuleChange(
@@ -46,6 +50,12 @@ def service_changes(audits: Audits) -> Iterator[RuleChange]:
             repositories={entry.repository for entry in affected},
             may_hide=bool(narrowed),
         )
+
+
+def _ends_production(changed: ChangedEntry) -> bool:
+    """Return whether `production: false` newly applies, also if a removed entry uncovers a glob."""
+    was, now = (service is not None and service.entry.production is False for service in (changed.was, changed.now))
+    return now and not was
 
 
 def _with_current_names(audits: Audits) -> Scope:
@@ -95,10 +105,13 @@ def _find_edited_name(old: Scope, new: Scope, changed: ChangedEntry) -> str:
 
 
 def _describe_entry(name: str, was: ServiceEntry | None, now: ServiceEntry | None) -> str:
+    if now is not None and now.production is False:
+        return f"`services.{name}.production` was set to `false`"
     if was is None or now is None:
         return describe_entries("services", [name] * (was is None), [name] * (now is None))
     added, removed = compare_lists(was.jobs, now.jobs)
     texts = [describe_entries(f"services.{name}.jobs", added, removed)] if added or removed else []
+    texts += [f"`services.{name}.production` was removed"] if was.production is False else []
     for key in ("deployed_by", "branch", "tags", "environment", "images", "namespaces"):
         before, after = (
             f"`{format_value(value)}`" if value or (key, value) == ("images", []) else ""

@@ -126,13 +126,17 @@ def without_applied_fixes(causes: list[Cause], old: Configuration | None, new: C
 
 
 def _list_relaxations(old: Report, new: Report, only_services: bool) -> list[str]:
-    """Return each change to `process: reviewed`, and then the marks, controls and results that the rules relax."""
+    """Return each change to `process: reviewed` or `production: false`, and then the relaxed marks, controls and results."""
     repositories = declarations.list_repositories(old, new)
     processes = list(declarations.find_changed_processes(old.scope, new.scope, repositories))
     texts = [
         f"the requirement of an approval gate, because {declarations.describe_process(name, now, 'changes')}"
         for name, now in processes
         if now == "reviewed"
+    ]
+    texts += [
+        f"the controls for the branches and changes of {name}, because it has `production: false`"
+        for name in declarations.find_new_non_production(old.scope, new.scope, repositories)
     ]
     texts += [
         f"a part of the prerequisite `{cell.prerequisite}` for {cell.service}, which has fewer `images` or `namespaces`"

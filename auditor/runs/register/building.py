@@ -82,6 +82,9 @@ def build_register(
     services: list[RegisterService] = []
     for repository in repositories:
         declarations = Declarations(settings, repository)
+        if omitted := declarations.summarize_omitted(period):
+            services.append(omitted)
+            continue
         own: dict[tuple[str, str], Row] = {}
         for name, branch in sorted(repository.branches.items()) or [("", Branch())]:
             builder = _RowBuilder(repository, name, branch, declarations, tickets, review_rules, waivers)
@@ -96,6 +99,7 @@ def build_register(
         contradictions += _assign_conflicts(repository, own, period)
         rows += [*own.values(), *AncestryTest(repository, declarations, waivers).list_rows(period)]
         services += filter(None, [declarations.summarize(list(own.values()))])
+    tested = {entry.repository for entry in completeness}
     contradicted = {contradiction.row for contradiction in contradictions}
     sampled = _draw_sample(rows, sample) if sample is not None else set()
     rows.sort(key=lambda row: row.merged_at)
@@ -114,7 +118,7 @@ def build_register(
         ],
         marked=[marked[row.id] for row in rows if row.id in marked],
         completeness=completeness,
-        sources=[reach for repository in repositories for reach in find_reach(repository, period)],
+        sources=[reach for each in repositories if each.name in tested for reach in find_reach(each, period)],
         contradictions=contradictions,
         notices=list(notices),
         sample=sample,

@@ -21,6 +21,7 @@ from auditor.model.control import Process
 from auditor.model.readings import DeploymentRecord
 from auditor.model.register import RegisterService, RegisterSettings, Row
 from auditor.runs.register.facts import Repository
+from auditor.runs.register.intervals import Interval
 
 
 class AppliedProcess(NamedTuple):
@@ -40,7 +41,7 @@ class Declarations:
         self.entry = service.entry if service else None
         self.system = self.entry.deployed_by if self.entry else ""
         """Name of the other system that deploys the repository. Empty if there is none."""
-        self._repository = repository.name
+        self._repository, self._facts = repository.name, repository
         self._current = find_declared_process(scope, repository.name)
         self._history = sorted(repository.processes.items())
         records = [deployment.record for deployment in repository.deployments.values()]
@@ -65,6 +66,23 @@ class Declarations:
         to pass an approval gate."""
         has_gate = bool(record.required or record.gates or record.bypass) and not self.find_system(record)
         return process.name == "reviewed" and (process.was_declared or not has_gate)
+
+    def summarize_omitted(self, period: Interval) -> RegisterService | None:
+        """Return what the register discloses about a repository with `production: false`. None if its changes are
+        tested: it has another entry, or it was deployed since the start of the period."""
+        if self.entry is None or self.entry.production is not False:
+            return None
+        if any(each.record.when >= period[0] for each in self._facts.deployments.values()):
+            return None
+        times = (change.record.merged_at for branch in self._facts.branches.values() for change in branch.line())
+        return RegisterService(
+            repository=self._repository,
+            process=None,
+            since="",
+            earlier_changes=0,
+            other_changes=0,
+            omitted_changes=sum(period[0] <= time < period[1] for time in times),
+        )
 
     def summarize(self, rows: Sequence[Row]) -> RegisterService | None:
         """Return what the register discloses about the repository. None if nothing was ever declared."""

@@ -139,6 +139,7 @@ _jobs := {id: job |
 	job.images != null
 	some image in job.images
 	not image.role in _reference_roles
+	not data.lib.services.non_production(id)
 }
 
 _invalid_digests := {digest |

@@ -103,11 +103,13 @@ subjects contains repository if some repository, _ in _github
 _separate[id] := pipeline if {
 	some id, pipeline in data.lib.pipelines.pr
 	not data.lib.ci.is_github(pipeline)
+	not data.lib.services.non_production(id)
 }
 
 # Repository -> the workflow of GitHub Actions with the most checks.  All workflows share one result.
 _github[repository] := input.pipeline[sort(ids)[0]] if {
 	some repository in {data.lib.scope.repository_of(id) | some id, _ in data.lib.pipelines.checking}
+	not data.lib.services.non_production(repository)
 	numbers := {other: number |
 		some other, _ in data.lib.pipelines.checking
 		data.lib.scope.repository_of(other) == repository

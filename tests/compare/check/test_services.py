@@ -253,3 +253,10 @@ def test_a_change_to_reviewed_is_a_weakened_rule_without_any_effect(shop, added,
     shop.write(entry() + added, {})
     code, _, (disabled,) = shop.check()
     assert (code, disabled.endswith(f"`process`{name} changes from `gated` to `reviewed`")) == (1, True)
+
+
+def test_production_false_is_a_weakened_rule_also_for_an_unread_repository(shop):
+    shop.start(*LISTED)
+    shop.write(LISTED[0] + "  my-org/docs: {production: false}\n", LISTED[1])
+    text = "the controls for the branches and changes of my-org/docs, because it has `production: false`"
+    assert shop.check() == (1, set(), [text])

@@ -180,3 +180,13 @@ def test_a_record_is_read_again_until_its_ancestry_is_known(ancestry):
     assert not planning.plan([earlier], [], {}, at(1), at(20)).settled_deployments
     assert planning.plan([earlier, later], [], {}, at(1), at(20)).settled_deployments
     assert results(build(earlier, later, services=VERCEL)) == ["not_applicable"]
+
+
+def test_the_changes_of_a_repository_without_production_are_counted_and_not_tested():
+    services = {REPOSITORY: ServiceEntry(production=False)}
+    register = build(reading(UNREVIEWED), services=services)
+    assert (register.rows, register.completeness) == ([], [])
+    assert facts(register)["Not production"].endswith(f"for {REPOSITORY}. 1 change there is not tested.")
+    assert formats.render(register, "html")
+    deployed = build(reading(UNREVIEWED, deployments=[ungated()]), services=services)
+    assert ([row.status for row in deployed.rows], "Not production" in facts(deployed)) == (["fail"], False)

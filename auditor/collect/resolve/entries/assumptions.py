@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from auditor.analysis.scope.declared import find_job_declaration, remove_variants
-from auditor.analysis.scope.services import find_service
+from auditor.analysis.scope.services import find_service, is_non_production
 from auditor.collect.resolve.services.packages import is_publisher
 from auditor.collect.resolve.services.production_jobs import list_changes
 from auditor.evidence.compressed import with_entries
@@ -21,8 +21,20 @@ from auditor.words import inflect, join_words
 
 
 def list_unlisted_jobs(facts: Mapping[str, Any], gaps: Iterable[Gap], scope: Scope) -> Iterator[Assumed]:
-    """Yield one assumption for each repository with such jobs. Call this after the services were counted, because a job
-    can still count through its commits or dispatches."""
+    """Yield one assumption for each repository with such jobs. With `production: false`, they contradict the entry."""
+    for repository, secrets in select_unlisted_jobs(facts, gaps, scope).items():
+        if secrets and not is_non_production(scope, repository):
+            names = [_describe_job(name, secrets[name]) for name in sorted(secrets)]
+            value = f"{join_words(names)} {inflect(len(names), 'does', 'do')} not change production"
+            line = f"to count a job, add it to `jobs` of {repository} under `services`"
+            topic = with_values(*(" ".join([name, *sorted(secrets[name])]) for name in sorted(secrets)))
+            yield Assumed(what=UNLISTED_JOBS + repository, value=value, line=line, topic=topic)
+
+
+def select_unlisted_jobs(facts: Mapping[str, Any], gaps: Iterable[Gap], scope: Scope) -> dict[str, dict[str, set[str]]]:
+    """Return the names of such jobs with their secrets, by repository. Call this after the services were counted,
+    because a job can still count through its commits or dispatches."""
+    selected: dict[str, dict[str, set[str]]] = {}
     asked = {gap.path for gap in gaps if gap.kind in {"job.touches.namespace", "job.touches.production"}}
     found = (
         (identity, job)
@@ -32,19 +44,14 @@ def list_unlisted_jobs(facts: Mapping[str, Any], gaps: Iterable[Gap], scope: Sco
     for repository, own in group_by(found, lambda item: item[0].partition("#")[0]).items():
         if find_service(scope, repository) is None:
             continue
-        service, secrets = facts["service"].get(repository), dict[str, set[str]]()
+        service, secrets = facts["service"].get(repository), selected.setdefault(repository, {})
         publishers = {identity.partition("#")[2] for identity, job in own if is_publisher(job)}
         has_deployment = service is not None and not publishers.issuperset(service.bases or ())
         for identity, job in own:
             if _is_settled(identity, job, scope, has_deployment=has_deployment):
                 name = remove_variants(identity).partition("#")[2]
                 secrets.setdefault(name, set()).update(secret.name for secret in job.secrets)
-        if secrets:
-            names = [_describe_job(name, secrets[name]) for name in sorted(secrets)]
-            value = f"{join_words(names)} {inflect(len(names), 'does', 'do')} not change production"
-            line = f"to count a job, add it to `jobs` of {repository} under `services`"
-            topic = with_values(*(" ".join([name, *sorted(secrets[name])]) for name in sorted(secrets)))
-            yield Assumed(what=UNLISTED_JOBS + repository, value=value, line=line, topic=topic)
+    return selected
 
 
 def _is_settled(identity: str, job: Job, scope: Scope, *, has_deployment: bool) -> bool:

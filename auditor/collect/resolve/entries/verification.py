@@ -20,6 +20,7 @@ from auditor.words import clip, shorten_list
 
 UNUSED_ENTRIES = "entries of `services` without an audited repository"  # frozen
 _SIMILARITY = 0.65
+_READ_PIPELINES = "Set `files: true` in `sources.github`, or add its pipelines to `sources`."
 
 
 class Audited(Struct, frozen=True):
@@ -80,14 +81,16 @@ def _verify_jobs(
     """Yield a gap for each pattern of an entry that matches no job. A glob can include repositories without jobs."""
     if is_glob(service.name) and is_read and not jobs:
         return
+    if service.entry.production is False and not (is_read or jobs):
+        reason = f"`services` declares `production: false` for {repository}, but its pipelines were not read."
+        yield _build_gap(repository, service.at, reason, _READ_PIPELINES, unconfigured=True)
     for pattern in service.entry.jobs:
         if any(lists_job(pattern, identity) for identity in jobs):
             continue
         at = scope.places.get(f"services.{service.name}#{pattern}") or service.at
         if not (is_read or jobs):
             reason = f"`services` lists jobs of {service.name}, but its pipelines were not read."
-            hint = "Set `files: true` in `sources.github`, or add its pipelines to `sources`."
-            yield _build_gap(repository, at, reason, hint, unconfigured=True)
+            yield _build_gap(repository, at, reason, _READ_PIPELINES, unconfigured=True)
             return
         name = remove_variants(pattern.rpartition("#")[2].partition("/")[0])
         files = (file for file in audited.rejected if is_within(file, repository))

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from msgspec import UNSET
+
 from auditor.analysis.scope.services import describe_assumption
 from auditor.model.facts.services import OtherSystem
 from auditor.model.place import At
 from auditor.model.record import group_by
 from auditor.model.register import Register, RegisterService
 from auditor.reports.common.words import sentences
-from auditor.words import inflect, plural, shorten_list
+from auditor.words import inflect, join_words, plural, shorten_list
 
 OTHER_SYSTEMS = "Other systems"
 MAX_NAMES = 4
@@ -24,6 +26,10 @@ def facts(register: Register) -> Iterator[tuple[str, str]]:
         yield "Process", processes
     if systems := group_by([service for service in services if service.entry], _describe_system):
         yield OTHER_SYSTEMS, " ".join(f"{text.removesuffix('.')} ({_name(group)})." for text, group in systems.items())
+    if omitted := [service for service in services if service.omitted_changes is not UNSET]:
+        count = sum(service.omitted_changes or 0 for service in omitted)
+        declared = f"auditor.yaml declares `production: false` for {join_words([each.repository for each in omitted])}."
+        yield "Not production", f"{declared} {plural(count, 'change')} there {inflect(count, 'is', 'are')} not tested."
 
 
 def describe_processes(services: Sequence[RegisterService]) -> Iterator[str]:

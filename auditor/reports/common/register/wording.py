@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from msgspec import UNSET
+
 from auditor.model.register import Origin, Register, Row, TestName, TestResult, TestStatus
 from auditor.reports.common.words import ORIGIN_SIGNS, SIGNS, sentences
 
@@ -109,7 +111,9 @@ def result_of(row: Row, test: TestName) -> TestResult:
 def tests_of(register: Register) -> dict[TestName, Criterion]:
     """Return the tests with the names and conditions for the processes of a register."""
     processes = {row.process or "gated" for row in register.rows}
-    processes = processes or {service.process or "gated" for service in register.services or ()}
+    processes = processes or {
+        each.process or "gated" for each in register.services or () if each.omitted_changes is UNSET
+    }
     if "reviewed" not in processes:
         return TESTS
     return TESTS | {"deployed_with_approval": _EITHER if "gated" in processes else _AS_REVIEWED}
