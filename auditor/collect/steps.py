@@ -149,7 +149,7 @@ def resolve_references(
         from auditor.collect.resolve.entries.non_production import list_contradictions
 
         repositories = _list_repositories(context, gathered)
-        gathered.gaps += list(list_contradictions(gathered.facts, gathered.gaps, context.scope, repositories))
+        gathered.replace_facts(list(list_contradictions(gathered.facts, gathered.gaps, context.scope, repositories)))
 
 
 def _classify_gaps(plan: Plan, gathered: EvidenceBuilder) -> None:

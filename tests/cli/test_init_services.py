@@ -291,7 +291,7 @@ def test_enter_accepts_the_proposals(auditor):
     assert last.endswith("then run `auditor doctor`, which helps you create a token for GitHub.")
     written = settings()
     assert (written["services"], written["process"]) == ({"my-org/pay": {"jobs": ["cd.yml/live"]}}, "reviewed")
-    assert "controls" not in written
+    assert written["controls"] == {"ignore": ["branches.conventional_titles"]}
     assert bases(auditor) == {"cd.yml/live": "declared", "cd.yml/other": None}
 
 

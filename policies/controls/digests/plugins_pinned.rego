@@ -159,6 +159,7 @@ _references[id] := images if {
 	images := [image | some image in job.images; image.role in _reference_roles; is_string(image.digest)]
 	images != []
 	data.lib.jobs.in_scope[id]
+	not data.lib.services.non_production(id)
 }
 
 # The text before the hexadecimal digits of a digest or commit, and its total length.

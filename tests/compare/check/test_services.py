@@ -260,3 +260,12 @@ def test_production_false_is_a_weakened_rule_also_for_an_unread_repository(shop)
     shop.write(LISTED[0] + "  my-org/docs: {production: false}\n", LISTED[1])
     text = "the controls for the branches and changes of my-org/docs, because it has `production: false`"
     assert shop.check() == (1, set(), [text])
+
+
+@pytest.mark.parametrize(("after", "has_error"), [("", True), (LISTED[0], False)])
+def test_a_first_deployment_needs_another_entry_than_production_false(shop, after, has_error):
+    before = "services:\n  my-org/shop: {production: false}\n"
+    shop.start(before, {})
+    shop.write(after or before, LISTED[1])
+    code, output = shop.run()
+    assert (code != 0, "declares `production: false`" in " ".join(output.split())) == (True, has_error)

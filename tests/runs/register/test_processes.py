@@ -184,7 +184,7 @@ def test_a_record_is_read_again_until_its_ancestry_is_known(ancestry):
 
 def test_the_changes_of_a_repository_without_production_are_counted_and_not_tested():
     services = {REPOSITORY: ServiceEntry(production=False)}
-    register = build(reading(UNREVIEWED), services=services)
+    register = build(reading(UNREVIEWED, deployments=[]), services=services)
     assert (register.rows, register.completeness) == ([], [])
     assert facts(register)["Not production"].endswith(f"for {REPOSITORY}. 1 change there is not tested.")
     assert formats.render(register, "html")

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
+from msgspec.structs import replace
+
 from auditor.analysis.scope.declared import is_excluded, remove_variants
 from auditor.analysis.scope.entry_lines import format_setting, list_as_entry, place_entry
 from auditor.analysis.scope.services import find_service, is_non_production
@@ -13,6 +15,7 @@ from auditor.model.configuration import Scope
 from auditor.model.facts.inputs import Input
 from auditor.model.facts.kubernetes import DeployedBranch
 from auditor.model.facts.pipelines import Job
+from auditor.model.facts.services import Service
 from auditor.model.gap import Gap, gap_at
 from auditor.model.question import Answer, Topic
 from auditor.words import capitalize, clip, inflect, shorten_list
@@ -43,7 +46,7 @@ def find_used_repositories(jobs: Mapping[str, Job], branches: Mapping[str, Deplo
 
 def list_contradictions(
     facts: Mapping[str, Any], gaps: Collection[Gap], scope: Scope, repositories: Iterable[str]
-) -> Iterator[Gap]:
+) -> Iterator[Gap | tuple[str, Service]]:
     """Yield a gap for each repository that affects production in spite of `production: false`. No confirmation settles
     it, because the branches and changes of the repository were not evaluated. Call this after the services were counted."""
     names = sorted(name for name in repositories if is_non_production(scope, name))
@@ -63,16 +66,22 @@ def list_contradictions(
             fact = f"{_name_jobs(counted)} {inflect(len(counted), 'changes', 'change')} production"
         elif possible:
             fact = f"{_name_jobs(possible)} may deploy or publish"
-            otherwise = "If a job does not change production, add it to `scope.production.excluded_jobs` instead."
+            otherwise = "If a job does not change production, add it to `scope.production.excluded_jobs`."
         elif service is not None:
             fact = "its content is deployed to production"
         elif name in recorded:
             fact = recorded[name]
         elif name.lower() in used:
-            fact, otherwise = used[name.lower()], "You can also pin each use to a full commit SHA instead."
+            fact, otherwise = used[name.lower()], "To keep the entry, pin each use to a full commit SHA."
         else:
             continue
-        yield _build_gap(scope, name, fact, setting or format_setting(name, entry), otherwise)
+        gap = _build_gap(scope, name, fact, setting or format_setting(name, entry), otherwise)
+        if service is None:
+            yield gap
+        else:  # its merges were not read, and they can show that one person is enough
+            bypass = service.declared_bypass and replace(service.declared_bypass, least=1)
+            yield name, replace(service, least=1, exact=None, declared_bypass=bypass)
+            yield replace(gap, kind="service.exact")
 
 
 def _find_recorded(facts: Mapping[str, Any], scope: Scope) -> dict[str, str]:
@@ -96,8 +105,8 @@ def _build_gap(scope: Scope, repository: str, fact: str, setting: str, otherwise
     service = find_service(scope, repository)
     action, line = place_entry(scope, repository, setting)
     reason = f"`services` declares `production: false` for {repository}, but {fact}."
-    hint = f"{capitalize(action)}: `{line}` {otherwise}".rstrip()
-    answer = Answer(type="declaration", text=hint, example=line)
+    text = f"{otherwise} Otherwise, {action}" if otherwise else capitalize(action)
+    hint, answer = f"{text}: `{line}`", Answer(type="declaration", text=f"{text}.", example=line)
     topic = Topic(id=f"{repository}#production", can_confirm=False, answers=(answer,))
     if service is None or service.at is None:
         return Gap(kind="service", path=repository, reason=reason, hint=hint, topic=topic)
