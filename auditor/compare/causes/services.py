@@ -31,7 +31,7 @@ def service_changes(audits: Audits) -> Iterator[RuleChange]:
     by_name = group_by(changed, partial(_find_edited_name, old, new))
     exempt = declarations.find_new_non_production(old, new, repositories)
     unread = (name for name in exempt if (old.services or {}).get(name) != (new.services or {}).get(name))
-    for name, entries in ({name: [] for name in unread} | by_name).items():
+    for name, entries in ({name: list[ChangedEntry]() for name in unread} | by_name).items():
         affected = [entry for entry in entries if _may_change_results(audits, entry)]
         narrowed = {entry.repository for entry in affected if not _only_adds_jobs(audits, entry)}
         cause = audits.setting_cause(
