@@ -6,7 +6,7 @@ from urllib.parse import urlsplit
 import pytest
 
 from auditor.collectors.github import archives
-from tests.journeys import adoption, answers, fixes, journey, nights, plans, printed, pull_requests
+from tests.journeys import adoption, answers, fixes, journey, nights, plans, pull_requests
 from tests.journeys.clone import Clone
 from tests.journeys.team import Change, Team
 from tests.servers.github import history
@@ -56,8 +56,10 @@ def test_circleci_with_argo_cd(tmp_path, monkeypatch):
     with journey.start(TEAM, tmp_path) as team:
         Clone(API, team.world, tmp_path / "api")
         adoption.work_for_months(team)
-        created = team.run("auditor init --github 'tidewater/*' --offline", 0)
-        adoption.uncomment_services(team, team.run(printed.find_command(created, "auditor init --services"), 0).text)
+        assert "1 entry in `services` is a comment." in team.run("auditor init --github 'tidewater/*'", 0)
+        team.clone.edit(
+            {"auditor.yaml": ("  # tidewater/api:\n  #   deployed_by", "  tidewater/api:\n    deployed_by")}
+        )
         adoption.uncomment(team, "If the review is your approval, uncomment the next line.")
         adoption.uncomment(team, "To report these findings without failing, uncomment the next two lines.")
         team.merge("chore: configure the audit")
