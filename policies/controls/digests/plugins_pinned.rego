@@ -139,6 +139,7 @@ _jobs := {id: job |
 	job.images != null
 	some image in job.images
 	not image.role in _reference_roles
+	not data.lib.services.non_production(id)
 }
 
 _invalid_digests := {digest |
@@ -158,6 +159,7 @@ _references[id] := images if {
 	images := [image | some image in job.images; image.role in _reference_roles; is_string(image.digest)]
 	images != []
 	data.lib.jobs.in_scope[id]
+	not data.lib.services.non_production(id)
 }
 
 # The text before the hexadecimal digits of a digest or commit, and its total length.
