@@ -26,6 +26,7 @@ __all__ = [
     "audit",
     "check",
     "collect",
+    "confirm",
     "evaluate",
     "export",
     "list_access",
@@ -45,6 +46,7 @@ if TYPE_CHECKING:
     from auditor.api.audits import audit
     from auditor.api.checks import check
     from auditor.api.collection import collect
+    from auditor.api.confirmations import confirm
     from auditor.api.documents import read_evidence, read_report, write_evidence
     from auditor.api.evaluation import evaluate
     from auditor.api.exports import Bundle, Signing, export
@@ -60,6 +62,7 @@ else:
         ".audits": ("audit",),
         ".checks": ("check",),
         ".collection": ("collect",),
+        ".confirmations": ("confirm",),
         ".documents": ("read_evidence", "read_report", "write_evidence"),
         ".evaluation": ("evaluate",),
         ".exports": ("Bundle", "Signing", "export"),

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
@@ -18,6 +20,9 @@ from auditor.model.report import Report
 from auditor.policy import evaluation
 from auditor.policy.evaluation import LoadedPolicies
 from auditor.policy.library import Library
+
+if TYPE_CHECKING:
+    from auditor.policy.confirmations import Confirmations
 
 
 def evaluate(
@@ -59,6 +64,7 @@ def run_policies(
     *,
     loaded: LoadedPolicies | None = None,
     cache: RunCache | None = None,
+    on_confirmations: Callable[[Confirmations], None] = lambda _: None,
 ) -> Report:
     """Evaluate the evidence as it is, with the engine and the processes of this run."""
     with runtime.steps("Evaluating the controls for") as progress:
@@ -70,6 +76,7 @@ def run_policies(
             progress=progress,
             cache=cache,
             workers=runtime.workers,
+            on_confirmations=on_confirmations,
         )
 
 

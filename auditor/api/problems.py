@@ -1,9 +1,13 @@
-"""Find the problem that a command names, and describe what the command did with it."""
+"""Find the problem or question that a command names, and describe what the command did with it."""
 
 from __future__ import annotations
 
+import difflib
+import re
 from collections.abc import Sequence
 
+from auditor.analysis.questions import list_questions
+from auditor.analysis.questions.parts import find_wholes
 from auditor.errors import UsageError
 from auditor.model.report import Report, Result
 from auditor.reports.common.baseline import mark_existing
@@ -11,6 +15,7 @@ from auditor.reports.common.problems import Problem, list_problems
 from auditor.reports.common.words import one_line
 from auditor.words import more_lines
 
+_LABEL = re.compile(r"[Qq]([0-9]{1,9})")
 _MOST_LISTED = 20
 
 
@@ -34,6 +39,31 @@ def find_problem(report: Report, name: str) -> Problem:
     allowed = "Use the number 1" if len(problems) == 1 else f"Use a number from 1 to {len(problems)}"
     reason = "" if name.isdigit() else " It may be fixed, waived or in the baseline."
     raise UsageError(f"{missing}.{reason}", f"{allowed}. To list the problems, run the audit with -v.")
+
+
+def may_name_question(name: str) -> bool:
+    """Return whether an argument has the form of a question's number or ID."""
+    return bool(_LABEL.fullmatch(name)) or "#" in name
+
+
+def find_question(report: Report, name: str) -> int:
+    """Return the number of the question with this label or ID. Raises UsageError with the closest one."""
+    identities = [one_line(question.id) for question in list_questions(report)]
+    label = _LABEL.fullmatch(name)
+    if label and 1 <= int(label[1]) <= len(identities):
+        return int(label[1])
+    for identity in (name, find_wholes(report.gaps).get(name)):
+        if identity in identities:
+            return identities.index(identity) + 1
+    listing = "To list the questions, run the audit with -v."
+    if not identities:
+        hint = "The audit has no questions. Use the folder and the options of your audit."
+    elif label:
+        hint = f"{'Use Q1' if len(identities) == 1 else f'Use Q1 to Q{len(identities)}'}. {listing}"
+    else:
+        closest = difflib.get_close_matches(name, identities, n=1, cutoff=0)[0]
+        hint = f"Did you mean `{closest}` (Q{identities.index(closest) + 1})? {listing}"
+    raise UsageError(f"There is no question `{one_line(name)}`.", hint)
 
 
 def describe_accepted(problem: Problem, results: Sequence[Result], outcome: str) -> list[str]:

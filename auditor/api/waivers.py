@@ -20,22 +20,24 @@ from auditor.api.problems import describe_accepted, find_problem
 from auditor.api.projects import load_project
 from auditor.api.runtime import Runtime
 from auditor.config.baseline import is_date, located_errors, quote, render_extent
-from auditor.config.editing import extend_entries, extend_list
+from auditor.config.editing import extend_entries, extend_list, set_values
 from auditor.errors import UsageError
 from auditor.model.configuration import WaiverSpec
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
 from auditor.policy.library import aliases
 from auditor.policy.run_controls import DEFAULT_MAXIMUM_DAYS, WAIVER_CONTROL
-from auditor.policy.waivers import SOUND, find_fault, names_accounts
+from auditor.policy.waivers import SOON, SOUND, find_fault, names_accounts
 from auditor.policy.waivers import name as waiver_name
 from auditor.readers.text import files
 from auditor.readers.text.yaml import decode
+from auditor.reports.common.unapplied import is_expiring
 from auditor.reports.common.words import one_line
 from auditor.words import plural, shorten_lines
 
 WAIVER_DAYS = 90
 """Number of days until a new waiver expires."""
+NEW_FILE_ADVICE = " The file is new: give it a code owner who does not own the pipelines."
 _NEW_FILE = b"""\
 # With `services` and without `sources`, auditor detects the sources, and reads GitHub if a token is set.
 services: {}
@@ -49,9 +51,7 @@ def waive_problem(folder: Path | None, name: str, approval: WaiverSpec, runtime:
     """
     project = load_project(folder, runtime)
     configuration = project.configuration
-    parameters = configuration.resolved.controls.parameters.get(WAIVER_CONTROL, {})
-    days = int(parameters.get("maximum_days", DEFAULT_MAXIMUM_DAYS))
-    approval = _check_approval(approval, date.fromisoformat(runtime.time()[:10]), days)
+    approval = check_approval(approval, runtime, find_maximum_days(configuration))
     evidence = collect_project(project, runtime, probe=probe)
     report = run_policies(evidence, project.library, runtime)
     problem = find_problem(report, name)
@@ -62,10 +62,8 @@ def waive_problem(folder: Path | None, name: str, approval: WaiverSpec, runtime:
     entries = render_waivers(results, approval, companions)
     names = {*((result.control, result.subject) for result in results), *companions}
     replaced = _find_replaced(configuration.resolved.waivers, names, aliases(project.library.controls))
-    path = configuration.path or Path(os.path.relpath(configuration.root / config.NAME))
-    with located_errors(path, "Check the file."):
-        data = files.read(path) if path.exists() else _NEW_FILE
-        data = extend_list(path, data, "waivers", "".join(entries), replaced)
+    path, data = read_configuration(configuration)
+    data = extend_list(path, data, "waivers", "".join(entries), replaced)
     added = [replace(each, at=None) for each in config.load_text(path, decode(data)).resolved.waivers[-len(entries) :]]
     settings = replace(evidence.configuration, waivers=[*evidence.configuration.waivers, *added])
     after = run_policies(replace(evidence, configuration=settings), project.library, runtime)
@@ -79,8 +77,44 @@ def waive_problem(folder: Path | None, name: str, approval: WaiverSpec, runtime:
         kind = "earlier waiver" if is_exceeded else "expired or invalid waiver"
         outcome += f" Removed {plural(len(replaced), kind)} for the same findings."
     if configuration.path is None:
-        outcome += " The file is new: give it a code owner who does not own the pipelines."
+        outcome += NEW_FILE_ADVICE
     return describe_accepted(problem, results, outcome)
+
+
+def find_maximum_days(configuration: config.Configuration) -> int:
+    """Return the number of days that a waiver can last."""
+    parameters = configuration.resolved.controls.parameters.get(WAIVER_CONTROL, {})
+    return int(parameters.get("maximum_days", DEFAULT_MAXIMUM_DAYS))
+
+
+def read_configuration(configuration: config.Configuration) -> tuple[Path, bytes]:
+    """Return the path and the content of `auditor.yaml`, or of a new file. Raises AuditorError."""
+    path = configuration.path or Path(os.path.relpath(configuration.root / config.NAME))
+    with located_errors(path, "Check the file."):
+        return path, files.read(path) if path.exists() else _NEW_FILE
+
+
+def renew_waivers(folder: Path | None, approval: WaiverSpec, runtime: Runtime, *, probe: bool) -> list[str]:
+    """Give the waivers that expire soon the people and the date of `approval`, and its reason if it has one. They
+    accept no more than before. Return the lines to print. Raises AuditorError."""
+    project = load_project(folder, runtime)
+    days = find_maximum_days(project.configuration)
+    checked = check_approval(replace(approval, reason=approval.reason or "unchanged"), runtime, days)
+    report = run_policies(collect_project(project, runtime, probe=probe), project.library, runtime)
+    due = {
+        index: each
+        for index, each in enumerate(report.waivers)
+        if is_expiring(each, report.as_of, SOON) and each.expires < checked.expires
+        if not report.only or any(result.control == each.control for result in report.results)
+    }
+    if not due:
+        return [f"No waiver expires within {SOON.days} days and before {checked.expires}, so nothing was changed."]
+    texts = {"reason": approval.reason, "requested_by": approval.requested_by, "approved_by": approval.approved_by}
+    values = {key: quote(text) for key, text in texts.items() if text} | {"expires": checked.expires}
+    path, data = read_configuration(project.configuration)
+    write_file(path, [set_values(path, data, "waivers", due, values)])
+    names = [one_line(f"{waiver_name(each)}: {approval.reason or each.reason}") for each in due.values()]
+    return [f"Renewed {plural(len(due), 'waiver')} in {path} until {checked.expires}:", *(f"  {it}" for it in names)]
 
 
 def render_waivers(
@@ -153,8 +187,10 @@ def _find_replaced(waivers: list[WaiverSpec], names: set[tuple[str, str]], renam
     ]
 
 
-def _check_approval(approval: WaiverSpec, today: date, days: int) -> WaiverSpec:
-    """Return the approval with an expiry date. Raises UsageError if a waiver with it would be invalid."""
+def check_approval(approval: WaiverSpec, runtime: Runtime, days: int, noun: str = "waiver") -> WaiverSpec:
+    """Return the approval with an expiry date. Raises UsageError if an entry with it would be invalid. `days`: the
+    longest validity."""
+    today = date.fromisoformat(runtime.time()[:10])
     approval = replace(approval, expires=approval.expires or str(today + timedelta(days=min(WAIVER_DAYS, days))))
     fault = find_fault(approval, today, days) if is_date(approval.expires) else "no date"
     if fault == "incomplete":
@@ -163,11 +199,11 @@ def _check_approval(approval: WaiverSpec, today: date, days: int) -> WaiverSpec:
         )
     if fault == "approved by its requester":
         raise UsageError(
-            "--requested-by and --approved-by name the same person.", "Another person must approve the waiver."
+            "--requested-by and --approved-by name the same person.", f"Another person must approve the {noun}."
         )
     if fault:
         raise UsageError(
-            f"--expires: a waiver cannot expire on `{one_line(approval.expires)}`.",
+            f"--expires: a {noun} cannot expire on `{one_line(approval.expires)}`.",
             f"Use a date from {today} to {today + timedelta(days=days)}.",
         )
     return approval

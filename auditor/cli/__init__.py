@@ -14,6 +14,7 @@ GROUPS = {
         "explain": "Explain a service, problem, question or control.",
         "check": "Report the regressions of a change, such as a pull request.",
         "waive": "Accept the findings of a problem until a date.",
+        "confirm": "Confirm the safe answer to questions until a date.",
     },
     "Setup": {
         "init": "Create auditor.yaml or a scheduled job.",

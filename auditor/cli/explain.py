@@ -17,7 +17,7 @@ from msgspec.structs import replace
 from auditor.analysis.change_waivers import list_companions
 from auditor.api.collection import collect_project
 from auditor.api.evaluation import run_policies
-from auditor.api.problems import find_problem
+from auditor.api.problems import find_problem, find_question, may_name_question
 from auditor.api.projects import load_policies, load_project, policy_folders
 from auditor.api.runtime import Runtime, current_folder
 from auditor.api.store import lookup
@@ -133,7 +133,7 @@ def command(
             )
         audit = _audit("", runtime) if document is None else _read_report(document, store, "", runtime)
         return _explain_entry(audit.report, control, waiver, audit.evidence)
-    if explain_question.may_name_question(control):
+    if may_name_question(control):
         if subject:
             raise UsageError(f"{control}: a question cannot be combined with SUBJECT.", "Remove the second argument.")
         audit = _audit("", runtime) if document is None else _read_report(document, store, "", runtime)
@@ -232,7 +232,7 @@ def _explain_question(report: Report, name: str, waiver: bool) -> int:
     """Print a question. Raises UsageError if there is no such question."""
     if waiver:
         raise UsageError("A waiver applies only to findings.", "To see the answers to a question, remove --waiver.")
-    explain_question.print_question(report, explain_question.find_question(report, name))
+    explain_question.print_question(report, find_question(report, name))
     return 0
 
 

@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-import difflib
-import re
 from collections.abc import Iterator
 
 from rich.text import Text
 
 from auditor.analysis.questions import list_questions
-from auditor.analysis.questions.parts import find_wholes
 from auditor.cli import terminal
-from auditor.errors import UsageError
 from auditor.model.question import Question
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
@@ -21,33 +17,7 @@ from auditor.reports.text import lines
 from auditor.reports.text.lines import EMPTY, Line, unbroken
 from auditor.words import and_more, plural, shorten_list
 
-_LABEL = re.compile(r"[Qq]([0-9]{1,9})")
 _MOST_CONTROLS = 12
-
-
-def may_name_question(name: str) -> bool:
-    """Return whether an argument has the form of a question's number or ID."""
-    return bool(_LABEL.fullmatch(name)) or "#" in name
-
-
-def find_question(report: Report, name: str) -> int:
-    """Return the number of the question with this label or ID. Raises UsageError with the closest one."""
-    identities = [one_line(question.id) for question in list_questions(report)]
-    label = _LABEL.fullmatch(name)
-    if label and 1 <= int(label[1]) <= len(identities):
-        return int(label[1])
-    for identity in (name, find_wholes(report.gaps).get(name)):
-        if identity in identities:
-            return identities.index(identity) + 1
-    listing = "To list the questions, run the audit with -v."
-    if not identities:
-        hint = "The audit has no questions. Use the folder and the options of your audit."
-    elif label:
-        hint = f"{'Use Q1' if len(identities) == 1 else f'Use Q1 to Q{len(identities)}'}. {listing}"
-    else:
-        closest = difflib.get_close_matches(name, identities, n=1, cutoff=0)[0]
-        hint = f"Did you mean `{closest}` (Q{identities.index(closest) + 1})? {listing}"
-    raise UsageError(f"There is no question `{one_line(name)}`.", hint)
 
 
 def print_question(report: Report, number: int) -> None:

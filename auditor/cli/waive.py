@@ -2,29 +2,40 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from functools import reduce
 from pathlib import Path
+from typing import TypeVar
 
 import click
 
-from auditor.api.waivers import WAIVER_DAYS, narrow_waivers, waive_problem
+from auditor.analysis.questions.commands import PEOPLE
+from auditor.api.waivers import WAIVER_DAYS, narrow_waivers, renew_waivers, waive_problem
 from auditor.cli import common, options, terminal
 from auditor.errors import UsageError
 from auditor.model.configuration import WaiverSpec
+
+_Command = TypeVar("_Command", bound=Callable[..., int])
+
+
+def with_approval(noun: str, reason: str) -> Callable[[_Command], _Command]:
+    """Return a decorator that adds the options for the reason, the people and the date of an entry."""
+    expires = f"Last day (default: in {WAIVER_DAYS} days, or your `maximum_days` if that is lower)."
+    added = [
+        click.option("--reason", help=reason),
+        click.option("--requested-by", metavar="NAME", help=f"Person who requests the {noun}."),
+        click.option("--approved-by", metavar="NAME", help=f"Another person, who has approved the {noun}."),
+        click.option("--expires", default="", metavar="YYYY-MM-DD", help=expires),
+    ]
+    return lambda function: reduce(lambda inner, option: option(inner), reversed(added), function)
 
 
 @click.command("waive")
 @click.argument("problem", metavar="NUMBER|ID", required=False)
 @click.argument("path", required=False, type=click.Path(path_type=Path))
 @common.with_globals("config", "no_progress", "offline", "replay", "record", "as_of", "engine")
-@click.option("--reason", help="Why the risk is acceptable.")
-@click.option("--requested-by", metavar="NAME", help="Person who requests the waiver.")
-@click.option("--approved-by", metavar="NAME", help="Another person, who has approved the waiver.")
-@click.option(
-    "--expires",
-    default="",
-    metavar="YYYY-MM-DD",
-    help=f"Last day (default: in {WAIVER_DAYS} days, or your `maximum_days` if that is lower).",
-)
+@with_approval("waiver", "Why the risk is acceptable.")
+@click.option("--renew", is_flag=True, help="Renew the waivers that expire within 30 days; add none.")
 @click.option("--narrow", is_flag=True, help="Limit unbounded waivers to the findings of today; add none.")
 @click.option("--control", "controls", multiple=True, metavar="GLOB", help="Controls of the audit; can be repeated.")
 @options.probe
@@ -36,6 +47,7 @@ def command(
     requested_by: str | None,
     approved_by: str | None,
     expires: str,
+    renew: bool,
     narrow: bool,
     controls: tuple[str, ...],
     probe: bool,
@@ -53,9 +65,23 @@ def command(
     NUMBER|ID, --reason, --requested-by and --approved-by are required, except for `auditor waive --narrow [PATH]`. It
     adds this record to the waivers that lack it, and keeps their comments, reasons, people and dates. Use the token that
     can read the most.
+
+    `auditor waive --renew [PATH]` needs only the two people. The waivers accept no more than before, and keep their
+    reasons unless you set --reason. To renew only some, select their controls with --control.
     """
     required = {"NUMBER|ID": problem, "--reason": reason, "--requested-by": requested_by, "--approved-by": approved_by}
-    if narrow:
+    approval = WaiverSpec(
+        control="", reason=reason or "", requested_by=requested_by or "", approved_by=approved_by or "", expires=expires
+    )
+    if renew:
+        if narrow or path or not (requested_by and approved_by) or (problem and not Path(problem).exists()):
+            raise UsageError(
+                "--renew needs two people, and accepts neither a problem nor --narrow.",
+                f"Run `auditor waive --renew {PEOPLE}`.",
+            )
+        folder = Path(problem) if problem else None
+        lines = renew_waivers(folder, approval, common.open_runtime(controls=controls), probe=probe)
+    elif narrow:
         if path or expires or any((reason, requested_by, approved_by)) or (problem and not Path(problem).exists()):
             raise UsageError(
                 "--narrow accepts no problem, reason, people or date.", "Run `auditor waive --narrow [PATH]`."
@@ -64,13 +90,6 @@ def command(
     elif missing := [name for name, value in required.items() if value is None]:
         raise click.UsageError(f"Missing {'option' if problem else 'argument'} '{missing[0]}'.")
     else:
-        approval = WaiverSpec(
-            control="",
-            reason=reason or "",
-            requested_by=requested_by or "",
-            approved_by=approved_by or "",
-            expires=expires,
-        )
         lines = waive_problem(path, problem or "", approval, common.open_runtime(controls=controls), probe=probe)
     common.print_document(terminal.encode_for_stdout(f"{line}\n").encode() for line in lines)
     return 0

@@ -64,6 +64,25 @@ def extend_entries(path: Path, data: bytes, key: str, additions: Mapping[int, st
     )
 
 
+def set_values(path: Path, data: bytes, key: str, indexes: Collection[int], values: Mapping[str, str]) -> bytes:
+    """Return the content `data` of a file with other values in entries of the top-level list `key`.
+
+    `values`: an existing key -> its value as YAML. Raises ConfigurationError unless all other values stay the same.
+    """
+    mark = next(mark for mark in _ENCODINGS if data.startswith(mark))
+    with contextlib.suppress(yaml.YAMLError, ValueError):
+        text = data.removeprefix(mark).decode(_ENCODINGS[mark])
+        before, changed = _load(text), {name: _load(value) for name, value in values.items()}
+        expected = [entry | changed if index in indexes else entry for index, entry in enumerate(before[key])]
+        text = _Document(text, key).set_values(indexes, values)
+        if _load(text) == before | {key: expected}:
+            return mark + text.encode(_ENCODINGS[mark])
+    raise ConfigurationError(
+        f"{path}: cannot change the entries of `{key}` in this layout, so the file was not changed",
+        f"Write `{key}` as a list with one `-` for each entry, without anchors and tabs.",
+    )
+
+
 def replace_entries(data: bytes, key: str, entries: Mapping[int, str], others: str | None) -> bytes:
     """Return the content of a file in which entries of the top-level list `key` are replaced at their positions.
 
@@ -130,6 +149,17 @@ class _Document:
         return self._insert_lines(
             self._find_next_line(entry.end_mark.index), lines, entry.value[0][0].start_mark.column
         )
+
+    def set_values(self, indexes: Collection[int], values: Mapping[str, str]) -> str:
+        """Return the text with other values for existing keys of these entries."""
+        text = self._text
+        for index in sorted(indexes, reverse=True):
+            for name, value in reversed(self._list.value[index].value):
+                if name.value in values:
+                    start = value.start_mark.index
+                    end = start + len(text[start : value.end_mark.index].rstrip())  # a block includes its line end
+                    text = text[:start] + values[name.value] + text[end:]
+        return text
 
     def remove(self, indexes: Collection[int]) -> str:
         """Return the text without these entries, none of which is the last. Comments in a block list stay."""

@@ -18,6 +18,7 @@ Effect = Literal[
     "new access",
     "findings",
     "evidence lost",
+    "expires soon",
     "resolved",
     "new build",
 ]
@@ -77,7 +78,8 @@ class CauseLine(Record, frozen=True, kw_only=True):
     """Most urgent effect of the cause. `run overdue`: no run was saved in time; `run missing`: runs were skipped before
     this one; `fewer people`: a change to a service needs fewer people; `new access`: a further account can change a
     service alone;
-    `findings`: findings are new or worse; `evidence lost`: results are unknown or no longer evaluated."""
+    `findings`: findings are new or worse; `evidence lost`: results are unknown or no longer evaluated;
+    `expires soon`: waivers or confirmations expire within 14 days."""
     kind: CauseKind | None = None
     """Type of cause, as in the report. null if the line is about the audit itself, or if the cause is unknown."""
     text: str

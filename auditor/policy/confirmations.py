@@ -16,10 +16,11 @@ from msgspec.structs import asdict, replace
 
 from auditor.analysis.questions import find_earlier_fingerprints, list_general, with_results
 from auditor.analysis.questions.accepted_bypasses import find_waived
-from auditor.analysis.questions.doubts import MAX_DAYS
+from auditor.analysis.questions.doubts import MAX_DAYS, MAX_DAYS_IF_HIDDEN
+from auditor.analysis.questions.hidden_settings import HiddenSettings, find_app, is_about_hidden_settings
 from auditor.analysis.questions.identities import MISSING_PERMISSION, is_about_unread_setting, select_id
 from auditor.analysis.questions.parts import find_wholes, group_parts, join_parts
-from auditor.analysis.questions.safe_answers import describe_check, format_confirmation
+from auditor.analysis.questions.safe_answers import Draft, describe_check, format_command, format_confirmation
 from auditor.analysis.questions.statements import find_statements
 from auditor.analysis.questions.unknown_results import find_topics
 from auditor.model.configuration import ConfirmationSpec
@@ -43,6 +44,7 @@ if TYPE_CHECKING:
 _STATES = ("open", "confirmed", "assumed")
 _SIMILARITY = 0.9
 """The IDs of one repository have much in common, so only a very similar one is suggested."""
+_PAST = " Tokens that cannot read these settings, or past bypasses, rely on this."
 _TRY_AGAIN = Answer(type="edit", text="Remove the cause, and run the audit again. `auditor doctor` checks the sources.")
 
 
@@ -72,12 +74,23 @@ class Confirmations:
         }
         self._statements = find_statements(report, self._max_days)
         self._questions |= {each.id: each for own in self._statements.values() for each in own}
+        self._hidden = HiddenSettings(evidence, report)
+        self._of_owner = (
+            self._hidden.find_needed() if any(is_about_hidden_settings(it.question) for it in declared) else {}
+        )
+        self._questions |= {
+            each.id: replace(each, max_days=min(each.max_days, self._max_days))
+            for own in self._of_owner.values()
+            for each in own
+        }
+        self._groups: dict[str, list[Question]] = {}
         self._ids = [select_id(spell(each.question), self._questions) for each in declared]
         self._numbers = {identity: number for number, identity in enumerate(self._ids)}
         self._states = [self._compare(*pair) for pair in zip(declared, self._ids, strict=True)]
         if "acceptances" not in lacks:
             self._end_duplicates()
         self._end_contradicted()
+        self._keep_unlisted_apps()
         self.lines = [
             ConfirmationLine(**asdict(each), state=state or self._explain_absence(identity, each))
             for each, identity, state in zip(declared, self._ids, self._states, strict=True)
@@ -96,6 +109,15 @@ class Confirmations:
             if topic.id in self._questions and topic.id not in valid:
                 for identity in valid.intersection(topic.contradicts or ()):
                     self._states[self._numbers[identity]] = "contradicted"
+
+    def _keep_unlisted_apps(self) -> None:
+        """Do not judge the fingerprint of an App's installation without the list of Apps, if the statements of an
+        owner stand in for it."""
+        valid = {identity for identity, state in zip(self._ids, self._states, strict=True) if state in waivers.SOUND}
+        apps = {find_app(name) for name, own in self._of_owner.items() if own and {it.id for it in own} <= valid} - {""}
+        for number, identity in enumerate(self._ids):
+            if self._states[number] == "lapsed" and find_app(identity) in apps:
+                self._states[number] = "not judged"
 
     def _compare(self, entry: ConfirmationSpec, identity: str) -> ConfirmationState | None:
         """Return the state of a confirmation. None if it is complete, but the report lacks its question."""
@@ -127,6 +149,8 @@ class Confirmations:
         container = container_of(identity, report.containers)
         if identity in self._of_rules and identity not in self._unasked:  # it is meant for runs with another token
             return "contradicted" if self._of_rules.is_contradicted(identity, entry) else "not judged"
+        if is_about_hidden_settings(identity):  # it is meant for runs with another token
+            return "contradicted" if container in self._failing else "not judged"
         if report.only or identity in self._unasked or (report.world is not None and report.world.unread):
             return "not judged"
         if identity.startswith(MISSING_PERMISSION) and not (self._failing or self._find_similar(identity)):
@@ -211,6 +235,7 @@ class Confirmations:
     def apply(self, report: Report) -> Report:
         """Return the report with confirmed questions and results, and with a confirmation as the last answer to each
         other question. `report` can differ from the compared one in the results of the controls for waivers."""
+        self._report = report
         control = report.controls.get(PEOPLE_CONTROL)
         is_strict = control is not None and bool(control.values.get("confirm_assumptions"))
         questions: list[Question] = []
@@ -225,7 +250,9 @@ class Confirmations:
             for index in question.results:
                 if original.state == "open" or (is_opened and report.results[index].control == PEOPLE_CONTROL):
                     causes.setdefault(index, []).append(question)
-        questions = [self._answer(group, report) for group in group_parts(questions, find_wholes(report.gaps))]
+        groups = group_parts(questions, find_wholes(report.gaps))
+        self._groups = {group[0].id: group for group in groups}
+        questions = [self._answer(group, report) for group in groups]
         questions.sort(key=lambda question: _STATES.index(question.state))
         report = replace(
             report, questions=questions, confirmations=self.lines, proposed_confirmations=[*self._propose(questions)]
@@ -245,14 +272,18 @@ class Confirmations:
 
     def _propose(self, questions: list[Question]) -> Iterator[ConfirmationSpec]:
         """Yield the confirmations that runs with other tokens lack, or that expire soon."""
-        current = {
+        current = self._find_current()
+        for question in self._of_rules.list_safe(questions):
+            if (question.id, question.fingerprint) not in current:
+                yield self._draft(question, question.text)
+
+    def _find_current(self) -> set[tuple[str, str]]:
+        """Return the ID and the fingerprint of each confirmation for other tokens that needs no renewal yet."""
+        return {
             (identity, line.fingerprint)
             for identity, line in zip(self._ids, self.lines, strict=True)
             if line.state == "not judged" and waivers.describe_validity(line, self._as_of) == "in force"
         }
-        for question in self._of_rules.list_safe(questions):
-            if (question.id, question.fingerprint) not in current:
-                yield self._draft(question, question.text)
 
     def _draft(self, question: Question, reason: str) -> ConfirmationSpec:
         """Return a confirmation with placeholders for the two people."""
@@ -268,7 +299,8 @@ class Confirmations:
 
     def _settle(self, question: Question) -> Question:
         """Return a question that is confirmed if it has a valid confirmation, or if each of its statements has one."""
-        for needed in ([question], self._statements.get(question.id, [])):
+        of_owner = self._of_owner.get(question.id, []) if question.fingerprint else []
+        for needed in ([question], self._statements.get(question.id, []), of_owner):
             numbers = [self._numbers.get(each.id, -1) for each in needed]
             if numbers and all(number >= 0 and self.lines[number].is_valid for number in numbers):
                 return replace(question, state="confirmed", confirmation=numbers[0])
@@ -283,8 +315,9 @@ class Confirmations:
             elif statements:
                 entry = [line for each in statements for line in format_confirmation(self._draft(each, "TODO"))]
                 text = (
-                    f"Let two people check that {join_words([each.text for each in statements], 'and')}. Then add this "
-                    "to `confirmations` in auditor.yaml, and fill in each `TODO`."
+                    f"Let two people check that {join_words([each.text for each in statements], 'and')}. Then run "
+                    f"`{format_command(question.id)}`. Or add this to `confirmations` in auditor.yaml, and fill in each "
+                    "`TODO`."
                 )
                 yield replace(answer, text=text, example="\n".join(entry if self.lines else ["confirmations:", *entry]))
                 statements = []
@@ -306,13 +339,69 @@ class Confirmations:
             describe_check(each.id, self._of_rules.list_actors(each.id)) for each in group if each.state == "open"
         )
         check = ". They also check ".join(filter(None, checks))
+        # The command prefers the narrower statements.
+        command = "" if self._statements.get(question.id) else f"run `{format_command(question.id)}`. Or "
         text = (
             f"Let two people check {f'{check}. They confirm ' * bool(check)}{_describe_safe_answer(question, report)}. "
-            f"Then {action} in auditor.yaml, "
+            f"Then {command}{action} in auditor.yaml, "
             f"and fill in each `TODO`. It is valid for at most {plural(question.max_days, 'day')}."
         )
         example = "\n".join(entry if self.lines else ["confirmations:", *entry])
         return replace(question, answers=[*question.answers, Answer(type="confirmation", text=text, example=example)])
+
+    def draft_question(self, question: Question) -> list[Draft]:
+        """Return the confirmations that settle a question of the finished report, none if it cannot be confirmed.
+        Narrower statements come before the question itself, because they are true more often."""
+        if question.confirmation is not UNSET:
+            return self.draft_renewal(question.confirmation)
+        other = next((each.text for each in question.answers if each.type != "confirmation"), "")
+        parts = self._statements.get(question.id) or self._groups.get(question.id, [])
+        drafts = (self._draft_part(each) for each in parts if self._can_confirm(each))
+        return [each._replace(doubt=each.doubt or question.text, alternative=other) for each in drafts]
+
+    def draft_renewal(self, number: int) -> list[Draft]:
+        """Return the confirmation that replaces an entry, none if it needs another audit or has no question."""
+        identity, line = self._ids[number], self.lines[number]
+        if is_about_hidden_settings(identity) or line.state in {"contradicted", "duplicate"}:
+            return []
+        if (question := self._questions.get(identity)) and line.state != "not judged":
+            question = next((it for own in self._groups.values() for it in own if it.id == identity), question)
+            drafts = [self._draft_part(question)] if self._can_confirm(question) else []
+            return [each._replace(entry=replace(each.entry, question=line.question)) for each in drafts]
+        is_unread = line.state == "not judged" or self._explain_absence(identity, line) == "not judged"
+        if identity in self._of_rules or line.bypass_actors or not (line.fingerprint and is_unread):
+            return []
+        check = describe_check(identity)
+        statement = (
+            f"We have checked {check}. " * bool(check) + f"The earlier confirmation is still true: {line.reason}"
+        )
+        entry = ConfirmationSpec(question=line.question, fingerprint=line.fingerprint)
+        return [Draft(entry, statement, min(self._max_days, MAX_DAYS_IF_HIDDEN))]
+
+    def draft_proposed(self, report: Report) -> tuple[list[Draft], list[str]]:
+        """Return the confirmations that the finished report supports, and that other tokens lack or need soon. The
+        second list names the repositories for which it supports none."""
+        statements, withheld = self._hidden.propose(report)
+        current, days = self._find_current(), min(self._max_days, MAX_DAYS_IF_HIDDEN)
+        entries = [self._draft(each, each.text) for each in statements if (each.id, each.fingerprint) not in current]
+        drafts = [Draft(each, each.reason, days) for each in report.proposed_confirmations]
+        return [*drafts, *(Draft(replace(each, reason=""), each.reason + _PAST, days) for each in entries)], withheld
+
+    def spell(self, identity: str) -> set[str]:
+        """Return each ID under which auditor.yaml can confirm a question."""
+        return {identity, *(line.question for line, own in zip(self.lines, self._ids, strict=True) if own == identity)}
+
+    def _can_confirm(self, question: Question) -> bool:
+        return bool(question.fingerprint) and not self._of_rules.needs_administrator(question.id)
+
+    def _draft_part(self, question: Question) -> Draft:
+        entry, days = self._draft(question, ""), min(question.max_days, self._max_days)
+        if any(each.id == question.id for own in self._statements.values() for each in own):
+            return Draft(entry, f"We have checked that {question.text}.", days)
+        question = replace(question, state=self._questions.get(question.id, question).state)
+        check = describe_check(question.id, entry.bypass_actors or None) if question.state == "open" else ""
+        statement = f"We confirm {_describe_safe_answer(question, self._report)}."
+        return Draft(entry, f"We have checked {check}. " * bool(check) + statement, days, question.text)
 
 
 def _find_unconfirmable(report: Report) -> Iterator[str]:

@@ -17,6 +17,7 @@ from auditor.policy.parameters import resolve
 from auditor.workers import Workers
 
 if TYPE_CHECKING:
+    from auditor.policy.confirmations import Confirmations
     from auditor.policy.engine import Engine, Policies
     from auditor.policy.reused_answers import ReusingPolicies
 
@@ -84,9 +85,10 @@ def evaluate(
     progress: Progress = lambda _: None,
     cache: RunCache | None = None,
     workers: Workers | None = None,
+    on_confirmations: Callable[[Confirmations], None] = lambda _: None,
 ) -> Report:
     """Return the report of the evidence. With `cache`, the engine evaluates only what changed since the last call.
-    Raises PolicyError, EngineError, WorkerError."""
+    `on_confirmations` receives the object that drafts new ones. Raises PolicyError, EngineError, WorkerError."""
     if loaded is None:
         with LoadedPolicies() as new:
             return evaluate(
@@ -99,6 +101,7 @@ def evaluate(
                 progress=progress,
                 cache=cache,
                 workers=workers,
+                on_confirmations=on_confirmations,
             )
     parameters = resolve(library.controls, evidence.configuration.controls.parameters)
     workers = workers or Workers()
@@ -157,6 +160,7 @@ def evaluate(
             evaluate_confirmations(evidence, evaluation, confirmations.list_facts(), policies, timeout)
         )
     report = mark_results(confirmations.apply(report))
+    on_confirmations(confirmations)
     if evidence.known:
         from auditor.policy.baseline import with_baseline, with_current_ids
 

@@ -6,7 +6,7 @@ import msgspec
 import pytest
 from msgspec.structs import replace
 
-from auditor.cli.explain_question import find_question
+from auditor.api.problems import find_question
 from auditor.compare.new_questions import find_new_questions
 from auditor.model.configuration import ConfirmationSpec
 from auditor.reports import text

@@ -22,6 +22,11 @@ def select_files(repository: Repository | None, slug: str) -> list[AppFile]:
     return [file for file in files or () if file.path in PATHS.get(slug, ())]
 
 
+def list_unread_files(repository: Repository | None, slug: str) -> list[str]:
+    """Return the paths of an App's files that cannot be read. No confirmation could lapse with their edits."""
+    return [file.path for file in select_files(repository, slug) if not file.sha256]
+
+
 def describe_files(repository: Repository | None, slug: str) -> str:
     """Return the part of a fingerprint for the files of an App. It is empty only if `PATHS` lacks the App, so that
     a first file ends a confirmation too."""

@@ -1,7 +1,12 @@
-"""The commands with which people read settings on GitHub with their own role, as answers print them."""
+"""The commands with which people read settings on GitHub with their own role, and confirm them, as answers print them."""
 
 AUDIT = "GITHUB_TOKEN=$(gh auth token) auditor audit"
 """Reads the settings of the current repository as well, if there is no `auditor.yaml`."""
 AS_OWNER = f"`gh auth refresh -s admin:org`, then `{AUDIT}`"
 """The token of `gh` lacks this scope, also for an owner of the organization."""
+PEOPLE = "--requested-by REQUESTER --approved-by APPROVER"
+TERMS = f"--reason REASON {PEOPLE}"
+"""The options of a command that writes waivers or confirmations. These placeholders are not accepted as values."""
+CONFIRM = f"auditor confirm {TERMS}"
+"""Shows all statements that are due."""
 ASK_ADMINISTRATOR = f"Ask an administrator of the repository to run `{AUDIT}`."

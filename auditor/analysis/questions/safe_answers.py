@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Mapping
 from fnmatch import fnmatchcase
+from typing import NamedTuple
 
 from auditor.analysis.questions.accepted_bypasses import describe_list
+from auditor.analysis.questions.commands import TERMS
 from auditor.model.configuration import ConfirmationSpec
 from auditor.model.facts.hosting import Way
 from auditor.readers.text.flow_style import flow_style
@@ -26,7 +29,9 @@ _CHECKS = {
     ("input/*", "cache/*"): (
         "who can change or replace this input, and that each such change needs a review or cannot reach the job"
     ),
-    ("app/*", "agent/*", "bypass/app/*"): "that no person alone can make this App push, approve or merge",
+    ("app/*", "agent/*", "bypass/app/*"): (
+        "that no person alone can make this App push, approve or merge (a written policy does not prevent this)"
+    ),
     ("runner/*", "runner-group/*"): "that unreviewed code cannot run on a machine that a production job uses",
     ("role/*",): "in the cloud account that only reviewed production jobs can use this role, or that it cannot change production",
     ("*gocdnext/users", "gocdnext/approvers"): "on the gocdnext server who can approve, and that no person has two accounts",
@@ -34,6 +39,25 @@ _CHECKS = {
     ("*/production",): "that this job cannot change production",
 }  # fmt: skip
 """Globs for the part of an ID after `#` -> what to check. The first match applies."""
+
+
+class Draft(NamedTuple):
+    """A confirmation that lacks only its people, reason and date."""
+
+    entry: ConfirmationSpec
+    """Its `reason` is empty, unless the audit has read the answer."""
+    statement: str
+    """What the two people attest, in sentences."""
+    max_days: int
+    doubt: str = ""
+    """Text of the question. Empty if this audit does not have the question."""
+    alternative: str = ""
+    """The best answer other than a confirmation."""
+
+
+def format_command(identity: str) -> str:
+    """Return the command that confirms a question."""
+    return f"auditor confirm {shlex.quote(identity)} {TERMS}"
 
 
 def describe_check(identity: str, actors: Mapping[str, Way] | None = None) -> str:

@@ -22,6 +22,7 @@ LABELS: dict[Effect, str] = {
     "new access": "New access",
     "findings": "Regression",
     "evidence lost": "Evidence lost",
+    "expires soon": "Expires soon",
     "resolved": "Resolved",
     "new build": "New build",
 }

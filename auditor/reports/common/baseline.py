@@ -15,6 +15,7 @@ from auditor.model.comparison import Difference
 from auditor.model.control import Key, Status
 from auditor.model.report import KnownLine, Prerequisite, Reason, Report, Result
 from auditor.reports.common.changes import without_previous_run
+from auditor.reports.common.unapplied import announce_expiry
 from auditor.reports.common.words import CONFIRMED, KNOWN, one_line, worst_status
 from auditor.version import is_same_version
 from auditor.words import inflect, join_quoted, join_words, plural, shorten_lines
@@ -63,7 +64,7 @@ def _append_excess(result: Result, difference: Difference | None) -> Result:
 
 
 def list_notices(report: Report) -> list[str]:
-    """Return what an audit found beyond its waivers and its baseline, and the commands that update them."""
+    """Return what an audit found beyond its waivers and its baseline, what expires soon, and the commands that update them."""
     if without_previous_run(report).comparison is not None:
         return []
     existing = {line.key for line in report.known if line.state == "known"}
@@ -73,7 +74,8 @@ def list_notices(report: Report) -> list[str]:
         for finding in result.findings
         if finding.unaccepted and result.key not in existing
     }
-    return [*shorten_lines(list(excesses), 3), *_advise_upgrade(report)]
+    expiring = (f"{text}. {instruction}" for text, instruction in announce_expiry(report))
+    return [*shorten_lines(list(excesses), 3), *_advise_upgrade(report), *expiring]
 
 
 def _advise_upgrade(report: Report) -> list[str]:

@@ -1,13 +1,20 @@
-"""The waivers and confirmations without effect. Reports name them even if `audit.waivers_sound` is not evaluated."""
+"""The waivers and confirmations that have no effect, or soon lose it. Reports name them even if `audit.waivers_sound`
+is not evaluated."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
+from datetime import date, timedelta
+
+from auditor.analysis.questions.commands import CONFIRM, PEOPLE
 from auditor.model.facts.organization import CONFIRMATIONS
-from auditor.model.report import ConfirmationLine, Report
+from auditor.model.report import ConfirmationLine, Report, WaiverLine
 from auditor.reports.common.words import one_line
-from auditor.words import plural
+from auditor.words import inflect, plural
 
 TITLE = "Not applied"
+NOTICE = timedelta(days=14)
+"""How long before its expiry a waiver or confirmation is announced."""
 _INVALID_WAIVERS = frozenset({"approved by its requester", "expired", "incomplete", "matches nothing", "too long"})
 _REASONS = {
     "approved by its requester": "was approved by the person who requested it",
@@ -21,6 +28,29 @@ _REASONS = {
     "too long": "expires too late",
 }
 """State -> why a confirmation is not applied. One that is `not judged` can be meant for runs with another token."""
+
+
+def is_expiring(line: WaiverLine | ConfirmationLine, as_of: str, within: timedelta = NOTICE) -> bool:
+    """Return whether an entry that this or another token needs expires within this time after `as_of`."""
+    if not (line.is_valid or line.state == "not judged"):
+        return False
+    return timedelta(0) <= date.fromisoformat(line.expires) - date.fromisoformat(as_of[:10]) <= within
+
+
+def announce_expiry(report: Report, announced: str = "") -> Iterator[tuple[str, str]]:
+    """Yield what expires soon, such as `2 waivers expire on 2027-03-01`, with the instruction to renew it. `announced`:
+    the time of an earlier announcement, after which a further entry must have become due."""
+    kinds: dict[str, tuple[Sequence[WaiverLine | ConfirmationLine], str]] = {
+        "confirmation": (report.confirmations, f"run `{CONFIRM}` with an owner's token"),
+        "waiver": (report.waivers, f"run `auditor waive --renew {PEOPLE}`"),
+    }
+    for noun, (lines, action) in kinds.items():
+        due = [each for each in lines if is_expiring(each, report.as_of)]
+        if any(not (announced and is_expiring(each, announced)) for each in due):
+            first, *later = sorted({each.expires for each in due})
+            when = f"between {first} and {later[-1]}" if later else f"on {first}"
+            text = f"{plural(len(due), noun)} {inflect(len(due), 'expires', 'expire')} {when}"
+            yield text, f"To renew {inflect(len(due), 'it', 'them')}, {action}."
 
 
 def summarize(report: Report) -> str:

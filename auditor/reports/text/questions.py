@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from msgspec.structs import replace
 from rich.text import Text
 
-from auditor.analysis.questions.commands import AUDIT
+from auditor.analysis.questions.commands import AUDIT, CONFIRM
 from auditor.analysis.questions.safe_answers import format_confirmation
 from auditor.model.record import group_by
 from auditor.model.report import Report
@@ -38,7 +38,7 @@ def parts(report: Report, width: int, explain: str) -> Iterator[Part]:
         *_open(report, entries, rows, width, explain),
     ]
     if (count := len(report.proposed_confirmations)) and not appendix(report) and not _has_failure(report):
-        text = f"For read-only tokens: {plural(count, 'confirmation')} to paste (print: -v)"
+        text = f"For read-only tokens: {plural(count, 'confirmation')} to add with `auditor confirm`"
         found.append([(Need.LIMITS, [Line(Text(text), 2, 2)])])
     if any(found):
         yield from (SPACE, *found)
@@ -117,7 +117,9 @@ def _open(report: Report, entries: list[Entry], rows: list[services.Row], width:
 def _proposals(report: Report) -> Iterator[Line]:
     """Yield the confirmations that an administrator's run provides for other tokens."""
     action = "add or replace these `confirmations` in" if report.confirmations else "add this to"
-    yield Line(Text(f"For read-only tokens, {action} auditor.yaml, and name two people:"), 2, 2)
+    yield Line(Text("For read-only tokens, let two people confirm what this audit has read:"), 2, 2)
+    yield unbroken(CONFIRM, 4, "bold")
+    yield Line(Text(f"Or {action} auditor.yaml, and name two people:"), 2, 2)
     entries = [line for entry in report.proposed_confirmations for line in format_confirmation(entry)]
     for line in entries if report.confirmations else ["confirmations:", *entries]:
         yield unbroken(escape_controls(line), 4, "bold")

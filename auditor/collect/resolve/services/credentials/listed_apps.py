@@ -11,7 +11,7 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Branch, Fix, Machine, Right
-from auditor.analysis.questions.app_files import describe_files
+from auditor.analysis.questions.app_files import describe_files, list_unread_files
 from auditor.collect.resolve.services.accounts import GITHUB
 from auditor.collect.resolve.services.audit import ask, doubt
 from auditor.collect.resolve.services.credentials.machine_accounts import Grant, Identity, list_grants
@@ -126,7 +126,9 @@ def _by_rights(slug: str, rights: list[Right], branch: Branch, repository: Repos
     )
     action, at = f"can have the App `{slug}` {verbs} a pull request", (app or next(iter(used.values()))).at
     machine = _build(slug, frozenset(rights), action, reason, topic, at, branch, repository)
-    return replace(machine, program="app", approvals_off=statement if "approve" in rights else None)
+    return replace(
+        machine, program="app", approvals_off=statement if "approve" in rights and topic.can_confirm else None
+    )
 
 
 def _list_answers(slug: str, rights: list[Right], app: App | None, owner: str) -> Iterator[Answer]:
@@ -165,7 +167,13 @@ def _by_bypass(
 def _with_subject(topic: Topic, slug: str, app: App | None, repository: Repository) -> Topic:
     """Return a topic that covers the installation and the configuration files of an App."""
     installation = _describe(app) if app else slug
-    files = describe_files(repository.audit.facts["repository"].get(repository.name), slug)
+    checkout = repository.audit.facts["repository"].get(repository.name)
+    files = describe_files(checkout, slug)
+    if unread := list_unread_files(checkout, slug):
+        text = (
+            f"To confirm the App's settings, first replace {join_quoted(unread)} with a file that `auditor` can read."
+        )
+        topic = replace(topic, can_confirm=False, answers=(*topic.answers, Answer(type="edit", text=text)))
     return replace(topic, known=installation + files, earlier=installation if files else UNSET)
 
 

@@ -1,0 +1,223 @@
+"""Add confirmations to `auditor.yaml`, and renew them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from pathlib import Path
+from typing import NamedTuple
+
+from msgspec.structs import replace
+
+from auditor import config
+from auditor.analysis.questions.safe_answers import Draft, format_confirmation
+from auditor.api.collection import collect_project
+from auditor.api.evaluation import run_policies
+from auditor.api.files import write_file
+from auditor.api.problems import find_question
+from auditor.api.projects import load_project
+from auditor.api.runtime import Runtime, as_list
+from auditor.api.waivers import check_approval, find_maximum_days, read_configuration
+from auditor.config.editing import extend_list, replace_entries
+from auditor.errors import UsageError
+from auditor.model.configuration import ConfirmationSpec, WaiverSpec
+from auditor.model.report import ConfirmationLine
+from auditor.policy.confirmations import Confirmations
+from auditor.policy.waivers import SOON
+from auditor.readers.text.redact import remove_secrets
+from auditor.readers.text.yaml import decode
+from auditor.reports.common import unapplied
+from auditor.reports.common.words import one_line
+from auditor.words import shorten_list
+
+_KEY = "confirmations"
+_RENEW = "Run `auditor confirm` with an owner's token. If it offers no renewal either, remove the entry."
+_ENDED = frozenset({"expired", "lapsed"})
+
+
+class Statement(NamedTuple):
+    """What two people are about to attest."""
+
+    question: str
+    """ID in the entry."""
+    text: str
+    expires: str
+    doubt: str
+    """Text of the question. Empty if this audit does not have the question."""
+    alternative: str
+    """What to do if the statement is not true. Empty if there is no other answer."""
+    name: str
+    """The name that selects it. Empty if `proposed` selects it."""
+
+
+class Confirmed(NamedTuple):
+    """The outcome of `confirm`."""
+
+    path: Path
+    added: list[str]
+    """IDs of the new entries."""
+    renewed: list[str]
+    """IDs of the entries that replace earlier ones."""
+    notes: list[str]
+    """What still needs a confirmation, with the next step."""
+
+
+def confirm(
+    questions: Sequence[str] = (),
+    runtime: Runtime | None = None,
+    *,
+    reason: str,
+    requested_by: str,
+    approved_by: str,
+    accept: Callable[[Statement], bool],
+    expires: str = "",
+    proposed: bool = False,
+    folder: str | Path | None = None,
+    probe: bool = False,
+    write: bool = True,
+) -> Confirmed:
+    """Add confirmations to `auditor.yaml`, like `auditor confirm`.
+
+    `questions`: numbers such as `Q1`, or IDs. `proposed`: add what this audit has read for tokens that cannot read it.
+    With neither, all open questions, all entries that need a renewal and the proposed ones are offered. `accept`
+    receives each statement, and returns whether the two people attest it. `write`: whether to change the file.
+
+    The file is written only after an evaluation has shown that the entries are valid. Raises AuditorError.
+    """
+    approval = WaiverSpec(
+        control="", reason=reason, requested_by=requested_by, approved_by=approved_by, expires=expires
+    )
+    names = as_list(questions)
+    with runtime or Runtime() as run:
+        session = _Session(folder, run, approval, probe=probe)
+        is_all = not names and not proposed
+        session.offer(session.list_due() if is_all else [it for name in names for it in session.find(name)], accept)
+        notes = []
+        if is_all or proposed:  # only now, because the audit proposes nothing for a service with an open question
+            drafts, withheld = session.confirmations.draft_proposed(session.report)
+            session.offer([("", each) for each in drafts], accept)
+            notes += _describe_withheld(withheld)
+        if is_all:
+            notes += session.describe_remaining()
+        return session.finish(notes, write=write)
+
+
+class _Session:
+    """One collection of evidence, which is evaluated again with each group of accepted confirmations."""
+
+    def __init__(self, folder: str | Path | None, runtime: Runtime, approval: WaiverSpec, *, probe: bool) -> None:
+        self._runtime, self._approval = runtime, approval
+        self._project = load_project(folder, runtime)
+        check_approval(approval, runtime, find_maximum_days(self._project.configuration), "confirmation")
+        self._evidence = collect_project(self._project, runtime, probe=probe)
+        self._offered: set[str] = set()
+        self._accepted: list[tuple[set[str], ConfirmationSpec]] = []
+        """Each new entry, after the IDs of the entries that it replaces."""
+        self._evaluate()
+
+    def _evaluate(self) -> None:
+        found: list[Confirmations] = []
+        self.report = run_policies(self._evidence, self._project.library, self._runtime, on_confirmations=found.append)
+        [self.confirmations] = found
+
+    def list_due(self) -> list[tuple[str, Draft]]:
+        """Return the drafts for all open questions and for the entries that need a renewal, each after its name."""
+        asked = (each for each in self.report.questions if each.state == "open")
+        due = [(each.id, draft) for each in asked for draft in self.confirmations.draft_question(each)]
+        for number, line in self._list_ending():
+            due += [(line.question, draft) for draft in self.confirmations.draft_renewal(number)]
+        return due
+
+    def _list_ending(self) -> Iterator[tuple[int, ConfirmationLine]]:
+        for number, line in enumerate(self.report.confirmations):
+            if line.state in _ENDED or unapplied.is_expiring(line, self.report.as_of, SOON):
+                yield number, line
+
+    def find(self, name: str) -> list[tuple[str, Draft]]:
+        """Return the drafts for a question, a statement or an existing entry. Raises UsageError if there are none."""
+        report, confirmations = self.report, self.confirmations
+        if all(each.id != name for each in report.questions):
+            others = [*confirmations.draft_proposed(report)[0], *(draft for _, draft in self.list_due())]
+            numbers = [number for number, line in enumerate(report.confirmations) if line.question == name]
+            others += [draft for number in numbers for draft in confirmations.draft_renewal(number)]
+            if found := next((each for each in others if each.entry.question == name), None):
+                return [(name, found)]
+            if numbers:
+                raise UsageError(f"This audit cannot renew the confirmation of `{one_line(name)}`.", _RENEW)
+        question = report.questions[find_question(report, name) - 1]
+        if drafts := confirmations.draft_question(question):
+            return [(question.id, each) for each in drafts]
+        if question.state == "confirmed":
+            raise UsageError(f"`{one_line(question.id)}` is already confirmed by an audit with another token.", _RENEW)
+        step = next((f"{each.text} {each.example}" for each in question.answers if each.type != "confirmation"), "")
+        raise UsageError(
+            f"`{one_line(question.id)}` cannot be confirmed, so nothing was changed. {one_line(question.text)}",
+            one_line(step).strip() or "Remove the cause, and run the audit again.",
+        )
+
+    def offer(self, drafts: Iterable[tuple[str, Draft]], accept: Callable[[Statement], bool]) -> None:
+        """Add the drafts that are accepted. Raises UsageError if one of them would be invalid."""
+        pending = []
+        for name, draft in drafts:
+            if draft.entry.question not in self._offered:
+                self._offered.add(draft.entry.question)
+                pending.append((name, draft, self._complete(draft)))  # checks each date before the first prompt
+        added = [
+            entry
+            for name, draft, entry in pending
+            if accept(Statement(entry.question, draft.statement, entry.expires, draft.doubt, draft.alternative, name))
+        ]
+        if not added:
+            return
+        self._accepted += [(self.confirmations.spell(each.question), each) for each in added]
+        replaced = {name for names, _ in self._accepted[-len(added) :] for name in names}
+        settings = self._evidence.configuration
+        kept = [each for each in settings.confirmations or () if each.question not in replaced]
+        self._evidence = replace(self._evidence, configuration=replace(settings, confirmations=[*kept, *added]))
+        self._evaluate()
+        for line in self.report.confirmations[len(kept) :]:
+            if not line.is_valid and line.state != "not judged":
+                raise UsageError(
+                    f"{unapplied.describe(line)} Nothing was changed.",
+                    "Run the audit with -v, and answer the other open questions of this service first.",
+                )
+
+    def _complete(self, draft: Draft) -> ConfirmationSpec:
+        approval = check_approval(self._approval, self._runtime, draft.max_days, "confirmation")
+        return replace(
+            draft.entry,
+            reason=one_line(remove_secrets(f"{draft.entry.reason} {approval.reason}")),
+            requested_by=one_line(approval.requested_by),
+            approved_by=one_line(approval.approved_by),
+            expires=approval.expires,
+            at=None,
+        )
+
+    def describe_remaining(self) -> list[str]:
+        """Return a note about the entries that need a renewal, but were not offered."""
+        names = [f"`{one_line(it.question)}`" for _, it in self._list_ending() if it.question not in self._offered]
+        return [f"This audit cannot renew {shorten_list(names)}. {_RENEW}"] if names else []
+
+    def finish(self, notes: list[str], *, write: bool) -> Confirmed:
+        """Write the accepted entries. The file is read again, because it can have changed during the prompts."""
+        path, data = read_configuration(self._project.configuration)
+        outcome = Confirmed(path, [], [], notes)
+        for names, entry in self._accepted:
+            existing = config.load_text(path, decode(data)).resolved.confirmations or ()
+            indexes = [index for index, each in enumerate(existing) if each.question in names]
+            text = "".join(f"{line}\n" for line in format_confirmation(entry))
+            in_place = indexes and replace_entries(data, _KEY, dict.fromkeys(indexes, "") | {indexes[0]: text}, None)
+            data = in_place or extend_list(path, data, _KEY, text, indexes)
+            (outcome.renewed if indexes else outcome.added).append(entry.question)
+        if write and self._accepted:
+            config.load_text(path, decode(data))
+            write_file(path, [data])
+        return outcome
+
+
+def _describe_withheld(names: Sequence[str]) -> list[str]:
+    text = (
+        f"The hidden settings of {shorten_list([one_line(name) for name in names])} cannot be confirmed for other "
+        "tokens yet. First, settle the open questions, the number of people, and the findings about settings that "
+        "`auditor audit` reports. Then run this command again."
+    )
+    return [text] if names else []
