@@ -13,6 +13,7 @@ import re
 import shlex
 import shutil
 import subprocess
+import sys
 import textwrap
 import zipfile
 from difflib import SequenceMatcher
@@ -75,6 +76,8 @@ class Reader:
         match words:
             case ["auditor", *arguments]:
                 return self._run_auditor(arguments)
+            case ["GITHUB_TOKEN=$(gh", "auth", "token)", "auditor", "confirm", *arguments]:
+                return self._confirm(arguments)
             case ["export", "GITHUB_TOKEN=$(gh", "auth", "token)"]:
                 os.environ["GITHUB_TOKEN"] = self.engineer
             case ["git", "push", *_]:
@@ -164,14 +167,14 @@ class Reader:
         fixes = [text for text in self.latest.split("\nFix ") if "✕ HIGH" in text]
         self._pass_on("".join(re.findall(r"(?ms)^ +gh api .*?^ +END\n\n", "".join(fixes))))
 
-    def paste_the_confirmations(self) -> None:
-        """Add the printed confirmations to auditor.yaml, with a value for each `TODO`."""
-        [block] = re.findall(r"(?m)^ +confirmations:\n(?: {7}.*\n)+", self.latest)
-        text = textwrap.dedent(block)
-        for key, value in {"reason": "Checked on GitHub", "requested_by": "cleo", "approved_by": "ada"}.items():
-            text = text.replace(f"{key}: TODO", f"{key}: {value}")
-        with Path("auditor.yaml").open("a") as file:
-            file.write(text)
+    def _confirm(self, arguments: list[str]) -> str:
+        """Run `auditor confirm` as the owner in a terminal, and accept each statement."""
+        with (
+            mock.patch.dict(os.environ, GITHUB_TOKEN=self.administrator),
+            mock.patch("auditor.cli.confirm.is_possible", return_value=True),
+            mock.patch("click.confirm", lambda text, **_: sys.stdout.write(f"{text} [y/N]: y\n")),
+        ):
+            return self._run_auditor(["confirm", *arguments])
 
     def pass_the_check(self) -> None:
         assert self._check_pull_request() == 0

@@ -207,7 +207,7 @@ class _Root(Record, frozen=True, kw_only=True):
     a reason, a requester, an approver and an expiry date; placeholders such as `TODO` count as missing. The control
     `audit.waivers_sound` reports waivers that are incomplete, expired or unused."""
     confirmations: list[DeclaredConfirmation] = []
-    """Statements that two people have checked the safe answer to a question. `auditor explain Q1` prints one to paste.
+    """Statements that two people have checked the safe answer to a question. `auditor confirm` adds and renews them.
     A result that rests only on confirmed questions stays `unknown`, but does not affect the exit code. A confirmation
     never removes a finding. The rules for waivers apply, and `audit.waivers_sound` reports invalid confirmations."""
     responses: list[DeclaredResponse] = []

@@ -225,6 +225,7 @@ class Confirmations:
                     max_days=self._find_limit(identity),
                     similar=self._find_similar(identity) if line.state == "matches nothing" else "",
                     needs_administrator=bool(line.bypass_actors)
+                    or is_about_hidden_settings(identity)
                     or self._of_rules.needs_administrator(identity)
                     or UNSET,
                 ),

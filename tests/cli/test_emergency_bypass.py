@@ -79,7 +79,7 @@ def test_the_night_is_green_until_a_further_actor_can_bypass(team):
 
     code, words = read(team, "app", "audit", "-v")
     assert (code, "lapsed" in words, "accepted bypass" in words) == (3, True, False)
-    assert ("Let an administrator run the audit" in words, "covers no finding" in words) == (True, False)
+    assert ("Let an administrator run `auditor confirm`" in words, "covers no finding" in words) == (True, False)
     code, words = read(team, "owner", "audit", "-v")
     assert (code, "has no effect" in words, "accepted bypass" in words) == (1, True, False)
     assert "For read-only tokens" not in words

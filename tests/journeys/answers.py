@@ -14,9 +14,9 @@ def confirm_bypass_lists(journey: Journey) -> None:
     night = nights.run_night(journey, 3)
     command = night.find(r"Ask an administrator of \S+ to run `GITHUB_TOKEN=\$\(gh auth token\) (.*?)`")
     audit = journey.run(command, 0)
-    if "confirmations to paste (print: -v)" in audit:
+    if "confirmations to add with `auditor confirm`" in audit:
         audit = journey.run(f"{command} -v", 0)
-    _, found, rest = audit.text.partition("For read-only tokens, add ")
+    _, found, rest = audit.text.partition("For read-only tokens, let ")
     assert found
     confirm(journey, Output(audit.code, rest))
     journey.merge("chore: confirm the bypass lists")

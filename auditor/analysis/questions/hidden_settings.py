@@ -6,7 +6,7 @@ repository or to the organization instead, and their fingerprints cover only wha
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from functools import cached_property
 
 from auditor.analysis.questions.accepted_bypasses import find_waived
@@ -70,7 +70,7 @@ class HiddenSettings:
         refused = {each.id.partition("#")[0] for own in self.find_needed().values() for each in own}
         if report.only or not hosted or not any(each.control == PEOPLE_CONTROL for each in report.results):
             return [], []
-        unsettled = _find_unsettled(report)
+        unsettled = _find_unsettled(report, self._evidence.branch)
         read = [name for name in (*hosted, ORGANIZATION) if name not in refused]
         # The organization, or a repository that is no service, can open a path to any service.
         has_path = not unsettled.isdisjoint(report.services)
@@ -88,10 +88,16 @@ class HiddenSettings:
 
     def _list_apps(self, repository: str) -> Iterator[str]:
         """Yield the Apps that a token without the list of Apps finds in the merged changes."""
-        changes = (change for _, change in self._changes.get(repository, ()))
+        from auditor.analysis.tools.loading import load_tool
+
+        changes = [change for _, change in self._changes.get(repository, ())]
+        # GitHub does not count the approval of the person who requested a change from one of its own agents.
+        harmless = (
+            () if any(each.unknown_requester for each in changes) else load_tool("apps").words("agents of github")
+        )
         logins = {it.lower() for each in changes for it in (*(each.agents or ()), *(each.program_approvers or ()))}
         slugs = (login.removesuffix(APP_SUFFIX) for login in sorted(logins) if login.endswith(APP_SUFFIX))
-        return (slug for slug in slugs if slug != "github-actions")
+        return (slug for slug in slugs if slug != "github-actions" and slug not in harmless)
 
     def _state_app(self, repository: str, slug: str) -> Question:
         """Return the statement about an App. It lapses with the App's files and approvals, and with the rulesets."""
@@ -125,14 +131,15 @@ def _state_settings(container: str) -> Question:
         id=f"{container}#{_NAME}",
         state="open",
         text=f"The settings of {name} that only administrators can read open no path to production that needs too few "
-        "people, and have no finding that fails the audit.",
+        "people. Apart from branch rules, they have no finding that fails the audit.",
         fingerprint=hash_texts([_NAME]),
         max_days=MAX_DAYS_IF_HIDDEN,
     )
 
 
-def _find_unsettled(report: Report) -> set[str]:
-    """Return the containers with a path that needs too few people, or whose settings fail the audit or are unknown."""
+def _find_unsettled(report: Report, branches: Container[str]) -> set[str]:
+    """Return the containers with a path that needs too few people, or whose settings fail the audit or are unknown.
+    The hidden rules of `branches` have their own confirmations."""
     existing = {line.key for line in report.known if line.state == "known"}
     serious = SEVERITIES[SEVERITIES.index(report.fail_on) :] if report.fail_on in SEVERITIES else ()
     accepted, names = find_waived(report), set[str]()
@@ -141,7 +148,11 @@ def _find_unsettled(report: Report) -> set[str]:
         if result.control == PEOPLE_CONTROL:
             if is_open or (result.status in {"fail", "waived"} and result.subject not in accepted):
                 names.add(result.subject)
-        elif result.aspect == "implementation" and (is_open or result.status == "fail"):
+        elif (
+            result.aspect == "implementation"
+            and (is_open or result.status == "fail")
+            and result.subject not in branches
+        ):
             is_serious = result.enforced and report.controls[result.control].severity in serious
             names.update([result.container] if is_serious and result.key not in existing else ())
     return names.union(*(each.services for each in report.questions if each.state == "open"))

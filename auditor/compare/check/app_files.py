@@ -10,6 +10,7 @@ from collections.abc import Container, Iterator
 from msgspec.structs import replace
 
 from auditor.analysis.questions.app_files import select_files
+from auditor.analysis.questions.commands import CONFIRM
 from auditor.config import Configuration
 from auditor.model.evidence import Evidence
 from auditor.model.question import Answer, Question
@@ -20,8 +21,8 @@ from auditor.readers.text.regex import compile_lazily
 _OF_APP = compile_lazily(r"([^#]+)#(?:bypass/)?app/([^/]+).*")
 """The ID of a question about an App, with the owner or repository and the name of the App."""
 _RENEW = (
-    "Let two people check the file, and renew the confirmation of `{}` in this pull request. Update its `reason`, and "
-    "set the `fingerprint` that an audit of this branch with an owner's token prints."
+    "Let two people check the file, and renew the confirmation of `{}` in this pull request. To do so, run "
+    f"`{CONFIRM}` on this branch with an owner's token."
 )
 
 

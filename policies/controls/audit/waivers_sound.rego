@@ -105,13 +105,13 @@ _days(entry) := data.lib.words.counted(entry.confirms.max_days, "day")
 _confirmation_fix(entry) := sprintf("Set `expires` to a date within the next %v.", [_days(entry)]) if {
 	entry.state == "too long"
 } else := concat(" ", [
-	"Let an administrator run the audit, and replace the confirmation with the printed one.",
+	"Let an administrator run `auditor confirm`, which replaces the confirmation.",
 	"A bypass needs its actors in `scope.bypass_actors`, and a waiver for `duties.two_people_at_least`.",
 ]) if {
 	entry.state in {"lapsed", "contradicted", "expired"}
 	entry.confirms.needs_administrator
 	not _contradicted_by_merge(entry)
-} else := sprintf("Let two people check the question again. Then update `reason`, and set `%v`.", [
+} else := sprintf("Let two people check the question again. Then run `auditor confirm`, or update `reason` and set `%v`.", [
 	concat(": ", ["fingerprint", entry.confirms.current_fingerprint]),
 ]) if {
 	entry.state == "lapsed"
@@ -124,7 +124,7 @@ _confirmation_fix(entry) := sprintf("Set `expires` to a date within the next %v.
 } else := "Answer the open question about the merge, or remove the confirmation." if {
 	_contradicted_by_merge(entry)
 } else := {
-	"expired": "Let two people check the question again and set a new date, or remove the confirmation.",
+	"expired": "Let two people check the question again and run `auditor confirm`, or remove the confirmation.",
 	"contradicted": "Remove the confirmation, and close the path that `duties.two_people_at_least` reports.",
 	"duplicate": "Keep only one of the two confirmations.",
 	"not confirmable": "Remove the confirmation, and use an answer that `auditor explain` prints.",

@@ -72,7 +72,7 @@ test_fail_confirmation if {
 	every state, fix in {
 		"incomplete": "to the confirmation",
 		"approved by its requester": "approve the confirmation",
-		"expired": "set a new date",
+		"expired": "run `auditor confirm`",
 		"too long": "90 days",
 		"lapsed": "fingerprint: 0a1b2c3d",
 		"contradicted": "about the merge",
@@ -86,7 +86,7 @@ test_fail_confirmation if {
 
 test_fail_confirmation_of_declared_actors if {
 	[failure] := _confirmation("lapsed", {"current_fingerprint": "0a1b2c3d", "needs_administrator": true})
-	contains(failure.fix, "Let an administrator run the audit")
+	contains(failure.fix, "Let an administrator run `auditor confirm`")
 }
 
 test_fail_confirmation_without_fingerprint if {

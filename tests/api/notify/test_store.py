@@ -56,6 +56,17 @@ def test_backdated_run_does_not_replace_a_missing_one(organization, monkeypatch)
     assert organization.command("audit", organization.folder) == []
 
 
+def test_an_expiry_is_announced_once(organization):
+    organization.edit(".gocdnext/prod.yaml", "required: 2", "required: 1")
+    expires = datetime.fromisoformat(str(organization.day)) + timedelta(days=28)
+    organization.edit("auditor.yaml", "controls:\n", WAIVER.replace("2026-12-31", f"{expires:%F}") + "controls:\n")
+    assert "expires soon" not in effects(organization.next_run())
+    (message,) = organization.next_run()
+    assert message["text"] == f"my-org: 1 waiver expires on {expires:%F}"
+    assert "auditor waive --renew" in message["causes"][0]["fix"]
+    assert organization.next_run() == []
+
+
 def test_another_build_is_one_calm_line(organization, monkeypatch):
     with monkeypatch.context() as build:
         build.setattr(assemble, "full_version", lambda: "0.0.9")

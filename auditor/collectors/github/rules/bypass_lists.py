@@ -96,7 +96,7 @@ def list_answers(repository: GithubRepository, level: str, needs: str) -> tuple[
             f"{needs} (of the organization)",
         )
         command = AS_OWNER
-    texts = [f"Ask {who} to run {command}. It prints findings, or a confirmation to paste."]
+    texts = [f"Ask {who} to run {command}. It prints findings, or the command that confirms the list."]
     texts += [f"Use a GitHub App with the permission {needs}."] * (who != ENTERPRISE_OWNER)
     return tuple(Answer(type="permission", text=repository.api.mark_access_hint(text)) for text in texts)
 

@@ -321,6 +321,36 @@ def test_a_confirmation_of_an_app_lapses_with_its_configuration(site):
     assert site.passes()
 
 
+def test_an_app_with_an_unreadable_configuration_cannot_be_confirmed(site):
+    site.install("mergify")
+    (site.folder.parent / "rules.yml").write_text("pull_request_rules: []\n")
+    (site.folder / ".mergify.yml").symlink_to(site.folder.parent / "rules.yml")
+
+    question = site.audit()["my-org#app/mergify"]
+
+    assert (question.fingerprint, [each for each in question.answers if each.type == "confirmation"]) == ("", [])
+    assert "first replace `.mergify.yml`" in question.answers[-1].text
+
+
+def test_an_owner_confirms_an_app_for_tokens_that_cannot_list_apps(site):
+    site.install(DEVIN)
+    site.merge(f"{DEVIN}[bot]", "bo", "cleo")
+    site.audit()
+    terms = {"reason": "Checked", "requested_by": "ada", "approved_by": "bo"}
+    api.confirm(runtime=api.Runtime(jobs=1, as_of=auditing.AS_OF), folder=site.folder, accept=lambda _: True, **terms)
+    site.settings["confirmations"] = yaml.safe_load((site.folder / "auditor.yaml").read_text())["confirmations"]
+
+    def list_states():
+        site.audit(ENGINEER)
+        return {each.question: each.state for each in site.report.confirmations if DEVIN in each.question}
+
+    of_owner, for_others = f"my-org#app/{DEVIN}", f"{SITE}#hidden-settings/app/{DEVIN}"
+    assert list_states() == {of_owner: "not judged", for_others: "in force"}
+    assert [each.id for each in site.report.questions if each.state == "open"] == []
+    site.require(1)
+    assert list_states()[for_others] == "lapsed"
+
+
 def test_a_confirmation_of_an_app_from_release_1_stays_valid(site):
     site.install("mergify")
     site.confirm(site.audit()["my-org#app/mergify"].answers[-1])

@@ -1,0 +1,139 @@
+"""`auditor confirm` shows statements and writes them, and expiry is announced with the command that renews."""
+
+import io
+import re
+import shlex
+
+import pytest
+import yaml
+
+from auditor import api
+from tests.cli.teams import ADMINISTRATORS, open_team
+from tests.compare.check.clones import edit
+from tests.servers.github import rulesets
+
+PEOPLE = ("--requested-by", "ada", "--approved-by", "bo")
+TERMS = ("--reason", "Checked: it's #1", *PEOPLE)
+BYPASS = "my-org/pay#ruleset/42/bypass"
+
+
+@pytest.fixture
+def team(request, tmp_path, monkeypatch, capfd):
+    yield from open_team(getattr(request, "param", "ruleset"), tmp_path, monkeypatch, capfd)
+
+
+def read_entries(team, key="confirmations"):
+    return yaml.safe_load((team.root / "auditor.yaml").read_text()).get(key, [])
+
+
+def join_lines(output):
+    return " ".join(output.split())
+
+
+@pytest.mark.parametrize("team", ["classic", "ruleset"], indirect=True)
+def test_one_run_of_an_owner_serves_all_tokens(team):
+    team.owner_token.scopes += ("admin:org",)
+    code, output = team.run("owner", "confirm", *TERMS)
+    assert (code, read_entries(team), "ada and bo state, until 2027-02-22:" in output) == (2, [], True), output
+
+    code, output = team.run("owner", *shlex.split(re.search(r"auditor (confirm .* --yes)", output)[1]))
+
+    assert (code, "only administrators can read" in join_lines(output)) == (0, True), output
+    for role in ("app", "writer", "action", "owner"):
+        team.assert_passes(role)
+    assert "There is nothing to confirm." in team.run("owner", "confirm", *TERMS)[1]
+
+
+def test_an_owner_confirms_no_settings_beside_a_path(team):
+    team.pay.rulesets[0].bypass_actors = [ADMINISTRATORS]
+
+    code, output = team.run("owner", "confirm", "--proposed", "--yes", *TERMS)
+
+    assert (code, read_entries(team)) == (0, []), output
+    assert "cannot be confirmed for other tokens yet" in join_lines(output)
+
+
+def test_a_kept_bypass_is_confirmed_with_its_actors(team):
+    team.pay.rulesets[0].bypass_actors = [ADMINISTRATORS]
+    team.configure("scope: {bypass_actors: [role admin]}")
+    code, output = team.run("app", "confirm", BYPASS, "--yes", *TERMS)
+    assert (code, "cannot be confirmed" in output, "Ask an administrator" in output) == (2, True, True), output
+    assert team.run("owner", "waive", "1", *TERMS)[0] == 0
+
+    team.run("owner", "confirm", "--proposed", "--yes", *TERMS)
+
+    assert read_entries(team)[0]["bypass_actors"] == {"role admin": "always"}
+    code, output = team.run("app")
+    assert (code, "except for the accepted bypass" in join_lines(output)) == (0, True), output
+
+
+def test_a_terminal_prompts_for_each_statement(team, monkeypatch):
+    monkeypatch.setattr("auditor.cli.confirm.is_possible", lambda: True)
+    monkeypatch.setattr("sys.stdin", io.StringIO("y\n" + "\n" * 5))
+
+    code, output = team.run("owner", "confirm", *TERMS)
+
+    assert (code, output.count("Is this statement true?") > 1) == (0, True), output
+    assert [each["question"] for each in read_entries(team)] == [BYPASS]
+
+
+def test_a_lapsed_entry_is_renewed_at_its_place(team):
+    team.run("app", "confirm", "Q1", "--yes", *TERMS)
+    edit(team.root / "auditor.yaml", "confirmations:\n", "confirmations:\n  # see the ticket\n")
+    before = read_entries(team)
+    rulesets.edit(team.pay.rulesets[0], "ada", "2026-11-24T09:00:00Z", name="renamed")
+
+    shown = []
+    terms = {"reason": "Again", "requested_by": "ada", "approved_by": "cy"}
+    outcome = api.confirm(
+        runtime=api.Runtime(as_of="2026-11-24T14:30:00Z"),
+        accept=lambda statement: shown.append(statement.text) or statement.question == BYPASS,
+        **terms,
+    )
+
+    assert (outcome.added, outcome.renewed, "can bypass these rules" in shown[0]) == ([], [BYPASS], True)
+    assert [each["question"] for each in read_entries(team)] == [each["question"] for each in before]
+    assert f'# see the ticket\n  - question: "{BYPASS}"' in (team.root / "auditor.yaml").read_text()
+    team.assert_passes("app")
+
+
+@pytest.mark.parametrize(
+    ("arguments", "message"),
+    [
+        (("--yes", *TERMS), "--yes needs questions or --proposed"),
+        (("Q1", "--yes", *TERMS, "--approved-by", "ada"), "Another person must approve the confirmation"),
+        (("Q1", "--yes", *TERMS, "--reason", "REASON"), "placeholder"),
+        (("Q1", "--yes", *TERMS, "--expires", "2027-06-01"), "Use a date from 2026-11-24 to 2027-02-22"),
+        (("Q1", "Q99", "--yes", *TERMS), "There is no question `Q99`"),
+    ],
+)
+def test_bad_input_changes_nothing(team, arguments, message):
+    code, output = team.run("app", "confirm", *arguments)
+
+    assert (code, message in join_lines(output), read_entries(team)) == (2, True, []), output
+
+
+def test_expiry_is_announced_14_days_ahead_with_the_command_that_renews(team):
+    team.run("owner", "confirm", BYPASS, "--yes", *TERMS, "--expires", "2026-12-09")
+    assert "To renew" not in team.run("app")[1]
+    edit(team.root / "auditor.yaml", "2026-12-09", "2026-12-08")
+
+    for name in ("text", "markdown", "html"):
+        code, output = team.run("app", "audit", "--format", name)
+        words = join_lines(re.sub(r"<[^>]*>", "", output))
+        assert (code, "1 confirmation expires on 2026-12-08. To renew it" in words) == (0, True), name
+
+    assert "Renewed 1 confirmation" in team.run("owner", "confirm", BYPASS, "--yes", *TERMS)[1]
+    assert "To renew" not in team.run("app")[1]
+
+
+def test_a_renewed_waiver_keeps_its_reason_and_its_limits(team):
+    team.pay.rulesets[0].bypass_actors = [ADMINISTRATORS]
+    team.run("owner", "waive", "1", *TERMS, "--expires", "2026-12-01")
+    before = read_entries(team, "waivers")
+    assert "`auditor waive --renew --requested-by" in team.run("owner")[1]
+
+    code, output = team.run("owner", "waive", "--renew", "--requested-by", "cy", "--approved-by", "bo")
+
+    changed = yaml.safe_load("{requested_by: cy, expires: 2027-02-22}")
+    assert (code, read_entries(team, "waivers")) == (0, [each | changed for each in before]), output
