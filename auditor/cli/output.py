@@ -14,7 +14,6 @@ from auditor.errors import NothingToUpload, UsageError
 from auditor.installation import local_hints
 from auditor.model.report import Report
 from auditor.reports import check_format, formats
-from auditor.reports.common.changes import headline
 from auditor.reports.common.presentations import Presenter
 from auditor.reports.common.shared import summary_line
 
@@ -85,7 +84,8 @@ def emit(report: Report, targets: Sequence[Target], *, everything: bool = False,
         else:
             write_file(target.file, pieces)
             print_note(f"Wrote {target.file}.")
-    if all(target.file for target in targets):
+    is_check = report.comparison is not None and report.comparison.of_change  # its annotations contain no verdict
+    if all(target.file or (is_check and target.format == "github") for target in targets):
         print_note(_verdict(presenter.marked))
     for hint in local_hints(gap.hint for gap in report.gaps):
         print_note(hint)
@@ -93,8 +93,11 @@ def emit(report: Report, targets: Sequence[Target], *, everything: bool = False,
 
 def _verdict(report: Report) -> str:
     """Return the result on one line, for a run that prints no report."""
-    comparison = report.comparison
-    return headline(comparison) if comparison is not None and comparison.decides else summary_line(report)
+    if report.comparison is None or not report.comparison.decides:
+        return summary_line(report)
+    from auditor.reports.common.change_answer import describe_in_one_line
+
+    return describe_in_one_line(report, report.comparison)
 
 
 def _print_text(presenter: Presenter, everything: bool, later_notes: list[str], later_rows: int) -> None:

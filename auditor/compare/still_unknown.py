@@ -6,9 +6,11 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 
 from auditor.compare.facts import Changes
+from auditor.model.comparison import Comparison
 from auditor.model.facts.pipelines import Job
 from auditor.model.report import Report, Result
 from auditor.policy.selection import matches_any
+from auditor.policy.status_changes import UNDETERMINED
 
 REASON = "its evidence changed, and the evidence of the live systems is missing"
 UNEVALUATED = "its files changed, but cannot be evaluated"
@@ -35,6 +37,24 @@ def may_have_changed(result: Result | None, report: Report, changes: Changes | N
         return False
     reasons = {report.gaps[reason.gap].reason for reason in result.reasons if reason.gap is not None}
     return report.world.unread in reasons and bool(changes.relevant_changes(report.controls[result.control], result))
+
+
+def list_undecided(report: Report, comparison: Comparison, changes: Changes) -> list[int]:
+    """Return the indexes of the unknown results that can hide an effect of the change. Advice and results that a
+    confirmation or `allow_unknown` accepts do not count."""
+    reported, added = {difference.key for difference in comparison.differences}, set(comparison.added)
+
+    def is_edited(result: Result) -> bool:
+        facts = changes.relevant_changes(report.controls[result.control], result)
+        return any(changes.is_near(fact, result) for fact in facts)
+
+    return [
+        number
+        for number, result in enumerate(report.results)
+        if result.status in UNDETERMINED and result.enforced and not result.confirmed_by
+        if result.key not in reported and not matches_any(result.control, report.allow_unknown)
+        if number in added or is_edited(result)
+    ]
 
 
 def loses_environment(was: Result | None, now: Result | None, report: Report, changes: Changes | None) -> bool:

@@ -321,6 +321,9 @@ class Comparison(Record, frozen=True, kw_only=True):
     """Changed files that affect releases, but cannot be evaluated."""
     unread_gaps: list[int] | UnsetType = UNSET
     """Indexes of the gaps that explain `unread`. Missing if there are none."""
+    undecided: list[int] | UnsetType = UNSET
+    """Indexes of the unknown results that are no differences, although a proposed change adds their resource or edits
+    what their control reads. They do not affect the exit code. Missing if there are none."""
     assumed: list[Assumed] | UnsetType = UNSET
     """New and changed assumptions that jobs which `services` does not list are not production. Missing if there are
     none."""

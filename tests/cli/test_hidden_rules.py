@@ -25,7 +25,7 @@ def test_the_confirmation_of_a_bypass_list_lasts_until_the_ruleset_changes(team)
     team.assert_passes("app")
     team.assert_passes("owner")
     edit(team.root / "main.go", "main", "pay")
-    code, output = team.run("app", "check", "--base", "HEAD")
+    code, output = team.run("app", "check", "--base", "HEAD", "-v")
     assert (code, "still 2 people (confirmed)" in output) == (0, True), output
 
     rulesets.edit(team.pay.rulesets[0], "ada", "2026-11-24T09:00:00Z", name="renamed")
@@ -127,7 +127,7 @@ def test_a_changed_service_keeps_the_number_that_confirmations_give(team):
     workflow = next(path for path in (team.root / ".github/workflows").iterdir() if "environment" in path.read_text())
     workflow.with_name("second.yml").write_text(workflow.read_text())
 
-    _, output = team.run("app", "check", "--base", "HEAD")
+    _, output = team.run("app", "check", "--base", "HEAD", "-v")
 
     assert re.search(r"in `?my-org/pay`?: still 2 people \(confirmed\)", " ".join(output.split())), output
 

@@ -7,7 +7,7 @@ from typing import Any
 from auditor.api.publish.destination import Server, Target
 from auditor.model.report import Report
 from auditor.reports import markdown
-from auditor.reports.common import changes
+from auditor.reports.common import change_answer
 from auditor.reports.common.annotations import Annotation, annotate
 from auditor.reports.common.shared import coverage, verdict
 from auditor.reports.common.words import tally
@@ -53,7 +53,7 @@ def _exit_code(report: Report) -> int:
 
 def _title(report: Report) -> str:
     if report.comparison is not None:
-        return changes.headline(report.comparison)
+        return change_answer.describe_in_one_line(report, report.comparison)
     return f"{verdict(report)}: {tally(report.summary)}; {coverage(report)}"
 
 

@@ -15,6 +15,7 @@ from auditor.compare.check.evaluation import CheckedSides, Evaluation
 from auditor.compare.check.renames import Moves
 from auditor.compare.check.rules import Rules
 from auditor.compare.declarations import find_new_errors
+from auditor.compare.still_unknown import list_undecided
 from auditor.model.comparison import REGRESSIONS, Comparison
 from auditor.model.configuration import Scope
 from auditor.model.report import Report
@@ -76,7 +77,8 @@ def compare_evaluations(
     missing_files.require_for_deployments(changes, moves, subfolder, comparison.exit_code)
     edits = lines.Edits(moves.files, sides.old.top, sides.new.top, sides.new.top / subfolder, after.report)
     gaps = unread_changes.list_gaps(unread, after.report, subfolder, unknown.paths)
-    comparison = replace(comparison, unread=unread, unread_gaps=gaps or UNSET, of_change=True)
+    undecided = list_undecided(after.report, comparison, changes) or UNSET
+    comparison = replace(comparison, unread=unread, unread_gaps=gaps or UNSET, undecided=undecided, of_change=True)
     return add_locations(comparison, after.report, edits.in_source, changes)
 
 

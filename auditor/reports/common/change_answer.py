@@ -9,12 +9,15 @@ from auditor.model.comparison import Comparison, ServiceChange
 from auditor.model.control import PEOPLE_CONTROL, SEVERITIES
 from auditor.model.facts.services import UNREAD_FILES, AcceptedBypass, ProductionPath, Service
 from auditor.model.report import Report
-from auditor.reports.common import services, shared
+from auditor.reports.common import changes, no_production, services, shared, unverified
 from auditor.reports.common.assumptions import add_condition, describe_condition, describe_systems
-from auditor.reports.common.words import one_line
-from auditor.words import capitalize, plural
+from auditor.reports.common.words import one_line, sentences
+from auditor.words import capitalize, plural, shorten_list
 
 _MOST_SERVICES = 2
+_MOST_FILES = 3
+_HARMLESS = frozenset({"fails otherwise", "gone", "now known"})
+"""Changes of results that neither need attention nor fix a finding."""
 
 
 class Row(Struct, frozen=True):
@@ -27,6 +30,45 @@ class Row(Struct, frozen=True):
     service: Service | None
     path: ProductionPath | None
     """None if no path is known."""
+
+
+def is_harmless(comparison: Comparison) -> bool:
+    """Return whether a proposed change has no regression, no fix and no weaker rule to show."""
+    return comparison.of_change and not (
+        comparison.exit_code
+        or needs_review(comparison)
+        or comparison.services
+        or comparison.marks
+        or comparison.assumed
+        or any(one.shown_as not in _HARMLESS for one in comparison.differences)
+        or any(one.switches_off or one.accepts for one in comparison.settings)
+        or any(cause.weakens or cause.fix for cause in comparison.causes)
+    )
+
+
+def describe_limits(report: Report, comparison: Comparison) -> str:
+    """Return why a comparison without regressions does not show that the change is harmless. Empty if it does."""
+    return sentences([unverified.describe_effects(report, comparison), no_production.sentence(report)])
+
+
+def list_unknown(report: Report, comparison: Comparison) -> list[str]:
+    """Return why changed files cannot be evaluated, or else which effects a passed check can miss."""
+    effects = "" if comparison.exit_code else unverified.describe_effects(report, comparison)
+    return changes.explain_unread(report, comparison) or [effects] * bool(effects)
+
+
+def describe_in_one_line(report: Report, comparison: Comparison) -> str:
+    """Return the outcome of a comparison on one line. For a harmless change, this is all that there is to show."""
+    if not is_harmless(comparison):
+        changed = changes.headlines(comparison)[0]
+        limits = "" if comparison.exit_code else describe_limits(report, comparison)
+        return sentences([changed, limits]) if comparison.of_change else changes.headline(comparison)
+    limits = describe_limits(report, comparison)
+    removed = changes.count_differences(one for one in comparison.differences if one.change == "gone")
+    files = shorten_list([f"`{one_line(setting.file)}`" for setting in comparison.settings], _MOST_FILES)
+    notes = sentences([limits, *removed, files and f"The edit of {files} applies after the merge"])
+    verdict = "No regression was found" if limits else "This change makes nothing worse"
+    return f"{verdict}. {notes}" if notes else f"{verdict}, compared with {one_line(comparison.old.name)}."
 
 
 def _opened(report: Report, change: ServiceChange) -> list[ProductionPath]:
@@ -149,8 +191,9 @@ def _may_hide_paths(report: Report, change: ServiceChange) -> bool:
     return not change.closed and (0 < was.most < now.most or bool(was.open_paths and not now.open_paths))
 
 
-def numbers(report: Report, comparison: Comparison) -> str:
-    """Return how many people a change to production needs, before and after. Empty if there are no services."""
+def numbers(report: Report, comparison: Comparison, *, brief: bool = False) -> str:
+    """Return how many people a change to production needs, before and after. Empty if there are no services. `brief`
+    leaves out the numbers that did not change."""
     changed = _by_danger(report, comparison)
     if not changed and (
         comparison.fewer_people or any(one.control == PEOPLE_CONTROL for one in comparison.differences)
@@ -165,9 +208,14 @@ def numbers(report: Report, comparison: Comparison) -> str:
     def add_exception(text: str, name: str) -> str:
         return one_line(accepted_bypasses.add_exception(text, unsettled.get(name, ())))
 
-    for change in changed[:_MOST_SERVICES]:
+    def describe_sides(change: ServiceChange) -> tuple[str, str]:
         before = _describe_number(change.before, change.confirmed_before or None, change.accepted_before or None)
-        after = "cannot be evaluated" if _may_hide_paths(report, change) else describe(change.service)
+        return before, "cannot be evaluated" if _may_hide_paths(report, change) else describe(change.service)
+
+    if brief and not (changed := [change for change in changed if len(set(describe_sides(change))) > 1]):
+        return ""
+    for change in changed[:_MOST_SERVICES]:
+        before, after = describe_sides(change)
         text = add_exception(f"still {after}" if before == after else f"{before} before, {after} now", change.service)
         text += ", only because of the version of `auditor`" * (change.upgrade == "only" and before != after)
         parts.append(f"`{one_line(change.service)}`: {text}{_describe_guess(report, change.service)}")
@@ -178,7 +226,9 @@ def numbers(report: Report, comparison: Comparison) -> str:
     parts = parts or [f"unchanged in all {len(report.services):,} services"] * bool(report.services)
     described = {change.service for change in changed[:_MOST_SERVICES]}
     others = [name for name in (*accepted, *unsettled) if name not in described] if len(report.services) > 1 else []
-    parts += [f"`{one_line(name)}`: {add_exception(describe(name), name)}" for name in others[:_MOST_SERVICES]]
+    parts += [
+        f"`{one_line(name)}`: {add_exception(describe(name), name)}" for name in others[:_MOST_SERVICES] if not brief
+    ]
     if not parts:
         return ""
     text = "; ".join(parts)
@@ -186,9 +236,11 @@ def numbers(report: Report, comparison: Comparison) -> str:
     return f"{services.TITLE}{' in ' if named else ': '}{text}. You require {services.describe_people(services.minimum(report))}."
 
 
-def assumptions(report: Report, comparison: Comparison) -> str:
-    """Return what the numbers assume about other systems, and what is newly assumed about unlisted jobs."""
-    names = [change.service for change in _by_danger(report, comparison)] or report.services
+def assumptions(report: Report, comparison: Comparison, *, brief: bool = False) -> str:
+    """Return what the numbers assume about other systems, and what is newly assumed about unlisted jobs. `brief` is as
+    in `numbers`."""
+    names = [change.service for change in _by_danger(report, comparison)] or list(report.services)
+    names = [] if brief and not numbers(report, comparison, brief=True) else names
     systems = describe_systems(report.services[name] for name in names if name in report.services)
     unlisted = [
         f"Assumed: {one_line(one.value)}. {capitalize(one_line(one.line))}."

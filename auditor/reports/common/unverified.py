@@ -1,17 +1,20 @@
-"""Production jobs whose approval gate is not verified, because the settings on GitHub were not read."""
+"""What is not verified because a server was not read: the approval gates of production jobs, and effects of a change."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable
 
 from auditor.analysis.questions.commands import AUDIT
+from auditor.analysis.questions.identities import remove_variants
 from auditor.analysis.scope.services import get_process
 from auditor.model.comparison import Comparison
+from auditor.model.gap import Gap
 from auditor.model.report import Report, Result, lacks_gate_settings
 from auditor.reports.common import services, view
 from auditor.reports.common.assumptions import remove_events
-from auditor.reports.common.shared import WHOLE_CONTROL
-from auditor.words import inflect, plural
+from auditor.reports.common.shared import WHOLE_CONTROL, unknown_reasons
+from auditor.reports.common.words import one_line, sentences
+from auditor.words import inflect, plural, shorten_list
 
 _CONTROL = "duties.production_gated"
 
@@ -72,6 +75,33 @@ def next_step(report: Report) -> str:
     if view.configuration_path(report):
         return next(filter(None, hints), "Add `github` to `sources` in auditor.yaml.")
     return next(filter(None, hints), f"Run `{AUDIT}`.")
+
+
+def describe_effects(report: Report, comparison: Comparison) -> str:
+    """Return the main reason why the comparison of a proposed change can miss an effect. Return "" if there is none."""
+    if not comparison.of_change:
+        return ""
+    if gap := _find_unread_server(report):
+        return sentences(["A configured source was not read", one_line(gap.reason)])
+    results = [report.results[number] for number in comparison.undecided or () if number < len(report.results)]
+    if not results:
+        return ""
+    names = dict.fromkeys(f"`{one_line(remove_variants(one.subject).rpartition('#')[2])}`" for one in results)
+    reasons = [cause.reason for cause in unknown_reasons(report, results[0])]
+    return sentences([f"The effect on {shorten_list(list(names), 1)} is unknown", *reasons[:1]])
+
+
+def _find_unread_server(report: Report) -> Gap | None:
+    """Return the gap of a configured server from which nothing was read, or nothing about the changed repository."""
+    read = {one.collector for one in report.sources.values() if one.kind == "live" and one.status == "read"}
+    own = report.checkout.uri.lower() if report.checkout else ""
+    for gap in report.gaps:
+        if gap.origin == "live" and not gap.unconfigured:
+            source = report.sources.get(gap.source)
+            is_read = source.collector in read if source is not None and source.kind == "live" else bool(read)
+            if not is_read or (gap.kind == "hosted_repository" and own.endswith(f"/{gap.path.lower()}")):
+                return gap
+    return None
 
 
 def describe_findings(report: Report, comparison: Comparison) -> str:

@@ -126,7 +126,7 @@ def summarize(report: Report, comparison: Comparison) -> ComparisonSummary:
     return ComparisonSummary(
         differences=answer.replace("`", "") or differences,
         needs_review=change_answer.needs_review(comparison),
-        basis=sentences([*notes, *changes.explain_unread(report, comparison), changes.basis(report, comparison)]),
+        basis=sentences([*notes, *change_answer.list_unknown(report, comparison), changes.basis(report, comparison)]),
         losses=[change_marks.describe_losses(report, group) for group in change_marks.group_losses(comparison)],
         causes=shown_causes,
         regressions=other_regressions,

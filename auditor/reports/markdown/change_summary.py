@@ -52,19 +52,34 @@ def head(report: Report, comparison: Comparison, entries: list[Entry]) -> str:
     return "\n".join(lines)
 
 
+def harmless_line(report: Report, comparison: Comparison) -> str:
+    """Return the only line for a harmless change."""
+    sign = "➖" if change_answer.describe_limits(report, comparison) else SIGNS[0]
+    return f"**auditor:** {sign} {prose(change_answer.describe_in_one_line(report, comparison))}"
+
+
 def _opening(report: Report, comparison: Comparison) -> list[list[str]]:
     """Return the verdict, the numbers and the diagram."""
     answer, counts = change_answer.headline(report, comparison), changes.count_all(comparison)
     changed, unchanged = changes.headlines(comparison)
+    brief, unknown = comparison.of_change, change_answer.list_unknown(report, comparison)
     if not answer:
         answer, counts = (", ".join(counts[:2]), counts[2:]) if comparison.exit_code and counts else (changed, [])
     sign = SIGNS.get(comparison.exit_code, "❌")
     if not comparison.exit_code:
         is_relaxed = any(setting.switches_off for setting in comparison.settings)
-        sign = "⚠️" if is_relaxed or change_answer.is_riskier(comparison) else "➖" if comparison.unread else sign
-    texts = [change_answer.numbers(report, comparison), change_answer.assumptions(report, comparison)]
+        sign = (
+            "⚠️"
+            if is_relaxed or change_answer.is_riskier(comparison)
+            else "➖"
+            if comparison.unread or unknown
+            else sign
+        )
+    texts = [
+        describe(report, comparison, brief=brief) for describe in (change_answer.numbers, change_answer.assumptions)
+    ]
     texts += change_marks.describe_marks(comparison)
-    texts += [sentences([capitalize(", ".join(counts)), unchanged]), *changes.explain_unread(report, comparison)]
+    texts += [sentences([capitalize(", ".join(counts)), "" if brief else unchanged]), *unknown]
     rows = change_answer.rows(report, comparison)
     return [
         [f"## auditor: {sign} {prose(answer)}"],

@@ -10,7 +10,7 @@ from msgspec.structs import replace
 from auditor.model.comparison import Comparison, Difference, Edit, SettingChange
 from auditor.model.control import Key
 from auditor.model.report import Report, Result
-from auditor.reports.common import causes, change_entries, changes
+from auditor.reports.common import causes, change_answer, change_entries, changes
 from auditor.reports.common.change_entries import Entry
 from auditor.reports.common.readiness import change_marks
 from auditor.reports.common.shared import fixes, short_reasons, web_url
@@ -38,6 +38,8 @@ _MOST_FINDINGS = 10
 
 def page(report: Report, comparison: Comparison, audit_sections: list[Section]) -> str:
     """Return the page. `audit_sections` are the sections of an audit, which follow if all results were requested."""
+    if change_answer.is_harmless(comparison):
+        return fit_sections(change_summary.harmless_line(report, comparison), audit_sections)
     current = changes.results_by_key(report)
     entries = change_entries.find(report, comparison)
     details = [

@@ -29,7 +29,10 @@ _STYLES = {"person": "green", "open": "bold red", "automatic": "", "unknown": "y
 
 def lines(report: Report, comparison: Comparison, entries: list[Entry], width: int) -> list[Line]:
     """Return the summary. Details give way to further entries."""
-    start, end = list(opening(report, comparison)), list(_closing(report, comparison))
+    if change_answer.is_harmless(comparison):
+        sign = "? " if change_answer.describe_limits(report, comparison) else ""
+        return [Line(Text.assemble((sign, "yellow"), change_answer.describe_in_one_line(report, comparison)), 0, 2)]
+    start, end = list(opening(report, comparison, brief=True)), list(_closing(report, comparison))
     results = changes.results_by_key(report, comparison.differences)
     shown = [(entry, change_entries.summarize(report, entry, results)) for entry in entries[:_MOST_ENTRIES]]
     for count, detailed in change_entries.layouts(len(shown)):
@@ -48,18 +51,19 @@ def lines(report: Report, comparison: Comparison, entries: list[Entry], width: i
     return [*start, *items, *more, *acceptances(comparison), *end]
 
 
-def opening(report: Report, comparison: Comparison) -> Iterator[Line]:
-    """Yield the verdict, the number of people, and the paths before and after."""
+def opening(report: Report, comparison: Comparison, *, brief: bool = False) -> Iterator[Line]:
+    """Yield the verdict, the number of people, and the paths before and after. `brief` leaves out what did not change."""
     answer = change_answer.headline(report, comparison)
     if answer:
         color = "red" if comparison.exit_code else "yellow" if change_answer.needs_review(comparison) else "green"
         yield Line(Text(f"{answer}.", f"bold {color}"), 0, 2)
-    yield Line(Text(changes.headline(comparison), "" if answer else "bold"), 0, 2)
-    for reason in changes.explain_unread(report, comparison):
+    counts = f"{changes.headlines(comparison)[0]}." if brief else changes.headline(comparison)
+    yield Line(Text(counts, "" if answer else "bold"), 0, 2)
+    for reason in change_answer.list_unknown(report, comparison):
         yield Line(Text.assemble(("? ", "yellow"), shorten(reason, _LONGEST)), 0, 2)
-    if numbers := change_answer.numbers(report, comparison):
+    if numbers := change_answer.numbers(report, comparison, brief=brief):
         yield Line(Text(numbers), 0, 2)
-    if assumed := change_answer.assumptions(report, comparison):
+    if assumed := change_answer.assumptions(report, comparison, brief=brief):
         yield Line(Text(assumed), 0, 2)
     yield from (Line(Text(line), 0, 2) for line in change_marks.describe_marks(comparison))
     if rows := change_answer.rows(report, comparison):

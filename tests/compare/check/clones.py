@@ -10,6 +10,7 @@ from tests.repositories import git
 
 PAY = Path(__file__).parents[3] / "fixtures/demo/my-org/pay"
 GATE = ".gocdnext/prod.yaml"
+HARMLESS = "This change makes nothing worse, compared with "
 
 
 @pytest.fixture

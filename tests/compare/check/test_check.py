@@ -9,6 +9,7 @@ import pytest
 from auditor.cli import run
 from tests.compare.check.clones import (
     GATE,
+    HARMLESS,
     check,
     commit,
     edit,
@@ -33,7 +34,7 @@ def test_harmless_change_has_no_differences(pay, capfd):
     (pay / "README.md").write_text("# pay\n")
     code, output = check(capfd)
     assert code == 0
-    assert output.out.startswith("No differences")
+    assert output.out.startswith(HARMLESS)
 
 
 @pytest.mark.parametrize("committed", [False, True])
@@ -53,7 +54,7 @@ def test_findings_of_the_base_are_unchanged(pay, capfd):
     commit(pay, "weaker")
     git(pay, "switch", "-q", "-c", "later")
     (pay / "README.md").write_text("# pay\n")
-    code, output = check(capfd)
+    code, output = check(capfd, "-v")
     assert code == 0
     assert "Unchanged: " in output.out
 
@@ -62,7 +63,7 @@ def test_renamed_job_has_no_differences(pay, capfd):
     """gocdnext 0.93 does not show whether authors can approve, so this result is always unknown."""
     edit(pay / GATE, "deploy-prod", "ship")
     code, output = check(capfd)
-    assert (code, output.out.partition(".")[0]) == (0, "No differences")
+    assert (code, output.out.startswith(HARMLESS)) == (0, True)
 
 
 def test_new_job_has_no_new_unknown_results(pay, capfd):

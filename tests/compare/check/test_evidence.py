@@ -12,7 +12,7 @@ from auditor.model.record import is_within
 from auditor.runs.anonymize import anonymize as published
 from tests import auditing
 from tests.collect.clusters import tree  # noqa: F401
-from tests.compare.check.clones import commit, edit, weaken
+from tests.compare.check.clones import HARMLESS, commit, edit, weaken
 from tests.compare.check.with_evidence import (
     DOCUMENT,
     check,
@@ -66,7 +66,7 @@ def test_outdated_evidence_gives_unknown_results(pay):
 def test_change_is_evaluated_with_earlier_evidence(pay, capfd):
     """Data from GitHub comes from the evidence, and files come from the change."""
     code, output = check(capfd)
-    assert (code, output.startswith("No differences")) == (0, True)
+    assert (code, output.startswith(HARMLESS)) == (0, True)
     assert "is from evidence.json, which is 17 hours old" in output
     weaken(pay)
     code, output = check(capfd)

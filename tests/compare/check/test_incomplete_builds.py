@@ -3,7 +3,7 @@
 import pytest
 
 from auditor.collectors.github_actions.calls import expand
-from tests.compare.check.clones import check, commit, edit
+from tests.compare.check.clones import HARMLESS, check, commit, edit
 from tests.compare.check.files import DIGEST, WEB
 from tests.compare.check.shared_work import create_clone
 from tests.repositories import git
@@ -54,7 +54,7 @@ def test_only_the_inputs_of_an_incomplete_build_are_named(create, capfd, base, o
     workload = {"base/api.yaml": WEB.replace("web", "api")} if own else {}
     folder = create({**OVERLAYS, **workload, "base/kustomization.yaml": f"resources:\n- {base}\n{own}"})
     unrelated = ["README.md", "k8s/web.yaml", "dev/kustomization.yaml"]
-    assert check_edits(folder, capfd, unrelated).startswith("No differences.")
+    assert check_edits(folder, capfd, unrelated).startswith(HARMLESS)
     inputs = ["base/kustomization.yaml", "prod/kustomization.yaml", "scale/patch.yaml"]
     output = check_edits(folder, capfd, inputs)
     assert output.startswith("Cannot evaluate")
@@ -84,7 +84,7 @@ def test_an_empty_submodule_hides_no_regression_of_another_workload(create, capf
 
 
 def test_an_unrelated_submodule_is_not_named(create, capfd):
-    assert check_edits(create({"k8s/web.yaml": WEB}, "docs"), capfd, ["k8s/web.yaml"]).startswith("No differences.")
+    assert check_edits(create({"k8s/web.yaml": WEB}, "docs"), capfd, ["k8s/web.yaml"]).startswith(HARMLESS)
 
 
 def test_a_weakened_policy_does_not_pass_beside_an_empty_submodule(create, capfd):
@@ -102,7 +102,7 @@ def test_a_workflow_that_a_refused_one_calls_does_not_pass(create, capfd, monkey
     folder = create(
         {".github/workflows/a.yml": caller, called: f"on: workflow_call\n{jobs}", other: f"on: push\n{jobs}"}
     )
-    assert check_edits(folder, capfd, [other]).startswith("No differences.")
+    assert check_edits(folder, capfd, [other]).startswith(HARMLESS)
     edit(folder / called, "pytest", "helm upgrade web chart -n production")
     code, output = check(capfd, "--base", "HEAD")
     assert (code, called in output.out) == (3, True)

@@ -65,6 +65,7 @@ WORKFLOWS = {
 WEAKER = {
     "threshold": (CHECK, STEP, f"{STEP}        with: {{fail-on: critical}}\n", "changes from high to critical"),
     "fewer controls": (CHECK, ACTION, "run: auditor check --control 'x.*'", "now has `--control x.*`"),
+    "other base": (CHECK, ACTION, "run: auditor check --base origin/${{ github.head_ref }}", "now has `--base origin/"),
     "other copy": (CHECK, "my-org/auditor", "bo/auditor", "uses `bo/auditor` instead of `my-org/auditor`"),
     "other commit": (CHECK, CHECKOUT, f"{CHECKOUT}        with: {{ref: main}}\n", "now has `ref: main`"),
     "default branch": (CHECK, TRIGGER, "  pull_request_target:\n", "checks out the default branch"),
@@ -168,6 +169,19 @@ def test_harmless_edits_pass(shop, capfd):
     edit(shop / AUDIT, "auditor audit", "auditor audit --store runs")
     edit(shop / CHECK, CHECKOUT, CHECKOUT + "        with: {ref: '${{ github.event.pull_request.head.sha }}'}\n")
     (shop / AUDIT).rename(shop / ".github/workflows/nightly.yml")
+    assert compare(capfd) == (0, [])
+
+
+@pytest.mark.parametrize(
+    "base",
+    [
+        "origin/$GITHUB_BASE_REF",
+        "origin/${{ github.base_ref }}",
+        "${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha }}",
+    ],
+)
+def test_the_target_of_the_pull_request_as_the_base_weakens_nothing(shop, capfd, base):
+    edit(shop / CHECK, ACTION, f'run: auditor check --base "{base}"')
     assert compare(capfd) == (0, [])
 
 

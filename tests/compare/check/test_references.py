@@ -13,7 +13,7 @@ from auditor.compare.check.chart_inputs import find_chart_inputs
 from auditor.compare.check.pipeline_inputs import PipelineInputs
 from auditor.readers.git.commits import FILE, Entry
 from auditor.readers.git.trees import Tree
-from tests.compare.check.clones import check, commit, edit
+from tests.compare.check.clones import HARMLESS, check, commit, edit
 from tests.compare.check.files import DIGEST, WEB
 from tests.compare.check.shared_work import FOLDER, JOB, create_clone
 from tests.discovery.trees import tree
@@ -72,7 +72,7 @@ def test_only_the_scripts_of_a_refused_workflow_do_not_pass(refused, capfd):
     for path in ("README.md", "src/app.js", "other/deploy.sh"):
         (refused / path).write_text("changed\n")
     code, output = check(capfd, "--base", "HEAD")
-    assert (code, output.out.startswith("No differences.")) == (0, True)
+    assert (code, output.out.startswith(HARMLESS)) == (0, True)
     (refused / "ci/lib.sh").write_text("fly deploy\n")
     code, output = check(capfd, "--base", "HEAD")
     assert (code, "cannot evaluate ci/lib.sh" in output.out) == (3, True)

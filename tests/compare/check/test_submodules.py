@@ -5,7 +5,7 @@ import shutil
 
 import pytest
 
-from tests.compare.check.clones import check, commit, edit
+from tests.compare.check.clones import HARMLESS, check, commit, edit
 from tests.compare.check.files import FILES, UNPIN
 from tests.compare.check.shared_work import create_clone
 from tests.repositories import git
@@ -33,7 +33,7 @@ def test_a_regression_in_an_updated_submodule_fails(folder, capfd):
     assert "(submodule)" not in output.out
     commit(folder, "update")
     assert check(capfd, "--base", "HEAD~1", "--head", "HEAD")[0] == 1
-    assert check(capfd, "--base", "HEAD")[1].out.startswith("No differences.")
+    assert check(capfd, "--base", "HEAD")[1].out.startswith(HARMLESS)
 
 
 @pytest.mark.parametrize("is_shallow", [False, True])
@@ -44,7 +44,7 @@ def test_an_updated_submodule_without_both_commits_is_reported(folder, tmp_path,
     if is_shallow:
         git(folder, "clone", "-q", "--depth=1", f"file://{tmp_path}/moved", "k8s/sub")
     assert check(capfd, "--base", "HEAD~1")[1].out.startswith(UNREAD)
-    assert check(capfd, "--base", "HEAD")[1].out.startswith("No differences.")
+    assert check(capfd, "--base", "HEAD")[1].out.startswith(HARMLESS)
 
 
 def test_an_added_submodule_is_reported(folder, capfd):

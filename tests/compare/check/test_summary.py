@@ -5,7 +5,7 @@ import re
 import pytest
 
 from auditor.cli import run
-from tests.compare.check.clones import commit, edit
+from tests.compare.check.clones import HARMLESS, commit, edit
 from tests.compare.check.files import WORKFLOW
 from tests.repositories import git
 
@@ -87,4 +87,4 @@ def test_findings_follow_a_new_name_in_their_messages(workflows, capfd, tmp_path
     (workflows / "triage.yml").unlink()
     (workflows / file).write_text(TRIAGE.replace("  triage:", f"  {job}:"))
     code, screen, _, _ = check(capfd, tmp_path)
-    assert (code, screen.partition(".")[0]) == (0, "No differences")
+    assert (code, screen.startswith(HARMLESS)) == (0, True)

@@ -100,7 +100,7 @@ def test_a_good_change_is_silent(act, github):
     """No annotation and no comment; the summary states that nothing is different."""
     ended = act("good", comment="true")
     assert (ended.failed, ended.annotations) == (False, []), ended.log
-    assert "No differences" in ended.summary
+    assert "This change makes nothing worse" in ended.summary
     assert Path(ended.outputs["report"]).stat().st_size > 10_000
     assert not github.world.repositories["my-org/pay"].received["comments"]
 

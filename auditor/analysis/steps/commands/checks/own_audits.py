@@ -10,12 +10,18 @@ from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools.loading import find_options
 from auditor.model.facts.actions import AuditStep
 from auditor.readers.shell.state import Command
+from auditor.readers.text.regex import compile_lazily
 
 _LIMITING = (
     "--allow-unknown", "--as-of", "--base", "--config", "--control", "--demo", "--evidence", "--head", "--offline",
     "--replay",
 )  # fmt: skip
 """Options with which the command can evaluate less, or something else."""
+_TARGET = r"github\.(?:base_ref|event\.pull_request\.base\.(?:ref|sha)|event\.merge_group\.base_(?:ref|sha))"
+_DEFAULT_BASE = compile_lazily(
+    rf"(?:origin/)?(?:\$\{{GITHUB_BASE_REF\}}|\$\{{\{{ {_TARGET}(?: \|\| {_TARGET})* \}}\}})?"
+)
+"""Matches a value of `--base` that names the target of the pull request. For other events, it can be empty."""
 
 
 def record_audit(command: Command, context: JobContext, action: str = "") -> None:
@@ -35,7 +41,12 @@ def record_audit(command: Command, context: JobContext, action: str = "") -> Non
     why = ("" if command.fails else command.why) or ineffective_reason("lint", command, context) or command.weakness
     if not why and read("--base")[-1:] == (read("--head")[-1:] or ["HEAD"]):
         why = "`--base` compares the change with itself"
-    limits = [f"`{f'{option} {value}'.strip()}`" for option in _LIMITING for value in read(option)]
+    limits = [
+        f"`{f'{option} {value}'.strip()}`"
+        for option in _LIMITING
+        for value in read(option)
+        if not (option == "--base" and _DEFAULT_BASE.fullmatch(value))
+    ]
     folder = posixpath.normpath(posixpath.join(context.actions.current.get("folder", ""), given.verb))
     context.actions.audits.append(
         AuditStep(

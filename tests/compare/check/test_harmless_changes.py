@@ -1,0 +1,83 @@
+"""A harmless change gets one line, which states if missing evidence can hide an effect."""
+
+import json
+import re
+
+import pytest
+
+from tests.cli.teams import open_team
+from tests.compare.check.clones import HARMLESS, commit, edit
+from tests.compare.check.files import WORKFLOW
+from tests.workflows import write_file
+
+DEPLOY = ".github/workflows/ship.yml"
+
+
+@pytest.fixture
+def team(tmp_path, monkeypatch, capfd):
+    """Return a team with an unreadable second repository."""
+    for team in open_team("ruleset", tmp_path, monkeypatch, capfd):
+        edit(team.root / "auditor.yaml", "[my-org/pay]", "[my-org/pay, my-org/infra]")
+        edit(team.root / "auditor.yaml", "select: [", "select: [duties.production_gated, ")
+        write_file(team.root, DEPLOY, WORKFLOW)
+        commit(team.root, "Add a repository and a deployment")
+        yield team
+
+
+def check(team, *arguments):
+    """Return the exit code, the output on one line, the Markdown and the JSON report."""
+    page, data = team.root.parent / "page.md", team.root.parent / "report.json"
+    formats = ["--format", f"markdown={page}", "--format", f"json={data}"]
+    code, output = team.run("action", "check", "--base", "HEAD", *formats, *(arguments or ["--format", "text"]))
+    output = re.sub(r"(?m)^Wrote .*$", "", output)
+    return code, " ".join(output.split()), page.read_text(), json.loads(data.read_text())
+
+
+def test_unknown_results_of_both_sides_are_only_in_the_details(team):
+    edit(team.root / "main.go", "main", "pay")
+
+    code, output, page, report = check(team)
+
+    assert (code, bool(re.fullmatch(rf"{HARMLESS}HEAD at \w+\.", output))) == (0, True), output
+    assert page.replace("`", "") == f"**auditor:** ✅ {output}\n"
+    assert report["comparison"]["unchanged"]["unknown"]
+    assert check(team, "--format", "github")[1] == output
+    assert "unknown results" in check(team, "--format", "text", "-v")[1]
+
+
+def test_a_source_that_was_not_read_is_stated(team):
+    code, output, page, _ = check(team, "--format", "text", "--offline")
+
+    assert code == 0
+    assert output.startswith("? No regression was found. A configured source was not read. `--offline`")
+    assert page.startswith("**auditor:** ➖ No regression was found.")
+
+
+def test_a_token_that_reads_only_another_repository_is_stated(team):
+    team.world.repositories["my-org/infra"] = team.world.repositories.pop("my-org/pay")
+    team.pay.private = False
+
+    assert "A configured source was not read" in check(team)[1]
+
+
+def test_an_edited_job_with_an_unknown_result_is_stated(team):
+    settings = team.root / "auditor.yaml"
+    settings.write_text(re.sub(r", github: \{.*?\}", "", settings.read_text()))
+    commit(team.root, "Read only files")
+    edit(team.root / DEPLOY, "app.yaml --namespace prod", "app.yaml --namespace production")
+
+    code, output, page, report = check(team)
+
+    assert code == 0
+    assert output.startswith("? No regression was found. The effect on `ship.yml/deploy` is unknown."), output
+    assert (page.count("\n"), "✅" in page) == (1, False)
+    assert [report["results"][number]["status"] for number in report["comparison"]["undecided"]] == ["unknown"]
+
+
+def test_a_blocked_change_does_not_repeat_what_is_unchanged(team):
+    edit(team.root / DEPLOY, "    environment: production\n", "")
+
+    code, output, page, _ = check(team)
+
+    assert code
+    assert not re.search("Unchanged|unchanged|still|infra", output + page), output
