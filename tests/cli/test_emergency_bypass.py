@@ -121,7 +121,7 @@ def test_a_number_with_other_open_questions_names_the_exception(team, tmp_path):
     assert f"needs 1 or {EXCEPTION}" in read(team, "action", "explain", "pay", "--report", str(report))[1]
     assert f"my-org/pay needs{exception}" in read(team, "action", "access", "--report", str(report))[1]
     edit(team.root / "main.go", "main", "pay")
-    assert f"still 1 or {EXCEPTION}" in read(team, "action", "check", "--base", "HEAD")[1]
+    assert f"still 1 or {EXCEPTION}" in read(team, "action", "check", "--base", "HEAD", "-v")[1]
 
 
 def test_the_history_of_the_nights_names_the_exception(team, tmp_path):

@@ -148,7 +148,7 @@ def test_comment_is_updated(run, github, pay):
     for published in (report, sound, sound):
         assert publish_to(published, "comment")[0].done
     (comment,) = pay.received["comments"]
-    assert "This change makes nothing worse" in comment["body"]
+    assert "No differences" in comment["body"]
     assert [request.method for request in github.log].count("PATCH") == 1
 
 

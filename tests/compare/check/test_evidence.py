@@ -67,7 +67,7 @@ def test_change_is_evaluated_with_earlier_evidence(pay, capfd):
     """Data from GitHub comes from the evidence, and files come from the change."""
     code, output = check(capfd)
     assert (code, output.startswith(HARMLESS)) == (0, True)
-    assert "is from evidence.json, which is 17 hours old" in output
+    assert "is from evidence.json, which is 17 hours old" in check(capfd, "-v")[1]
     weaken(pay)
     code, output = check(capfd)
     assert (code, "duties.gate_quorum new finding" in output) == (1, True)
@@ -76,7 +76,7 @@ def test_change_is_evaluated_with_earlier_evidence(pay, capfd):
 def test_outdated_evidence_is_reported(pay, capfd):
     """Certain findings still fail. Results that the change may affect are newly unknown."""
     code, output = check(capfd, as_of="2026-12-24T08:00:00Z")
-    assert (code, "is unknown: evidence.json is from 2026-11-24 and more than 7 days old" in output) == (0, True)
+    assert (code, "was not read. evidence.json is from 2026-11-24 and more than 7 days old" in output) == (0, True)
     assert check(capfd, "--max-age", "30", as_of="2026-12-24T08:00:00Z")[1].count("30 days old") == 0
     edit(pay / ".gocdnext/pr.yaml", "name: pr", "name: checks")  # GitHub requires the check `pr`
     assert check(capfd)[0] == 1

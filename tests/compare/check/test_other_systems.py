@@ -91,7 +91,7 @@ def test_the_entry_of_a_central_configuration_applies(pay, capfd, tmp_path):
     (pay / "auditor.yaml").unlink()
     commit(pay, "Use the central configuration")
     write_file(pay, "main.go", "package shop\n")
-    code, output = check(capfd, *PEOPLE, "--evidence", "../evidence.json")
+    code, output = check(capfd, *PEOPLE, "--evidence", "../evidence.json", "-v")
     assert (code, "still 2 people" in output, ASSUMED in output) == (0, True, True), output
 
 
@@ -102,7 +102,7 @@ def test_a_repository_without_workflows_and_token_is_checked(pay, capfd):
     write_file(pay, "migrations/001_orders.sql", "CREATE TABLE orders (id int, note text);\n")
     commit(pay, "Remove the workflow")
     write_file(pay, "main.go", "package shop\n")
-    code, output = check(capfd, "--offline")
+    code, output = check(capfd, "--offline", "-v")
     assert (code, ASSUMED in output) == (0, True), output
     write_file(pay, ".github/CODEOWNERS", "/docs/ @my-org/dba\n")
     write_file(pay, "migrations/002_drop.sql", "ALTER TABLE orders DROP COLUMN note;\n")
