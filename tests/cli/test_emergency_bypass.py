@@ -105,7 +105,7 @@ def test_every_output_names_the_exception(team, tmp_path):
         assert '#58; 2 people"' not in files["markdown"].read_text()  # the diagram
         assert json.loads(outputs[0])["readiness"]["rows"][0]["people"] == "partial"
     edit(team.root / "main.go", "main", "pay")
-    code, words = read(team, "app", "check", "--base", "HEAD", "--format", "markdown")
+    code, words = read(team, "app", "check", "--base", "HEAD", "-v")
     assert (code, f"still {EXCEPTION}" in words) == (0, True), words
 
 

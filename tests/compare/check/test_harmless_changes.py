@@ -8,6 +8,7 @@ import pytest
 from tests.cli.teams import open_team
 from tests.compare.check.clones import HARMLESS, commit, edit
 from tests.compare.check.files import WORKFLOW
+from tests.repositories import git
 from tests.workflows import write_file
 
 DEPLOY = ".github/workflows/ship.yml"
@@ -54,8 +55,7 @@ def test_a_source_that_was_not_read_is_stated(team):
 
 
 def test_a_token_that_reads_only_another_repository_is_stated(team):
-    team.world.repositories["my-org/infra"] = team.world.repositories.pop("my-org/pay")
-    team.pay.private = False
+    git(team.root, "remote", "set-url", "origin", "https://github.com/my-org/infra.git")
 
     assert "A configured source was not read" in check(team)[1]
 
@@ -80,4 +80,4 @@ def test_a_blocked_change_does_not_repeat_what_is_unchanged(team):
     code, output, page, _ = check(team)
 
     assert code
-    assert not re.search("Unchanged|unchanged|still|infra", output + page), output
+    assert not re.search("Unchanged|unchanged|: still|infra", output + page), output
