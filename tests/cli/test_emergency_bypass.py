@@ -107,7 +107,7 @@ def test_every_output_names_the_exception(team, tmp_path):
         assert '#58; 2 people"' not in files["markdown"].read_text()  # the diagram
         assert json.loads(outputs[0])["readiness"]["rows"][0]["people"] == "partial"
     edit(team.root / "main.go", "main", "pay")
-    code, words = read(team, "app", "check", "--base", "HEAD", "--format", "markdown")
+    code, words = read(team, "app", "check", "--base", "HEAD", "-v")
     assert (code, f"still {EXCEPTION}" in words) == (0, True), words
 
 
@@ -123,7 +123,7 @@ def test_a_number_with_other_open_questions_names_the_exception(team, tmp_path):
     assert f"needs 1 or {EXCEPTION}" in read(team, "action", "explain", "pay", "--report", str(report))[1]
     assert f"my-org/pay needs{exception}" in read(team, "action", "access", "--report", str(report))[1]
     edit(team.root / "main.go", "main", "pay")
-    assert f"still 1 or {EXCEPTION}" in read(team, "action", "check", "--base", "HEAD")[1]
+    assert f"still 1 or {EXCEPTION}" in read(team, "action", "check", "--base", "HEAD", "-v")[1]
 
 
 def test_the_history_of_the_nights_names_the_exception(team, tmp_path):
