@@ -160,7 +160,7 @@ def add_problem(folder: Path | None, name: str, runtime: Runtime, *, probe: bool
     else:
         data = baseline.render([], replace(describe_origin(configuration, evidence), selected=True)).encode()
     write_file(file, [extend_list(file, data, "known", entries, replaced)])
-    return describe_accepted(problem, results, f"Added {plural(len(results), 'finding')} to {file}.")
+    return describe_accepted([(problem, results)], f"Added {plural(len(results), 'finding')} to {file}.")
 
 
 def collect_completely(project: Project, runtime: Runtime, *, probe: bool) -> Evidence:

@@ -15,6 +15,7 @@ from auditor.reports.common.problems import Problem, list_problems
 from auditor.reports.common.words import one_line
 from auditor.words import more_lines
 
+_PROBLEM = re.compile(r"[0-9]+|[Pp]-[0-9A-Fa-f]+")
 _LABEL = re.compile(r"[Qq]([0-9]{1,9})")
 _MOST_LISTED = 20
 
@@ -39,6 +40,11 @@ def find_problem(report: Report, name: str) -> Problem:
     allowed = "Use the number 1" if len(problems) == 1 else f"Use a number from 1 to {len(problems)}"
     reason = "" if name.isdigit() else " It may be fixed, waived or in the baseline."
     raise UsageError(f"{missing}.{reason}", f"{allowed}. To list the problems, run the audit with -v.")
+
+
+def may_name_problem(name: str) -> bool:
+    """Return whether an argument has the form of a problem's number or ID."""
+    return bool(_PROBLEM.fullmatch(name))
 
 
 def may_name_question(name: str) -> bool:
@@ -66,16 +72,19 @@ def find_question(report: Report, name: str) -> int:
     raise UsageError(f"There is no question `{one_line(name)}`.", hint)
 
 
-def describe_accepted(problem: Problem, results: Sequence[Result], outcome: str) -> list[str]:
-    """Return the lines that name a problem and its accepted findings."""
-    findings = list(dict.fromkeys(f"  {result.control}  {one_line(result.subject)}" for result in results))
+def describe_accepted(problems: Sequence[tuple[Problem, Sequence[Result]]], outcome: str) -> list[str]:
+    """Return the lines that name each problem and its accepted findings."""
+    lines: list[str] = []
+    for problem, results in problems:
+        findings = list(dict.fromkeys(f"  {result.control}  {one_line(result.subject)}" for result in results))
+        lines += [f"Problem {problem.id}: {problem.title}", *findings[:_MOST_LISTED]]
+        lines += more_lines(len(findings) - _MOST_LISTED)
     return [
-        f"Problem {problem.id}: {problem.title}",
-        *findings[:_MOST_LISTED],
-        *more_lines(len(findings) - _MOST_LISTED),
+        *lines,
         outcome,
-        *(
+        *dict.fromkeys(
             f"Not accepted: {each.control} for {one_line(each.subject)}, because it also depends on other paths."
+            for problem, _ in problems
             for each in problem.with_other_causes
         ),
         "Other problems can now have other numbers. Run the audit again before you use a number.",

@@ -1,4 +1,4 @@
-"""Add the waivers for a problem to `auditor.yaml`."""
+"""Add the waivers for problems to `auditor.yaml`."""
 
 from __future__ import annotations
 
@@ -44,8 +44,10 @@ services: {}
 """
 
 
-def waive_problem(folder: Path | None, name: str, approval: WaiverSpec, runtime: Runtime, *, probe: bool) -> list[str]:
-    """Waive the findings of a problem with the reason, people and date of `approval`. Return the lines to print.
+def waive_problems(
+    folder: Path | None, problem_names: Sequence[str], approval: WaiverSpec, runtime: Runtime, *, probe: bool
+) -> list[str]:
+    """Waive the findings of problems with the reason, people and date of `approval`. Return the lines to print.
 
     The file is written only after an evaluation has shown that the waivers apply. Raises AuditorError.
     """
@@ -54,11 +56,10 @@ def waive_problem(folder: Path | None, name: str, approval: WaiverSpec, runtime:
     approval = check_approval(approval, runtime, find_maximum_days(configuration))
     evidence = collect_project(project, runtime, probe=probe)
     report = run_policies(evidence, project.library, runtime)
-    problem = find_problem(report, name)
-    results = problem.own_results
-    companions = list_companions(report, results)
-    failed = (each for each in report.results if each.status == "fail")
-    results = [*results, *(each for each in failed if (each.control, each.subject) in companions)]
+    problems = {each.id: each for name in problem_names for each in [find_problem(report, name)]}
+    accepted = [(each, _add_companions(report, each.own_results)) for each in problems.values()]
+    companions = list_companions(report, [result for each in problems.values() for result in each.own_results])
+    results = list({result.key: result for _, own in accepted for result in own}.values())
     entries = render_waivers(results, approval, companions)
     names = {*((result.control, result.subject) for result in results), *companions}
     replaced = _find_replaced(configuration.resolved.waivers, names, aliases(project.library.controls))
@@ -67,7 +68,7 @@ def waive_problem(folder: Path | None, name: str, approval: WaiverSpec, runtime:
     added = [replace(each, at=None) for each in config.load_text(path, decode(data)).resolved.waivers[-len(entries) :]]
     settings = replace(evidence.configuration, waivers=[*evidence.configuration.waivers, *added])
     after = run_policies(replace(evidence, configuration=settings), project.library, runtime)
-    _check_coverage(problem.id, results, report, after)
+    _check_coverage({result.key: problem.id for problem, own in accepted for result in own}, report, after)
     write_file(path, [data])
     outcome = f"Added {plural(len(added), 'waiver')} to {path}, valid until {approval.expires}."
     if companions:
@@ -78,7 +79,14 @@ def waive_problem(folder: Path | None, name: str, approval: WaiverSpec, runtime:
         outcome += f" Removed {plural(len(replaced), kind)} for the same findings."
     if configuration.path is None:
         outcome += NEW_FILE_ADVICE
-    return describe_accepted(problem, results, outcome)
+    return describe_accepted(accepted, outcome)
+
+
+def _add_companions(report: Report, results: Sequence[Result]) -> list[Result]:
+    """Return the results, and the other findings about the same past changes."""
+    companions = list_companions(report, results)
+    failed = (each for each in report.results if each.status == "fail")
+    return [*results, *(each for each in failed if (each.control, each.subject) in companions)]
 
 
 def find_maximum_days(configuration: config.Configuration) -> int:
@@ -209,20 +217,20 @@ def check_approval(approval: WaiverSpec, runtime: Runtime, days: int, noun: str 
     return approval
 
 
-def _check_coverage(identity: str, results: list[Result], before: Report, after: Report) -> None:
-    """Raise UsageError unless the new waivers cover exactly these findings."""
-    own = {result.key for result in results}
+def _check_coverage(own: Mapping[tuple[str, str, str], str], before: Report, after: Report) -> None:
+    """Raise UsageError unless the new waivers cover exactly these findings. `own`: the key of each -> its problem."""
     failed = {result.key for result in before.results if result.status == "fail"}
     waived = failed & {result.key for result in after.results if result.status == "waived"}
-    baseline = f"`auditor baseline --problem {identity}`"
-    for control, _, subject in sorted(own - waived):
+    for control, aspect, subject in sorted(own.keys() - waived):
         raise UsageError(
             f"A waiver does not apply to {control} for {one_line(subject)}, so none was added.",
-            f"Fix the finding, or run {baseline}.",
+            f"Fix the finding, or run `auditor baseline --problem {own[control, aspect, subject]}`.",
         )
-    for control, aspect, subject in sorted(waived - own):
+    for control, aspect, subject in sorted(waived - own.keys()):
+        identity = next((name for key, name in own.items() if key[::2] == (control, subject)), min(own.values()))
         raise UsageError(
             f"No waiver was added, because it would also cover another problem: {control} ({aspect}) for "
             f"{one_line(subject)}.",
-            f"To accept only this problem, run {baseline}. To accept both, run `auditor explain {identity} --waiver`.",
+            f"To accept only this problem, run `auditor baseline --problem {identity}`. To accept both, run "
+            f"`auditor explain {identity} --waiver`.",
         )

@@ -1,8 +1,8 @@
-"""`auditor waive`: add the waivers for a problem to `auditor.yaml`."""
+"""`auditor waive`: add the waivers for problems to `auditor.yaml`."""
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from functools import reduce
 from pathlib import Path
 from typing import TypeVar
@@ -10,7 +10,8 @@ from typing import TypeVar
 import click
 
 from auditor.analysis.questions.commands import PEOPLE
-from auditor.api.waivers import WAIVER_DAYS, narrow_waivers, renew_waivers, waive_problem
+from auditor.api.problems import may_name_problem
+from auditor.api.waivers import WAIVER_DAYS, narrow_waivers, renew_waivers, waive_problems
 from auditor.cli import common, options, terminal
 from auditor.errors import UsageError
 from auditor.model.configuration import WaiverSpec
@@ -31,8 +32,7 @@ def with_approval(noun: str, reason: str) -> Callable[[_Command], _Command]:
 
 
 @click.command("waive")
-@click.argument("problem", metavar="NUMBER|ID", required=False)
-@click.argument("path", required=False, type=click.Path(path_type=Path))
+@click.argument("arguments", metavar="NUMBER|ID... [PATH]", nargs=-1)
 @common.with_globals("config", "no_progress", "offline", "replay", "record", "as_of", "engine")
 @with_approval("waiver", "Why the risk is acceptable.")
 @click.option("--renew", is_flag=True, help="Renew the waivers that expire within 30 days; add none.")
@@ -41,8 +41,7 @@ def with_approval(noun: str, reason: str) -> Callable[[_Command], _Command]:
 @options.probe
 def command(
     *,
-    problem: str | None,
-    path: Path | None,
+    arguments: tuple[str, ...],
     reason: str | None,
     requested_by: str | None,
     approved_by: str | None,
@@ -52,9 +51,9 @@ def command(
     controls: tuple[str, ...],
     probe: bool,
 ) -> int:
-    """Accept the findings of a problem until a date.
+    """Accept the findings of one or more problems until a date.
 
-    The command repeats the audit, so use the same options. It adds a waiver for each finding of the problem to
+    The command repeats the audit, so use the same options. It adds a waiver for each finding of the problems to
     auditor.yaml, and creates this file if necessary. Numbers change when a problem is fixed or accepted. To see the ID
     of a problem, run `auditor explain NUMBER`.
 
@@ -69,27 +68,36 @@ def command(
     `auditor waive --renew [PATH]` needs only the two people. The waivers accept no more than before, and keep their
     reasons unless you set --reason. To renew only some, select their controls with --control.
     """
-    required = {"NUMBER|ID": problem, "--reason": reason, "--requested-by": requested_by, "--approved-by": approved_by}
+    problems, folder = _split(arguments, needs_problem=not (renew or narrow))
+    required = {"--reason": reason, "--requested-by": requested_by, "--approved-by": approved_by}
     approval = WaiverSpec(
         control="", reason=reason or "", requested_by=requested_by or "", approved_by=approved_by or "", expires=expires
     )
     if renew:
-        if narrow or path or not (requested_by and approved_by) or (problem and not Path(problem).exists()):
+        if narrow or problems or not (requested_by and approved_by):
             raise UsageError(
                 "--renew needs two people, and accepts neither a problem nor --narrow.",
                 f"Run `auditor waive --renew {PEOPLE}`.",
             )
-        folder = Path(problem) if problem else None
         lines = renew_waivers(folder, approval, common.open_runtime(controls=controls), probe=probe)
     elif narrow:
-        if path or expires or any((reason, requested_by, approved_by)) or (problem and not Path(problem).exists()):
+        if problems or expires or any(required.values()):
             raise UsageError(
                 "--narrow accepts no problem, reason, people or date.", "Run `auditor waive --narrow [PATH]`."
             )
-        lines = narrow_waivers(Path(problem) if problem else None, common.open_runtime(controls=controls), probe=probe)
+        lines = narrow_waivers(folder, common.open_runtime(controls=controls), probe=probe)
+    elif not problems:
+        raise click.UsageError("Missing argument 'NUMBER|ID'.")
     elif missing := [name for name, value in required.items() if value is None]:
-        raise click.UsageError(f"Missing {'option' if problem else 'argument'} '{missing[0]}'.")
+        raise click.UsageError(f"Missing option '{missing[0]}'.")
     else:
-        lines = waive_problem(path, problem or "", approval, common.open_runtime(controls=controls), probe=probe)
+        lines = waive_problems(folder, problems, approval, common.open_runtime(controls=controls), probe=probe)
     common.print_document(terminal.encode_for_stdout(f"{line}\n").encode() for line in lines)
     return 0
+
+
+def _split(arguments: Sequence[str], *, needs_problem: bool) -> tuple[Sequence[str], Path | None]:
+    """Return the problems and the folder. A last argument such as `2` is a folder only if this exists."""
+    if len(arguments) > needs_problem and (Path(arguments[-1]).is_dir() or not may_name_problem(arguments[-1])):
+        return arguments[:-1], Path(arguments[-1])
+    return arguments, None

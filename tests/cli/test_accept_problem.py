@@ -1,5 +1,6 @@
 """`auditor baseline --problem` and `auditor waive`."""
 
+import re
 import shlex
 from pathlib import Path
 
@@ -76,6 +77,17 @@ def test_only_the_findings_of_the_problem_are_accepted(status, command, capfd):
     assert file.read_bytes() == content
 
 
+def test_one_command_waives_several_problems(capfd):
+    report = audit()
+    problems = [find_problem(report, name) for name in "23"]
+    expected = list_statuses(report) | {each.key: "waived" for problem in problems for each in problem.results}
+    assert run(["waive", "2", "99", *APPROVAL]) == 2
+    assert not FILE.exists()
+    assert run(["waive", "2", problems[1].id, problems[0].id, ".", *APPROVAL]) == 0
+    assert re.findall(r"(?m)^Problem (\S+):", capfd.readouterr().out) == [each.id for each in problems]
+    assert list_statuses(audit()) == expected
+
+
 def test_new_file_keeps_the_detection_of_github_and_production():
     assert run(["waive", "1", *APPROVAL]) == 0
     created = config.load(FILE)
@@ -147,4 +159,4 @@ def test_waiver_must_cover_exactly_the_problem():
     before, after = minimal.make(results), minimal.make([replace(each, status="waived") for each in results])
     for outcome, message in ((after, "also cover another problem"), (before, "does not apply")):
         with pytest.raises(UsageError, match=message):
-            waivers._check_coverage("P-1", results[:1], before, outcome)
+            waivers._check_coverage({results[0].key: "P-1"}, before, outcome)
