@@ -12,6 +12,7 @@ from auditor.cli import common, output
 from auditor.cli.terminal import encode_for_stdout
 from auditor.errors import UsageError
 from auditor.model.assessment import Sample
+from auditor.model.readings import READINGS_FILE
 from auditor.model.register import ProgramRole, Register
 from auditor.reports.common.register import FORMATS, programs, render
 from auditor.words import plural
@@ -42,6 +43,11 @@ from auditor.words import plural
     help="Folder or bucket of the run store (default: `store` in auditor.yaml, or a folder in ~/.local/share/auditor).",
 )
 @common.option("--copy-from", metavar="PLACE", help="Another run store whose register is added to this one.")
+@common.option(
+    "--save-readings",
+    is_flag=True,
+    help=f"Also write what GitHub deletes to {READINGS_FILE}. After you commit it, audits add it to their store.",
+)
 @common.option("--reread", is_flag=True, help="Also read the stored changes again, to find contradictions.")
 @common.option("--no-wait", is_flag=True, help="Stop at a rate limit instead of waiting.")
 @common.option("--exit-zero", is_flag=True, help="Exit with code 0, even if there are deviations or unknown results.")
@@ -54,6 +60,7 @@ def command(
     seed: int,
     store: str | None,
     copy_from: str | None,
+    save_readings: bool,
     reread: bool,
     no_wait: bool,
     exit_zero: bool,
@@ -85,6 +92,7 @@ def command(
         copy_from=copy_from,
         reread=reread,
         wait=not no_wait,
+        save=save_readings,
     )
     _write(programs.select(register, program) if program else register, targets)
     return 0 if exit_zero else exit_code(register, runtime.time()[:10])

@@ -12,6 +12,8 @@ from auditor.model.record import Record
 from auditor.model.run import STORE_VERSION
 
 READING_VERSION = "1"
+READINGS_FILE = "auditor-readings.jsonl"
+"""The file next to `auditor.yaml` whose readings an audit imports."""
 
 
 class Unread(Record, frozen=True, kw_only=True):
@@ -283,6 +285,14 @@ class Coverage(Record, frozen=True, kw_only=True):
     """Whether the source lists a deployment to production before `start`."""
 
 
+class Imported(Record, frozen=True, kw_only=True):
+    """When a reading was added to the store from `READINGS_FILE`."""
+
+    at: str
+    sha256: str
+    """SHA-256 of the file."""
+
+
 class Reading(Record, frozen=True, kw_only=True):
     """One part of what was read about a repository. Each part is complete and is stored at once."""
 
@@ -299,6 +309,8 @@ class Reading(Record, frozen=True, kw_only=True):
     """For each topic that this part contains."""
     process: Process | UnsetType = UNSET
     """The process that `auditor.yaml` declared for the repository. Missing if it declared none."""
+    imported: Imported | UnsetType = UNSET
+    """Missing if a writer of the store read it from the source."""
 
 
 class Interruption(Record, frozen=True, kw_only=True):

@@ -74,6 +74,8 @@ class TestResult(Record, frozen=True, kw_only=True):
     cause: Literal["review", "outside"] | UnsetType = UNSET
     """For the test of the deployment. `review`: the result repeats that of `approved` or `approved_as_merged`, so lists
     of deviations omit it. `outside`: the deployed commit is on no production branch or protected release tag."""
+    is_imported: bool | UnsetType = UNSET
+    """`true` if the test has another status without the readings in `Register.imports`."""
 
 
 class RowRelease(Record, frozen=True, kw_only=True):
@@ -217,6 +219,16 @@ class RegisterService(Record, frozen=True, kw_only=True):
     """Whether this system records its deployments on GitHub."""
 
 
+class RegisterImport(Record, frozen=True, kw_only=True):
+    """A version of `auditor-readings.jsonl` from which the store took readings. They have no API responses."""
+
+    sha256: str
+    """SHA-256 of the file."""
+    imported_on: str
+    read_on: list[str]
+    """Dates of the readings, according to the file."""
+
+
 class Register(Record, frozen=True, kw_only=True):
     """The changes of an organization in a period."""
 
@@ -247,3 +259,5 @@ class Register(Record, frozen=True, kw_only=True):
     """The repositories with a declared process or another system. Missing if there are none."""
     program_filter: ProgramRole | UnsetType = UNSET
     """Value of `--program`, which omits other changes from `rows`. Missing if the register has all changes."""
+    imports: list[RegisterImport] | UnsetType = UNSET
+    """Missing if no reading was imported."""

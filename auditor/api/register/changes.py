@@ -5,6 +5,7 @@ from __future__ import annotations
 from auditor import collectors
 from auditor.api.register import copies
 from auditor.api.register.location import RegisterStore, load_configuration, open_register_store
+from auditor.api.register.readings_file import import_readings, save_readings
 from auditor.api.register.updates import Update
 from auditor.api.runtime import Runtime
 from auditor.api.store import lookup
@@ -35,6 +36,7 @@ def read_changes(
     copy_from: str | None,
     reread: bool,
     wait: bool,
+    save: bool = False,
 ) -> Register:
     """Return the register for the options of `auditor changes`. Raises UsageError and StoreError."""
     if reread and runtime.offline:
@@ -52,9 +54,16 @@ def read_changes(
     starts = [span.start for reading in readings for span in reading.spans]
     first = first or min(min(starts, default=_earlier(as_of, parse_duration(DEFAULT_SINCE)))[:10], last)
     notices: list[str] = []
-    if reread or not period or not planning.is_covered(readings, settings.renamed, intervals.of_dates(first, last)):
+    if (
+        reread
+        or save
+        or not period
+        or not planning.is_covered(readings, settings.renamed, intervals.of_dates(first, last))
+    ):
         start = max(intervals.midnight(first), _earlier(as_of, MAX_DAYS * intervals.DAY))
-        notices = _read(configuration, opened, readings, start, runtime, reread=reread, wait=wait)
+        notices = _read(configuration, opened, readings, start, runtime, reread=reread, wait=wait, save=save)
+    if save:
+        save_readings(configuration.root, readings, runtime)
     copies.suggest_other_registers(configuration.root, readings, runtime)
     return build_register(
         readings,
@@ -102,6 +111,7 @@ def _read(
     *,
     reread: bool,
     wait: bool,
+    save: bool,
 ) -> list[str]:
     """Add what is missing to the store and to `readings`. Return why something could not be read. Raises UsageError if
     there are no readings afterwards."""
@@ -125,8 +135,9 @@ def _read(
         changes = "the changes"
     finally:  # also after Ctrl-C, or when the disk is full
         if update.new:
-            _report_location(opened, runtime, changes, is_new=is_new)
+            _report_location(opened, runtime, changes, is_new=is_new, save=save)
     readings += update.new
+    readings += import_readings(configuration.root, opened.store, readings, renamed, runtime)
     notices = update.notices()
     if not readings:
         reason = notices[0] if notices else "The sources contain no production repository."
@@ -164,10 +175,10 @@ def _find_obstacle(configuration: Configuration, sources: ChangeSources, runtime
     )
 
 
-def _report_location(opened: RegisterStore, runtime: Runtime, changes: str, *, is_new: bool) -> None:
+def _report_location(opened: RegisterStore, runtime: Runtime, changes: str, *, is_new: bool, save: bool) -> None:
     name = opened.store.objects.name
     runtime.note(f"Created the run store {name} for {changes}." if is_new else f"Saved {changes} in {name}.")
-    if opened.is_default:
+    if opened.is_default and not save:
         keep = "Keep this folder, because GitHub deletes old data. " if is_new else ""
         runtime.note(
             f"{keep}Audits do not add new changes to this folder, and exports do not read it. To change this, set "

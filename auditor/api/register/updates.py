@@ -7,16 +7,18 @@ from collections.abc import Sequence
 
 from msgspec.structs import replace
 
+from auditor.api.register.readings_file import import_readings
 from auditor.api.runtime import Runtime
 from auditor.collect.register import ChangeSources
 from auditor.config import Configuration
 from auditor.errors import AuditorError
 from auditor.model.accounts import AccountIndex
-from auditor.model.readings import Interruption, Reading
+from auditor.model.readings import READINGS_FILE, Interruption, Reading
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text import times
 from auditor.runs.register import has_register, intervals, load_readings, planning, register_settings
 from auditor.runs.register.facts import combine
+from auditor.runs.register.imports import select_own
 from auditor.runs.register.requests import Tickets
 from auditor.runs.register.storing import ReadingWriter
 from auditor.runs.register.words import explain
@@ -44,7 +46,7 @@ class Update:
         self.new: list[Reading] = []
         self.interruptions: list[Interruption] = []
         """Why the last attempt did not read everything."""
-        self._store, self._sources, self._earlier, self._renamed = store, sources, earlier, renamed
+        self._store, self._sources, self._earlier, self._renamed = store, sources, select_own(earlier), renamed
         self._runtime, self._as_of = runtime, runtime.time()
         self._writer: ReadingWriter | None = None
 
@@ -102,10 +104,11 @@ def _take_used(answers: ResponseStore) -> ResponseStore:
 
 
 def update_after_audit(store: Store, configuration: Configuration, runtime: Runtime) -> None:
-    """Add the new changes to the register, if there is one or `changes` is configured. Errors and contradictions are
-    warnings, and do not change the exit code of the audit."""
+    """Add the new changes to the register, if there is one, `changes` is configured, or there are readings to import.
+    Errors and contradictions are warnings, and do not change the exit code of the audit."""
     try:
-        if not runtime.offline and (configuration.changes is not None or has_register(store)):
+        is_wanted = configuration.changes is not None or (configuration.root / READINGS_FILE).exists()
+        if not runtime.offline and (is_wanted or has_register(store)):
             _update(store, configuration, runtime)
     except AuditorError as error:
         runtime.warn(f"The register of changes was not updated: {error}", error.hint)
@@ -120,6 +123,12 @@ def _update(store: Store, configuration: Configuration, runtime: Runtime) -> Non
     update = Update(store, sources, earlier, settings.renamed, runtime)
     start = planning.start_of_update(earlier, settings.renamed, runtime.time())
     update.run(store.organization, start, wait=False)
+    stored = [*earlier, *update.new]
+    imported = import_readings(configuration.root, store, stored, settings.renamed, runtime)
+    if imported and not update.interruptions:
+        first = planning.start_of_update([*stored, *imported], settings.renamed, runtime.time())
+        if first < start:
+            update.run(store.organization, first, wait=False)
     tickets, people = (
         Tickets(settings, [*earlier, *update.new]),
         AccountIndex(settings.people, settings.machine_accounts),
@@ -146,5 +155,5 @@ def _update(store: Store, configuration: Configuration, runtime: Runtime) -> Non
         for side in (before, after)
     )
     if update.new:
-        hint = "" if earlier else " To add earlier changes, run `auditor changes --since 365d`."
+        hint = "" if earlier or imported else " To add earlier changes, run `auditor changes --since 365d`."
         runtime.note(f"Added {plural(max(total - old, 0), 'change')} to the register.{hint}")

@@ -11,6 +11,7 @@ from auditor.api.store.default_place import has_default_store
 from auditor.api.store.runs import Runs, describe_saved
 from auditor.errors import StoreError
 from auditor.model.evidence import Evidence
+from auditor.model.readings import READINGS_FILE
 from auditor.model.report import Report
 from auditor.model.run import Run
 from auditor.runs.store.cache import StoreCache
@@ -58,10 +59,15 @@ class StoredHistory(History):
     def finish(self) -> None:
         if self._error is not None:
             raise self._error
-        if self._project.configuration.changes is not None or self._may_have_register():
+        configuration = self._project.configuration
+        if (
+            configuration.changes is not None
+            or (configuration.root / READINGS_FILE).exists()
+            or self._may_have_register()
+        ):
             from auditor.api.register.updates import update_after_audit
 
-            update_after_audit(self._runs.store, self._project.configuration, self._runtime)
+            update_after_audit(self._runs.store, configuration, self._runtime)
 
     def _may_have_register(self) -> bool:
         """Return False if the store is a folder without a register of changes. This needs no request to a bucket."""

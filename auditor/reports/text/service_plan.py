@@ -18,7 +18,7 @@ from auditor.reports.common import questions, services, shared, who
 from auditor.reports.common.service_plan import Step, list_fixes, list_steps
 from auditor.reports.common.setting_commands import Instruction, build_instructions
 from auditor.reports.common.words import escape_controls, escape_line, one_line
-from auditor.reports.text import emergency_bypass
+from auditor.reports.text import emergency_bypass, register_notice
 from auditor.reports.text.lines import EMPTY, Line, unbroken
 from auditor.words import join_quoted, plural
 
@@ -46,6 +46,7 @@ def describe_plan(report: Report, row: services.Row, explain: str) -> Iterator[L
     yield from (line for text in _list_obstacles(steps, required) for line in (EMPTY, _sentence(text, 0, "yellow")))
     if required == 2 and any(step.adds_writers for step in steps):
         yield from (EMPTY, _sentence(_ALONE, 0), *_code(_SETTINGS_ALONE, 0))
+    yield from register_notice.advise_reading(setting for step in steps for setting in step.settings)
     if steps:
         order = ", in this order" if steps[1:] else ""
         yield from (EMPTY, _sentence(f"{plural(len(steps), 'step')}{order}. `auditor` changes nothing itself.", 0))
@@ -61,6 +62,9 @@ def describe_plan(report: Report, row: services.Row, explain: str) -> Iterator[L
 def describe_steps(report: Report, name: str, numbers: list[int]) -> Iterator[Line]:
     """Yield some steps of a plan, if they have commands or text to paste."""
     steps = list_steps(report, name) if numbers and name in report.services else []
+    yield from register_notice.advise_reading(
+        setting for number, step in enumerate(steps, 1) if number in numbers for setting in step.settings
+    )
     for number, step in enumerate(steps, 1):
         if number in numbers and (step.settings or step.edits or step.effects):
             earlier = " Complete the earlier steps first." if number > 1 else ""

@@ -132,6 +132,8 @@ def _limits(register: Register) -> Iterator[str]:
         yield f"deployments by {shorten_list(systems, 3)}, which GitHub does not record"
     if unknown := sum(any(summary.unknown_values(row)) for row in register.rows):
         yield f"{unknown:,} of {plural(len(register.rows), 'change')} with unknown results"
+    if imported := summary.count_imported(register):
+        yield f"{plural(imported, 'change')} with results from a file of readings that the company could have edited"
     branches = register.completeness
     if not branches or register.notices or any(branch.not_read for branch in branches):
         yield "the register does not cover the whole period"

@@ -16,6 +16,7 @@ from auditor.model.readings import Reading, StoredReading
 from auditor.model.register import Register, RegisterSettings, Row
 from auditor.releases import Step
 from auditor.reports.common import register as formats
+from auditor.reports.common.register import summary
 from auditor.reports.json import encode_value
 from auditor.runs.assessment.period import Period
 from auditor.runs.bundle import STORE
@@ -138,6 +139,7 @@ def check(
     details = [
         f"The signer declares the waivers and the patterns for tickets and emergency changes in {INPUTS}.",
         *(["The signer also declares `process` and `services` there."] if packed.services else []),
+        *([summary.describe_imports(derived)] if derived.imports else []),
         "The readings are not compared with their API responses.",
         "The bundle cannot show whether there were later readings.",
         *_describe_agents(derived, current),

@@ -3,6 +3,7 @@
 storing.py      the readings in the run store
 planning.py     what must still be read
 facts.py        the first known value of each fact, and contradictions
+imports.py      readings from a file in the repository, which only supply missing values
 differences.py  how two readings of a fact differ
 rules.py        the branch rules at a time
 shipping.py     the deployments and the release that contain a change

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from functools import partial
 from heapq import nsmallest
 from typing import Literal, get_args
 
@@ -31,7 +32,7 @@ from auditor.model.register import (
 from auditor.policy.waivers import ChangeAccounts
 from auditor.releases import Step
 from auditor.runs.assessment.sampling import sample_order
-from auditor.runs.register import intervals
+from auditor.runs.register import imports, intervals
 from auditor.runs.register.ancestry import AncestryTest
 from auditor.runs.register.approvals import evaluate_approvals, find_authorship
 from auditor.runs.register.checks import evaluate_checks, required_results
@@ -64,9 +65,26 @@ def build_register(
     """Return the register from the date `start` to the date `end`. An empty date stands for the first or the last one
     that was read. For `with_agents`, see `ReviewRules`. `lacks`: the steps to skip for an earlier release.
     Raises ConfigurationError if a pattern cannot be searched."""
-    times = [reading.read_at for reading in readings]
+    own = imports.select_own(readings)
+    build = partial(_build, settings, organization, start, end, sample, notices, with_agents=with_agents, lacks=lacks)
+    return build(own) if len(own) == len(readings) else imports.disclose(build(readings), build(own), readings)
+
+
+def _build(
+    settings: RegisterSettings,
+    organization: str,
+    start: str,
+    end: str,
+    sample: Sample | None,
+    notices: Sequence[str],
+    readings: Sequence[Reading],
+    *,
+    with_agents: bool,
+    lacks: Collection[Step],
+) -> Register:
+    times = [reading.read_at for reading in imports.select_own(readings)]
     last_read_at = max(times, default="")
-    starts = [span.start for reading in readings for span in reading.spans]
+    starts = [span.start for reading in imports.select_own(readings) for span in reading.spans]
     start = (start or min(starts or times, default=end or "1970-01-01"))[:10]
     end = (end or max(last_read_at, start))[:10]
     period = intervals.of_dates(start, end)
@@ -168,7 +186,8 @@ class _RowBuilder:
         """Return the row of the change with this index in `line`, and its mark if it has one."""
         change = self.line[index]
         record, approvals = change.record, change.record.approvals
-        rules = self._rules.at(record.merged_at)
+        history = self._rules.select(record.merged_at)
+        rules = history.at(record.merged_at)
         routes = self._shipping.deployments(index)
         review_control = "duties.changes_reviewed" if record.number else "duties.no_direct_pushes"
         authorship = find_authorship(record, self._review_rules)
@@ -181,7 +200,7 @@ class _RowBuilder:
             "approved": review[0],
             "approved_as_merged": review[1],
             "tested": evaluate_checks(change, rules),
-            "under_rule": self._rules.evaluate(rules, record.merged_at, bypass),
+            "under_rule": history.evaluate(rules, record.merged_at, bypass),
             "deployed_with_approval": deployed.result,
         }
         if bypass is not None or rules.required:  # only a bypass merges a change without its required checks

@@ -13,6 +13,7 @@ from msgspec.structs import replace
 from auditor.model.accounts import AccountIndex
 from auditor.model.control import Process
 from auditor.model.readings import (
+    READINGS_FILE,
     BranchRules,
     BypassRecord,
     ChangeRecord,
@@ -44,9 +45,12 @@ class Seen(Struct, frozen=True):
     at: str
     since: str
     """Time of the first reading of the repository."""
+    is_imported: bool = False
 
     def origin(self, event: str, source: str) -> Origin:
         """Return how the value of an event at this time is known."""
+        if self.is_imported:
+            return Origin(how="reconstructed", on=self.at[:10], source=f"{source}, as saved in {READINGS_FILE}")
         is_observed = (
             self.since < self.at and self.since <= event and seconds_between(event, self.at) <= OBSERVED_WITHIN
         )
@@ -164,6 +168,28 @@ class Repository:
             self._add_deployment(deployment, seen)
         self.coverage += [(coverage, seen) for coverage in reading.coverage]
 
+    def supplement(self, reading: Reading) -> None:
+        """Take the values from an imported reading that the other readings lack."""
+        seen = Seen(reading.read_at, self._since, is_imported=True)
+        for span in reading.spans:
+            changes = self.branches.get(span.branch, Branch()).changes
+            for record in span.changes:
+                if (change := changes.get(change_key(record))) and change.record.number == record.number:
+                    change.record = _complete(change.record, record)
+                    change.parts = {part: seen for part in PARTS if getattr(record, part) is not None} | change.parts
+        for rules in reading.rules:
+            self.branches.get(rules.branch, Branch()).rules.append((rules, seen))
+        for bypass in reading.bypasses:
+            self.branches.get(bypass.branch, Branch()).bypasses.setdefault(bypass.commit, bypass)
+        for deployment in reading.deployments:
+            known = self.deployments.get(self._rename(deployment).id)
+            if known is not None and known.record.approvers is None and deployment.outcome != "running":
+                known.record, known.approvals_seen = _with_approvals(known.record, deployment), seen
+
+    def _rename(self, record: DeploymentRecord) -> DeploymentRecord:
+        """Return a deployment whose ID has the current name of the repository."""
+        return replace(record, id=f"{self.name}#{record.id.partition('#')[2]}") if "#" in record.id else record
+
     def _contradict(self, difference: Difference, first: Seen, later: Seen, when: str, *where: str) -> None:
         """Record a contradiction, unless an earlier reading had the same one. `where`: the commit and the branch."""
         message = (
@@ -236,7 +262,7 @@ class Repository:
             self.releases[later.tag] = (replace(first, digest=later.digest), before)
 
     def _add_deployment(self, later: DeploymentRecord, seen: Seen) -> None:
-        later = replace(later, id=f"{self.name}#{later.id.partition('#')[2]}") if "#" in later.id else later
+        later = self._rename(later)
         known = self.deployments.setdefault(later.id, Deployment(later, seen, seen, seen.at))
         first = known.record
         if first == later and known.has_ended:
@@ -366,9 +392,10 @@ def combine(
     """Return what is known about each repository, sorted by name."""
     people = people or AccountIndex({})
     repositories: dict[str, Repository] = {}
-    for reading in readings:
+    for reading in sorted(readings, key=lambda reading: bool(reading.imported)):
         name = current_name(reading.repository, renamed)
-        if name.lower() not in repositories:
-            repositories[name.lower()] = Repository(name, find_tickets, people)
-        repositories[name.lower()].add(reading)
+        if not reading.imported:
+            repositories.setdefault(name.lower(), Repository(name, find_tickets, people)).add(reading)
+        elif name.lower() in repositories:
+            repositories[name.lower()].supplement(reading)
     return [repository for _, repository in sorted(repositories.items())]

@@ -69,13 +69,14 @@ def _is_settled(deployment: Deployment) -> bool:
 
 def start_of_update(readings: Sequence[Reading], renamed: Mapping[str, str], as_of: str) -> str:
     """Return from when an audit reads: early enough to close the gaps of the past year, also those that an interrupted
-    reading left."""
+    reading left. The changes of an imported reading must be read too."""
     read: dict[tuple[str, str], list[Interval]] = {}
     requested: dict[str, str] = {}
     for reading in readings:
         name = current_name(reading.repository, renamed)
         for span in reading.spans if reading.read_at <= as_of else ():
-            read.setdefault((name, span.branch), []).append((span.start, span.end))
+            if not reading.imported:
+                read.setdefault((name, span.branch), []).append((span.start, span.end))
         # releases are read before the changes, and do not expire, so their coverage shows what was requested
         starts = [coverage.start for coverage in reading.coverage if coverage.topic == "releases" and coverage.start]
         requested[name] = min([requested.get(name, as_of), *starts, *(span.start for span in reading.spans)])

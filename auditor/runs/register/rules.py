@@ -6,6 +6,8 @@ from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from typing import NamedTuple
 
+from msgspec.structs import replace
+
 from auditor.model.readings import BypassRecord, RequiredCheck, Rule, RuleVersion, Unread
 from auditor.model.register import Origin, TestResult
 from auditor.readers.text.times import seconds_between
@@ -15,6 +17,7 @@ from auditor.runs.register.words import explain, join_code, unknown
 from auditor.words import capitalize, inflect, plural
 
 HISTORY = "GitHub's ruleset history"
+BRANCH_RULES = "GitHub's branch rules"
 _PUSHES = {"push": "a direct push", "force push": "a force push"}
 
 
@@ -91,6 +94,8 @@ class RuleHistory:
         self._unread: dict[Unread, None] = {}
         """Why rules could not be read, in the order of the readings."""
         self._bypasses = _find_bypasses(branch)
+        own = [(rules, seen) for rules, seen in branch.rules if not seen.is_imported]
+        self._own = RuleHistory(replace(branch, rules=own)) if len(own) < len(branch.rules) else None
         for rules, seen in sorted(branch.rules, key=lambda entry: entry[1].at):
             self._created = rules.created | self._created
             if rules.unread is not None:
@@ -114,6 +119,10 @@ class RuleHistory:
             if rule.active:
                 self._active[rule.id].append((time, rule))
 
+    def select(self, time: str) -> RuleHistory:
+        """Return the history that decides a time. Imported readings count only if the others leave the rules open."""
+        return self._own if self._own is not None and self._own.at(time).is_complete else self
+
     def at(self, time: str) -> RulesAt:
         """Return the rules at a time."""
         index = bisect_left(self._snapshots, time, key=lambda snapshot: snapshot[0].at)
@@ -121,7 +130,10 @@ class RuleHistory:
         after = self._snapshots[index] if index < len(self._snapshots) else None
         observed = None
         if before and after and seconds_between(before[0].at, after[0].at) <= OBSERVED_WITHIN:
-            observed = Origin(how="observed", on=after[0].at[:10], source="GitHub's branch rules")
+            observed = Origin(how="observed", on=after[0].at[:10], source=BRANCH_RULES)
+            observed = next(
+                (seen.origin(time, BRANCH_RULES) for seen, _ in (before, after) if seen.is_imported), observed
+            )
         known, reasons, uncertain, later = [], [], [], []
         for identity, rule in self._rules.items():
             state = self._from_history(identity, time)
@@ -133,7 +145,7 @@ class RuleHistory:
             if state is None and before and after and observed and self._is_unchanged(identity, before, after):
                 if identity not in after[1]:
                     continue
-                proof = f"according to the readings of {before[0].at[:10]} and {observed.on}"
+                proof = f"according to the readings of {before[0].at[:10]} and {after[0].at[:10]}"
                 state = KnownRule(after[1][identity], observed, proof)
             if state is None:
                 reasons.append(self._why_unknown(rule, time))

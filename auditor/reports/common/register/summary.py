@@ -6,6 +6,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from auditor.model.readings import READINGS_FILE
 from auditor.model.register import Completeness, Register, Row, TestName, TestResult, TestStatus
 from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common.register import marks, programs, services
@@ -53,6 +54,7 @@ def facts(register: Register) -> list[tuple[str, str]]:
         ("Marked changes", marks.summarize(register)),
         *programs.facts(register),
         ("How it is known", describe_origins(register)),
+        *([("Imported", describe_imports(register))] if register.imports else []),
         ("Completeness", describe_completeness(register)),
         *([("Not read yet", " ".join(missing))] if (missing := list(not_read(register))) else []),
     ]
@@ -97,6 +99,24 @@ def describe_origins(register: Register) -> str:
             parts.append(f"{ORIGIN_SIGNS[how]} {len(dates):,} {how} {_date_range([f'on {day}' for day in dates])}")
     last = f"last read on {register.last_read_on}" if register.last_read_on else "nothing has been read yet"
     return "; ".join(filter(None, [", ".join(parts), last]))
+
+
+def count_imported(register: Register) -> int:
+    """Return the number of changes with a result that depends on an imported reading."""
+    return sum(any(result.is_imported for result in row.tests.values()) for row in register.rows)
+
+
+def describe_imports(register: Register) -> str:
+    """Return which readings came from the file in the repository, and how many changes depend on them."""
+    files = register.imports or []
+    read = _date_range([f"on {day}" for file in files for day in file.read_on])
+    imported = _date_range([f"on {file.imported_on}" for file in files])
+    hashes = shorten_list([file.sha256[:12] for file in files], 3)
+    return (
+        f"Results of {plural(count_imported(register), 'change')} depend on `{READINGS_FILE}` (SHA-256 {hashes}), "
+        f"read {read} and imported {imported}. Anyone who can change the repository could have edited this file, so it "
+        "supplies only values that the store could not read from GitHub."
+    )
 
 
 def sources_agree(branch: Completeness) -> bool:

@@ -1,0 +1,22 @@
+"""The notice at the start of a plan that changes branch rules."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from rich.text import Text
+
+from auditor.model.readings import READINGS_FILE
+from auditor.model.setting_change import GithubSetting
+from auditor.reports.text.lines import EMPTY, Line, unbroken
+
+_RULE_SETTINGS = frozenset({"pull_request", "approvals", "dismisses_stale", "last_push", "ref_rules"})
+
+
+def advise_reading(settings: Iterable[GithubSetting]) -> Iterator[Line]:
+    """Yield the advice to record the rules first, if a setting changes them. A report does not show whether a reading
+    followed the last merge, so the advice does not depend on the store."""
+    if any(setting.rule or setting.type in _RULE_SETTINGS for setting in settings):
+        text = f"First record the rules that applied to past merges, and commit `{READINGS_FILE}`:"
+        yield from (EMPTY, Line(Text(text, "yellow"), keeps_code=True))
+        yield unbroken("auditor changes --save-readings", 2, "green")
