@@ -103,7 +103,7 @@ class Reader:
         self.printed += self.latest
         if arguments == ["explain", "shop"]:
             self.plan = self.latest
-        assert code in ({0, 1, 3} if arguments[0] in {"audit", "check"} else {0}), self.latest
+        assert code in ({0, 1, 3} if arguments[0] in {"audit", "check", "changes"} else {0}), self.latest
         if path.exists() and not is_configured:
             path.write_text(path.read_text().replace("github: {", f'github: {{api_url: "{self.github.url}", '))
             assert self.github.url in path.read_text()
@@ -131,6 +131,7 @@ class Reader:
             for name, value in step["env"].items()
         }
         variables |= {"RUNNER_TEMP": temporary, "GITHUB_STEP_SUMMARY": f"{temporary}/summary.md"}
+        variables["XDG_DATA_HOME"] = f"{temporary}/runner"  # without the engineer's register
         with mock.patch.dict(os.environ, variables):
             return run(shlex.split(os.path.expandvars(step["run"]))[1:])
 

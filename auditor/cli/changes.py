@@ -12,8 +12,8 @@ from auditor.cli import common, output
 from auditor.cli.terminal import encode_for_stdout
 from auditor.errors import UsageError
 from auditor.model.assessment import Sample
-from auditor.model.readings import READINGS_FILE
 from auditor.model.register import ProgramRole, Register
+from auditor.model.run import READINGS_FILE
 from auditor.reports.common.register import FORMATS, programs, render
 from auditor.words import plural
 

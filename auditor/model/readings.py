@@ -12,8 +12,6 @@ from auditor.model.record import Record
 from auditor.model.run import STORE_VERSION
 
 READING_VERSION = "1"
-READINGS_FILE = "auditor-readings.jsonl"
-"""The file next to `auditor.yaml` whose readings an audit imports."""
 
 
 class Unread(Record, frozen=True, kw_only=True):
@@ -171,6 +169,16 @@ class RuleVersion(Record, frozen=True, kw_only=True):
     """Who saved it. Empty if GitHub does not name them."""
 
 
+class RuleEvaluation(Record, frozen=True, kw_only=True):
+    """What GitHub recorded when it applied the active rules to a change."""
+
+    commit: str
+    pull_request: bool
+    """Whether a rule required a pull request."""
+    checks_passed: bool
+    """Whether a rule required checks, and the change met all such rules. GitHub does not name the checks."""
+
+
 class BranchRules(Record, frozen=True, kw_only=True):
     """The rules of a branch today, and their history."""
 
@@ -183,6 +191,8 @@ class BranchRules(Record, frozen=True, kw_only=True):
     """ID of a rule -> when it was created, if that is known. Before this time, it required nothing."""
     unread: Unread | None = None
     """Why `current` is `null`, or why earlier versions are missing."""
+    evaluations: list[RuleEvaluation] | UnsetType = UNSET
+    """For changes of the last month that precede the known versions. Missing if none was read."""
 
 
 class BypassRecord(Record, frozen=True, kw_only=True):
@@ -286,7 +296,7 @@ class Coverage(Record, frozen=True, kw_only=True):
 
 
 class Imported(Record, frozen=True, kw_only=True):
-    """When a reading was added to the store from `READINGS_FILE`."""
+    """When a reading was added to the store from `auditor-readings.jsonl`."""
 
     at: str
     sha256: str
@@ -330,6 +340,8 @@ class Wanted(Record, frozen=True, kw_only=True):
     """`REPOSITORY@BRANCH` -> the times whose changes need not be read again, each from its start to before its end."""
     settled_deployments: frozenset[str] = frozenset()
     """IDs of the deployments whose approvals need not be read again."""
+    evaluated: dict[str, frozenset[str]] = {}
+    """`REPOSITORY@BRANCH` -> the commits whose `RuleEvaluation` need not be read again."""
 
 
 class StoredReading(Record, frozen=True, kw_only=True):

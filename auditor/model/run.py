@@ -8,6 +8,8 @@ from auditor.model.configuration import Scope
 from auditor.model.control import Process
 from auditor.model.record import Record
 
+READINGS_FILE = "auditor-readings.jsonl"
+"""The file next to `auditor.yaml` from which an audit imports readings for the register of changes."""
 STORE_VERSION = "1"
 
 Timing = Literal["on time", "late", "early", "not recorded"]

@@ -16,7 +16,9 @@ from msgspec import Struct
 
 FOLDER = Path(__file__).resolve().parent
 
-Step = Literal["acceptances", "longer_lists", "missing_production", "other_namespaces", "placeholders", "variants"]
+Step = Literal[
+    "acceptances", "later_rules", "longer_lists", "missing_production", "other_namespaces", "placeholders", "variants"
+]
 """A step of the evaluation that is written in Python, and that changes statuses or exit codes for earlier evidence.
 
 - `acceptances`: the rules for waivers and confirmations that 1.0.0 did not have.
@@ -25,6 +27,7 @@ Step = Literal["acceptances", "longer_lists", "missing_production", "other_names
   - A word such as `pending` is neither a name nor a reason.
   - A confirmation still applies after `organization` was set or removed.
   - A confirmation about an unread list is no fault with another token, and a duplicate is one.
+- `later_rules`: the register does not expect the checks of a ruleset for a merge that was read before its creation.
 - `longer_lists`: a finding is worse than its entry in the baseline if a list of names in its message has grown.
 - `missing_production`: results that pass only because `scope.production` matches no deployment are discarded.
 - `other_namespaces`: some controls evaluate only the workloads in production namespaces.

@@ -14,7 +14,8 @@ from auditor.api.files import write_file
 from auditor.api.runtime import Runtime
 from auditor.errors import UsageError
 from auditor.evidence.chunks import hash_content
-from auditor.model.readings import READING_VERSION, READINGS_FILE, Imported, Reading
+from auditor.model.readings import READING_VERSION, Imported, Reading
+from auditor.model.run import READINGS_FILE
 from auditor.readers.text import redact
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.times import seconds_between
@@ -42,10 +43,8 @@ def save_readings(root: Path, readings: Sequence[Reading], runtime: Runtime) -> 
         )
     write_file(path, lines)
     repositories = shorten_list(sorted({reading.repository for reading in reduced}), 4)
-    runtime.note(
-        f"Wrote {_name(path)}. Commit it, so that the nightly audit adds these readings to its store. Everyone who can "
-        f"read the file sees the branch rules, checks and reviewers of {repositories}."
-    )
+    runtime.note(f"Wrote {_name(path)}. Commit it, so that the nightly audit imports it.")
+    runtime.note(f"Its readers see the branch rules, checks and reviewers of {repositories}.")
 
 
 def import_readings(

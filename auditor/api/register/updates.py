@@ -13,7 +13,8 @@ from auditor.collect.register import ChangeSources
 from auditor.config import Configuration
 from auditor.errors import AuditorError
 from auditor.model.accounts import AccountIndex
-from auditor.model.readings import READINGS_FILE, Interruption, Reading
+from auditor.model.readings import Interruption, Reading
+from auditor.model.run import READINGS_FILE
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text import times
 from auditor.runs.register import has_register, intervals, load_readings, planning, register_settings

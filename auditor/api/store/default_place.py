@@ -7,6 +7,7 @@ import os
 from pathlib import Path
 
 from auditor.api.runtime import Runtime
+from auditor.model.run import READINGS_FILE
 from auditor.readers.text.files import git_root
 
 
@@ -24,8 +25,9 @@ def has_default_store(root: Path) -> bool:
 
 
 def note_default_register(root: Path, runtime: Runtime) -> None:
-    """After an audit without a store, report that the register of this folder was not updated, if there is one."""
-    if has_default_store(root):
+    """After an audit without a store, report that the register of this folder was not updated, if there is one. With a
+    file of readings, the nightly audit continues the register."""
+    if has_default_store(root) and not (root / READINGS_FILE).exists():
         runtime.note(
             "The register of changes was not updated, because no run store is configured. Run `auditor changes`, or "
             "add `store: {place: PLACE}` to auditor.yaml."

@@ -11,9 +11,8 @@ from auditor.api.store.default_place import has_default_store
 from auditor.api.store.runs import Runs, describe_saved
 from auditor.errors import StoreError
 from auditor.model.evidence import Evidence
-from auditor.model.readings import READINGS_FILE
 from auditor.model.report import Report
-from auditor.model.run import Run
+from auditor.model.run import READINGS_FILE, Run
 from auditor.runs.store.cache import StoreCache
 from auditor.runs.store.contents import REGISTER
 from auditor.runs.store.objects import BUCKETS

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 
 from rich.text import Text
 
-from auditor.model.readings import READINGS_FILE
+from auditor.model.run import READINGS_FILE
 from auditor.model.setting_change import GithubSetting
 from auditor.reports.text.lines import EMPTY, Line, unbroken
 

@@ -116,7 +116,7 @@ def check(
         inputs = msgspec.json.decode(archive.content(INPUTS), type=RegisterInputs)
         packed = msgspec.json.decode(archive.content(PATHS["json"]), type=Register)
         is_earlier = has_earlier_approvals(manifest.tool, inputs.build)
-        lacks: list[Step] = ["acceptances"] if is_earlier else []
+        lacks: list[Step] = ["acceptances", "later_rules"] if is_earlier else []
         derived = current = _derive(readings, inputs, manifest.organization, lacks)
         if is_earlier:
             derived = _derive(readings, inputs, manifest.organization, lacks, with_agents=False)

@@ -9,6 +9,7 @@ from auditor.model.register import RegisterSettings
 from auditor.model.report import Report
 from auditor.reports.common.register.months import count_months
 from auditor.runs.register import build_register, load_readings
+from auditor.runs.register.imports import select_own
 from auditor.runs.store import Store
 
 
@@ -16,7 +17,7 @@ def load_months(store: Store, settings: RegisterSettings, until: str, since: str
     """Return the months of the register as it was known at the time `until`, from the date `since` on. Empty if there
     was no register. Raises StoreError."""
     readings = [reading for reading in load_readings(store) if reading.read_at <= until]
-    if not readings:
+    if not select_own(readings):
         return []
     first = min((span.start[:10] for reading in readings for span in reading.spans), default="")
     register = build_register(readings, settings, organization=store.organization, start=max(first, since), end="")

@@ -35,7 +35,7 @@ from auditor.runs.assessment.sampling import sample_order
 from auditor.runs.register import imports, intervals
 from auditor.runs.register.ancestry import AncestryTest
 from auditor.runs.register.approvals import evaluate_approvals, find_authorship
-from auditor.runs.register.checks import evaluate_checks, required_results
+from auditor.runs.register.checks import drop_disproved, evaluate_checks, required_results
 from auditor.runs.register.completeness import compare_sources, find_reach
 from auditor.runs.register.deployments import DeploymentTest
 from auditor.runs.register.facts import Branch, Change, Repository, change_key, combine
@@ -102,7 +102,7 @@ def _build(
         declarations = Declarations(settings, repository)
         own: dict[tuple[str, str], Row] = {}
         for name, branch in sorted(repository.branches.items()) or [("", Branch())]:
-            builder = _RowBuilder(repository, name, branch, declarations, tickets, review_rules, waivers)
+            builder = _RowBuilder(repository, name, branch, declarations, tickets, review_rules, waivers, lacks)
             indexes = [i for i, change in enumerate(builder.line) if period[0] <= change.record.merged_at < period[1]]
             for index in indexes:
                 row, mark = builder.build(index, marker)
@@ -172,11 +172,12 @@ class _RowBuilder:
         tickets: Tickets,
         review_rules: ReviewRules,
         waivers: Waivers,
+        lacks: Collection[Step],
     ) -> None:
         self.line = branch.line()
         self._repository, self._name, self._branch = repository.name, name, branch
         self._tickets, self._review_rules, self._waivers = tickets, review_rules, waivers
-        self._rules = RuleHistory(branch)
+        self._rules = RuleHistory(branch, lacks)
         self._shipping = Shipping(repository, branch, self.line)
         self._releases = Listing(repository, "releases")
         self._deployments = DeploymentTest(repository, declarations, review_rules.accounts, waivers)
@@ -187,7 +188,7 @@ class _RowBuilder:
         change = self.line[index]
         record, approvals = change.record, change.record.approvals
         history = self._rules.select(record.merged_at)
-        rules = history.at(record.merged_at)
+        rules = drop_disproved(history.of_change(record), record.checks)
         routes = self._shipping.deployments(index)
         review_control = "duties.changes_reviewed" if record.number else "duties.no_direct_pushes"
         authorship = find_authorship(record, self._review_rules)

@@ -22,6 +22,17 @@ def _find_status(required: RequiredCheck, checks: list[CheckResult]) -> CheckRes
     return _find(RequiredCheck(name=required.name), [check for check in checks if not check.app])
 
 
+def drop_disproved(rules: RulesAt, checks: list[CheckResult] | None) -> RulesAt:
+    """Return the rules without the assumed checks that cannot have been required: they had not passed, although GitHub
+    recorded that all required checks had."""
+    if not rules.checks_passed or checks is None:
+        return rules
+    results = {check: _find(check, checks) or _find_status(check, checks) for check in rules.assumed}
+    return rules._replace(
+        assumed=[check for check, result in results.items() if result and result.state in {"passed", "skipped"}]
+    )
+
+
 def required_results(checks: list[CheckResult] | None, rules: RulesAt) -> list[CheckResult] | None:
     """Return the results of the required checks, or all results if no check was required."""
     required = [*rules.required, *rules.assumed]

@@ -13,7 +13,6 @@ from msgspec.structs import replace
 from auditor.model.accounts import AccountIndex
 from auditor.model.control import Process
 from auditor.model.readings import (
-    READINGS_FILE,
     BranchRules,
     BypassRecord,
     ChangeRecord,
@@ -26,6 +25,7 @@ from auditor.model.readings import (
     Unread,
 )
 from auditor.model.register import Origin, RowDeployment
+from auditor.model.run import READINGS_FILE
 from auditor.readers.text.times import seconds_between
 from auditor.runs.register import differences
 from auditor.runs.register.differences import Difference, TicketSearch

@@ -12,8 +12,9 @@ from collections.abc import Iterable, Sequence
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from auditor.model.readings import READINGS_FILE, Imported, Reading, Span
+from auditor.model.readings import Imported, Reading, Span
 from auditor.model.register import Register, RegisterImport, Row
+from auditor.model.run import READINGS_FILE
 
 _NOTE = f"This result depends on a reading from `{READINGS_FILE}`."
 

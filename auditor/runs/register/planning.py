@@ -37,7 +37,12 @@ def plan(
             stored.setdefault(f"{reading.repository}@{span.branch}", []).append((span.start, span.end))
         settled |= {deployment.id for deployment in reading.deployments if deployment.approvers is not None}
     merged = {branch: intervals.merge(times) for branch, times in stored.items()}
-    return Wanted(start=start, stored=merged, settled_deployments=frozenset(settled))
+    evaluated: dict[str, frozenset[str]] = {}
+    for reading in (*earlier, *new):
+        for rules in reading.rules:
+            key = f"{current_name(reading.repository, renamed)}@{rules.branch}"
+            evaluated[key] = evaluated.get(key, frozenset()).union(each.commit for each in rules.evaluations or ())
+    return Wanted(start=start, stored=merged, settled_deployments=frozenset(settled), evaluated=evaluated)
 
 
 def _settled_times(branch: Branch, start: str, as_of: str) -> list[Interval]:

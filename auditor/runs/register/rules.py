@@ -4,13 +4,15 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
+from collections.abc import Collection
 from typing import NamedTuple
 
 from msgspec.structs import replace
 
-from auditor.model.readings import BypassRecord, RequiredCheck, Rule, RuleVersion, Unread
+from auditor.model.readings import BypassRecord, ChangeRecord, RequiredCheck, Rule, RuleEvaluation, RuleVersion, Unread
 from auditor.model.register import Origin, TestResult
 from auditor.readers.text.times import seconds_between
+from auditor.releases import Step
 from auditor.reports.common.words import format_time
 from auditor.runs.register.facts import OBSERVED_WITHIN, Branch, Seen
 from auditor.runs.register.words import explain, join_code, unknown
@@ -18,6 +20,7 @@ from auditor.words import capitalize, inflect, plural
 
 HISTORY = "GitHub's ruleset history"
 BRANCH_RULES = "GitHub's branch rules"
+INSIGHTS = "GitHub's rule insights"
 _PUSHES = {"push": "a direct push", "force push": "a force push"}
 
 
@@ -44,6 +47,10 @@ class RulesAt(NamedTuple):
     """Set if all rules were read shortly before and after."""
     bypass: str = ""
     """Who or what bypassed the rules with the change at that time, such as "a direct push"."""
+    enforced: Origin | None = None
+    """Set if the rules are not complete, but GitHub recorded that one required a pull request for the change."""
+    checks_passed: bool = False
+    """Whether the rules are not complete, but GitHub recorded that the change passed the required checks."""
 
     @property
     def active(self) -> list[KnownRule]:
@@ -81,7 +88,9 @@ def _find_bypasses(branch: Branch) -> dict[str, str]:
 class RuleHistory:
     """All that was read about the rules of a branch."""
 
-    def __init__(self, branch: Branch) -> None:
+    def __init__(self, branch: Branch, lacks: Collection[Step] = ()) -> None:
+        self._lacks = lacks
+        self._evaluations: dict[str, tuple[RuleEvaluation, Seen]] = {}
         versions: dict[str, dict[str, RuleVersion]] = defaultdict(dict)
         self._histories: dict[str, list[tuple[str, Seen]]] = defaultdict(list)
         """Rule -> the readings of its history, each with the time of its first version."""
@@ -95,7 +104,7 @@ class RuleHistory:
         """Why rules could not be read, in the order of the readings."""
         self._bypasses = _find_bypasses(branch)
         own = [(rules, seen) for rules, seen in branch.rules if not seen.is_imported]
-        self._own = RuleHistory(replace(branch, rules=own)) if len(own) < len(branch.rules) else None
+        self._own = RuleHistory(replace(branch, rules=own), lacks) if len(own) < len(branch.rules) else None
         for rules, seen in sorted(branch.rules, key=lambda entry: entry[1].at):
             self._created = rules.created | self._created
             if rules.unread is not None:
@@ -110,6 +119,9 @@ class RuleHistory:
                 self._rules[rule.id], self._last_listed[rule.id] = rule, seen.at
             if rules.current is not None:
                 self._snapshots.append((seen, {rule.id: rule for rule in rules.current}))
+        for rules, seen in sorted(branch.rules, key=lambda entry: entry[1].is_imported):
+            for evaluation in rules.evaluations or ():
+                self._evaluations.setdefault(evaluation.commit, (evaluation, seen))
         self._versions = {
             identity: [entry for _, entry in sorted(found.items())] for identity, found in versions.items()
         }
@@ -122,6 +134,17 @@ class RuleHistory:
     def select(self, time: str) -> RuleHistory:
         """Return the history that decides a time. Imported readings count only if the others leave the rules open."""
         return self._own if self._own is not None and self._own.at(time).is_complete else self
+
+    def of_change(self, change: ChangeRecord) -> RulesAt:
+        """Return the rules at the merge of a change, with GitHub's record of that merge if they are not complete."""
+        rules = self.at(change.merged_at)
+        if rules.is_complete or change.commit not in self._evaluations:
+            return rules
+        evaluation, seen = self._evaluations[change.commit]
+        return rules._replace(
+            enforced=seen.origin(change.merged_at, INSIGHTS) if evaluation.pull_request else None,
+            checks_passed=evaluation.checks_passed and not any(known.switched_off for known in rules.known),
+        )
 
     def at(self, time: str) -> RulesAt:
         """Return the rules at a time."""
@@ -154,6 +177,8 @@ class RuleHistory:
             if state is None or state.switched_off or (not state.rule.active and self._was_active(identity, time)):
                 uncertain.append(identity)
         rules = RulesAt(known, reasons, [], observed, self._bypasses.get(time, ""))
+        if after and "later_rules" not in self._lacks:  # a new rule can have replaced one, but not after a reading
+            later = [identity for identity in later if self._created[identity] <= after[0].at]
         nearest = [*uncertain, *([] if rules.is_complete else later)]
         checks = dict.fromkeys(check for identity in nearest for check in self._nearest_checks(identity, time))
         return rules._replace(assumed=[check for check in checks if check not in rules.required])
@@ -249,6 +274,9 @@ class RuleHistory:
                     note = f" The rule was active, but {rules.bypass} bypassed it: see test B.{note}"
                 detail = f"{capitalize(_name(known.rule))} required a pull request, {known.proof}.{note}"
                 return TestResult(status="pass", detail=detail, origin=known.origin)
+        if rules.enforced is not None:
+            detail = f"A rule required a pull request, according to GitHub's record of this change.{note}"
+            return TestResult(status="pass", detail=detail, origin=rules.enforced)
         off = [known for known in rules.known if known.switched_off]
         switches = [known.switched_off for known in off]
         if rules.unknown:
@@ -269,7 +297,7 @@ class RuleHistory:
 def describe_rules(rules: RulesAt) -> str | None:
     """Return what the active rules required, and whether they were bypassed. None if it is unknown."""
     if not rules.is_complete and not any(_enforces(known.rule) for known in rules.known):
-        return None
+        return f"pull request, according to {INSIGHTS}" if rules.enforced else None
     parts = [_describe_rule(known.rule) for known in rules.active]
     if rules.bypass and any(_enforces(known.rule) for known in rules.known):
         parts.append(f"bypassed by {rules.bypass}")

@@ -12,7 +12,7 @@ from tests.servers.github.access import Call, Refused, fine_grained, need
 from tests.servers.github.checks import kept_contexts, kept_runs, started
 from tests.servers.github.history import digest
 from tests.servers.github.rest import REPO, route, tip
-from tests.servers.github.world import Commit, Pull, Repository
+from tests.servers.github.world import Commit, Pull, Repository, covers
 
 PERIODS = {"hour": 1 / 24, "day": 1, "week": 7, "month": 30, "quarter": 90, "year": 365}
 
@@ -80,6 +80,40 @@ def _suites(call: Call) -> Any:
         }
         for one in call.page(held)
     ]
+
+
+@route(f"GET {REPO}/rulesets/rule-suites/{{rule_suite_id}}")
+def _suite(call: Call) -> Any:
+    """Return the rules that applied at the time of a push. With a bypass, all of them have failed."""
+    made = call.repository()
+    need(call, made, "administration")
+    suite = next((one for one in made.suites if str(int(one["after"][:8], 16)) == call.names["rule_suite_id"]), None)
+    if suite is None:
+        raise Refused(404, "Not Found")
+    rules: list[tuple[dict[str, Any], str, str]] = []
+    for _, ruleset in call.world.rulesets(made):
+        state = next((edit.before for edit in ruleset.edits if edit.time > suite["pushed_at"]), ruleset)
+        if (
+            ruleset.created_at <= suite["pushed_at"]
+            and state.enforcement != "disabled"
+            and covers(state, made, suite["ref"])
+        ):
+            source = {"type": "ruleset", "id": state.id, "name": state.name}
+            rules += [(source, state.enforcement, rule["type"]) for rule in state.rules]
+    if classic := suite.get("classic"):
+        settings = {"pull_request": classic.approvals, "required_status_checks": classic.checks}
+        rules += [
+            ({"type": "protected_branch"}, "active", kind) for kind, value in settings.items() if value is not None
+        ]
+    result = "pass" if suite["result"] == "pass" else "fail"
+    return {
+        "id": int(call.names["rule_suite_id"]),
+        "result": suite["result"],
+        "rule_evaluations": [
+            {"rule_source": source, "enforcement": enforcement, "result": result, "rule_type": kind}
+            for source, enforcement, kind in rules
+        ],
+    }
 
 
 def log(made: Repository, sha: str) -> list[Commit]:

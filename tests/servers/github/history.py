@@ -3,6 +3,7 @@ permission; gate.py does that."""
 
 from __future__ import annotations
 
+import copy
 import functools
 import hashlib
 
@@ -75,7 +76,8 @@ def push(
     entry = {"before": before, "after": sha, "ref": f"refs/heads/{branch}", "actor": actor}
     made.activity.append({**entry, "timestamp": date, "activity_type": kind})
     if result != "none":
-        made.suites.append({**entry, "pushed_at": date, "result": result})
+        classic = copy.copy(made.protection(branch))  # it has no history
+        made.suites.append({**entry, "pushed_at": date, "result": result, "classic": classic})
 
 
 def delete(made: Repository, branch: str, actor: str | None, date: str) -> None:

@@ -28,6 +28,7 @@ PATHS = """
 /repos/{owner}/{repo} /repos/{owner}/{repo}/installation
 /repos/{owner}/{repo}/branches /repos/{owner}/{repo}/branches/{branch} /repos/{owner}/{repo}/branches/{branch}/protection
 /repos/{owner}/{repo}/rules/branches/{branch} /repos/{owner}/{repo}/rulesets /repos/{owner}/{repo}/rulesets/{ruleset_id}
+/repos/{owner}/{repo}/rulesets/rule-suites/{rule_suite_id}
 /repos/{owner}/{repo}/rulesets/rule-suites /repos/{owner}/{repo}/codeowners/errors /repos/{owner}/{repo}/git/trees/{tree_sha}
 /repos/{owner}/{repo}/contents/{path} /repos/{owner}/{repo}/collaborators /repos/{owner}/{repo}/teams /repos/{owner}/{repo}/keys
 /repos/{owner}/{repo}/environments /repos/{owner}/{repo}/environments/{environment_name}/deployment-branch-policies

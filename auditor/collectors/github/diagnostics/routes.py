@@ -51,6 +51,7 @@ _OF_REPOSITORY = {
     "/rules/branches/{branch}": "*.type *.ruleset_id",
     "/rulesets": "*.id *.enforcement *.source_type",
     "/rulesets/rule-suites": "*.ref *.result *.actor_name *.pushed_at",
+    "/rulesets/rule-suites/{id}": "rule_evaluations.*.rule_type rule_evaluations.*.enforcement",
     "/rulesets/{id}": "enforcement conditions rules updated_at bypass_actors",
     "/rulesets/{id}/history": "*.version_id *.updated_at",
     "/rulesets/{id}/history/{version}": "state",

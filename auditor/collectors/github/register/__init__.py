@@ -109,7 +109,7 @@ def _read_repository(repository: GithubRepository, wanted: Wanted) -> Iterator[R
     parts = list_parts(repository, wanted)
     commits = Commits(repository, parts[-1].start if parts else retention.now)
     yield deployments.read(repository, wanted, retention, commits)
-    branch_rules = rules.read(repository, wanted.start)
+    branch_rules = rules.read(repository, wanted)
     yield branch_rules
     yield releases.read(repository, wanted.start)
     yield from read_months(repository, parts, commits, Checks(repository, retention, branch_rules.rules))

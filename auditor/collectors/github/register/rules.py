@@ -7,8 +7,11 @@ from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from typing import Any
 
+from msgspec.structs import replace
+
 from auditor.collectors.github import moment
 from auditor.collectors.github.credentials.granting import is_missing_in_plan
+from auditor.collectors.github.register import evaluations
 from auditor.collectors.github.register.requests import Interrupted, explain
 from auditor.collectors.github.register.texts import clean_title
 from auditor.collectors.github.repository import GithubRepository
@@ -17,7 +20,7 @@ from auditor.collectors.github.rules.rule_types import AppliedRule, BypassList
 from auditor.collectors.github.rules.tags import covers
 from auditor.model import Gap
 from auditor.model.facts.hosting import BranchRule
-from auditor.model.readings import BranchRules, Coverage, Reading, RequiredCheck, Rule, RuleVersion, Unread
+from auditor.model.readings import BranchRules, Coverage, Reading, RequiredCheck, Rule, RuleVersion, Unread, Wanted
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text.json_locations import ResponseDocument
 from auditor.readers.text.times import seconds_between
@@ -51,9 +54,9 @@ class _Ruleset:
         return first if created and first and seconds_between(created, first) <= _SAVING_SECONDS else created
 
 
-def read(repository: GithubRepository, start: str) -> Reading:
-    """Return the rules of each production branch, with the versions that applied since `start`."""
-    now = repository.api.context.as_of
+def read(repository: GithubRepository, wanted: Wanted) -> Reading:
+    """Return the rules of each production branch, with the versions that applied since `wanted.start`."""
+    now, start = repository.api.context.as_of, wanted.start
     try:
         histories = [_read_history(repository, ruleset, start) for ruleset in _list_rulesets(repository)]
         rules = [_read_branch(repository, branch, histories, start) for branch in repository.production_branches]
@@ -67,7 +70,14 @@ def read(repository: GithubRepository, start: str) -> Reading:
         start=max(starts) if all(starts) else "",
         unread=next((branch_rules.unread for branch_rules in rules if branch_rules.unread), None),
     )
+    rules = [_add_evaluations(repository, each, wanted, since) for each, since in zip(rules, starts, strict=True)]
     return Reading(repository=repository.name, read_at=now, rules=rules, coverage=[coverage])
+
+
+def _add_evaluations(repository: GithubRepository, rules: BranchRules, wanted: Wanted, known_since: str) -> BranchRules:
+    stored = wanted.evaluated.get(f"{repository.name}@{rules.branch}", ())
+    found = evaluations.read(repository, rules.branch, wanted.start, known_since, stored)
+    return replace(rules, evaluations=found) if found else rules
 
 
 def _known_since(rules: BranchRules, start: str, now: str) -> str:

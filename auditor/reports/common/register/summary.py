@@ -6,8 +6,8 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from auditor.model.readings import READINGS_FILE
 from auditor.model.register import Completeness, Register, Row, TestName, TestResult, TestStatus
+from auditor.model.run import READINGS_FILE
 from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common.register import marks, programs, services
 from auditor.reports.common.register.wording import (
