@@ -73,7 +73,8 @@ def test_a_run_without_a_commit_is_recognized_by_its_policies(tmp_path):
 
 
 def test_each_step_has_a_case():
-    assert {case.get("step", name) for name, case in CASES.items()} == set(typing.get_args(releases.Step))
+    steps = set(typing.get_args(releases.Step)) - {"later_rules"}  # tests/runs/register/test_imports.py has its case
+    assert {case.get("step", name) for name, case in CASES.items()} == steps
 
 
 @pytest.mark.slow

@@ -9,7 +9,8 @@ import pytest
 from msgspec.structs import replace
 
 from auditor.model.readings import Imported, RequiredCheck, RuleEvaluation
-from auditor.runs.register import load_readings
+from auditor.model.register import RegisterSettings
+from auditor.runs.register import build_register, load_readings
 from auditor.runs.register.imports import reduce_reading
 from auditor.runs.store import Store
 from tests.cli.conftest import auditor  # noqa: F401 (a fixture)
@@ -63,7 +64,10 @@ def test_the_checks_of_a_ruleset_that_is_created_after_a_reading_are_not_expecte
     new = replace(STRICTER, id="ruleset/2")
     later = history((15, new), created={new.id: at(15, "00:00")})
     assert results(build(reading(change(), rules=later)))[0] == "unknown"
-    assert results(build(reading(change(), day=12, rules=current()), reading(change(), rules=later)))[0] == "pass"
+    readings = [reading(change(), day=12, rules=current()), reading(change(), rules=later)]
+    assert results(build(*readings))[0] == "pass"
+    earlier = build_register(readings, RegisterSettings(), organization="", start="", end="", lacks=["later_rules"])
+    assert results(earlier)[0] == "unknown"
 
 
 @pytest.mark.parametrize(

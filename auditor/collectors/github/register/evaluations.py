@@ -30,7 +30,7 @@ def read(
             details = repository.api.get(f"{repository.path}{_PATH}/{int(suite['id'])}", needs=_NEEDS).value
             evaluations.append(_parse(suite, details.get("rule_evaluations") or []))
     except RequestError as error:
-        # This stops the reading at a rate limit. The reading of the bypasses reports a missing permission.
+        # This stops the reading at a server error. The reading of the bypasses reports a missing permission.
         explain(repository, "The evaluations of rules", error)
     return evaluations
 
