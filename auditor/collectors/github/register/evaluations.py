@@ -8,7 +8,7 @@ from itertools import islice
 from typing import Any
 
 from auditor.collectors.github import moment
-from auditor.collectors.github.register.requests import explain
+from auditor.collectors.github.register.requests import Interrupted
 from auditor.collectors.github.repository import GithubRepository
 from auditor.model.facts.hosting import BYPASS_DAYS
 from auditor.model.readings import RuleEvaluation
@@ -29,9 +29,11 @@ def read(
         for suite in islice(_list_suites(repository, branch, start, end, stored), MAX_CHANGES if start < end else 0):
             details = repository.api.get(f"{repository.path}{_PATH}/{int(suite['id'])}", needs=_NEEDS).value
             evaluations.append(_parse(suite, details.get("rule_evaluations") or []))
-    except RequestError as error:
-        # This stops the reading at a server error. The reading of the bypasses reports a missing permission.
-        explain(repository, "The evaluations of rules", error)
+    except RequestError:
+        pass  # the reading of the bypasses reports a missing permission
+    except Interrupted as stop:
+        if stop.resumes_at or stop.is_outage:  # not if the recording of an earlier release lacks these responses
+            raise
     return evaluations
 
 
