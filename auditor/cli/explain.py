@@ -63,6 +63,7 @@ _LOCATION = re.compile(r"(.*?\S):(\d+)(?::\d+)?")
 )
 @options.store
 @click.option("--command", "script", metavar="COMMAND", help="Command of a step, to show its effects. It does not run.")
+@common.option("--settings", is_flag=True, help="Print one list of all settings on GitHub that an owner must change.")
 @common.option("--demo", is_flag=True, help="Explain findings of the example organization.")
 @click.option("--control", "controls", multiple=True, metavar="GLOB", help="Controls of the audit; can be repeated.")
 @options.probe
@@ -73,6 +74,7 @@ def command(
     document: Path | None,
     store: str | None,
     script: str | None,
+    settings: bool,
     demo: bool,
     controls: tuple[str, ...],
     **_: bool,
@@ -82,6 +84,9 @@ def command(
     With SERVICE, such as pay or my-org/pay, the output is its six marks with their reasons. The steps that lead to the
     required number of people follow, in a safe order, with the commands and the text to paste. auditor changes nothing
     itself. Use the same options as for the audit. You can also name a repository or cluster of the table of services.
+
+    With --settings, the output is one list of the settings on GitHub for all services and repositories, with one
+    command for each branch. It is complete only with the token of an owner.
 
     With signatures, digests, migrations, rollouts or SBOM, the output is what this prerequisite prevents, the mark of
     each service, and the order of the steps.
@@ -104,13 +109,15 @@ def command(
 
     With release-workflow and a section, such as sign, the output is this part of a complete release workflow.
     """
-    if script is not None and (control or document or demo or waiver):
+    if script is not None and (control or document or demo or waiver or settings):
         raise UsageError("--command cannot be combined with other arguments.", "Write the whole command in quotes.")
     if script is not None:
         from auditor.cli.explain_command import print_explanation
 
         return print_explanation(script, common.open_runtime())
-    if not control:
+    if settings and (control or waiver):
+        raise UsageError("--settings cannot be combined with an argument or --waiver.", "Its list covers all services.")
+    if not (control or settings):
         raise click.UsageError("Missing argument 'SERVICE|NUMBER|QUESTION|CONTROL|FILE:LINE'.")
     if control == "release-workflow":
         from auditor.cli.release_guide import read_guide
@@ -120,6 +127,12 @@ def command(
     if document is not None and demo:
         raise UsageError("--report and --demo cannot be combined.", "Remove one of the options.")
     runtime, location = common.open_runtime(demo=demo, controls=controls), _parse_location(control)
+    if settings:
+        from auditor.cli.explain_settings import print_settings
+
+        whole = _audit("", runtime) if document is None else _read_report(document, store, "", runtime)
+        print_settings(whole.report, whole.evidence)
+        return 0
     if control == "production":
         from auditor.cli.production_reasons import explain_jobs
 

@@ -35,6 +35,7 @@ from auditor.model.plans import PlanLimit
 from auditor.model.question import Question
 from auditor.model.readiness import Readiness
 from auditor.model.record import Record
+from auditor.model.setting_change import GithubSetting
 
 REPORT_VERSION = "1"
 
@@ -92,6 +93,8 @@ class Finding(Record, frozen=True, kw_only=True):
     """Size of the finding, such as a share of traffic or a number of missing approvals. A higher number is worse."""
     unaccepted: str | UnsetType = UNSET
     """What the waiver or the baseline entry of this result does not accept, as a sentence. Missing if there is none."""
+    settings: list[GithubSetting] | UnsetType = UNSET
+    """The settings on GitHub that the fix changes. Missing if none is known."""
 
     @property
     def whole_fix(self) -> str:

@@ -17,7 +17,17 @@ SettingType = Literal[
     "environment_bypass",
     "environment_branches",
     "secret",
+    "code_owners",
+    "dismissals",
+    "checks",
+    "deletion",
+    "non_fast_forward",
+    "required_linear_history",
+    "squash",
 ]
+REVIEW_TYPES = frozenset({"pull_request", "approvals", "dismisses_stale", "last_push", "code_owners", "dismissals"})
+REQUIREMENT_TYPES = REVIEW_TYPES | {"checks", "deletion", "non_fast_forward", "required_linear_history"}
+"""The types that add a requirement to a branch."""
 RuleType = Literal["", "classic", "ruleset", "organization ruleset", "new ruleset"]
 
 
@@ -25,19 +35,23 @@ class GithubSetting(Record, frozen=True, kw_only=True, omit_defaults=True):
     """A change of one setting on GitHub."""
 
     type: SettingType
-    """`pull_request`, `approvals`, `dismisses_stale`, `last_push`: require this for a branch; `bypass`: remove an actor
-    that can bypass a rule; `ref_rules`: restrict branches or tags; `environment_branches`: allow only some branches;
-    `secret`: move secrets of the repository to an environment. The other types turn a permission off."""
+    """`pull_request`, `approvals`, `dismisses_stale`, `last_push`, `code_owners`, `checks`: require this for a branch;
+    `dismissals`: let only administrators dismiss reviews; `deletion`, `non_fast_forward`, `required_linear_history`: add
+    this rule of GitHub; `bypass`: remove an actor that can bypass a rule; `ref_rules`: restrict branches or tags;
+    `environment_branches`: allow only some branches; `secret`: move secrets of the repository to an environment;
+    `squash`: allow only squash merging. The other types turn a permission off."""
     repository: str
     """Name of the repository, such as `my-org/pay`."""
     name: str = ""
     """Name of the branch or environment. For `ref_rules`, a pattern such as `refs/tags/v*`."""
     rule: RuleType = ""
-    """The rule to change. Empty if it is unknown, or if the setting is not part of a rule."""
+    """The rule to change. Empty if it is unknown, or if the setting is not part of a rule. `new ruleset` is the
+    ruleset `auditor: NAME`, which only the first command for a branch creates."""
     ruleset: int = 0
     """ID of the existing ruleset."""
     values: tuple[str, ...] = ()
-    """The number of approvals, the actor, the types of rules, the branches, or the names of the secrets."""
+    """The number of approvals, the actor, the types of rules, the branches, or the names of the secrets or status
+    checks. Empty for a status check that has not reported yet."""
     is_shared: bool = False
     """Whether the organization stores a secret. No command deletes it, because other repositories may need it."""
     is_implied: bool = False

@@ -42,6 +42,7 @@ from auditor.policy.processes import describe_exclusion
 from auditor.policy.run_controls import ControlResults, Evaluation
 from auditor.policy.texts import change_text, ci_examples, deployment_text, generated_files, image_text, plan_text
 from auditor.policy.texts.entry_steps import with_steps
+from auditor.policy.texts.setting_text import SettingCommands
 from auditor.readers.text.text_cache import cache_separately
 from auditor.version import full_version
 from auditor.words import clip, inflect, shorten_list
@@ -286,8 +287,9 @@ def _results(evidence: Evidence, evaluation: Evaluation, controls: Mapping[str, 
     object_ids = objects.object_ids(evidence, (failure.at for _, row, _ in rows for failure in row.failures))
     described = {*evidence.change, *evidence.deployment, *evidence.live.image, *evidence.image}
     find_source = cache_separately(evidence.sources.get, mebibytes=16)  # each access decodes all quoted lines
+    commands = SettingCommands(evidence, find_source)
     results = [
-        _result(evidence, entry, row, waiver, controls, object_ids, find_source)
+        _result(evidence, entry, row, waiver, controls, object_ids, find_source, commands)
         if row.status != "pass" or row.subject in described
         else _plain_pass(entry, row, controls[entry.control.id].enforced)
         for entry, row, waiver in rows
@@ -337,6 +339,7 @@ def _result(
     controls: Mapping[str, AskedControl],
     object_ids: Mapping[objects.Entry, str],
     find_source: Callable[[str], Source | None],
+    commands: SettingCommands,
 ) -> Result:
     reasons = [Reason(gap=number) for number in row.gaps]
     reasons += [_uncertain_reason(failure, has_gap=bool(row.gaps)) for failure in row.uncertain]
@@ -349,6 +352,11 @@ def _result(
     hosted = evidence.hosted_repository.get(row.container) if any(each.needs for each in row.failures) else None
     event = change or deployment
     image = next((facts[row.subject] for facts in (evidence.live.image, evidence.image) if row.subject in facts), None)
+
+    def describe(failure: Failure) -> Finding:
+        finding = commands.add_to(_finding(failure, sources, object_ids, controls[entry.control.id]), row.container)
+        return plan_text.limit_finding(finding, find_limit(hosted, failure.needs))
+
     return Result(
         control=entry.control.id,
         aspect=entry.aspect,
@@ -357,10 +365,7 @@ def _result(
         status="waived" if waiver is not None else row.status,
         enforced=controls[entry.control.id].enforced,
         findings=[
-            plan_text.limit_finding(
-                _finding(failure, sources, object_ids, controls[entry.control.id]), find_limit(hosted, failure.needs)
-            )
-            for failure in sorted(row.failures, key=lambda failure: _sort_key(failure, sources))
+            describe(failure) for failure in sorted(row.failures, key=lambda failure: _sort_key(failure, sources))
         ]
         or _NONE,
         reasons=reasons or _NONE,
@@ -382,7 +387,7 @@ def _result(
 def _uncertain_reason(failure: Failure, *, has_gap: bool) -> Reason:
     """Return a possible failure as a reason. A gap has its own location and hint, and a hint has no text to paste."""
     text = f"{failure.message} The result is uncertain, because some evidence is missing."
-    hint = failure.fix if failure.fix and not failure.example else msgspec.UNSET
+    hint = failure.fix if failure.fix and not (failure.example or failure.settings) else msgspec.UNSET
     return Reason(text=text) if has_gap else Reason(text=text, at=failure.at, hint=hint, known=_list_values(failure))
 
 
@@ -427,6 +432,7 @@ def _finding(
         items=list(failure.items or ()) if is_built_in or failure.items is not msgspec.UNSET else msgspec.UNSET,
         amount=failure.amount,
         unaccepted=failure.unaccepted or msgspec.UNSET,
+        settings=list(failure.settings) or msgspec.UNSET,
         object_id=object_ids.get(entry, "") if entry else "",
         excerpt=lines,
         excerpt_start=start,

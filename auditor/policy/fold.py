@@ -28,12 +28,15 @@ from auditor.model.gap import Gap, contains_kind
 from auditor.model.place import At
 from auditor.model.plans import Feature
 from auditor.model.record import ORGANIZATION, container_finder, prefixes
+from auditor.model.setting_change import GithubSetting
 from auditor.readers.text.regex import compile_lazily
 
 _LEG = compile_lazily(r" \([^()]*\)$")
 EVERYWHERE = "*"
 ALL_REPOSITORIES = "**"
-OPTIONAL_KEYS = frozenset({"absent", "risk", "fix", "example", "needs", "edit", "items", "amount", "values"})
+OPTIONAL_KEYS = frozenset(
+    {"absent", "risk", "fix", "example", "needs", "edit", "items", "amount", "values", "settings"}
+)
 FAILURE_KEYS = frozenset({"subject", "message", "at"}) | OPTIONAL_KEYS
 """Keys of the failures that a policy returns."""
 
@@ -67,6 +70,8 @@ class Failure(Struct, frozen=True):
     """What the message states apart from its quoted code. Empty if only the whole message identifies the failure."""
     unaccepted: str = ""
     """What the waiver of the resource does not accept, as a sentence. A policy cannot set it."""
+    settings: tuple[GithubSetting, ...] = ()
+    """The settings on GitHub that the fix changes."""
 
 
 class ControlOutput(Struct):

@@ -16,6 +16,7 @@ from auditor.model.control import Control
 from auditor.model.place import At
 from auditor.model.plans import OFFERED_BY
 from auditor.model.record import group_by
+from auditor.model.setting_change import GithubSetting
 from auditor.policy.engine import Answers, Policies, QueryFailure, Value
 from auditor.policy.fold import FAILURE_KEYS, ControlOutput, EvidenceIndex, Failure
 from auditor.policy.shards import Shards
@@ -117,13 +118,23 @@ def _subject_id(value: Any) -> str:
     return sys.intern(value)  # many controls return the same ID
 
 
+def _parse_settings(value: Any) -> tuple[GithubSetting, ...]:
+    settings = msgspec.convert(value, tuple[GithubSetting, ...])
+    for each in settings:
+        if each.type in ("approvals", "bypass", "private_forks") and not each.values:
+            raise TypeError(f"a setting of the type {each.type} needs values")
+        if each.type == "approvals" and not each.values[0].isdecimal():
+            raise TypeError("the value of the setting approvals must be a number in a string")
+    return settings
+
+
 def _failure(item: Any) -> Failure:
     at = msgspec.convert(item["at"], At)
     absent = item.get("absent", [])
     texts = [item["message"], *absent, *(item.get(name, "") for name in ("risk", "fix", "example", "edit"))]
     if not all(isinstance(text, str) for text in texts) or set(item) - FAILURE_KEYS:
         raise TypeError(
-            f"allowed keys, all strings except at, absent, items, amount and values: {', '.join(sorted(FAILURE_KEYS))}"
+            f"allowed keys, all strings except at, absent, items, amount, values and settings: {', '.join(sorted(FAILURE_KEYS))}"
         )
     if item.get("needs", "") not in ("", *OFFERED_BY):
         raise TypeError(f"allowed values of needs: {', '.join(OFFERED_BY)}")
@@ -147,4 +158,5 @@ def _failure(item: Any) -> Failure:
         items=tuple(sorted(set(items))) if "items" in item else msgspec.UNSET,
         amount=float(amount) if "amount" in item else msgspec.UNSET,  # a stored 1 is read as 1.0, with another hash
         values=tuple(map(str, values)),
+        settings=_parse_settings(item["settings"]) if "settings" in item else (),
     )

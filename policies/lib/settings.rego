@@ -1,25 +1,56 @@
 package lib.settings
 
-# Fixes for the settings of GitHub, each with a command as its example: {"fix": text, "example": command}.
+# Fixes for the settings of GitHub: {"fix": text, "settings": changes}.  `auditor` builds the command
+# from `settings`, so that all fixes of a branch use one ruleset.
 
-# A rule for a branch, in a new ruleset.  GitHub combines all active rules, so that it never weakens existing
-# ones.  `setting` is the rule's name on GitHub's pages, in quotes, and `purpose` part of the ruleset's name.
-rule(id, branch, setting, purpose, text) := _combined_ruleset(id, split(id, "@")[0], branch) if {
+# Add a rule without parameters, such as `deletion`.  `setting` is its name on GitHub's pages, in quotes.
+add_rule(id, branch, setting, type) := _all_rules(id, branch) if {
 	count(data.lib.hosting.rules(id)) == 0
-} else := {"fix": fix, "example": example} if {
-	repository := split(id, "@")[0]
-	fix := sprintf("Turn on %v for branch `%v` under Settings > Rules > Rulesets of %v. %v", [
-		setting, branch, repository,
-		"Or add this ruleset, which leaves existing rules unchanged.",
-	])
-	example := _ruleset(id, branch, purpose, text)
+} else := {"fix": _turn_on(id, branch, setting), "settings": [change(id, branch, type, [])]}
+
+# Add a requirement for pull requests, such as `last_push`, with at least this number of approvals.
+add_review(id, branch, setting, type, approvals) := _all_rules(id, branch) if {
+	count(data.lib.hosting.rules(id)) == 0
+} else := {
+	"fix": concat("", [_turn_on(id, branch, setting), _blocked(id, approvals)]),
+	"settings": ({_approvals(id, branch, approvals)} | {change(id, branch, type, []) | type != "approvals"}),
 }
 
-# The command that requires these status checks. 15368 is the ID of GitHub Actions.
-checks(id, branch, names) := named_checks(id, branch, "checks", names)
+# One entry of `settings`.  `id` is that of a branch.
+change(id, branch, type, values) := {
+	"type": type, "repository": split(id, "@")[0], "name": branch, "values": values,
+}
 
-# The same with another `purpose`, because the names of the rulesets of a repository must differ.
-named_checks(id, branch, purpose, names) := _ruleset(id, branch, purpose, text) if {
+_approvals(id, branch, number) := change(id, branch, "approvals", [sprintf("%v", [number])])
+
+_turn_on(id, branch, setting) := sprintf("Turn on %v for branch `%v` under %v of %v.", [
+	setting, branch, "Settings > Rules > Rulesets", split(id, "@")[0],
+])
+
+# One fix for a branch without rules, in place of one for each control.
+_all_rules(id, branch) := {"fix": fix, "settings": settings} if {
+	minimum := data.parameters["branches.approvals_required"].minimum
+	fix := sprintf("Add this ruleset to %v, because branch `%v` has no active rules.%v %v", [
+		split(id, "@")[0], branch, _blocked(id, minimum),
+		"It also fixes the other findings about missing rules, except `branches.required_checks`.",
+	])
+	settings := {_approvals(id, branch, minimum)} | {change(id, branch, type, []) |
+		some type in [
+			"deletion", "non_fast_forward", "required_linear_history",
+			"dismisses_stale", "code_owners", "last_push", "dismissals",
+		]
+	}
+}
+
+# For custom policies: any rule, whose JSON is `text`, in a ruleset of its own.  The result is
+# {"fix": text, "example": command}, and `purpose` is part of the ruleset's name.
+rule(id, branch, setting, purpose, text) := {
+	"fix": sprintf("%v Or add this ruleset, which changes no other rule.", [_turn_on(id, branch, setting)]),
+	"example": _ruleset(id, branch, purpose, text),
+}
+
+# For custom policies: the command that requires these status checks. 15368 is the ID of GitHub Actions.
+checks(id, branch, names) := _ruleset(id, branch, "checks", text) if {
 	entries := [sprintf(`{"context": "%v", "integration_id": 15368}`, [_json(name)]) | some name in names]
 	text := sprintf(
 		`{"type": "required_status_checks", "parameters": {
@@ -29,43 +60,8 @@ named_checks(id, branch, purpose, names) := _ruleset(id, branch, purpose, text) 
 	)
 }
 
-# The command that creates a ruleset with one rule, whose JSON is `text`.
-_ruleset(id, branch, purpose, text) := sprintf(
-	`gh api -X POST repos/%v/rulesets --input - <<'END'
-{"name": "%v: %v", "target": "branch", "enforcement": "active",
- "conditions": {"ref_name": {"include": ["refs/heads/%v"], "exclude": []}},
- "rules": [%v]}
-END`,
-	[split(id, "@")[0], _json(branch), purpose, _json(branch), text],
-)
-
-# One ruleset for a branch without rules, in place of one ruleset for each control.
-_combined_ruleset(id, repository, branch) := {"fix": fix, "example": example} if {
-	fix := sprintf("Add this ruleset to %v, because branch `%v` has no active rules.%v %v", [
-		repository, branch, _blocked(id, data.parameters["branches.approvals_required"].minimum),
-		"It also fixes the other findings about missing rules, except `branches.required_checks`.",
-	])
-	example := sprintf(
-		`gh api -X POST repos/%v/rulesets --input - <<'END'
-{"name": "%v", "target": "branch", "enforcement": "active",
- "conditions": {"ref_name": {"include": ["refs/heads/%v"], "exclude": []}},
- "rules": [{"type": "deletion"}, {"type": "non_fast_forward"}, {"type": "required_linear_history"},
-   {"type": "pull_request", "parameters": {
-   "required_approving_review_count": %v, "dismiss_stale_reviews_on_push": true,
-   "require_code_owner_review": true, "require_last_push_approval": true,
-   "dismissal_restriction": {"enabled": true,
-     "allowed_actors": [{"type": "RepositoryRole", "id": 5}]},
-   "required_review_thread_resolution": false}}]}
-END`,
-		[
-			repository, _json(branch), _json(branch),
-			data.parameters["branches.approvals_required"].minimum,
-		],
-	)
-}
-
-# A rule for pull requests.  `required` contains the settings that differ from the defaults.
-reviews(id, branch, setting, purpose, required) := _with_blocked(id, advice, approvals) if {
+# For custom policies: a rule for pull requests.  `required` contains what differs from the defaults.
+reviews(id, branch, setting, purpose, required) := object.union(advice, {"fix": fix}) if {
 	parameters := object.union(
 		{"approvals": 0, "stale": false, "owners": false, "last": false, "more": ""},
 		required,
@@ -78,12 +74,17 @@ reviews(id, branch, setting, purpose, required) := _with_blocked(id, advice, app
 		[parameters.approvals, parameters.stale, parameters.owners, parameters.last, parameters.more],
 	)
 	advice := rule(id, branch, setting, purpose, text)
-	approvals := max({parameters.approvals} | {1 | parameters.last == true})
+	fix := concat("", [advice.fix, _blocked(id, max({parameters.approvals} | {1 | parameters.last == true}))])
 }
 
-_with_blocked(id, advice, approvals) := advice if {
-	count(data.lib.hosting.rules(id)) == 0
-} else := object.union(advice, {"fix": concat("", [advice.fix, _blocked(id, approvals)])})
+_ruleset(id, branch, purpose, text) := sprintf(
+	`gh api -X POST repos/%v/rulesets --input - <<'END'
+{"name": "%v: %v", "target": "branch", "enforcement": "active",
+ "conditions": {"ref_name": {"include": ["refs/heads/%v"], "exclude": []}},
+ "rules": [%v]}
+END`,
+	[split(id, "@")[0], _json(branch), purpose, _json(branch), text],
+)
 
 # Sentences about the jobs and people that a rule for pull requests would block.
 _blocked(id, approvals) := concat("", [_pushing_jobs(id), _few_writers(id, approvals)])

@@ -136,7 +136,7 @@ test_checks_use_the_build_tool_and_its_folder if {
 
 test_a_ruleset_names_the_jobs_and_people_that_it_blocks if {
 	doc := {"branch_rule": {}, "branch": {"o/r@main": {"pushing_jobs": ["release.yml/bump"], "writers": 1}}}
-	advice := data.lib.settings.reviews("o/r@main", "main", "reviews", "reviews", {}) with input as doc
+	advice := data.lib.settings.add_review("o/r@main", "main", "reviews", "pull_request", 0) with input as doc
 	contains(advice.fix, "`release.yml/bump` must then open a pull request instead of pushing.")
 	contains(advice.fix, "people with write access, not 1.")
 }

@@ -11,7 +11,7 @@ import pytest
 
 from auditor.model.place import SourceLine
 from auditor.model.setting_change import GithubSetting
-from auditor.reports.common.setting_commands import Instruction, build_instructions
+from auditor.analysis.settings.commands import Instruction, build_instructions
 from tests.servers.github import shell
 from tests.servers.github.environments import Environment
 from tests.servers.github.first_run import OWNER, REPOSITORY, TOKENS, build_world

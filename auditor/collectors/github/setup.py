@@ -63,24 +63,34 @@ def describe_credentials(config: Config, responses: ResponseStore) -> Iterator[s
     listed: dict[str, str] = {}
     for owner, _ in group_by_owner(config.repositories):
         is_personal = _is_personal(owner, responses)
-        needed = {key: name for key, name in PARAMETERS.items() if not (is_personal and OF_ORGANIZATION in key)}
+        needed = _select_permissions(is_personal=bool(is_personal))
         listed |= needed
-        for_app = dict.fromkeys(needed.values(), "read")
         for_token = {name: "read" for permission, name in needed.items() if permission != APPS_ONLY}
         token = {"name": "auditor", "target_name": owner, "expires_in": _DAYS, **for_token}
-        app = {"name": f"auditor-{owner}"[:_MAX_APP_NAME], "url": f"{site}/{owner}", "public": "false", **for_app}
-        account = "" if is_personal else f"/organizations/{owner}"
-        advice = f"\n  For a personal account, remove `{account}`, and end both links before `&organization_`."
+        advice = (
+            f"\n  For a personal account, remove `/organizations/{owner}`, and end both links before `&organization_`."
+        )
         yield (
             f"GitHub: to create a read-only token for `{owner}`, open this link as its owner, choose the repositories, "
             f"and set {TOKENS[0]}:\n"
             f"  {site}/settings/personal-access-tokens/new?{urlencode(token)}\n"
             f"  A token cannot read checks and past bypasses. For these, create and install a GitHub App, then set {APP} and {KEY}:\n"
-            f"  {site}{account}/settings/apps/new?{urlencode(app)}{advice if is_personal is None else ''}"
+            f"  {link_app(site, owner, is_personal=bool(is_personal))}{advice if is_personal is None else ''}"
         )
     names = ", ".join(permission.replace(": read", "") for permission in listed)
     yield f"GitHub: if a form shows no permissions, select read access to: {names}."
     yield f"GitHub: read access does not show who can bypass a ruleset. To confirm this, an owner runs `{AUDIT}`."
+
+
+def link_app(site: str, owner: str, *, is_personal: bool) -> str:
+    """Return the link to the form that creates a read-only App."""
+    permissions = dict.fromkeys(_select_permissions(is_personal=is_personal).values(), "read")
+    app = {"name": f"auditor-{owner}"[:_MAX_APP_NAME], "url": f"{site}/{owner}", "public": "false", **permissions}
+    return f"{site}{'' if is_personal else f'/organizations/{owner}'}/settings/apps/new?{urlencode(app)}"
+
+
+def _select_permissions(*, is_personal: bool) -> dict[str, str]:
+    return {key: name for key, name in PARAMETERS.items() if not (is_personal and OF_ORGANIZATION in key)}
 
 
 def _is_personal(owner: str, responses: ResponseStore) -> bool | None:

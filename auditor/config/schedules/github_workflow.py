@@ -59,10 +59,11 @@ _UPLOAD_RUNS = f"""\
 _FALLBACK = (
     "          token: ${{ secrets.AUDITOR_TOKEN }}  # used without the App; cannot read checks and past bypasses\n"
 )
+APP_SECRETS = ("AUDITOR_APP_ID", "AUDITOR_APP_PRIVATE_KEY")
 _APP = f"""\
           {TODO} create the GitHub App that `auditor doctor` links to, and store its ID and key in these secrets
-          GITHUB_APP_ID: ${{{{ secrets.AUDITOR_APP_ID }}}}
-          GITHUB_APP_PRIVATE_KEY: ${{{{ secrets.AUDITOR_APP_PRIVATE_KEY }}}}
+          GITHUB_APP_ID: ${{{{ secrets.{APP_SECRETS[0]} }}}}
+          GITHUB_APP_PRIVATE_KEY: ${{{{ secrets.{APP_SECRETS[1]} }}}}
 """
 _ENVIRONMENT = f"""\
     # A token for gocdnext may be able to change production, so other branches must not get it.

@@ -13,6 +13,7 @@ from auditor.model.control import SEVERITIES, Severity
 from auditor.model.place import At
 from auditor.model.record import group_by
 from auditor.model.report import Finding, Report, Result
+from auditor.model.setting_change import REQUIREMENT_TYPES
 from auditor.readers.text.images import shorten_digests
 from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common import same_fix, shared
@@ -149,10 +150,16 @@ def _wording(report: Report, result: Result) -> Hashable:
         return substitute
     if result.control == same_fix.GATED and all(each.edit for each in result.findings):
         return tuple(bool(each.example) for each in result.findings)  # `_other_steps` adds what differs
-    if result.findings and all(each.example.startswith("gh api -X POST") for each in result.findings):
+    if result.findings and all(map(_adds_rules, result.findings)):
         return frozenset(each.whole_fix for each in result.findings)  # one ruleset can add several rules
     fixes = frozenset((each.risk, without_names(each.fix, result.subject)) for each in result.findings)
     return setting_of(report, result) or (result.control, fixes)
+
+
+def _adds_rules(finding: Finding) -> bool:
+    """Return whether a finding has a command that adds rules. Those of earlier releases have no `settings`."""
+    adds = any(each.type in REQUIREMENT_TYPES for each in finding.settings or ())
+    return bool(finding.example) if adds else finding.example.startswith("gh api -X POST")
 
 
 def join_parts(cause: same_fix.Cause, parts: list[Problem]) -> Problem:

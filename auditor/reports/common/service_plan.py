@@ -5,6 +5,7 @@ from __future__ import annotations
 from msgspec import Struct
 
 from auditor.analysis.plan_limits import Limit, remove_limit, select_limit
+from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.services import FileEdit, ProvenFix
 from auditor.model.record import group_by
 from auditor.model.report import Report
@@ -123,3 +124,12 @@ def list_steps(report: Report, name: str) -> list[Step]:
     # Rules that stop outsiders also need their approvers first.
     first = next((index for index, step in enumerate(steps) if step.fixes[0].target), 0)
     return steps[:first] + sorted(steps[first:], key=lambda step: not step.adds_people)
+
+
+def has_settings(report: Report) -> bool:
+    """Return whether a plan or a finding that can fail the audit changes a setting on GitHub."""
+    failed = [each for each in report.results if each.status == "fail" and each.enforced]
+    names = (each.subject for each in failed if each.control == PEOPLE_CONTROL and each.subject in report.services)
+    return any(each.settings for result in failed for each in result.findings) or any(
+        fix.settings for name in names for fix in list_fixes(report, name)
+    )

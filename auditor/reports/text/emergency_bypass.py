@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from auditor.analysis.questions.accepted_bypasses import find_waived, is_declared
 from auditor.model.control import PEOPLE_CONTROL
@@ -21,26 +21,39 @@ def offer_to_keep(report: Report, name: str, step: Step) -> tuple[str, str]:
     actors = {actor for each in step.settings if each.type == "bypass" and not each.is_implied for actor in each.values}
     if not actors or report.services[name].open_paths or name in find_waived(report):
         return "", ""
-    declared = report.scope.bypass_actors
-    if missing := sorted(actor for actor in actors if not is_declared(declared, actor)):
-        line = f"bypass_actors: {flow_style([*declared, *missing])}"
-        if any(key.partition(".")[0] not in {"process", "services"} for key in report.scope.places):
-            return f"{_KEEP}, set this under `scope` in auditor.yaml, and run the audit again:", line
-        return f"{_KEEP}, add this to auditor.yaml, and run the audit again:", f"scope:\n  {line}"
-    for problem in list_problems(report) if report.services[name].declared_bypass else ():
-        if any((each.control, each.subject) == (PEOPLE_CONTROL, name) for each in problem.own_results):
-            command = f"auditor waive {problem.id} --reason TODO --requested-by TODO --approved-by TODO"
-            return f"{_KEEP}, let two people accept it, and run the audit again:", command
+    if (offer := offer_to_declare(report, actors, "run the audit again"))[0]:
+        return offer
+    if command := find_waiver_command(report, name):
+        return f"{_KEEP}, let two people accept it, and run the audit again:", command
     return f"{_KEEP}, make the other changes, and run the audit again.", ""
 
 
-def warn_of_lapses(report: Report, step: Step) -> Iterator[str]:
+def offer_to_declare(report: Report, actors: Iterable[str], then: str) -> tuple[str, str]:
+    """Return the instruction to declare these actors, and its text to paste. Both are empty if all are declared."""
+    declared = report.scope.bypass_actors
+    if not (missing := sorted(actor for actor in actors if not is_declared(declared, actor))):
+        return "", ""
+    line = f"bypass_actors: {flow_style([*declared, *missing])}"
+    if any(key.partition(".")[0] not in {"process", "services"} for key in report.scope.places):
+        return f"{_KEEP}, set this under `scope` in auditor.yaml, and {then}:", line
+    return f"{_KEEP}, add this to auditor.yaml, and {then}:", f"scope:\n  {line}"
+
+
+def find_waiver_command(report: Report, name: str) -> str:
+    """Return the command that accepts the declared bypasses of a service. Empty while it has other paths."""
+    for problem in list_problems(report) if report.services[name].declared_bypass else ():
+        if any((each.control, each.subject) == (PEOPLE_CONTROL, name) for each in problem.own_results):
+            return f"auditor waive {problem.id} --reason TODO --requested-by TODO --approved-by TODO"
+    return ""
+
+
+def warn_of_lapses(report: Report, settings: list[GithubSetting]) -> Iterator[str]:
     """Yield a warning if a step edits a ruleset whose bypass list has a confirmation."""
     lapsing = [
         line.question
         for line in report.confirmations
         if (line.is_valid or line.state in {"not judged", "contradicted"})
-        and any(_ends(each, line.question, has_actors=bool(line.bypass_actors)) for each in step.settings)
+        and any(_ends(each, line.question, has_actors=bool(line.bypass_actors)) for each in settings)
     ]
     if lapsing:
         yield (

@@ -31,10 +31,11 @@ def beside(line: Line, hint: str, width: int) -> list[Line]:
     return as_printed([*rows, last])
 
 
-def everything(explain: str) -> Line:
-    """Return how to list all problems and questions."""
+def everything(explain: str, width: int, *, has_settings: bool) -> list[Line]:
+    """Return how to list all problems and questions, and all settings on GitHub."""
     options = _OF_AUDIT.fullmatch(explain)
-    return Line(Text.assemble(("All of them: ", "dim"), f"auditor audit{options[1]} -v" if options else "add -v"))
+    line = Line(Text.assemble(("All of them: ", "dim"), f"auditor audit{options[1]} -v" if options else "add -v"))
+    return beside(line, f"For an owner: {command(explain, '--settings')}", width) if has_settings else [line]
 
 
 def long_command(explain: str, target: str, width: int) -> Iterator[Line]:

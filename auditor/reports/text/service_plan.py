@@ -9,6 +9,7 @@ from rich.text import Text
 
 from auditor.analysis.people.controls import NEED_SECOND_PERSON
 from auditor.analysis.plan_limits import is_missing, select_limit
+from auditor.analysis.settings.commands import Instruction, build_instructions
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.services import FileEdit, ProvenFix
 from auditor.model.place import At
@@ -16,13 +17,12 @@ from auditor.model.record import group_by
 from auditor.model.report import Finding, Report
 from auditor.reports.common import questions, services, shared, who
 from auditor.reports.common.service_plan import Step, list_fixes, list_steps
-from auditor.reports.common.setting_commands import Instruction, build_instructions
 from auditor.reports.common.words import escape_controls, escape_line, one_line
 from auditor.reports.text import emergency_bypass
 from auditor.reports.text.lines import EMPTY, Line, unbroken
 from auditor.words import join_quoted, plural
 
-_INDENT = 3
+INDENT = 3
 _ALONE = (
     "If you work alone, no setting can require a second person. The audit can still fail if outsiders can change "
     "production, or if something gets worse. For that, add these values to `controls` in auditor.yaml, and run "
@@ -39,22 +39,24 @@ def describe_plan(report: Report, row: services.Row, explain: str) -> Iterator[L
     yield Line(Text.assemble((services.TITLE, "bold"), (f" (required: {required})", "dim")), 0, 2)
     if not row.is_met and row.service.paths:
         if people := who.describe(row.service.paths[0]):
-            yield _sentence(f"Who: {people}.", 2)
-        yield _sentence(row.service.paths[0].summary, 2)
+            yield sentence(f"Who: {people}.", 2)
+        yield sentence(row.service.paths[0].summary, 2)
     if waiver := shared.describe_waiver(report, row.result):
-        yield _sentence(f"Waiver: {waiver}", 2)
-    yield from (line for text in _list_obstacles(steps, required) for line in (EMPTY, _sentence(text, 0, "yellow")))
+        yield sentence(f"Waiver: {waiver}", 2)
+    yield from (line for text in _list_obstacles(steps, required) for line in (EMPTY, sentence(text, 0, "yellow")))
     if required == 2 and any(step.adds_writers for step in steps):
-        yield from (EMPTY, _sentence(_ALONE, 0), *_code(_SETTINGS_ALONE, 0))
+        yield from (EMPTY, sentence(_ALONE, 0), *code(_SETTINGS_ALONE, 0))
     if steps:
         order = ", in this order" if steps[1:] else ""
-        yield from (EMPTY, _sentence(f"{plural(len(steps), 'step')}{order}. `auditor` changes nothing itself.", 0))
+        yield from (EMPTY, sentence(f"{plural(len(steps), 'step')}{order}. `auditor` changes nothing itself.", 0))
     for number, step in enumerate(steps, 1):
         yield EMPTY
         yield from _describe_step(report, row.name, step, number)
-    yield from (EMPTY, _sentence(_describe_outcome(report, row), 0, "bold"))
+    yield from (EMPTY, sentence(_describe_outcome(report, row), 0, "bold"))
     yield from _list_questions(report, row.name, explain)
     yield EMPTY
+    if any(step.settings for step in steps):
+        yield unbroken(f"All settings for an owner: {explain} --settings", 0, "dim")
     yield unbroken(f"All paths: {explain} {PEOPLE_CONTROL} {shlex.quote(one_line(row.name))}", 0, "dim")
 
 
@@ -64,45 +66,46 @@ def describe_steps(report: Report, name: str, numbers: list[int]) -> Iterator[Li
     for number, step in enumerate(steps, 1):
         if number in numbers and (step.settings or step.edits or step.effects):
             earlier = " Complete the earlier steps first." if number > 1 else ""
-            yield from (EMPTY, _sentence(f"This is step {number} of {len(steps)} in the plan of {name}.{earlier}", 0))
-            yield from [_sentence(step.plan_limit.text, 0)] if step.plan_limit and step.plan_limit.is_missing else []
+            yield from (EMPTY, sentence(f"This is step {number} of {len(steps)} in the plan of {name}.{earlier}", 0))
+            yield from [sentence(step.plan_limit.text, 0)] if step.plan_limit and step.plan_limit.is_missing else []
             yield from _describe_step(report, name, step, number)
 
 
 def _describe_step(report: Report, name: str, step: Step, number: int) -> Iterator[Line]:
     """Yield a step. Settings are prepared before a file depends on them, and old secrets are deleted last."""
-    yield Line(Text(f"{number}. {step.title}", "bold"), 0, _INDENT, keeps_code=True)
-    yield from (Line(Text(f"- {text}"), _INDENT, 2, keeps_code=True) for text in step.details)
+    yield Line(Text(f"{number}. {step.title}", "bold"), 0, INDENT, keeps_code=True)
+    yield from (Line(Text(f"- {text}"), INDENT, 2, keeps_code=True) for text in step.details)
     if step.plan_limit and not step.plan_limit.is_missing:
-        yield _sentence(step.plan_limit.text, _INDENT, "yellow")
+        yield sentence(step.plan_limit.text, INDENT, "yellow")
     yield from (
-        _sentence(text, _INDENT, "yellow") for text in (*step.effects, *emergency_bypass.warn_of_lapses(report, step))
+        sentence(text, INDENT, "yellow")
+        for text in (*step.effects, *emergency_bypass.warn_of_lapses(report, step.settings))
     )
-    instructions = build_instructions(step.settings, report.sources)
+    instructions = build_instructions(step.settings, report.sources, report.scope.bypass_actors)
     edited = {edit.at for edit in step.edits}
     others = (fix for fix in step.fixes if not (instructions and fix.settings) and not fix.edits)
     for fix in {fix.at: fix for fix in others if fix.at not in edited}.values():
         yield from _locate(report, fix.at)
-        yield from _code(_find_example(report, fix))
+        yield from code(_find_example(report, fix))
     allowed = sorted({ref for each in step.settings if each.type == "environment_branches" for ref in each.values})
     if step.moves:
         text = (
             f"Create the environment if it is missing, allow only {join_quoted(allowed)}, and store a new value there."
         )
-        yield _sentence(text if allowed else "Store a new value in the environment.", _INDENT)
+        yield sentence(text if allowed else "Store a new value in the environment.", INDENT)
     elif allowed[1:]:
-        yield _sentence(f"Allow {join_quoted(allowed)}.", _INDENT)
-    yield from _list_commands(each for each in instructions if not each.is_cleanup)
+        yield sentence(f"Allow {join_quoted(allowed)}.", INDENT)
+    yield from list_commands(each for each in instructions if not each.is_cleanup)
     for edit in step.edits:
         yield from _describe_edit(report, edit)
     if step.moves:
         when = "After you have merged these edits" if step.edits else "Then"
-        yield from (EMPTY, _sentence(f"{when}, delete the old secret, and revoke its value.", _INDENT))
+        yield from (EMPTY, sentence(f"{when}, delete the old secret, and revoke its value.", INDENT))
         if any(move.is_shared for move in step.moves):
-            yield _sentence("The organization stores it, so first move it in each repository that uses it.", _INDENT)
-        yield from _list_commands(each for each in instructions if each.is_cleanup)
+            yield sentence("The organization stores it, so first move it in each repository that uses it.", INDENT)
+        yield from list_commands(each for each in instructions if each.is_cleanup)
     offer, example = emergency_bypass.offer_to_keep(report, name, step)
-    yield from (EMPTY, _sentence(offer, _INDENT), *_code(example)) if offer else ()
+    yield from (EMPTY, sentence(offer, INDENT), *code(example)) if offer else ()
 
 
 def _list_obstacles(steps: list[Step], required: int) -> Iterator[str]:
@@ -166,28 +169,29 @@ def _list_questions(report: Report, name: str, explain: str) -> Iterator[Line]:
         yield unbroken(f"To answer one: {explain} {labels[0]}", 2, "dim")
 
 
-def _list_commands(instructions: Iterable[Instruction]) -> Iterator[Line]:
+def list_commands(instructions: Iterable[Instruction]) -> Iterator[Line]:
+    """Yield each command below its note and its page."""
     page = ""
     for each in instructions:
-        yield from [_sentence(each.note, _INDENT)] if each.note else []
-        yield from [unbroken(one_line(each.page), _INDENT, "cyan")] if each.page not in ("", page) else []
-        yield from _code(each.command)
+        yield from [sentence(each.note, INDENT)] if each.note else []
+        yield from [unbroken(one_line(each.page), INDENT, "cyan")] if each.page not in ("", page) else []
+        yield from code(each.command)
         page = each.page
 
 
 def _describe_edit(report: Report, edit: FileEdit) -> Iterator[Line]:
     yield EMPTY
     yield from _locate(report, edit.at)
-    yield _sentence(edit.text, _INDENT)
-    yield from _code(edit.example)
+    yield sentence(edit.text, INDENT)
+    yield from code(edit.example)
 
 
 def _locate(report: Report, at: At) -> Iterator[Line]:
     """Yield a location, with its source line if a finding quotes it."""
-    yield unbroken(shared.evidence_location(report, at), _INDENT, "cyan")
+    yield unbroken(shared.evidence_location(report, at), INDENT, "cyan")
     for _, finding in () if shared.is_live(report, at) else _list_findings(report, at):
         if 0 <= (index := at.line - finding.excerpt_start) < len(finding.excerpt):
-            yield unbroken(f"{at.line} │ {escape_line(finding.excerpt[index].strip())}", _INDENT, "dim")
+            yield unbroken(f"{at.line} │ {escape_line(finding.excerpt[index].strip())}", INDENT, "dim")
             return
 
 
@@ -203,9 +207,11 @@ def _list_findings(report: Report, at: At) -> Iterator[tuple[str, Finding]]:
     )
 
 
-def _code(text: str, indent: int = _INDENT) -> Iterator[Line]:
+def code(text: str, indent: int = INDENT) -> Iterator[Line]:
+    """Return text to paste, which is not wrapped."""
     return (unbroken(line, indent + 2, "green") for line in escape_controls(text).strip("\n").split("\n") if text)
 
 
-def _sentence(text: str, indent: int, style: str = "") -> Line:
+def sentence(text: str, indent: int, style: str = "") -> Line:
+    """Return a paragraph."""
     return Line(Text(one_line(text), style), indent, keeps_code=True)

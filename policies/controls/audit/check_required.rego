@@ -52,7 +52,7 @@ subjects contains id if some [id, _, _] in _checked
 
 failures contains {
 	"subject": id, "message": message, "at": run.at, "absent": ["branch_rule"], "fix": fix,
-	"example": _command(id, run, branch), "needs": "rules",
+	"settings": [_setting(id, run, branch)], "needs": "rules",
 } if {
 	some [id, run, branch] in _checked
 	not _is_required(id, run, branch)
@@ -140,12 +140,13 @@ _status(id, run) := run.name if {
 	data.lib.ci.is_github(input.pipeline_file[id])
 } else := sprintf("gocdnext / %v", [run.name])
 
-# A further ruleset, which changes no existing one.  It is empty until the job has reported under exactly this
-# name, because a required check that never reports blocks every merge.
-_command(id, run, branch) := data.lib.settings.named_checks(branch, name, "auditor check", [run.name]) if {
+_setting(id, run, branch) := data.lib.settings.change(branch, input.branch[branch].name, "checks", names) if {
+	names := [run.name | _has_reported(id, run, branch)]
+}
+
+# A required check that never reports under exactly this name blocks every merge.
+_has_reported(id, run, branch) if {
 	data.lib.ci.is_github(input.pipeline_file[id])
-	name := input.branch[branch].name
 	is_array(input.branch[branch].reports)
 	run.name in input.branch[branch].reports
-	not regex.match(`[\\\x00-\x1f]`, run.name) # these characters could end the JSON or the command
-} else := ""
+}

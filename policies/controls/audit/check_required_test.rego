@@ -57,15 +57,14 @@ test_pass_the_trigger_excludes_the_branch if {
 	}
 }
 
-test_fail_not_required_and_the_fix_adds_a_ruleset if {
+test_fail_not_required_and_the_fix_requires_it if {
 	some failure in _failures(["test"], {})
-	startswith(failure.example, "gh api -X POST repos/o/r/rulesets ")
-	contains(failure.example, `"name": "main: auditor check"`)
+	failure.settings == [{"type": "checks", "repository": "o/r", "name": "main", "values": ["check"]}]
 }
 
 test_fail_no_command_before_the_check_has_reported if {
 	some failure in _failures(["test"], {"branch": {"o/r@main": {"reports": []}}})
-	failure.example == ""
+	failure.settings[0].values == []
 }
 
 test_fail_the_pipeline_is_not_required if {

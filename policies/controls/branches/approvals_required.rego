@@ -34,18 +34,8 @@
 #     nis2-2024-2690: [6.4.1]
 #   remediation: |
 #     Turn on "Require a pull request before merging" and set "Required approvals" to {minimum} or more, under
-#     Settings > Rules > Rulesets of the repository. Or add this ruleset, which leaves existing rules
-#     unchanged.
-#   remediation_examples:
-#     GitHub CLI: |
-#       gh api -X POST repos/OWNER/NAME/rulesets --input - <<'END'
-#       {"name": "main: approvals", "target": "branch", "enforcement": "active",
-#        "conditions": {"ref_name": {"include": ["refs/heads/main"], "exclude": []}},
-#        "rules": [{"type": "pull_request", "parameters": {
-#          "required_approving_review_count": {minimum}, "dismiss_stale_reviews_on_push": false,
-#          "require_code_owner_review": false, "require_last_push_approval": false,
-#          "required_review_thread_resolution": false}}]}
-#       END
+#     Settings > Rules > Rulesets of the repository. For one command with all fixes of the branch, run
+#     `auditor explain --settings`.
 #   examples:
 #     passes: |
 #       {"type": "pull_request", "parameters": {"required_approving_review_count": 1}}
@@ -60,7 +50,7 @@ subjects contains id if some id, _ in data.lib.hosting.branches
 
 failures contains {
 	"subject": id, "message": message, "at": at, "absent": ["branch_rule", "branch.team_approvals"],
-	"fix": setting.fix, "example": setting.example, "needs": "rules",
+	"fix": setting.fix, "settings": setting.settings, "needs": "rules",
 	"amount": amount,
 } if {
 	some id, branch in data.lib.hosting.branches
@@ -72,7 +62,7 @@ failures contains {
 	name := sprintf(`"Require a pull request before merging" with at least %v`, [
 		data.lib.words.counted(_minimum, "approval"),
 	])
-	setting := data.lib.settings.reviews(id, branch.name, name, "approvals", {"approvals": _minimum})
+	setting := data.lib.settings.add_review(id, branch.name, name, "approvals", _minimum)
 	amount := _minimum - _most(id)
 }
 

@@ -32,17 +32,8 @@
 #     nis2-2024-2690: [6.4.1]
 #   remediation: |
 #     Turn on "Require approval of the most recent reviewable push" for the branch, under Settings > Rules >
-#     Rulesets of the repository. Or add this ruleset, which leaves existing rules unchanged.
-#   remediation_examples:
-#     GitHub CLI: |
-#       gh api -X POST repos/OWNER/NAME/rulesets --input - <<'END'
-#       {"name": "main: approval of the last push", "target": "branch", "enforcement": "active",
-#        "conditions": {"ref_name": {"include": ["refs/heads/main"], "exclude": []}},
-#        "rules": [{"type": "pull_request", "parameters": {
-#          "required_approving_review_count": 1, "dismiss_stale_reviews_on_push": false,
-#          "require_code_owner_review": false, "require_last_push_approval": true,
-#          "required_review_thread_resolution": false}}]}
-#       END
+#     Rulesets of the repository. For one command with all fixes of the branch, run
+#     `auditor explain --settings`.
 #   examples:
 #     passes: |
 #       {"require_last_push_approval": true}
@@ -57,7 +48,7 @@ subjects contains id if some id, _ in data.lib.hosting.branches
 
 failures contains {
 	"subject": id, "message": message, "at": at, "absent": ["branch_rule"],
-	"fix": setting.fix, "example": setting.example, "needs": "rules",
+	"fix": setting.fix, "settings": setting.settings, "needs": "rules",
 } if {
 	some id, branch in data.lib.hosting.branches
 	not _asked(id)
@@ -65,9 +56,9 @@ failures contains {
 	message := sprintf("No active rule for branch `%v` requires approval of the last push by another person.", [
 		branch.name,
 	])
-	setting := data.lib.settings.reviews(
+	setting := data.lib.settings.add_review(
 		id, branch.name, `"Require approval of the most recent reviewable push"`,
-		"approval of the last push", {"approvals": 1, "last": true},
+		"last_push", 1,
 	)
 }
 

@@ -25,15 +25,8 @@
 #     soc2-tsc-2017-2022: [CC8.1]
 #     nist-800-53-r5: [CM-3]
 #   remediation: |
-#     Turn on "Require linear history" for the branch, under Settings > Rules > Rulesets of the repository. Or
-#     add this ruleset, which leaves existing rules unchanged.
-#   remediation_examples:
-#     GitHub CLI: |
-#       gh api -X POST repos/OWNER/NAME/rulesets --input - <<'END'
-#       {"name": "main: linear history", "target": "branch", "enforcement": "active",
-#        "conditions": {"ref_name": {"include": ["refs/heads/main"], "exclude": []}},
-#        "rules": [{"type": "required_linear_history"}]}
-#       END
+#     Turn on "Require linear history" for the branch, under Settings > Rules > Rulesets of the repository.
+#     For one command with all fixes of the branch, run `auditor explain --settings`.
 #   examples:
 #     passes: |
 #       [{"type": "deletion"}, {"type": "required_linear_history"}]
@@ -48,14 +41,14 @@ subjects contains id if some id, _ in data.lib.hosting.branches
 
 failures contains {
 	"subject": id, "message": message, "at": branch.at, "absent": _absent,
-	"fix": setting.fix, "example": setting.example, "needs": "rules",
+	"fix": setting.fix, "settings": setting.settings, "needs": "rules",
 } if {
 	some id, branch in data.lib.hosting.branches
 	not _asked(id)
 	message := sprintf("No active rule for branch `%v` requires a linear history.", [branch.name])
-	setting := data.lib.settings.rule(
+	setting := data.lib.settings.add_rule(
 		id, branch.name, `"Require linear history"`,
-		"linear history", `{"type": "required_linear_history"}`,
+		"required_linear_history",
 	)
 }
 

@@ -59,7 +59,7 @@ subjects contains id if some id, _ in data.lib.hosting.branches
 failures contains {
 	"subject": id, "message": message, "at": bypass.at, "absent": ["branch_rule"],
 	"fix": fix, "example": example,
-	"items": items,
+	"items": items, "settings": [_setting(id, branch, bypass)],
 } if {
 	some id, branch in data.lib.hosting.branches
 	some bypass in input.bypass
@@ -134,6 +134,14 @@ END`,
 ]) if {
 	_classic(id, bypass)
 } else := ""
+
+# For a ruleset, only a plan has a command.
+_setting(id, branch, bypass) := data.lib.settings.change(id, "", "workflow_approvals", []) if {
+	bypass.actor == "workflows"
+} else := object.union(
+	data.lib.settings.change(id, branch.name, "bypass", [bypass.actor]),
+	{"rule": "classic" | _classic(id, bypass)},
+)
 
 # Classic branch protection exempts people, teams or apps from pull requests.
 _allowance(id, bypass) if {

@@ -26,15 +26,8 @@
 #     nist-800-53-r5: [CM-5]
 #     iso27001-2022: [A.8.4]
 #   remediation: |
-#     Turn on "Block force pushes" for the branch, under Settings > Rules > Rulesets of the repository. Or add
-#     this ruleset, which leaves existing rules unchanged.
-#   remediation_examples:
-#     GitHub CLI: |
-#       gh api -X POST repos/OWNER/NAME/rulesets --input - <<'END'
-#       {"name": "main: force pushes", "target": "branch", "enforcement": "active",
-#        "conditions": {"ref_name": {"include": ["refs/heads/main"], "exclude": []}},
-#        "rules": [{"type": "non_fast_forward"}]}
-#       END
+#     Turn on "Block force pushes" for the branch, under Settings > Rules > Rulesets of the repository. For
+#     one command with all fixes of the branch, run `auditor explain --settings`.
 #   examples:
 #     passes: |
 #       [{"type": "deletion"}, {"type": "non_fast_forward"}]
@@ -49,14 +42,14 @@ subjects contains id if some id, _ in data.lib.hosting.branches
 
 failures contains {
 	"subject": id, "message": message, "at": branch.at, "absent": ["branch_rule"],
-	"fix": setting.fix, "example": setting.example, "needs": "rules",
+	"fix": setting.fix, "settings": setting.settings, "needs": "rules",
 } if {
 	some id, branch in data.lib.hosting.branches
 	not _asked(id)
 	message := _message(id, branch.name)
-	setting := data.lib.settings.rule(
+	setting := data.lib.settings.add_rule(
 		id, branch.name, `"Block force pushes"`,
-		"force pushes", `{"type": "non_fast_forward"}`,
+		"non_fast_forward",
 	)
 }
 

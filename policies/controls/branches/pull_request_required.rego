@@ -28,17 +28,7 @@
 #     nis2-2024-2690: [6.4.1]
 #   remediation: |
 #     Turn on "Require a pull request before merging" for the branch, under Settings > Rules > Rulesets of the
-#     repository. Or add this ruleset, which leaves existing rules unchanged.
-#   remediation_examples:
-#     GitHub CLI: |
-#       gh api -X POST repos/OWNER/NAME/rulesets --input - <<'END'
-#       {"name": "main: pull requests", "target": "branch", "enforcement": "active",
-#        "conditions": {"ref_name": {"include": ["refs/heads/main"], "exclude": []}},
-#        "rules": [{"type": "pull_request", "parameters": {
-#          "required_approving_review_count": 0, "dismiss_stale_reviews_on_push": false,
-#          "require_code_owner_review": false, "require_last_push_approval": false,
-#          "required_review_thread_resolution": false}}]}
-#       END
+#     repository. For one command with all fixes of the branch, run `auditor explain --settings`.
 #   examples:
 #     passes: |
 #       [{"type": "deletion"}, {"type": "pull_request", "parameters": {"required_approving_review_count": 1}}]
@@ -53,14 +43,14 @@ subjects contains id if some id, _ in data.lib.hosting.branches
 
 failures contains {
 	"subject": id, "message": message, "at": branch.at, "absent": ["branch_rule"],
-	"fix": setting.fix, "example": setting.example, "needs": "rules",
+	"fix": setting.fix, "settings": setting.settings, "needs": "rules",
 } if {
 	some id, branch in data.lib.hosting.branches
 	not _asked(id)
 	message := sprintf("No active rule requires pull requests for branch `%v`.", [branch.name])
-	setting := data.lib.settings.reviews(
+	setting := data.lib.settings.add_review(
 		id, branch.name, `"Require a pull request before merging"`,
-		"pull requests", {},
+		"pull_request", 0,
 	)
 }
 

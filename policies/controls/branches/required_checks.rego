@@ -42,14 +42,14 @@
 #     nis2-2024-2690: [6.4.2]
 #   remediation: |
 #     Under Settings > Rules > Rulesets, turn on "Require status checks to pass". Add the status check of the
-#     pull request pipeline, and select its app as the source. Or add this ruleset, which leaves existing
-#     rules unchanged.
+#     pull request pipeline, and select its app as the source. Or add this ruleset, if it does not exist
+#     yet. For checks of GitHub Actions, `auditor explain --settings` prints the command.
 #   remediation_examples:
 #     gocdnext: |
 #       # To find APP_ID, replace COMMIT with a commit on which the check has reported:
 #       # gh api repos/OWNER/NAME/commits/COMMIT/check-runs --jq '.check_runs[] | [.name, .app.id]'
 #       gh api -X POST repos/OWNER/NAME/rulesets --input - <<'END'
-#       {"name": "main: checks", "target": "branch", "enforcement": "active",
+#       {"name": "auditor: main", "target": "branch", "enforcement": "active",
 #        "conditions": {"ref_name": {"include": ["refs/heads/main"], "exclude": []}},
 #        "rules": [{"type": "required_status_checks", "parameters": {
 #          "strict_required_status_checks_policy": false,
@@ -58,7 +58,7 @@
 #     GitHub Actions: |
 #       # 15368 is the ID of GitHub Actions, and `test` the name of a job
 #       gh api -X POST repos/OWNER/NAME/rulesets --input - <<'END'
-#       {"name": "main: checks", "target": "branch", "enforcement": "active",
+#       {"name": "auditor: main", "target": "branch", "enforcement": "active",
 #        "conditions": {"ref_name": {"include": ["refs/heads/main"], "exclude": []}},
 #        "rules": [{"type": "required_status_checks", "parameters": {
 #          "strict_required_status_checks_policy": false,
@@ -78,7 +78,7 @@ subjects contains id if some id, _ in data.lib.hosting.branches
 
 failures contains {
 	"subject": id, "message": message, "at": branch.at, "absent": _absent, "fix": fix,
-	"example": _command(id, branch), "needs": "rules",
+	"settings": _settings(id, branch), "needs": "rules",
 } if {
 	some id, branch in data.lib.hosting.branches
 	count(_required(id)) == 0
@@ -299,16 +299,15 @@ _pipeline_required(id, names) if {
 	data.lib.gocdnext.reports_as(name, check.name)
 }
 
-# The command for a ruleset with the checks of GitHub Actions. It is empty until each has reported under
+# The checks of GitHub Actions to require. There are none until each has reported under
 # exactly this name, because a required check that never reports blocks every merge.
-_command(id, branch) := data.lib.settings.checks(id, branch.name, names) if {
+_settings(id, branch) := [data.lib.settings.change(id, branch.name, "checks", names)] if {
 	repository := split(id, "@")[0]
 	count(_pipelines(repository)) == 0
 	names := _validating(repository)
 	count(names) > 0
 	every name in names { name in branch.reports }
-	not regex.match(`[\\\x00-\x1f]`, concat("", names)) # these characters could end the JSON or the command
-} else := ""
+} else := []
 
 _absent := ["branch_rule"]
 

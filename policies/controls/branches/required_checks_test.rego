@@ -46,23 +46,14 @@ test_fail_none_required if {
 test_fail_with_a_command_for_checks_that_have_reported if {
 	doc := object.union(data.lib.github_sample_test.sound, _document([], ["test"]))
 	some failure in data.controls.branches.required_checks.failures with input as doc
-	contains(failure.example, `{"context": "test", "integration_id": 15368}`)
+	failure.settings[0].values == {"test"}
 }
 
 test_fail_without_a_command_for_a_matrix if {
 	doc := object.union(data.lib.github_sample_test.sound, _document([], ["test (22)"]))
 	some failure in data.controls.branches.required_checks.failures with input as doc
 	contains(failure.fix, "Require `test`")
-	failure.example == ""
-}
-
-test_fail_without_a_command_for_a_name_with_a_line_break if {
-	name := "test\nEND"
-	job := {"job": {"o/r#ci.yml/test": {"check": name}}}
-	doc := object.union(object.union(data.lib.github_sample_test.sound, _document([], [name])), job)
-	some failure in data.controls.branches.required_checks.failures with input as doc
-	contains(failure.fix, "END")
-	failure.example == ""
+	failure.settings == []
 }
 
 test_fail_never_reported if {

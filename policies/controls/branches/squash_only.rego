@@ -44,7 +44,7 @@ subjects contains id if some id, _ in data.lib.hosting.branches
 
 failures contains {
 	"subject": id, "message": message, "at": method.at, "absent": ["branch_rule"],
-	"fix": fix, "example": example,
+	"fix": fix, "settings": settings,
 } if {
 	some id, branch in data.lib.hosting.branches
 	some method in _methods(id)
@@ -52,10 +52,10 @@ failures contains {
 	not data.lib.hosting.forbids(id, method.name)
 	message := sprintf("Branch `%v` allows %v, not only squash merging.", [branch.name, _names[method.name]])
 	fix := _fix(id)
-	example := _example(id)
+	settings := _settings(id)
 }
 
-failures contains {"subject": id, "message": message, "at": method.at, "fix": fix, "example": example} if {
+failures contains {"subject": id, "message": message, "at": method.at, "fix": fix, "settings": settings} if {
 	some id, _ in data.lib.hosting.branches
 	some method in _methods(id)
 	method.name == "squash"
@@ -63,7 +63,7 @@ failures contains {"subject": id, "message": message, "at": method.at, "fix": fi
 	method.title != "PR_TITLE"
 	message := sprintf("The default title of squashed commits is `%v`, not `PR_TITLE`.", [method.title])
 	fix := _fix(id)
-	example := _example(id)
+	settings := _settings(id)
 }
 
 failures contains {"subject": id, "message": message, "at": rule.at, "fix": fix} if {
@@ -91,8 +91,4 @@ _fix(id) := sprintf(
 	[split(id, "@")[0]],
 )
 
-_example(id) := sprintf(
-	`gh api -X PATCH repos/%v -F allow_squash_merge=true -F allow_merge_commit=false \
-  -F allow_rebase_merge=false -f squash_merge_commit_title=PR_TITLE`,
-	[split(id, "@")[0]],
-)
+_settings(id) := [data.lib.settings.change(id, "", "squash", [])]

@@ -29,18 +29,8 @@
 #     nis2-2024-2690: [6.4.1]
 #   remediation: |
 #     Turn on "Dismiss stale pull request approvals when new commits are pushed" for the branch, under
-#     Settings > Rules > Rulesets of the repository. Or add this ruleset, which leaves existing rules
-#     unchanged.
-#   remediation_examples:
-#     GitHub CLI: |
-#       gh api -X POST repos/OWNER/NAME/rulesets --input - <<'END'
-#       {"name": "main: fresh approvals", "target": "branch", "enforcement": "active",
-#        "conditions": {"ref_name": {"include": ["refs/heads/main"], "exclude": []}},
-#        "rules": [{"type": "pull_request", "parameters": {
-#          "required_approving_review_count": 1, "dismiss_stale_reviews_on_push": true,
-#          "require_code_owner_review": false, "require_last_push_approval": false,
-#          "required_review_thread_resolution": false}}]}
-#       END
+#     Settings > Rules > Rulesets of the repository. For one command with all fixes of the branch, run
+#     `auditor explain --settings`.
 #   examples:
 #     passes: |
 #       {"dismiss_stale_reviews_on_push": true}
@@ -55,15 +45,15 @@ subjects contains id if some id, _ in data.lib.hosting.branches
 
 failures contains {
 	"subject": id, "message": message, "at": at, "absent": ["branch_rule"],
-	"fix": setting.fix, "example": setting.example, "needs": "rules",
+	"fix": setting.fix, "settings": setting.settings, "needs": "rules",
 } if {
 	some id, branch in data.lib.hosting.branches
 	not _asked(id)
 	at := data.lib.hosting.place(id)
 	message := sprintf("No active rule for branch `%v` dismisses approvals after new commits.", [branch.name])
-	setting := data.lib.settings.reviews(
+	setting := data.lib.settings.add_review(
 		id, branch.name, `"Dismiss stale pull request approvals when new commits are pushed"`,
-		"fresh approvals", {"approvals": 1, "stale": true},
+		"dismisses_stale", 1,
 	)
 }
 

@@ -29,17 +29,7 @@
 #     nis2-2024-2690: [6.4.1]
 #   remediation: |
 #     Turn on "Require review from Code Owners" for the branch, under Settings > Rules > Rulesets of the
-#     repository. Or add this ruleset, which leaves existing rules unchanged.
-#   remediation_examples:
-#     GitHub CLI: |
-#       gh api -X POST repos/OWNER/NAME/rulesets --input - <<'END'
-#       {"name": "main: code owners", "target": "branch", "enforcement": "active",
-#        "conditions": {"ref_name": {"include": ["refs/heads/main"], "exclude": []}},
-#        "rules": [{"type": "pull_request", "parameters": {
-#          "required_approving_review_count": 1, "dismiss_stale_reviews_on_push": false,
-#          "require_code_owner_review": true, "require_last_push_approval": false,
-#          "required_review_thread_resolution": false}}]}
-#       END
+#     repository. For one command with all fixes of the branch, run `auditor explain --settings`.
 #   examples:
 #     passes: |
 #       {"type": "pull_request", "parameters": {"require_code_owner_review": true}}
@@ -54,15 +44,15 @@ subjects contains id if some id, _ in data.lib.hosting.branches
 
 failures contains {
 	"subject": id, "message": message, "at": at, "absent": ["branch_rule"],
-	"fix": setting.fix, "example": setting.example, "needs": "rules",
+	"fix": setting.fix, "settings": setting.settings, "needs": "rules",
 } if {
 	some id, branch in data.lib.hosting.branches
 	not _asked(id)
 	at := data.lib.hosting.place(id)
 	message := sprintf("No active rule for branch `%v` requires a code owner review.", [branch.name])
-	setting := data.lib.settings.reviews(
+	setting := data.lib.settings.add_review(
 		id, branch.name, `"Require review from Code Owners"`,
-		"code owners", {"approvals": 1, "owners": true},
+		"code_owners", 1,
 	)
 }
 

@@ -27,20 +27,8 @@
 #     nis2-2024-2690: [11.2.2(a)]
 #   remediation: |
 #     Turn on "Restrict who can dismiss pull request reviews" for the branch, under Settings > Rules >
-#     Rulesets of the repository. Or add this ruleset, which leaves existing rules unchanged.
-#   remediation_examples:
-#     GitHub CLI: |
-#       # The role with ID 5 is the repository administrator.
-#       gh api -X POST repos/OWNER/NAME/rulesets --input - <<'END'
-#       {"name": "main: dismissals", "target": "branch", "enforcement": "active",
-#        "conditions": {"ref_name": {"include": ["refs/heads/main"], "exclude": []}},
-#        "rules": [{"type": "pull_request", "parameters": {
-#          "required_approving_review_count": 0, "dismiss_stale_reviews_on_push": false,
-#          "require_code_owner_review": false, "require_last_push_approval": false,
-#          "dismissal_restriction": {"enabled": true,
-#            "allowed_actors": [{"type": "RepositoryRole", "id": 5}]},
-#          "required_review_thread_resolution": false}}]}
-#       END
+#     Rulesets of the repository. For one command with all fixes of the branch, run
+#     `auditor explain --settings`.
 #   examples:
 #     passes: |
 #       {"dismissal_restriction": {"enabled": true, "allowed_actors": [{"type": "Team", "id": 301}]}}
@@ -55,15 +43,15 @@ subjects contains id if some id, _ in data.lib.hosting.branches
 
 failures contains {
 	"subject": id, "message": message, "at": at, "absent": ["branch_rule"],
-	"fix": setting.fix, "example": setting.example, "needs": "rules",
+	"fix": setting.fix, "settings": setting.settings, "needs": "rules",
 } if {
 	some id, branch in data.lib.hosting.branches
 	not _asked(id)
 	at := data.lib.hosting.place(id)
 	message := sprintf("No active rule for branch `%v` restricts who can dismiss reviews.", [branch.name])
-	setting := data.lib.settings.reviews(
+	setting := data.lib.settings.add_review(
 		id, branch.name, `"Restrict who can dismiss pull request reviews"`,
-		"dismissals", {"more": _by_administrators},
+		"dismissals", 0,
 	)
 }
 
@@ -71,8 +59,3 @@ _asked(id) if {
 	some reviews in data.lib.hosting.reviews(id)
 	reviews.dismissal_restricted == true
 }
-
-# The role with ID 5 is the repository administrator.
-_by_administrators := `
-   "dismissal_restriction": {"enabled": true,
-     "allowed_actors": [{"type": "RepositoryRole", "id": 5}]},`

@@ -9,13 +9,15 @@ from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Branch, Bypass, Group, Requirement, Unread
 from auditor.analysis.questions.accepted_bypasses import is_declared
+from auditor.analysis.settings.rules import choose_rule
 from auditor.collect.resolve.services.accounts import GITHUB, Accounts
 from auditor.collect.resolve.services.audit import Audit, ask, doubt
 from auditor.collect.resolve.services.ref_rules import REQUIREMENTS, Refs
 from auditor.collect.resolve.services.refs import ANY_REF, is_accepted, is_pattern
-from auditor.collect.resolve.services.rule_changes import choose_review_rule, remove_actor, with_rule
+from auditor.collect.resolve.services.rule_changes import remove_actor, with_rule
 from auditor.model.facts import hosting
 from auditor.model.place import At
+from auditor.model.setting_change import GithubSetting
 
 _WORKFLOW_PERMISSIONS = "/actions/permissions/workflow"
 _RULE_GAPS = ("branch_rule", "branch.team_approvals", "branch.last_push_approvals")
@@ -106,7 +108,8 @@ class Branches:
             unread=audit.gaps(identity, *_RULE_GAPS),
             at=strictest.at if strictest is not None else fact.at,
         )
-        branch = with_rule(branch, choose_review_rule(self.repository, name, by_id))
+        change = GithubSetting(type="pull_request", repository=self.repository, name=name)
+        branch = with_rule(branch, choose_rule(change, by_id))
         if not reviews:
             return branch
         branch = self._with_bypasses(_with_required_teams(branch, rules), name, by_id)

@@ -7,13 +7,15 @@ GitHub can reset the settings that a request omits. A command therefore reads th
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from shlex import quote
 from typing import NamedTuple
 from urllib import parse
 
 from auditor.model.place import SourceLine
-from auditor.model.setting_change import GithubSetting
+from auditor.model.setting_change import REQUIREMENT_TYPES, REVIEW_TYPES, GithubSetting
+from auditor.readers.text.regex import compile_lazily
+from auditor.words import join_quoted
 
 _PUBLIC_API = "https://api.github.com"
 _APPROVALS, _LAST_PUSH = "required_approving_review_count", "require_last_push_approval"
@@ -32,6 +34,29 @@ _NOTES = {
     "bypass": 'Also turn on "Do not allow bypassing the above settings".',
     "workflow_approvals": 'Also turn off "Allow GitHub Actions to create and approve pull requests", if it is on.',
 }
+_ACTIONS_APP = 15368
+_PLAIN_RULES = ("deletion", "non_fast_forward", "required_linear_history")
+_REVIEW_DEFAULTS = (
+    f"{{{_APPROVALS}: 0, dismiss_stale_reviews_on_push: false,\n"
+    f"      require_code_owner_review: false, {_LAST_PUSH}: false,\n"
+    "      required_review_thread_resolution: false} + ."
+)
+_RULESET_REVIEWS = {
+    "dismisses_stale": ".dismiss_stale_reviews_on_push = true",
+    "last_push": f".{_LAST_PUSH} = true",
+    "code_owners": ".require_code_owner_review = true",
+    "dismissals": '.dismissal_restriction = {enabled: true, allowed_actors: [{type: "RepositoryRole", id: 5}]}',
+}
+_CLASSIC_REVIEWS = _RULESET_REVIEWS | {
+    "dismisses_stale": ".dismiss_stale_reviews = true",
+    "code_owners": ".require_code_owner_reviews = true",
+    "dismissals": ".dismissal_restrictions //= {}",
+}
+_RULESET_BODY = (
+    "{name, target, enforcement, conditions, rules, bypass_actors}",
+    '.bypass_actors |= (. // error("This account cannot change the ruleset."))',
+)
+_ENDPOINT = compile_lazily(r"(?<=gh api )((?:-X [A-Z]+ )?)(?=(?:repos|orgs|apps)/)")
 _ENVIRONMENT_TYPES = frozenset({"self_review", "environment_bypass", "environment_branches"})
 _ENVIRONMENT_BODY = (
     ". + (.protection_rules // [] | add)",
@@ -71,24 +96,54 @@ class _Repository(NamedTuple):
         return f"{self.site}/{parse.quote(self.name)}/settings/{path}"
 
 
-def build_instructions(changes: Iterable[GithubSetting], sources: Mapping[str, SourceLine]) -> list[Instruction]:
+def build_instructions(
+    changes: Iterable[GithubSetting], sources: Mapping[str, SourceLine], declared: Sequence[str] = ()
+) -> list[Instruction]:
     """Return one instruction for each rule, environment or other setting. A repository that was not read from GitHub
-    gets none, because its server is unknown."""
+    gets none, because its server is unknown. `declared`: the actors in `scope.bypass_actors`."""
     groups: dict[tuple[str, str, str, str, int], list[GithubSetting]] = {}
-    for change in dict.fromkeys(changes):
+    for change in dict.fromkeys(each for each in changes if each.values or each.type != "checks"):
         subject: str = change.type if change.type in _BUILDERS else "branch"
         subject = "environment" if change.type in _ENVIRONMENT_TYPES else subject
         groups.setdefault((subject, change.repository, change.name, change.rule, change.ruleset), []).append(change)
     return [
-        _add_notes(build(repository, group), group)
+        _add_notes(build(repository, group), group, declared)
         for (subject, name, *_), group in groups.items()
         if (repository := _find_repository(name, sources))
         for build in (_BUILDERS[subject], *([_delete_secrets] if subject == "secret" and _list_values(group) else []))
     ]
 
 
-def _add_notes(instruction: Instruction, changes: list[GithubSetting]) -> Instruction:
-    notes = (instruction.note, *(_NOTES[change.type] for change in changes if change.is_implied))
+def join_commands(instructions: Iterable[Instruction]) -> str:
+    """Return one command that stops at the first failure."""
+    return _chain(*(each.command for each in instructions if each.command))
+
+
+def name_server(command: str, repository: str, sources: Mapping[str, SourceLine]) -> str:
+    """Return a command of a policy with the address of the repository's server, unless this is github.com."""
+    found = _find_repository(repository, sources)
+    return _ENDPOINT.sub(lambda match: match[1] + quote(found.api), command) if found and found.api else command
+
+
+def find_site(repository: str, sources: Mapping[str, SourceLine]) -> str:
+    """Return the address of the pages of a repository's server. Empty if the repository was not read from GitHub."""
+    return found.site if (found := _find_repository(repository, sources)) else ""
+
+
+def name_repository(repository: str, site: str) -> str:
+    """Return the shell word for the option `--repo` of `gh`."""
+    return quote(repository if site == "https://github.com" else f"{parse.urlsplit(site).netloc}/{repository}")
+
+
+def _add_notes(instruction: Instruction, changes: list[GithubSetting], declared: Sequence[str]) -> Instruction:
+    notes = [instruction.note, *(_NOTES[change.type] for change in changes if change.is_implied)]
+    if declared and changes[0].rule == "new ruleset":
+        notes.append(
+            f"The ruleset `auditor: {changes[0].name}` starts without a bypass list, so its rules also stop "
+            f"{join_quoted(declared)}. If they must bypass these rules in an emergency, add them to its list."
+        )
+    elif declared and changes[0].rule == "ruleset" and any(change.type in REQUIREMENT_TYPES for change in changes):
+        notes.append("The actors that remain on the bypass list of this ruleset can also bypass the new requirements.")
     return instruction._replace(note=" ".join(filter(None, notes)))
 
 
@@ -123,29 +178,42 @@ def _change_branch(repository: _Repository, changes: list[GithubSetting]) -> Ins
     if first.rule == "classic":
         return Instruction(repository.page("branches"), _chain(*_change_classic_rule(repository, changes)))
     if first.rule == "new ruleset":
-        types = {change.type for change in changes}
-        approvals = _count_approvals(changes) or 1
-        parameters = {
-            _APPROVALS: approvals,
-            "dismiss_stale_reviews_on_push": "dismisses_stale" in types,
-            _LAST_PUSH: "last_push" in types,
-            "require_code_owner_review": False,
-            "required_review_thread_resolution": False,
-        }
-        rule = {"type": "pull_request", "parameters": parameters}
-        return _create_ruleset(repository, f"Approvals of {first.name}: {approvals}", f"refs/heads/{first.name}", rule)
+        filters = _add_requirements(changes, is_new=True)
+        return _extend_own_ruleset(repository, f"refs/heads/{first.name}", filters)
     return _change_ruleset(repository, changes) if first.rule else Instruction(repository.page("rules"), "")
 
 
-def _count_approvals(changes: list[GithubSetting]) -> int:
-    return max((int(change.values[0]) for change in changes if change.type == "approvals"), default=0)
-
-
-def _require_reviews(changes: list[GithubSetting], stale_key: str) -> list[str]:
+def _require_reviews(changes: list[GithubSetting], switches: Mapping[str, str], default: int = 0) -> list[str]:
     """Return the filters that add requirements. They never reduce the number of approvals."""
-    keys, approvals = {"dismisses_stale": stale_key, "last_push": _LAST_PUSH}, _count_approvals(changes)
+    approvals = max((int(change.values[0]) for change in changes if change.type == "approvals"), default=default)
     filters = [f".{_APPROVALS} |= ([., {approvals}] | max)"] if approvals else []
-    return filters + [f".{keys[change.type]} = true" for change in changes if change.type in keys]
+    return filters + [text for name, text in switches.items() if any(change.type == name for change in changes)]
+
+
+def _add_requirements(changes: list[GithubSetting], *, is_new: bool) -> list[str]:
+    """Return the filters that add requirements to a ruleset. `is_new`: it may lack the rule for pull requests."""
+    types, parameters = {change.type for change in changes}, dict[str, list[str]]()
+    added = [each for each in _PLAIN_RULES if each in types]
+    if is_new and types & REVIEW_TYPES:
+        added.append("pull_request")
+        parameters["pull_request"] = [_REVIEW_DEFAULTS, *_require_reviews(changes, _RULESET_REVIEWS, 1)]
+    elif reviews := _require_reviews(changes, _RULESET_REVIEWS):
+        parameters["pull_request"] = reviews
+    if names := _list_values([change for change in changes if change.type == "checks"]):
+        added.append("required_status_checks")
+        parameters["required_status_checks"] = [
+            ".strict_required_status_checks_policy //= false",
+            f".required_status_checks += ({json.dumps(names)} - [.required_status_checks[]?.context]",
+            f"map({{context: ., integration_id: {_ACTIONS_APP}}}))",
+        ]
+    return [_add_rules(added)] * bool(added) + [
+        f'(.rules[] | select(.type == "{rule}").parameters) |= (\n    ' + "\n    | ".join(filters) + ")"
+        for rule, filters in parameters.items()
+    ]
+
+
+def _add_rules(types: list[str]) -> str:
+    return f".rules += ({json.dumps(types)}\n    - [.rules[]?.type] | map({{type: .}}))"
 
 
 def _list_actors(changes: list[GithubSetting]) -> Iterator[tuple[str, str]]:
@@ -157,7 +225,7 @@ def _list_actors(changes: list[GithubSetting]) -> Iterator[tuple[str, str]]:
 
 def _change_classic_rule(repository: _Repository, changes: list[GithubSetting]) -> Iterator[str]:
     path, actors = ("branches", changes[0].name, "protection"), list(_list_actors(changes))
-    filters = _require_reviews(changes, "dismiss_stale_reviews")
+    filters = _require_reviews(changes, _CLASSIC_REVIEWS)
     listed = [(actor_type, name) for actor_type, name in actors if actor_type in {"user", "team", "app"}]
     for actor_type, name in listed:
         is_actor = f".id == {name}" if name.isdecimal() else f"(.login // .slug) == {json.dumps(name)}"
@@ -183,12 +251,7 @@ def _change_ruleset(repository: _Repository, changes: list[GithubSetting]) -> In
         endpoint = repository.root_endpoint("orgs", owner, "rulesets", number)
         page = f"{repository.site}/organizations/{parse.quote(owner)}/settings/rules/{number}"
         note = "This ruleset belongs to the organization. Changing it affects all its repositories, and needs an owner."
-    filters = [
-        "{name, target, enforcement, conditions, rules, bypass_actors}",
-        '.bypass_actors |= (. // error("This account cannot change the ruleset."))',
-    ]
-    if reviews := "\n    | ".join(_require_reviews(changes, "dismiss_stale_reviews_on_push")):
-        filters.append(f'(.rules[] | select(.type == "pull_request").parameters) |= (\n    {reviews})')
+    filters = [*_RULESET_BODY, *_add_requirements(changes, is_new=False)]
     lookups: list[str] = []
     folders = {"team": ("orgs", owner, "teams"), "user": ("users",), "app": ("apps",)}
     for index, (actor_type, name) in enumerate(_list_actors(changes), 1):
@@ -204,19 +267,30 @@ def _change_ruleset(repository: _Repository, changes: list[GithubSetting]) -> In
     return Instruction(page, _chain(*lookups, _update(endpoint, *filters)), note=note)
 
 
-def _create_ruleset(repository: _Repository, name: str, ref: str, *rules: Mapping[str, object]) -> Instruction:
-    head = {"name": name, "target": "tag" if ref.startswith("refs/tags/") else "branch", "enforcement": "active"}
-    conditions = json.dumps({"ref_name": {"include": [ref], "exclude": []}})
-    entries = json.dumps(rules).replace('"require', '\n    "require').replace(" \n", "\n")
-    body = f'{json.dumps(head)[:-1]},\n  "conditions": {conditions},\n  "rules": {entries}\n}}'
-    return Instruction(repository.page("rules"), _write("POST", repository.endpoint("rulesets"), quote(body)))
+def _extend_own_ruleset(repository: _Repository, ref: str, filters: list[str]) -> Instruction:
+    """Return a change of the one ruleset that all commands for a ref share. The first command creates it."""
+    name, is_tag = f"auditor: {ref.removeprefix('refs/heads/')}", ref.startswith("refs/tags/")
+    head = json.dumps({"name": name, "target": "tag" if is_tag else "branch", "enforcement": "active", "rules": []})
+    empty = f'{head[:-1]},\n  "conditions": {json.dumps({"ref_name": {"include": [ref], "exclude": []}})}}}'
+    rulesets = repository.endpoint("rulesets")
+    command = _chain(
+        _read(
+            "id",
+            f"--paginate {rulesets}",
+            ".[]",
+            f'select(.source_type == "Repository" and .name == {json.dumps(name)}).id',
+        ),
+        f'{{ [ -n "$id" ] || id=$(printf %s {quote(empty)} |\n  gh api -X POST {rulesets} --input - --jq .id); }}',
+        _update(f'{rulesets}/"$id"', *_RULESET_BODY, '.enforcement = "active"', *filters),
+    )
+    return Instruction(repository.page("rules"), command)
 
 
 def _restrict_refs(repository: _Repository, changes: list[GithubSetting]) -> Instruction:
     ref, types = changes[0].name, _list_values(changes)
     if not types:
         return Instruction(repository.page("rules"), "")
-    return _create_ruleset(repository, f"No {' or '.join(types)} of {ref}", ref, *({"type": each} for each in types))
+    return _extend_own_ruleset(repository, ref, [_add_rules(types)])
 
 
 def _change_environment(repository: _Repository, changes: list[GithubSetting]) -> Instruction:
@@ -254,10 +328,17 @@ def _restrict_forks(repository: _Repository, changes: list[GithubSetting]) -> In
     return Instruction(repository.page("actions"), _update(endpoint, *filters))
 
 
+def _allow_only_squashing(repository: _Repository, _: list[GithubSetting]) -> Instruction:
+    command = (
+        f"gh api -X PATCH {repository.endpoint()} --silent -F allow_squash_merge=true -F allow_merge_commit=false \\\n"
+        "  -F allow_rebase_merge=false -f squash_merge_commit_title=PR_TITLE"
+    )
+    return Instruction(repository.page("").removesuffix("/"), command)
+
+
 def _store_secrets(repository: _Repository, changes: list[GithubSetting]) -> Instruction:
     """GitHub returns no secret's value, so `gh secret set` asks for one."""
-    host = f"{parse.urlsplit(repository.site).netloc}/" if repository.api else ""
-    options = f"--repo {quote(host + repository.name)} --env {quote(changes[0].name)}"
+    options = f"--repo {name_repository(repository.name, repository.site)} --env {quote(changes[0].name)}"
     command = _chain(*(f"gh secret set {quote(name)} {options}" for name in _list_values(changes)))
     return Instruction(repository.page("secrets/actions"), command)
 
@@ -284,5 +365,6 @@ _BUILDERS = {
     "ref_rules": _restrict_refs,
     "workflow_approvals": _stop_workflow_approvals,
     "private_forks": _restrict_forks,
+    "squash": _allow_only_squashing,
     "secret": _store_secrets,
 }

@@ -1,0 +1,1 @@
+"""Changes of settings on GitHub: which rule they change, and the commands that apply them."""

@@ -1,0 +1,38 @@
+"""Choose the one rule of a branch that all its fixes change, in plans and in findings."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from msgspec.structs import replace
+
+from auditor.model.facts.hosting import BranchRule
+from auditor.model.setting_change import REVIEW_TYPES, GithubSetting
+
+
+def choose_rule(change: GithubSetting, rules: Mapping[str, BranchRule]) -> GithubSetting:
+    """Return a new requirement with the rule to add it to. `rules`: those of the branch, by ID.
+
+    The facts show who can bypass a ruleset only if it requires approvals, and no other rule has reviews. Otherwise, a
+    new ruleset is safe. It is also used instead of that of an organization, which applies to other repositories. A
+    classic rule gets only reviews, because a request for its other settings replaces the whole rule.
+    """
+    new = replace(change, rule="new ruleset")
+    candidates = {identity: rule for identity, rule in rules.items() if rule.reviews} or rules
+    if len(candidates) != 1:
+        return new
+    [(identity, rule)] = candidates.items()
+    existing = locate_rule(new, identity, rule)
+    if existing.rule == "classic":
+        return existing if change.type in REVIEW_TYPES else new
+    return existing if existing.rule == "ruleset" and any(review.approvals for review in rule.reviews) else new
+
+
+def locate_rule(change: GithubSetting, identity: str, rule: BranchRule) -> GithubSetting:
+    """Return a change of the rule with this ID."""
+    _, is_ruleset, number = identity.rpartition("#ruleset ")
+    if not is_ruleset:
+        return replace(change, rule="classic")
+    if rule.inherited_from == "Enterprise":  # the endpoints of repositories and organizations cannot change it
+        return replace(change, rule="")
+    return replace(change, rule="organization ruleset" if rule.inherited_from else "ruleset", ruleset=int(number))

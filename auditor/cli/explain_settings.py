@@ -1,0 +1,39 @@
+"""`auditor explain --settings`: print all settings on GitHub that an owner must change."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from auditor.analysis.settings.commands import find_site
+from auditor.cli import terminal
+from auditor.collectors.github.setup import link_app
+from auditor.config.schedules.github_workflow import APP_SECRETS
+from auditor.model.evidence import Evidence
+from auditor.model.report import Report
+from auditor.reports.text import lines
+from auditor.reports.text.settings_list import NightlyApp, describe_settings
+
+
+def print_settings(report: Report, evidence: Evidence | None) -> None:
+    """Print the list. Without evidence, it is unknown whether the nightly audit has its App."""
+    output = list(
+        describe_settings(report, list(_find_apps(report, evidence)) if evidence else [], terminal.explain_command())
+    )
+    if evidence is None:
+        text = "A report does not show whether the nightly audit needs an App. `auditor doctor` links to its form."
+        output += [lines.EMPTY, lines.unbroken(text, 0, "dim")]
+    with terminal.console() as console:
+        lines.show(output, console, lines.width_of(console))
+
+
+def _find_apps(report: Report, evidence: Evidence) -> Iterator[NightlyApp]:
+    """Yield an App for each job that runs `auditor` with the secrets of an App, unless they are known to exist."""
+    for identity in sorted({run.job for file in evidence.pipeline_file.values() for run in file.audits or ()}):
+        repository, job = identity.partition("#")[0], evidence.job.get(identity)
+        hosted, site = evidence.hosted_repository.get(repository), find_site(repository, report.sources)
+        if job is None or hosted is None or not site or all(each.name != APP_SECRETS[1] for each in job.secrets or ()):
+            continue
+        lists = (fact for key, fact in evidence.stored_names.items() if key.startswith(f"{repository}#secrets/"))
+        if not {each.name for fact in lists for each in fact.names}.issuperset(APP_SECRETS):
+            link = link_app(site, repository.partition("/")[0], is_personal=bool(hosted.personal))
+            yield NightlyApp(link, repository, job.environment, APP_SECRETS)

@@ -1,0 +1,54 @@
+"""Add the commands for settings on GitHub to findings. A policy states only what to change."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import cached_property
+
+from msgspec import UNSET
+from msgspec.structs import replace
+
+from auditor.model.evidence import Evidence
+from auditor.model.place import Source
+from auditor.model.record import group_by
+from auditor.model.report import Finding
+from auditor.model.setting_change import REQUIREMENT_TYPES, GithubSetting
+
+
+class SettingCommands:
+    """The commands for the repositories and rules of an audit."""
+
+    def __init__(self, evidence: Evidence, find_source: Callable[[str], Source | None]) -> None:
+        self._evidence, self._find_source = evidence, find_source
+
+    @cached_property
+    def _rules(self) -> dict[str, list[str]]:
+        """Return ID of a branch -> IDs of its rules."""
+        return group_by(self._evidence.branch_rule, lambda identity: identity.rpartition("#")[0])
+
+    def add_to(self, finding: Finding, repository: str) -> Finding:
+        """Return a finding with the rules that its settings change, and with their command unless it has an example."""
+        hosted = (
+            self._evidence.hosted_repository.get(repository)
+            if finding.settings or "gh api " in finding.example
+            else None
+        )
+        if hosted is None or (source := self._find_source(hosted.at.source)) is None:
+            return finding
+        from auditor.analysis.settings.commands import build_instructions, join_commands, name_server
+
+        sources, settings = {hosted.at.source: source}, [*map(self._choose_rule, finding.settings or ())]
+        finding = replace(finding, settings=settings or UNSET)
+        if finding.example:
+            return replace(finding, example=name_server(finding.example, repository, sources))
+        instructions = build_instructions(settings, sources, self._evidence.scope.bypass_actors)
+        fix = " ".join([finding.fix, *(each.note for each in instructions if each.note)])
+        return replace(finding, fix=fix, example=join_commands(instructions))
+
+    def _choose_rule(self, change: GithubSetting) -> GithubSetting:
+        from auditor.analysis.settings.rules import choose_rule
+
+        if change.type not in REQUIREMENT_TYPES:
+            return change
+        identities = self._rules.get(f"{change.repository}@{change.name}", ())
+        return choose_rule(change, {identity: self._evidence.branch_rule[identity] for identity in identities})

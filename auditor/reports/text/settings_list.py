@@ -1,0 +1,262 @@
+"""The one list of `auditor explain --settings`: the changes on GitHub of all plans and findings, in a safe order."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from msgspec import Struct
+from msgspec.structs import replace
+from rich.text import Text
+
+from auditor.analysis.plan_limits import is_missing
+from auditor.analysis.questions.accepted_bypasses import is_declared
+from auditor.analysis.settings.commands import build_instructions, find_site, join_commands, name_repository
+from auditor.model.control import PEOPLE_CONTROL
+from auditor.model.place import At
+from auditor.model.record import group_by
+from auditor.model.report import Finding, Report, Result
+from auditor.model.setting_change import GithubSetting
+from auditor.reports.common import services, shared
+from auditor.reports.common.service_plan import Step, list_steps
+from auditor.reports.common.words import one_line
+from auditor.reports.text import emergency_bypass
+from auditor.reports.text.lines import EMPTY, Line, unbroken
+from auditor.reports.text.service_plan import INDENT, code, list_commands, sentence
+from auditor.words import join_quoted, plural
+
+_CHECK_CONTROL = "audit.check_required"
+_ORDER = ("people", "environment", "repository", "branch", "manual")
+"""The rules of branches are late, so that the people and settings that they need exist."""
+_ENVIRONMENT_TYPES = frozenset({"secret", "self_review", "environment_bypass", "environment_branches"})
+_NOT_REPORTED = (
+    "This list does not require the check yet, because it has not reported for a merged pull request. A required check "
+    "that never reports blocks every merge. Merge its workflow with a pull request, and print this list again."
+)
+
+
+class NightlyApp(NamedTuple):
+    """A read-only App that the nightly audit still needs."""
+
+    link: str
+    repository: str
+    """Where the audit runs."""
+    environment: str
+    secrets: Sequence[str]
+    """Names of the secrets for its ID and its key."""
+
+
+class _Change(Struct, frozen=True, kw_only=True):
+    """A step of a plan, or the fix of a finding."""
+
+    texts: list[str]
+    at: At
+    settings: list[GithubSetting] = []
+    """Empty if there is no command."""
+    warnings: list[str] = []
+    example: str = ""
+    adds_people: bool = False
+
+    @property
+    def target(self) -> tuple[str, str]:
+        """Return a word of `_ORDER`, and the title of all changes that are one step."""
+        if not self.settings:
+            return "people" if self.adds_people else "manual", " ".join(self.texts)
+        first = self.settings[0]
+        if first.type in _ENVIRONMENT_TYPES:
+            return "environment", f"Change environment `{first.name}` of {first.repository}."
+        if first.name:
+            return "branch", f"Change the rules of `{first.name.removeprefix('refs/heads/')}` in {first.repository}."
+        return "repository", f"Change the settings of {first.repository}."
+
+
+def describe_settings(report: Report, apps: Sequence[NightlyApp], explain: str) -> Iterator[Line]:
+    """Yield the list. `explain`: the command, without arguments."""
+    planned = [change for name, step in _list_steps(report) if (change := _from_step(report, name, step))]
+    groups = group_by([*planned, *_from_findings(report, planned)], lambda change: change.target)
+    steps = [
+        list(_describe_step(report, title, groups[kind, title]))
+        for kind, title in sorted(groups, key=lambda target: _ORDER.index(target[0]))
+    ]
+    steps += [list(_describe_app(report, app)) for app in apps]
+    moves = [each for change in planned for each in change.settings if each.type == "secret" and each.values]
+    steps += [list(_describe_cleanup(report, same)) for same in group_by(moves, lambda each: each.repository).values()]
+
+    count = f"{plural(len(steps), 'step')}{', in this order' * bool(steps[1:])}" if steps else "no step was found"
+    yield sentence(f"Settings on GitHub for an owner: {count}. `auditor` changes nothing itself.", 0, "bold")
+    yield from (line for text in _list_limits(report) for line in (EMPTY, sentence(text, 0, "yellow")))
+    yield from _list_edits(report, explain)
+    for number, (title, *lines) in enumerate(steps, 1):
+        yield from (EMPTY, Line(Text(f"{number}. {title.text.plain}", "bold"), 0, INDENT, keeps_code=True), *lines)
+    yield from _list_kept_bypasses(report)
+    yield from (EMPTY, sentence("Then print this list again: a new rule can reveal a further setting.", 0)) * bool(
+        steps
+    )
+
+
+def _list_steps(report: Report) -> Iterator[tuple[str, Step]]:
+    """Yield the steps of each service whose number of people is not waived."""
+    rows = (row for row in services.rows(report) if row.result.status != "waived")
+    return ((row.name, step) for row in rows for step in list_steps(report, row.name))
+
+
+def _list_findings(report: Report) -> Iterator[tuple[Result, Finding]]:
+    """Yield the findings about settings on GitHub, except postponed and waived ones."""
+    for result in report.results:
+        if result.status == "fail" and result.enforced and result.control != PEOPLE_CONTROL:
+            is_setting = result.aspect == "implementation"
+            yield from (
+                (result, each)
+                for each in result.findings
+                if each.settings or (is_setting and _is_setting(report, each.at))
+            )
+
+
+def _is_setting(report: Report, at: At) -> bool:
+    return shared.is_live(report, at) and report.sources[at.source].collector == "github"
+
+
+def _is_kept(report: Report, change: GithubSetting) -> bool:
+    return change.type == "bypass" and is_declared(report.scope.bypass_actors, change.values[0])
+
+
+def _from_step(report: Report, name: str, step: Step) -> _Change | None:
+    """Return what a step changes on GitHub. A declared bypass stays, unless outsiders can use it."""
+    fixes = []
+    for fix in step.fixes:
+        settings = [each for each in fix.settings or () if fix.order == "outsiders" or not _is_kept(report, each)]
+        fixes += [replace(fix, settings=settings)] if settings or not fix.settings else []
+    rest = Step(fixes)
+    if not fixes or not (rest.settings or rest.adds_people or _is_setting(report, fixes[0].at)):
+        return None
+    warnings = [*step.effects, *emergency_bypass.warn_of_lapses(report, rest.settings)]
+    warnings += [step.plan_limit.text] if step.plan_limit else []
+    if step.adds_people:
+        warnings.append(
+            f"If you cannot complete this step, stop here: the later steps would block every change to {name}."
+        )
+    has_command = any(each.command for each in build_instructions(rest.settings, report.sources))
+    return _Change(
+        texts=rest.details or [rest.title],
+        at=fixes[0].at,
+        settings=rest.settings if has_command else [],
+        warnings=warnings,
+        adds_people=step.adds_people,
+    )
+
+
+def _from_findings(report: Report, planned: list[_Change]) -> Iterator[_Change]:
+    """Yield the fixes of findings, without the texts that a plan already has."""
+    known = {_identify(each) for change in planned for each in change.settings}
+    for result, finding in _list_findings(report):
+        settings, fix = finding.settings or [], finding.fix or report.controls[result.control].remediation
+        own = [each for each in settings if each.type != "approvals"] or settings
+        is_planned = bool(own) and all(_identify(each) in known for each in own)
+        if any(each.command for each in build_instructions(settings, report.sources)):
+            warnings = list(emergency_bypass.warn_of_lapses(report, settings))
+            if not is_missing(finding.plan_limit):
+                yield _Change(texts=[] if is_planned else [fix], at=finding.at, settings=settings, warnings=warnings)
+                continue
+        if not is_planned:
+            is_early = any(each.type == "checks" and not each.values for each in settings)
+            texts, warnings = [finding.message, *[fix] * (not is_early)], [_NOT_REPORTED] * is_early
+            yield _Change(texts=texts, at=finding.at, warnings=warnings, example="" if settings else finding.example)
+
+
+def _identify(change: GithubSetting) -> GithubSetting:
+    return replace(change, rule="", ruleset=0, is_implied=False)
+
+
+def _describe_step(report: Report, title: str, changes: list[_Change]) -> Iterator[Line]:
+    """Yield the title of a step, its changes and warnings, and one command."""
+    settings = [each for change in changes for each in change.settings]
+    named = {_identify(each) for each in settings if not each.is_implied}
+    settings = [each for each in settings if not (each.is_implied and _identify(each) in named)]
+    instructions = build_instructions(settings, report.sources, report.scope.bypass_actors)
+    instructions = [each for each in instructions if not each.is_cleanup]
+    yield sentence(title, 0)
+    for text in dict.fromkeys(text for change in changes for text in change.texts if settings):
+        for each in instructions:
+            text = text.replace(f" {each.note}", "") if each.note else text  # noqa: PLW2901
+        yield Line(Text(one_line(f"- {text}")), INDENT, 2, keeps_code=True)
+    warnings = [*(text for change in changes for text in change.warnings), *(each.note for each in instructions)]
+    yield from (sentence(text, INDENT, "yellow") for text in dict.fromkeys(warnings) if text)
+    if allowed := sorted({ref for each in settings if each.type == "environment_branches" for ref in each.values}):
+        yield sentence(f"The environment then allows only {join_quoted(allowed)}.", INDENT)
+    if any(each.type == "secret" for each in settings):
+        yield sentence("Enter a new value for each secret. A later step deletes the old one.", INDENT)
+    actors = {each.values[0] for each in settings if each.type == "bypass" and not each.is_implied}
+    offer, example = emergency_bypass.offer_to_declare(report, actors, "print this list again")
+    yield from (sentence(offer, INDENT, "yellow"), *code(example), EMPTY) if offer else ()
+    pages = [each.page for each in instructions] or [shared.evidence_location(report, changes[0].at)]
+    yield from (unbroken(one_line(page), INDENT, "cyan") for page in dict.fromkeys(pages))
+    yield from code(join_commands(instructions) or changes[0].example)
+
+
+def _describe_app(report: Report, app: NightlyApp) -> Iterator[Line]:
+    options = f"--repo {name_repository(app.repository, find_site(app.repository, report.sources))}"
+    options += f" --env {shlex.quote(app.environment)}" if app.environment else ""
+    identity, key = app.secrets
+    yield sentence("Create the read-only App for the nightly audit.", 0)
+    yield sentence("Open this link, create the App, and install it for all audited repositories.", INDENT)
+    yield unbroken(one_line(app.link), INDENT, "cyan")
+    yield sentence(
+        "Generate a private key, and save it as `app.pem`. Then enter the App's ID, and delete the file.", INDENT
+    )
+    yield from code(f"gh secret set {identity} {options} &&\ngh secret set {key} {options} < app.pem")
+
+
+def _describe_cleanup(report: Report, moves: list[GithubSetting]) -> Iterator[Line]:
+    names = join_quoted(sorted({name for move in moves for name in move.values}))
+    yield sentence(f"Delete the old {names} of {moves[0].repository}, and revoke the old values.", 0)
+    yield sentence(
+        "Wait until the edits of files are merged. Until then, jobs can need the old secrets.", INDENT, "yellow"
+    )
+    if any(move.is_shared for move in moves):
+        yield sentence("The organization stores a secret, so first move it in each repository that uses it.", INDENT)
+    yield from list_commands(each for each in build_instructions(moves, report.sources) if each.is_cleanup)
+
+
+def _list_limits(report: Report) -> Iterator[str]:
+    """Yield why the list can be incomplete."""
+    if not any(each.kind == "live" and each.collector == "github" for each in report.sources.values()):
+        yield "No settings were read from GitHub. Run `auditor doctor` to see what is missing."
+    elif any(
+        answer.type == "permission" for each in report.questions if each.state != "assumed" for answer in each.answers
+    ):
+        yield (
+            "This token cannot read all settings, so steps can be missing. For the complete list, an owner runs "
+            "`gh auth refresh -s admin:org`, and then this command with their own token."
+        )
+    if report.only:
+        yield "This list contains only the controls of `--control`."
+    elif not any(each.control == _CHECK_CONTROL and each.status != "not_applicable" for each in report.results):
+        yield (
+            "No workflow runs `auditor check`, so this list does not require it. To save a second visit, first run "
+            "`auditor init --github-check --github-workflow`, and merge the workflows."
+        )
+
+
+def _list_edits(report: Report, explain: str) -> Iterator[Line]:
+    """Yield the plans that have edits of files, which need no owner."""
+    names = dict.fromkeys(
+        name
+        for name, step in _list_steps(report)
+        if step.edits or not (step.settings or _from_step(report, name, step))
+    )
+    if names:
+        yield from (EMPTY, sentence("First merge the edits of files in these plans. They need no owner:", 0))
+    for name in names:
+        yield unbroken(f"{explain} {shlex.quote(one_line(name))}", 2, "bold")
+
+
+def _list_kept_bypasses(report: Report) -> Iterator[Line]:
+    """Yield the declared bypasses that plans remove, and this list does not."""
+    for name, step in _list_steps(report):
+        kept = [each for fix in step.fixes if fix.order != "outsiders" for each in fix.settings or ()]
+        if actors := sorted({each.values[0] for each in kept if _is_kept(report, each)}):
+            text = f"{name} keeps the bypass of {join_quoted(actors)}, because `scope.bypass_actors` declares it."
+            waiver = emergency_bypass.find_waiver_command(report, name)
+            after = "Let two people accept it:" if waiver else "After these steps, this list shows how to accept it."
+            yield from (EMPTY, sentence(f"{text} {after}", 0), *code(waiver, 0))
