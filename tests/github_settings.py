@@ -1,27 +1,18 @@
-"""Commands that change settings of GitHub, carried out on recorded answers: `gh api -X METHOD PATH`, with fields or a body.
-
-    gh api -X PATCH repos/my-org/pay -F allow_rebase_merge=false
-    gh api -X POST repos/my-org/pay/rulesets --input - <<'END'
-    {...}
-    END
-
-Only the commands of fixes are supported, in exactly this form. Lines that begin with `# ` are comments.
-"""
+"""Commands that change settings of GitHub, run with the real `gh` on recorded answers."""
 
 from __future__ import annotations
 
 import json
-import re
-import shlex
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from threading import Thread
+from types import SimpleNamespace
 from typing import Any
-from urllib.parse import unquote
+from urllib.parse import unquote, urlsplit
+
+from tests.servers.github import shell, wire
 
 Answers = dict[str, Any]
 
-_COMMAND = re.compile(
-    r"^gh api -X (?P<method>[A-Z]+) (?P<rest>(?:[^\\\n]|\\\n)+?)(?: --input - <<'END'\n(?P<body>.*?)\nEND)?$",
-    re.MULTILINE | re.DOTALL,
-)
 _PAGE = "per_page=100"
 _MERGES = {
     "allow_merge_commit": "mergeCommitAllowed",
@@ -33,31 +24,47 @@ _MERGES = {
 
 def run(text: str, answers: Answers) -> None:
     """Carry out each command of a script."""
-    rest = re.sub("^# .*\n", "", text, flags=re.MULTILINE)
-    for command in _COMMAND.finditer(rest):
-        rest = rest.replace(command[0], "", 1)
-        path, *fields = shlex.split(command["rest"].replace("\\\n", " "))
-        assert all(flag in {"-f", "-F"} for flag in fields[::2]), command[0]
-        body = (
-            json.loads(command["body"])
-            if command["body"]
-            else dict(_field(*pair) for pair in zip(fields[::2], fields[1::2], strict=True))
-        )
-        _change(command["method"], path, body, answers)
-    assert not rest.strip(), f"no command that is known here: {rest}"
+
+    class Handler(BaseHTTPRequestHandler):
+        def answer(self) -> None:
+            body = json.loads(wire.read_body(self) or "{}")
+            result = json.dumps(_handle(self.command, urlsplit(self.path).path[1:], body, answers)).encode()
+            self.send_response(200)
+            self.send_header("Content-Type", "application/json")
+            self.end_headers()
+            self.wfile.write(result)
+
+        do_GET = do_POST = do_PUT = do_PATCH = answer  # noqa: N815
+
+    with HTTPServer(("127.0.0.1", 0), Handler) as server:
+        Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        result = shell.run(text, SimpleNamespace(host=f"127.0.0.1:{server.server_port}"), "token")
+        server.shutdown()
+    assert (result.returncode, result.stderr) == (0, "")
 
 
-def _field(flag: str, field: str) -> tuple[str, Any]:
-    name, _, value = field.partition("=")
-    return name, json.loads(value) if flag == "-F" and value in {"true", "false"} else value
-
-
-def _change(method: str, path: str, body: dict[str, Any], answers: Answers) -> None:
+def _handle(method: str, path: str, body: dict[str, Any], answers: Answers) -> Any:
     _, owner, name, *steps = path.split("/")
     repository = f"/repos/{owner}/{name}"
     match method, steps:
+        case "GET", ["rulesets"]:
+            return [
+                answer
+                for question, answer in answers.items()
+                if question.startswith(f"GET /{path}/") and "name" in answer
+            ]
+        case "GET", ["rulesets", _]:
+            return answers[f"GET /{path}?includes_parents=true"]
+        case "GET", ["environments", environment]:
+            listed = answers[f"GET {repository}/environments?{_PAGE}"]["environments"]
+            return next(each for each in listed if each["name"] == environment)
+        case "GET", _:
+            return answers[f"GET /{path}"]
         case "POST", ["rulesets"]:
-            _add_ruleset(repository, body, answers)
+            return _add_ruleset(repository, body, answers)
+        case "PUT", ["rulesets", _]:
+            answers[f"GET /{path}?includes_parents=true"].update(body)
+            _apply_rules(repository, answers[f"GET /{path}?includes_parents=true"], answers)
         case "PATCH", []:
             overview = next(
                 answer
@@ -68,9 +75,15 @@ def _change(method: str, path: str, body: dict[str, Any], answers: Answers) -> N
         case "POST", ["branches", branch, "protection", "enforce_admins"]:
             answers[f"GET {repository}/branches/{unquote(branch)}/protection"]["enforce_admins"] = {"enabled": True}
         case "PATCH", ["branches", branch, "protection", "required_pull_request_reviews"]:
-            assert body == {"bypass_pull_request_allowances": {}}
-            answers[f"GET {repository}/branches/{unquote(branch)}/protection"]["required_pull_request_reviews"].pop(
-                "bypass_pull_request_allowances"
+            rule = answers[f"GET {repository}/branches/{unquote(branch)}/protection"]
+            lists = {key: value for key, value in body.items() if isinstance(value, dict)}
+            rule["required_pull_request_reviews"] = (
+                rule.get("required_pull_request_reviews", {})
+                | body
+                | {
+                    key: {kind: [{"login": each, "slug": each} for each in names] for kind, names in value.items()}
+                    for key, value in lists.items()
+                }
             )
         case "PUT", ["actions", "permissions", "workflow"]:
             answers[f"GET {repository}/actions/permissions/workflow"].update(body)
@@ -84,10 +97,11 @@ def _change(method: str, path: str, body: dict[str, Any], answers: Answers) -> N
             policies["branch_policies"].append({"id": 89, "type": "branch", **body})
         case _:
             raise AssertionError(f"{method} {path} is not known here")
+    return {}
 
 
-def _add_ruleset(repository: str, body: dict[str, Any], answers: Answers) -> None:
-    """GitHub takes no second ruleset of a name, and no pull request rule that leaves something open."""
+def _add_ruleset(repository: str, body: dict[str, Any], answers: Answers) -> dict[str, Any]:
+    """GitHub takes no second ruleset of a name."""
     number = 900 + sum("/rulesets/" in question for question in answers)
     kept = {
         "id": number,
@@ -106,10 +120,19 @@ def _add_ruleset(repository: str, body: dict[str, Any], answers: Answers) -> Non
         answers[f"GET {repository}/rulesets?includes_parents=true&targets=tag&{_PAGE}"].append(
             {key: kept[key] for key in ("id", "name", "target", "enforcement")}
         )
-        return
-    for ref in body["conditions"]["ref_name"]["include"]:
-        rules = answers[f"GET {repository}/rules/branches/{ref.removeprefix('refs/heads/')}?{_PAGE}"]
-        for rule in body["rules"]:
+    else:
+        _apply_rules(repository, kept, answers)
+    return kept
+
+
+def _apply_rules(repository: str, kept: dict[str, Any], answers: Answers) -> None:
+    """GitHub takes no pull request rule that leaves something open."""
+    number = kept["id"]
+    for ref in kept["conditions"]["ref_name"]["include"]:
+        branch = ref.removeprefix("refs/heads/").replace("~DEFAULT_BRANCH", "main")
+        rules = answers[f"GET {repository}/rules/branches/{branch}?{_PAGE}"]
+        rules[:] = [rule for rule in rules if rule["ruleset_id"] != number]
+        for rule in kept["rules"]:
             if rule["type"] == "pull_request":
                 assert {
                     "dismiss_stale_reviews_on_push",

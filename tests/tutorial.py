@@ -1,7 +1,7 @@
 """Follow docs/tutorial.md: run its commands, apply its diffs, and do its steps on a simulated GitHub.
 
 `follow` returns the page with today's outputs. A line `…` in an output stands for lines that are left out. A
-comment such as `<!-- test: run the plan -->` calls the method of `Reader` with this name.
+comment such as `<!-- test: apply the list -->` calls the method of `Reader` with this name.
 """
 
 from __future__ import annotations
@@ -56,7 +56,7 @@ class Reader:
         _run_in_shell("git init -q -b main && git remote add origin https://github.com/acme/shop.git")
         _run_in_shell("git add -A && git commit -q -m 'Add the shop'")
         self.secrets: dict[str, str] = {}
-        self.printed = self.latest = self.plan = ""
+        self.latest = ""
 
     def follow(self, step: re.Match[str]) -> str:
         """Do a step, and return its text with the current outputs."""
@@ -100,9 +100,6 @@ class Reader:
             code = run(arguments)
         output.seek(0)
         self.latest = output.read()
-        self.printed += self.latest
-        if arguments == ["explain", "shop"]:
-            self.plan = self.latest
         assert code in ({0, 1, 3} if arguments[0] in {"audit", "check"} else {0}), self.latest
         if path.exists() and not is_configured:
             path.write_text(path.read_text().replace("github: {", f'github: {{api_url: "{self.github.url}", '))
@@ -134,35 +131,32 @@ class Reader:
         with mock.patch.dict(os.environ, variables):
             return run(shlex.split(os.path.expandvars(step["run"]))[1:])
 
-    def create_the_app(self) -> None:
-        """Install the App of the link that `auditor doctor` has printed, and store its ID and key."""
-        fields = parse_qsl(re.findall(r"settings/apps/new\?(\S+)", self.printed)[-1])
+    def _create_the_app(self) -> None:
+        """Install the App of the link in the list of settings, and store its ID and key."""
+        fields = parse_qsl(re.findall(r"settings/apps/new\?(\S+)", self.latest)[-1])
         permissions = {name.removeprefix("actions_"): level for name, level in fields if level == "read"}
         self.github.world.apps["auditor-acme"] = App("auditor-acme", 7003, "acme", permissions)
         values = {"AUDITOR_APP_ID": "7003", "AUDITOR_APP_PRIVATE_KEY": _run_in_shell("openssl genrsa 2048")}
         self.shop.stored["secrets", "repository"] |= dict.fromkeys(values, "")
         self.secrets = {f"secrets.{name}": value for name, value in values.items()}
 
-    def _pass_on(self, text: str, *, is_cleanup: bool = False) -> None:
-        """Run the printed `gh` commands as the administrator. Those that delete a secret are the cleanup."""
-        blocks = [block for block in re.findall(r"(?m)(?:^ {5}.*\n?)+", text) if re.search(r"\bgh ", block)]
-        commands = [block for block in blocks if ("/actions/secrets/" in block) == is_cleanup]
-        assert commands, text
+    def apply_the_list(self) -> None:
+        """Run the printed `gh` commands in their order as the owner, and create the App."""
+        self._create_the_app()
+        blocks = re.findall(r"(?m)(?:^ {5}.*\n?)+", self.latest)
+        commands = [block for block in blocks if re.search(r"\bgh ", block) and "app.pem" not in block]
+        assert commands, self.latest
         for command in commands:
             as_on_github = re.sub(r"--repo \S+/acme/", "--repo acme/", command.replace(f"{self.github.url}/", ""))
             result = shell.run(textwrap.dedent(as_on_github), self.github, self.administrator)
             assert result.returncode == 0, result.stderr
+        assert len(self.shop.rulesets) == 1
 
-    def run_the_plan(self) -> None:
-        self._pass_on(self.plan)
+    def become_the_owner(self) -> None:
+        os.environ["GITHUB_TOKEN"] = self.administrator
 
-    def delete_the_old_secret(self) -> None:
-        self._pass_on(self.plan, is_cleanup=True)
-
-    def add_the_rules(self) -> None:
-        """Run the printed commands of the findings with severity high."""
-        fixes = [text for text in self.latest.split("\nFix ") if "✕ HIGH" in text]
-        self._pass_on("".join(re.findall(r"(?ms)^ +gh api .*?^ +END\n\n", "".join(fixes))))
+    def become_the_engineer(self) -> None:
+        os.environ["GITHUB_TOKEN"] = self.engineer
 
     def paste_the_confirmations(self) -> None:
         """Add the printed confirmations to auditor.yaml, with a value for each `TODO`."""

@@ -51,7 +51,7 @@ class GithubSetting(Record, frozen=True, kw_only=True, omit_defaults=True):
     """ID of the existing ruleset."""
     values: tuple[str, ...] = ()
     """The number of approvals, the actor, the types of rules, the branches, or the names of the secrets or status
-    checks. Empty for a status check that has not reported yet."""
+    checks. Empty for a status check that has not reported yet, and for branches that are not known."""
     is_shared: bool = False
     """Whether the organization stores a secret. No command deletes it, because other repositories may need it."""
     is_implied: bool = False

@@ -33,6 +33,7 @@ from auditor.model.report import (
     Result,
     WaiverLine,
 )
+from auditor.model.setting_change import REQUIREMENT_TYPES
 from auditor.policy import drift, frameworks, objects, selection, verdict
 from auditor.policy.assumed_jobs import with_assumed_jobs
 from auditor.policy.fold import Failure, SubjectResult
@@ -387,7 +388,8 @@ def _result(
 def _uncertain_reason(failure: Failure, *, has_gap: bool) -> Reason:
     """Return a possible failure as a reason. A gap has its own location and hint, and a hint has no text to paste."""
     text = f"{failure.message} The result is uncertain, because some evidence is missing."
-    hint = failure.fix if failure.fix and not (failure.example or failure.settings) else msgspec.UNSET
+    has_example = failure.example or any(each.type in REQUIREMENT_TYPES for each in failure.settings)
+    hint = failure.fix if failure.fix and not has_example else msgspec.UNSET
     return Reason(text=text) if has_gap else Reason(text=text, at=failure.at, hint=hint, known=_list_values(failure))
 
 

@@ -16,9 +16,9 @@ ADMINISTRATORS = {"actor_id": 5, "actor_type": "RepositoryRole", "bypass_mode": 
 class Team:
     """A checkout of `my-org/pay` with its GitHub."""
 
-    def __init__(self, root, world, monkeypatch, capfd):
+    def __init__(self, root, world, monkeypatch, capfd, github=None):
         self.root, self._monkeypatch, self._capfd = root, monkeypatch, capfd
-        self.world = world
+        self.world, self.github = world, github
         self.pay = world.repositories[first_run.REPOSITORY]
         self.organization = world.organizations[first_run.OWNER]
         self.owner_token = world.tokens[first_run.TOKENS["owner"]]
@@ -61,4 +61,4 @@ def open_team(protection, tmp_path, monkeypatch, capfd):
         monkeypatch.chdir(root)
         monkeypatch.delenv("GITHUB_BASE_REF", raising=False)
         monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
-        yield Team(root, world, monkeypatch, capfd)
+        yield Team(root, world, monkeypatch, capfd, github)

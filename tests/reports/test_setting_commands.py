@@ -9,9 +9,9 @@ from functools import partial
 
 import pytest
 
+from auditor.analysis.settings.commands import Instruction, build_instructions
 from auditor.model.place import SourceLine
 from auditor.model.setting_change import GithubSetting
-from auditor.analysis.settings.commands import Instruction, build_instructions
 from tests.servers.github import shell
 from tests.servers.github.environments import Environment
 from tests.servers.github.first_run import OWNER, REPOSITORY, TOKENS, build_world
@@ -107,7 +107,7 @@ def test_a_second_run_changes_nothing(github, pay, update):
     assert not run(github, update)
     first, error = read(), run(github, update)
     assert read() == first
-    assert "Name must be unique" in error if update.rule == "new ruleset" else not error
+    assert not error
 
 
 def test_a_hidden_bypass_list_is_not_replaced(github):

@@ -34,6 +34,7 @@ _NOTES = {
     "bypass": 'Also turn on "Do not allow bypassing the above settings".',
     "workflow_approvals": 'Also turn off "Allow GitHub Actions to create and approve pull requests", if it is on.',
 }
+_NEED_VALUES = ("checks", "environment_branches")
 _ACTIONS_APP = 15368
 _PLAIN_RULES = ("deletion", "non_fast_forward", "required_linear_history")
 _REVIEW_DEFAULTS = (
@@ -102,7 +103,7 @@ def build_instructions(
     """Return one instruction for each rule, environment or other setting. A repository that was not read from GitHub
     gets none, because its server is unknown. `declared`: the actors in `scope.bypass_actors`."""
     groups: dict[tuple[str, str, str, str, int], list[GithubSetting]] = {}
-    for change in dict.fromkeys(each for each in changes if each.values or each.type != "checks"):
+    for change in dict.fromkeys(each for each in changes if each.values or each.type not in _NEED_VALUES):
         subject: str = change.type if change.type in _BUILDERS else "branch"
         subject = "environment" if change.type in _ENVIRONMENT_TYPES else subject
         groups.setdefault((subject, change.repository, change.name, change.rule, change.ruleset), []).append(change)
@@ -117,6 +118,11 @@ def build_instructions(
 def join_commands(instructions: Iterable[Instruction]) -> str:
     """Return one command that stops at the first failure."""
     return _chain(*(each.command for each in instructions if each.command))
+
+
+def join_notes(instructions: Iterable[Instruction]) -> str:
+    """Return the notes of the instructions as one text."""
+    return " ".join(each.note for each in instructions if each.note)
 
 
 def name_server(command: str, repository: str, sources: Mapping[str, SourceLine]) -> str:
@@ -251,6 +257,8 @@ def _change_ruleset(repository: _Repository, changes: list[GithubSetting]) -> In
         endpoint = repository.root_endpoint("orgs", owner, "rulesets", number)
         page = f"{repository.site}/organizations/{parse.quote(owner)}/settings/rules/{number}"
         note = "This ruleset belongs to the organization. Changing it affects all its repositories, and needs an owner."
+    elif any(change.type in REQUIREMENT_TYPES - REVIEW_TYPES for change in changes):
+        note = "The new rules apply to each branch that this ruleset covers."
     filters = [*_RULESET_BODY, *_add_requirements(changes, is_new=False)]
     lookups: list[str] = []
     folders = {"team": ("orgs", owner, "teams"), "user": ("users",), "app": ("apps",)}

@@ -35,20 +35,22 @@ class SettingCommands:
         )
         if hosted is None or (source := self._find_source(hosted.at.source)) is None:
             return finding
-        from auditor.analysis.settings.commands import build_instructions, join_commands, name_server
+        from auditor.analysis.settings.commands import build_instructions, join_commands, join_notes, name_server
 
         sources, settings = {hosted.at.source: source}, [*map(self._choose_rule, finding.settings or ())]
         finding = replace(finding, settings=settings or UNSET)
         if finding.example:
             return replace(finding, example=name_server(finding.example, repository, sources))
         instructions = build_instructions(settings, sources, self._evidence.scope.bypass_actors)
-        fix = " ".join([finding.fix, *(each.note for each in instructions if each.note)])
+        fix = f"{finding.fix} {join_notes(instructions)}".strip()
         return replace(finding, fix=fix, example=join_commands(instructions))
 
     def _choose_rule(self, change: GithubSetting) -> GithubSetting:
         from auditor.analysis.settings.rules import choose_rule
 
-        if change.type not in REQUIREMENT_TYPES:
+        if change.type not in REQUIREMENT_TYPES or change.repository not in self._evidence.hosted_repository:
             return change
+        if change.type == "dismissals" and self._evidence.hosted_repository[change.repository].personal:
+            return replace(change, rule="new ruleset")  # a classic rule has this setting only in organizations
         identities = self._rules.get(f"{change.repository}@{change.name}", ())
         return choose_rule(change, {identity: self._evidence.branch_rule[identity] for identity in identities})

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
 from msgspec import Struct
@@ -12,7 +12,7 @@ from rich.text import Text
 
 from auditor.analysis.plan_limits import is_missing
 from auditor.analysis.questions.accepted_bypasses import is_declared
-from auditor.analysis.settings.commands import build_instructions, find_site, join_commands, name_repository
+from auditor.analysis.settings.commands import build_instructions, find_site, join_commands, join_notes, name_repository
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.place import At
 from auditor.model.record import group_by
@@ -27,9 +27,10 @@ from auditor.reports.text.service_plan import INDENT, code, list_commands, sente
 from auditor.words import join_quoted, plural
 
 _CHECK_CONTROL = "audit.check_required"
-_ORDER = ("people", "environment", "repository", "branch", "manual")
+_CODE_OWNERS = ("duties.code_owners_valid", "duties.code_owners_cover_risk", "audit.rules_owned")
+"""Controls whose findings can point to GitHub, although an edit of a file fixes them."""
+_ORDER = ("people", "environment", "gate", "repository", "branch", "manual")
 """The rules of branches are late, so that the people and settings that they need exist."""
-_ENVIRONMENT_TYPES = frozenset({"secret", "self_review", "environment_bypass", "environment_branches"})
 _NOT_REPORTED = (
     "This list does not require the check yet, because it has not reported for a merged pull request. A required check "
     "that never reports blocks every merge. Merge its workflow with a pull request, and print this list again."
@@ -64,7 +65,9 @@ class _Change(Struct, frozen=True, kw_only=True):
         if not self.settings:
             return "people" if self.adds_people else "manual", " ".join(self.texts)
         first = self.settings[0]
-        if first.type in _ENVIRONMENT_TYPES:
+        if first.type in ("self_review", "environment_bypass"):  # apart, because the GitHub plan can reject them
+            return "gate", f"Change the approval gate `{first.name}` of {first.repository}."
+        if first.type in ("secret", "environment_branches"):
             return "environment", f"Change environment `{first.name}` of {first.repository}."
         if first.name:
             return "branch", f"Change the rules of `{first.name.removeprefix('refs/heads/')}` in {first.repository}."
@@ -73,7 +76,10 @@ class _Change(Struct, frozen=True, kw_only=True):
 
 def describe_settings(report: Report, apps: Sequence[NightlyApp], explain: str) -> Iterator[Line]:
     """Yield the list. `explain`: the command, without arguments."""
-    planned = [change for name, step in _list_steps(report) if (change := _from_step(report, name, step))]
+    planned = list[_Change]()
+    for name, step in _list_steps(report):
+        known = {each for change in planned for each in change.settings}  # services can share a repository
+        planned += filter(None, [_from_step(report, name, step, known)])
     groups = group_by([*planned, *_from_findings(report, planned)], lambda change: change.target)
     steps = [
         list(_describe_step(report, title, groups[kind, title]))
@@ -105,7 +111,7 @@ def _list_findings(report: Report) -> Iterator[tuple[Result, Finding]]:
     """Yield the findings about settings on GitHub, except postponed and waived ones."""
     for result in report.results:
         if result.status == "fail" and result.enforced and result.control != PEOPLE_CONTROL:
-            is_setting = result.aspect == "implementation"
+            is_setting = result.aspect == "implementation" and result.control not in _CODE_OWNERS
             yield from (
                 (result, each)
                 for each in result.findings
@@ -121,8 +127,9 @@ def _is_kept(report: Report, change: GithubSetting) -> bool:
     return change.type == "bypass" and is_declared(report.scope.bypass_actors, change.values[0])
 
 
-def _from_step(report: Report, name: str, step: Step) -> _Change | None:
-    """Return what a step changes on GitHub. A declared bypass stays, unless outsiders can use it."""
+def _from_step(report: Report, name: str, step: Step, known: Collection[GithubSetting] = ()) -> _Change | None:
+    """Return what a step changes on GitHub. A declared bypass stays, unless outsiders can use it. `known`: the
+    settings that already have a text."""
     fixes = []
     for fix in step.fixes:
         settings = [each for each in fix.settings or () if fix.order == "outsiders" or not _is_kept(report, each)]
@@ -137,8 +144,11 @@ def _from_step(report: Report, name: str, step: Step) -> _Change | None:
             f"If you cannot complete this step, stop here: the later steps would block every change to {name}."
         )
     has_command = any(each.command for each in build_instructions(rest.settings, report.sources))
+    new = Step(
+        [fix for fix in fixes if not (has_command and fix.settings and all(each in known for each in fix.settings))]
+    )
     return _Change(
-        texts=rest.details or [rest.title],
+        texts=(new.details or [new.title]) if new.fixes else [],
         at=fixes[0].at,
         settings=rest.settings if has_command else [],
         warnings=warnings,
@@ -153,19 +163,21 @@ def _from_findings(report: Report, planned: list[_Change]) -> Iterator[_Change]:
         settings, fix = finding.settings or [], finding.fix or report.controls[result.control].remediation
         own = [each for each in settings if each.type != "approvals"] or settings
         is_planned = bool(own) and all(_identify(each) in known for each in own)
-        if any(each.command for each in build_instructions(settings, report.sources)):
+        instructions = build_instructions(settings, report.sources, report.scope.bypass_actors)
+        if join_commands(instructions) and not is_missing(finding.plan_limit):
+            text = fix.replace(f" {join_notes(instructions)}", "") if join_notes(instructions) else fix  # shown once
             warnings = list(emergency_bypass.warn_of_lapses(report, settings))
-            if not is_missing(finding.plan_limit):
-                yield _Change(texts=[] if is_planned else [fix], at=finding.at, settings=settings, warnings=warnings)
-                continue
-        if not is_planned:
+            yield _Change(texts=[] if is_planned else [text], at=finding.at, settings=settings, warnings=warnings)
+        elif not is_planned:
             is_early = any(each.type == "checks" and not each.values for each in settings)
             texts, warnings = [finding.message, *[fix] * (not is_early)], [_NOT_REPORTED] * is_early
             yield _Change(texts=texts, at=finding.at, warnings=warnings, example="" if settings else finding.example)
 
 
 def _identify(change: GithubSetting) -> GithubSetting:
-    return replace(change, rule="", ruleset=0, is_implied=False)
+    """Return a value that is equal if a plan and a finding make the same change."""
+    values = () if change.type == "environment_branches" else change.values
+    return replace(change, rule="", ruleset=0, values=values, is_implied=False)
 
 
 def _describe_step(report: Report, title: str, changes: list[_Change]) -> Iterator[Line]:
@@ -177,8 +189,6 @@ def _describe_step(report: Report, title: str, changes: list[_Change]) -> Iterat
     instructions = [each for each in instructions if not each.is_cleanup]
     yield sentence(title, 0)
     for text in dict.fromkeys(text for change in changes for text in change.texts if settings):
-        for each in instructions:
-            text = text.replace(f" {each.note}", "") if each.note else text  # noqa: PLW2901
         yield Line(Text(one_line(f"- {text}")), INDENT, 2, keeps_code=True)
     warnings = [*(text for change in changes for text in change.warnings), *(each.note for each in instructions)]
     yield from (sentence(text, INDENT, "yellow") for text in dict.fromkeys(warnings) if text)
@@ -222,7 +232,8 @@ def _list_limits(report: Report) -> Iterator[str]:
     """Yield why the list can be incomplete."""
     if not any(each.kind == "live" and each.collector == "github" for each in report.sources.values()):
         yield "No settings were read from GitHub. Run `auditor doctor` to see what is missing."
-    elif any(
+        return
+    if any(
         answer.type == "permission" for each in report.questions if each.state != "assumed" for answer in each.answers
     ):
         yield (
@@ -231,7 +242,9 @@ def _list_limits(report: Report) -> Iterator[str]:
         )
     if report.only:
         yield "This list contains only the controls of `--control`."
-    elif not any(each.control == _CHECK_CONTROL and each.status != "not_applicable" for each in report.results):
+    elif _CHECK_CONTROL in report.controls and not any(
+        each.control == _CHECK_CONTROL and each.status != "not_applicable" for each in report.results
+    ):
         yield (
             "No workflow runs `auditor check`, so this list does not require it. To save a second visit, first run "
             "`auditor init --github-check --github-workflow`, and merge the workflows."

@@ -77,7 +77,7 @@ failures contains {
 
 failures contains {
 	"subject": id, "message": message, "at": review.at, "risk": risk, "fix": fix,
-	"items": ["approval: self-review"],
+	"items": ["approval: self-review"], "settings": _settings(id, environment, "self_review"),
 } if {
 	some id, environment in _gates
 	is_array(environment.reviews)
@@ -111,7 +111,7 @@ failures contains {
 failures contains {
 	"subject": id, "message": open.message, "at": open.at, "risk": risk, "fix": fix,
 	"needs": "environments",
-	"items": [_open_ref(number)],
+	"items": [_open_ref(number)], "settings": _settings(id, environment, "environment_branches"),
 } if {
 	some id, environment in _used
 	is_array(environment.unrestricted)
@@ -124,6 +124,7 @@ failures contains {
 	"subject": id, "message": message, "at": environment.at, "risk": risk, "fix": fix,
 	"needs": "reviewers",
 	"items": ["approval: bypass by administrators"],
+	"settings": _settings(id, environment, "environment_bypass"),
 } if {
 	some id, environment in _gates
 	environment.administrators_bypass == true
@@ -144,6 +145,9 @@ failures contains {"subject": id, "message": message, "at": environment.at, "fix
 		split(id, "#")[0],
 	])
 }
+
+# Without branches, `environment_branches` has no command: only a plan knows which jobs they would stop.
+_settings(id, environment, type) := [data.lib.settings.change(split(id, "#")[0], environment.name, type, [])]
 
 _unapproved(id, name) := sprintf("Environment `%v` waits only for an App, which is not a person: %v.", [
 	name, concat(", ", apps),

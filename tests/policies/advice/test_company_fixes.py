@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 from textwrap import indent
 
@@ -12,10 +11,10 @@ from auditor.model import Report
 from auditor.model.report import Finding
 from tests import real
 from tests.policies.advice.company import COMPANY, DEPLOY, NAMES, TERRAFORM, TRUST, Company
+from tests.servers.github import shell
 from tests.servers.github.compliant import ADMINISTRATOR
 from tests.servers.github.environments import Environment
 from tests.servers.github.server import GitHub
-from tests.servers.github.world import Ruleset
 
 DIGEST = "sha256:" + "ab" * 32
 
@@ -25,11 +24,10 @@ def finding(report: Report, control: str, resource: str) -> Finding:
     return next(r.findings[0] for r in failed if resource in r.subject)
 
 
-def protect_branches(company: Company, report: Report) -> None:
-    for number, (name, made) in enumerate(company.world.repositories.items(), 40):
-        command, _, body = finding(report, "branches.pull_request_required", name).example.partition(" <<'END'")
-        assert command == f"gh api -X POST repos/{name}/rulesets --input -"
-        made.rulesets.append(Ruleset(number, **json.loads(body.removesuffix("END"))))
+def protect_branches(company: Company, report: Report, github: GitHub) -> None:
+    for name in company.world.repositories:
+        command = finding(report, "branches.pull_request_required", name).example.replace(f"{github.url}/", "")
+        assert not shell.run(command, github, ADMINISTRATOR).stderr
     for name in ("gitops", "infra"):
         owners = finding(report, "duties.code_owners_valid", name).example.replace("FILL_IN_TEAM", "backend")
         (company.folder / name / ".github").mkdir(exist_ok=True)
@@ -86,7 +84,7 @@ def test_the_printed_fixes_lead_to_two_people_and_no_critical_finding(tmp_path, 
         company.initialize(github.url)
         report = company.audit()
         assert {service.most for service in report.services.values()} == {1}
-        protect_branches(company, report)
+        protect_branches(company, report, github)
         add_approval_gates(company, report)
         template = indent(finding(report, "digests.deploy_by_digest", "production").example, " " * 10)
         company.replace("orders/chart/templates/deployment.yaml", " +image: .*", template)

@@ -3,6 +3,8 @@ tests/github_settings.py."""
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from tests import answering, auditing
@@ -19,7 +21,7 @@ def test_commands_of_fixes_mend_what_they_were_given_for(trap, tmp_path):
     for control in sorted(auditing.controls_with(report, "fail")):
         accused = results(report, control, "fail")
         fixes = dict.fromkeys(finding.fix for result in accused.values() for finding in result.findings)
-        commands = [block for fix in fixes for block in pasteable(fix) if block.startswith("gh api ")]
+        commands = [block for fix in fixes for block in pasteable(fix) if re.match(r"(\w+=\$\()?gh api ", block)]
         if len(commands) < len(fixes) or any("free plan" in fix for fix in fixes):
             continue
         folder = lay(f"github/{trap}", tmp_path / control)

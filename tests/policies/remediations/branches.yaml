@@ -1,26 +1,20 @@
 # `file: github.sh`: commands that run before GitHub is read (tests/github_settings.py).
 branches.approvals_required:
-  - {paste: 1, trap: github/GH-BP-12, file: github.sh, replace: &pay {OWNER/NAME: my-org/pay}}
   - {paste: fix, trap: github/GH-BP-12, file: github.sh}
 branches.last_push_approved:
-  - {paste: 1, trap: github/GH-BP-13-reviewer, file: github.sh, replace: *pay}
   - {paste: fix, trap: github/GH-BP-13-reviewer, file: github.sh}
 branches.linear_history:
-  - {paste: 1, trap: github/merge-commits, file: github.sh, replace: *pay}
   - {paste: fix, trap: github/merge-commits, file: github.sh}
 branches.no_bypass:
-  - {paste: 1, trap: github/GH-BP-01, file: github.sh, replace: *pay}
+  - {paste: 1, trap: github/GH-BP-01, file: github.sh, replace: &pay {OWNER/NAME: my-org/pay}}
   - {paste: 2, trap: github/GH-BP-04-app, file: auditor.yaml, replace: {release-bot: helper}}
   - {paste: fix, trap: github/GH-BP-36, file: github.sh}
   - {paste: fix, trap: github/GH-BP-01, file: github.sh}
 branches.no_deletion:
-  - {paste: 1, trap: github/GH-BP-31, file: github.sh, replace: *pay}
   - {paste: fix, trap: github/GH-BP-31, file: github.sh}
 branches.no_force_push:
-  - {paste: 1, trap: github/GH-BP-30, file: github.sh, replace: *pay}
   - {paste: fix, trap: github/GH-BP-30, file: github.sh}
 branches.pull_request_required:
-  - {paste: 1, trap: github/GH-BP-34, file: github.sh, replace: *pay}
   - {paste: fix, trap: github/GH-BP-34, file: github.sh}
 branches.required_checks:
   - {paste: 1, trap: github/GH-BP-28, file: github.sh, replace: {OWNER/NAME: my-org/pay, APP_ID: "7001"}}
@@ -28,7 +22,6 @@ branches.squash_only:
   - {paste: 1, trap: github/GH-BP-37, file: github.sh, replace: *pay}
   - {paste: fix, trap: github/GH-BP-37-title, file: github.sh}
 branches.stale_approvals_dismissed:
-  - {paste: 1, trap: github/GH-BP-13, file: github.sh, replace: *pay}
   - {paste: fix, trap: github/GH-BP-13, file: github.sh}
 branches.tags_restricted:
   - {paste: 1, trap: github/GH-BP-32, file: github.sh, replace: {OWNER/NAME: my-org/pay, APP_ID: "7002"}}

@@ -15,7 +15,6 @@ duties.changes_reviewed:
   - {paste: 1, trap: github/GH-OP-01, file: auditor.yaml, replace: {my-org/my-app@main/3f2a9c1b7d10: my-org/pay@main/c7c7c7c7c7c7}}
   - {paste: fix, trap: github/GH-OP-01, file: auditor.yaml}
 duties.code_owner_review_required:
-  - {paste: 1, trap: github/GH-BP-34, file: github.sh, replace: &pay {OWNER/NAME: my-org/pay}}
   - {paste: fix, trap: github/GH-BP-34, file: github.sh}
 duties.code_owners_cover_risk:
   - {paste: 1, trap: github/GH-BP-21-charts, file: .github/CODEOWNERS}
@@ -27,7 +26,6 @@ duties.deployments_approved:
   - {paste: 1, trap: github/GH-OP-01-deployment, file: auditor.yaml, replace: &deployment {"my-org/my-app#deployments/4711": "my-org/pay#deployments/803"}}
   - {paste: fix, trap: github/GH-OP-01-deployment, file: auditor.yaml}
 duties.dismissal_restricted:
-  - {paste: 1, trap: github/GH-BP-15, file: github.sh, replace: *pay}
   - {paste: fix, trap: github/GH-BP-15, file: github.sh}
 duties.environments_guarded:
   - paste: 1

@@ -53,6 +53,13 @@ def _update_reviews(call: Call) -> Any:
     return views.protection(call.world, call.repository(), call.names["branch"], rule)["required_pull_request_reviews"]
 
 
+@route(f"PATCH {REPO}")
+def _update_repository(call: Call) -> Any:
+    repository = _administer(call, is_paid=False)
+    repository.settings = repository.settings | call.body
+    return {"full_name": repository.full_name}
+
+
 @route(f"POST {REPO}/rulesets")
 def _create_ruleset(call: Call) -> Any:
     repository = _administer(call)
@@ -154,3 +161,15 @@ def _delete_secret(call: Call) -> None:
     need(call, call.repository(), "secrets", "write")
     if call.repository().stored.get(("secrets", "repository"), {}).pop(call.names["secret_name"], None) is None:
         raise Refused(404, "Not Found")
+
+
+@route(f"GET {REPO}/actions/secrets/public-key")
+def _get_repository_key(call: Call) -> Any:
+    need(call, call.repository(), "secrets", "write")
+    return {"key_id": "1", "key": base64.b64encode(bytes(range(32))).decode()}
+
+
+@route(f"PUT {REPO}/actions/secrets/{{secret_name}}")
+def _store_repository_secret(call: Call) -> None:
+    need(call, call.repository(), "secrets", "write")
+    call.repository().stored.setdefault(("secrets", "repository"), {})[call.names["secret_name"]] = ""
