@@ -43,15 +43,16 @@ def print_list(team, role="owner"):
 
 def apply(team, command):
     assert not re.search(r"gh api (-X \w+ |--paginate )?repos/", command), "the command names no server"
-    local = command.replace(f"{team.github.url}/", "").replace(f"{team.github.host}/", "")
+    local = re.sub(r"(http://)?127\.0\.0\.1:\d+/", "", command)
     result = shell.run(f"echo key > app.pem && {dedent(local)}", team.github, first_run.TOKENS["owner"])
     assert not result.returncode, result.stderr
 
 
 def apply_list(team):
+    """Run the commands, except those that need GitHub Enterprise or a release App."""
     output, words = print_list(team)
     for block in re.findall(r"(?m)(?:^ {5}.*\n)+", output):
-        if re.search(r"\bgh ", block) and "can_admins_bypass = false" not in block:  # this needs GitHub Enterprise
+        if re.search(r"\bgh ", block) and not re.search("can_admins_bypass = false|To find APP_ID", block):
             apply(team, block)
     return words
 

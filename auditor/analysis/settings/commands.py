@@ -199,7 +199,7 @@ def _require_reviews(changes: list[GithubSetting], switches: Mapping[str, str], 
 def _add_requirements(changes: list[GithubSetting], *, is_new: bool) -> list[str]:
     """Return the filters that add requirements to a ruleset. `is_new`: it may lack the rule for pull requests."""
     types, parameters = {change.type for change in changes}, dict[str, list[str]]()
-    added = [each for each in _PLAIN_RULES if each in types]
+    added: list[str] = [each for each in _PLAIN_RULES if each in types]
     if is_new and types & REVIEW_TYPES:
         added.append("pull_request")
         parameters["pull_request"] = [_REVIEW_DEFAULTS, *_require_reviews(changes, _RULESET_REVIEWS, 1)]
