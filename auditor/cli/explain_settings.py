@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from auditor.analysis.settings.commands import find_site
 from auditor.cli import terminal
-from auditor.collectors.github.setup import link_app
+from auditor.collectors.github import link_app
 from auditor.config.schedules.github_workflow import APP_SECRETS
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report

@@ -234,6 +234,13 @@ def credential_steps(config: Config, answers: ResponseStore) -> Iterator[str]:
     return setup.describe_credentials(config, answers)
 
 
+def link_app(site: str, owner: str, *, is_personal: bool) -> str:
+    """Return the link to the form that creates a read-only App."""
+    from auditor.collectors.github import setup
+
+    return setup.link_app(site, owner, is_personal=is_personal)
+
+
 def for_checkouts(remotes: Collection[str], answers: ResponseStore) -> Mapping[str, Any] | None:
     """Return the options that read the settings of repositories on github.com. None if no token is set, or if the
     recorded responses contain none of the repositories."""

@@ -46,7 +46,7 @@ test_fail_none_required if {
 test_fail_with_a_command_for_checks_that_have_reported if {
 	doc := object.union(data.lib.github_sample_test.sound, _document([], ["test"]))
 	some failure in data.controls.branches.required_checks.failures with input as doc
-	failure.settings[0].values == {"test"}
+	[name | some name in failure.settings[0].values] == ["test"]
 }
 
 test_fail_without_a_command_for_a_matrix if {

@@ -281,7 +281,8 @@ def test_summary_of_the_example_organization() -> None:
     assert all(part in page for part in ("mail needs 1 fix", "auditor explain shop", "^^^", "2 people  signatures"))
     assert not any(word in page for word in ("SELF", "removable", "or more people", "With fix"))
     assert rows[-2].endswith(" · exit code 1")
-    assert rows[-1] == "All of them: auditor audit -v"
+    assert rows[-1].startswith("All of them: auditor audit -v  ")
+    assert rows[-1].endswith("  For an owner: auditor explain --settings")
 
 
 def test_controls_and_findings_are_counted_separately() -> None:
