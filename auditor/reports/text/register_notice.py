@@ -7,10 +7,10 @@ from collections.abc import Iterable, Iterator
 from rich.text import Text
 
 from auditor.model.run import READINGS_FILE
-from auditor.model.setting_change import GithubSetting
+from auditor.model.setting_change import REQUIREMENT_TYPES, GithubSetting
 from auditor.reports.text.lines import EMPTY, Line, unbroken
 
-_RULE_SETTINGS = frozenset({"pull_request", "approvals", "dismisses_stale", "last_push", "ref_rules"})
+_RULE_SETTINGS = REQUIREMENT_TYPES | {"ref_rules"}
 
 
 def advise_reading(settings: Iterable[GithubSetting]) -> Iterator[Line]:
