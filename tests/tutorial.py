@@ -103,7 +103,6 @@ class Reader:
             code = run(arguments)
         output.seek(0)
         self.latest = output.read()
-        self.printed += self.latest
         assert code in ({0, 1, 3} if arguments[0] in {"audit", "check", "changes"} else {0}), self.latest
         if path.exists() and not is_configured:
             path.write_text(path.read_text().replace("github: {", f'github: {{api_url: "{self.github.url}", '))

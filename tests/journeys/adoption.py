@@ -50,7 +50,7 @@ def automate(journey: Journey, **secrets: str) -> None:
     output = add_workflows(journey, **secrets)
     journey.run(output.find(r"Existing findings can fail the job. .*? record them with `(.*?)`"), 0)
     journey.merge("ci: add the audits")
-    name = output.find(r"Under Settings > Rules, require the status check `(\w+)`")
+    name = output.find(r"an owner must require the status check `(\w+)`")
     own = [each for each, app in journey.team.checks.items() if app == "github-actions"]
     checks = [{"context": each, "integration_id": ACTIONS} for each in (name, *own)]
     parameters = {"required_status_checks": checks, "strict_required_status_checks_policy": False}

@@ -38,7 +38,8 @@ jobs:
 def advice(_: Setup) -> str:
     """Return how to make the check mandatory."""
     return (
-        "Under Settings > Rules, require the status check `check` and a review from code owners. Give `.github/`, "
-        "auditor.yaml and auditor-baseline.yaml a code owner, because a pull request can edit them. Merge CODEOWNERS "
-        "first: the check rejects a new baseline without an owner. If you work alone, require no review."
+        "Give `.github/` and `auditor*` a code owner, because a pull request can edit them. Merge CODEOWNERS first: the "
+        "check rejects a new baseline without an owner.\n"
+        "After the merge, an owner must require the status check `check` and a review from code owners. "
+        "`auditor explain --settings` prints the commands. If you work alone, require no review."
     )
