@@ -31,6 +31,11 @@ def is_same_version(first: str, second: str) -> bool:
     return first == second or second.partition("+")[0] == first or first.partition("+")[0] == second
 
 
+def parse_version(version: str) -> tuple[int, ...]:
+    """Return a version as numbers, so that 0.10.0 follows 0.9.1. A suffix such as `.dev0` is ignored."""
+    return tuple(int(part) if part.isdecimal() else 0 for part in version.partition("+")[0].split(".")[:3])
+
+
 def find_commit(root: str) -> str:
     """Return the commit of the package in the folder `root`, such as `g1a2b3c4`, or "".
 

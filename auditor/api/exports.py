@@ -65,7 +65,7 @@ class Bundle(Struct, frozen=True, kw_only=True):
     """Number of changes in the register. None without a register."""
     is_signed: bool
     summary: tuple[str, ...] = ()
-    """Lines with the number of deviations, the most important one, and the number of observations."""
+    """Lines with the number of deviations, the most important one, the numbers of other findings, and the period."""
 
 
 def export(
@@ -85,7 +85,7 @@ def export(
     """Write an evidence bundle to a file, or pass its bytes to a function, like `auditor export`.
 
     `store`: the run store (default: `store` in auditor.yaml). `evidence`: an evidence file to export instead. `period`:
-    FROM..TO (default: all runs). `sample`: number of events to sample with `seed`. `pseudonyms`: replace the names of
+    FROM..TO (default: all runs and changes). `sample`: number of events to sample with `seed`. `pseudonyms`: replace the names of
     people. `timestamp_url`: a timestamp authority (RFC 3161). Raises AuditorError.
     """
     with runtime or Runtime() as run, tempfile.TemporaryFile() as file:
@@ -138,7 +138,7 @@ def _pack(
     packed, is_omitted = None, request.pseudonyms and has_register(store)
     if not request.pseudonyms and has_register(store):
         progress("Writing the register of changes")
-        packed = register.pack(store, lookup.register_settings(runtime), days.first, days.last, request.sample)
+        packed = register.pack(store, all_runs, lookup.register_settings(runtime), days, request.sample)
     files, readings = (dict(packed.files), packed.objects) if packed else ({}, ())
     people: dict[str, str] = {}
     unmatched: list[ManagementResponse] = []

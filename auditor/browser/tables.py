@@ -17,9 +17,8 @@ from auditor.reports.common.register import xlsx as register_sheets
 from auditor.reports.common.shared import escape_url
 from auditor.reports.common.words import escape_controls
 from auditor.reports.xlsx import Cell, Link, Sheet
-from auditor.runs.assessment import columns, company, tables
+from auditor.runs.assessment import columns, company, rule_text, tables
 from auditor.runs.assessment.access import columns as access
-from auditor.runs.assessment.wording import OBSERVATIONS
 
 PAGE_SIZE = 50
 """Number of rows that the page shows at a time."""
@@ -139,7 +138,8 @@ def create_tables(assessment: Assessment, register: Register | None) -> list[Tab
     found = [
         Table(
             "Deviations",
-            "Each finding of an enforced control and of the register of changes, with its duration, cause and correction. To see the findings for a criterion, search for its ID."
+            "Each deviation with its duration, cause and correction. To see those for a criterion, search for its ID. "
+            + " ".join(rule_text.describe_rule(assessment))
             if assessment.controls
             else "Each deviation in the register of changes. The bundle contains no results of controls.",
             ["Criteria", *_headings("Findings")],
@@ -149,6 +149,7 @@ def create_tables(assessment: Assessment, register: Register | None) -> list[Tab
         ),
         optional.get(columns.COMPANY),
         optional.get(columns.OBSERVATIONS),
+        optional.get(columns.UPKEEP),
         changes.get("Sample"),
         events if has_sample else None,
         changes.get("Register"),
@@ -207,9 +208,14 @@ def _optional_tables(assessment: Assessment) -> dict[str, Table]:
         columns.QUESTIONS: "The open questions and the assumptions of the last run.",
         columns.READINESS: "Whether each service was ready for production in the last run, with the reason for each mark.",
         columns.COMPANY: company.MEANING,
-        columns.OBSERVATIONS: OBSERVATIONS,
+        columns.OBSERVATIONS: rule_text.OBSERVATIONS,
+        columns.UPKEEP: rule_text.UPKEEP,
     }
-    main = {columns.COMPANY: (), columns.OBSERVATIONS: ("Finding no.", "Control", "Resource", "Finding", "Advised")}
+    main = {
+        columns.COMPANY: (),
+        columns.OBSERVATIONS: ("Finding no.", "Control", "Resource", "Finding", "Why no deviation"),
+        columns.UPKEEP: ("Finding no.", "Resource", "Finding", "Dates"),
+    }
     found = {}
     for name, rows in tables.optional_tables(assessment, each_resource=False).items():
         headings = [column.title for column in columns.OPTIONAL_SHEETS[name]]

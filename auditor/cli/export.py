@@ -20,7 +20,9 @@ FILE = click.Path(path_type=Path, dir_okay=False, exists=True)
 @common.option("--demo", is_flag=True, help="Export the example organization.")
 @options.store
 @common.option("--framework", default="soc2", metavar="NAME", help="Compliance framework (default: soc2).")
-@common.option("--period", metavar="FROM..TO", help="Audit period, such as 2026-07-01..2026-09-30 (default: all runs).")
+@common.option(
+    "--period", metavar="FROM..TO", help="Audit period, such as 2026-07-01..2026-09-30 (default: everything)."
+)
 @common.option(
     "--sample",
     type=common.WholeNumber(1),

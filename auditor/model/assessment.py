@@ -33,6 +33,9 @@ cannot be undone."""
 DeployedState = Literal["yes", "possibly", "unknown", "no"]
 """Whether something was deployed to production during a deviation. `possibly`: only between two runs, when the
 deviation may have existed, or it is unknown whether the deployments concern the resource."""
+Standing = Literal["deviation", "advised", "below threshold", "upkeep"]
+"""How a finding counts. `advised` and `below threshold` are observations: the control was only advised, or its severity
+did not reach `fail_on`. `upkeep`: a finding about a waiver or a confirmation that is no deviation."""
 
 
 class Event(Record, frozen=True, kw_only=True):
@@ -189,8 +192,8 @@ class Deviation(Record, frozen=True, kw_only=True):
 
     number: int
     """Number, counted from 1 over all controls and the register."""
-    is_observation: bool = False
-    """Whether the control was only advised at the time. The finding then does not count as a deviation."""
+    standing: Standing = "deviation"
+    """Whether the finding counts as a deviation, or why it does not."""
     subjects: list[ResourceLocation]
     """Resources with their locations."""
     event: Event | None = None
@@ -403,6 +406,15 @@ class AdvisedPeriod(Record, frozen=True, kw_only=True):
     """Whether the bundle contains the run before `first`."""
 
 
+class Threshold(Record, frozen=True, kw_only=True):
+    """The lowest severity of a deviation in consecutive runs."""
+
+    fail_on: Severity
+    """Value of `fail_on`."""
+    first: Seen
+    """First of these runs."""
+
+
 class ControlEvidence(Record, frozen=True, kw_only=True):
     """The evidence for one control."""
 
@@ -494,6 +506,10 @@ class Assessment(Record, frozen=True, kw_only=True):
     """Days whose state is known from a run that was not written at its date."""
     rule_changes: list[RuleChange] = []
     """Changes that weakened the rules of these controls, or may have done so."""
+    thresholds: list[Threshold] = []
+    """Values of `fail_on` in the period, the oldest first."""
+    earlier_runs: int = 0
+    """Number of runs of earlier releases, in which each finding of an enforced control is a deviation."""
     bare: list[int] = []
     """Numbers of the runs whose contents the store has removed. Only their records are left."""
     covered: list[CoveredPeriod] = []

@@ -8,6 +8,7 @@ from msgspec import UNSET, DecodeError, UnsetType, json
 from auditor.model.cause import Cause, UpgradeRole
 from auditor.model.control import Aspect, Key, Part, Status
 from auditor.model.evidence import Assumed, Unsupported
+from auditor.model.fact_names import name_field, name_kind
 from auditor.model.facts.services import AcceptedBypass, Service
 from auditor.model.place import At
 from auditor.model.question import Answer
@@ -61,13 +62,13 @@ class FactChange(Record, frozen=True, kw_only=True):
     def describe(self, quote: Callable[[str], str]) -> str:
         """Return "gate ID changed (required: from 2 to 1)". `quote` formats the ID and the values. Objects, long and
         missing values are left out, because only authors of policies know their form."""
-        resource = f"{self.kind.replace('_', ' ')} {quote(self.id)}"
+        resource = f"{name_kind(self.kind)} {quote(self.id)}"
         if not self.field:
             return f"{resource} was {'added' if self.after else 'removed'}"
         field, before, after = _narrow(self.field, self.before, self.after)
         is_plain = all(0 < len(value) <= 120 and value != "null" and "{" not in value for value in (before, after))
         values = f": from {quote(before)} to {quote(after)}" if is_plain else ""
-        return f"{resource} changed ({field.replace('_', ' ')}{values})"
+        return f"{resource} changed ({name_field(field)}{values})"
 
 
 def _narrow(field: str, before: str, after: str) -> tuple[str, str, str]:

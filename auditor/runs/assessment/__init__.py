@@ -3,7 +3,7 @@
     index.html        one screen with period, scope, answer, readiness, deviations and what was not observed; folded details
     evidence.xlsx     the same as tables, with the population of each control
     csv/CONTROL.csv   population of one control
-    tables/*.csv      deviations, observations, services, readiness, unobserved times, runs, and who could change production
+    tables/*.csv      deviations, observations, upkeep, services, readiness, unobserved times, runs, and who could change production
     oscal.json        the last run as OSCAL assessment results
 
 `assessing` creates the record (auditor/model/assessment.py) that all files are generated from.
@@ -91,7 +91,7 @@ def files(
             "This document contains only the last run. tables/deviations.csv lists the deviations of the whole period, "
             f"also those of the register of changes. {deviation_text.summarize(assessment)}."
         )
-        if "tables/observations.csv" in contents:
-            remark += " tables/observations.csv lists the findings of advised controls."
+        if others := [path for path in ("tables/observations.csv", "tables/upkeep.csv") if path in contents]:
+            remark += f" The findings that are no deviations are in {' and '.join(others)}."
         contents["oscal.json"] = oscal.render(baseline.mark_existing(load_report(store, last).report), remark).encode()
     return contents

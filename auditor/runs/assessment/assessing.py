@@ -96,13 +96,9 @@ def _assess_runs(store: Store, runs: Sequence[Run], options: Options) -> Assessm
     causes = StoredCauses(timeline, reader.aliases)
     run_results = RunResults(timeline, reader, details, causes, find_skipped_runs(timeline))
     log = DeploymentLog(store, [entry.run for entry in timeline.runs], reader.names, options.register)
+    enforcement = Enforcement(store, entries, reader.aliases, mapped)
     builder = _EvidenceBuilder(
-        options,
-        entries,
-        run_results,
-        results,
-        partial(log.find, containers=last.report.containers),
-        Enforcement(store, entries, reader.aliases),
+        options, entries, run_results, results, partial(log.find, containers=last.report.containers), enforcement
     )
     order = sorted(
         relevant.items(),
@@ -127,6 +123,8 @@ def _assess_runs(store: Store, runs: Sequence[Run], options: Options) -> Assessm
         criteria=_criteria(frameworks()[options.framework], evidence, relevant),
         controls=evidence,
         rule_changes=list(causes.rule_changes(relevant)),
+        thresholds=list(enforcement.thresholds()),
+        earlier_runs=enforcement.earlier_runs,
         others=sorted(controls.keys() - relevant.keys()),
         **_describe_scope(last.report),
     )
@@ -136,8 +134,7 @@ def _summarize_runs(store: Store, entries: Sequence[RunEntry], options: Options)
     """Return an assessment without controls, from the records of the runs."""
     framework = frameworks()[options.framework]
     runs = [entry.run for entry in entries]
-    requested = Period.parse(options.period)
-    period = requested.with_runs(runs)
+    period = _find_period(options, entries)
     all_days = sorted(run.as_of[:10] for run in store.runs())
     origins = {origin.number: origin for origin in provenance.describe_all(store, runs)}
     doubtful = {number for number, origin in origins.items() if origin.warning}
@@ -154,10 +151,10 @@ def _summarize_runs(store: Store, entries: Sequence[RunEntry], options: Options)
         kept=(all_days[0], all_days[-1]) if all_days else None,
         runs=[run_reference(entry) for entry in entries],
         origins=origins,
-        late=PeriodCalendar(entries, requested).days_of(doubtful) if doubtful else [],
+        late=PeriodCalendar(entries, period).days_of(doubtful) if doubtful else [],
         bare=[entry.run.number for entry in entries if entry.pieces is None],
         covered=covered_periods(runs),
-        unobserved=PeriodCalendar(entries, requested).days_without_run() if entries else [],
+        unobserved=PeriodCalendar(entries, period).days_without_run() if entries else [],
         irregular=days.run_problems(entries, parse_time(runs[-1].as_of)) if entries else [],
         renamed={**options.names.renamed, **options.names.controls()},
         pseudonyms=options.pseudonyms,
@@ -165,6 +162,12 @@ def _summarize_runs(store: Store, entries: Sequence[RunEntry], options: Options)
         register_omitted=options.register_omitted,
         criteria={name: Criterion(text=clause.text) for name, clause in framework.clauses.items()},
     )
+
+
+def _find_period(options: Options, entries: Sequence[RunEntry]) -> Period:
+    """Return the period that the bundle states."""
+    dates = (options.register.start, options.register.end) if options.register else ()
+    return Period.parse(options.period).with_runs([entry.run for entry in entries], dates)
 
 
 def _describe_scope(report: Report) -> dict[str, Any]:
@@ -201,7 +204,7 @@ class _EvidenceBuilder:
         self.find_deployments, self.enforcement = find_deployments, enforcement
         requested = Period.parse(options.period)
         self.options, self.runs, self.run_results, self.results = options, runs, run_results, results
-        self.calendar = PeriodCalendar(runs, requested)
+        self.calendar = PeriodCalendar(runs, _find_period(options, runs))
         self.period = requested.with_runs([entry.run for entry in runs])
         self.number = count(1)
         self.responses = [
@@ -250,7 +253,7 @@ class _EvidenceBuilder:
             replace(
                 deviation,
                 number=next(self.number),
-                is_observation=self.enforcement.is_observation(name, deviation),
+                standing=self.enforcement.classify(name, control, deviation),
                 deployed=self.find_deployments(deviation),
                 responses=matching,
             )

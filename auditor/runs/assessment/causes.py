@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Container, Iterator, Mapping, Sequence
 
 from msgspec import UNSET
@@ -9,11 +10,13 @@ from msgspec.structs import replace
 
 from auditor.model.assessment import RuleChange
 from auditor.model.cause import RULE_KINDS, Cause, CauseKind
-from auditor.model.control import Key
+from auditor.model.control import SEVERITIES, Key
+from auditor.model.fact_names import KIND_NAMES, name_field, name_kind
 from auditor.model.history import Redefined
 from auditor.model.record import group_by
 from auditor.runs.history.timeline import Timeline
 from auditor.runs.history.wording import describe_change
+from auditor.words import capitalize
 
 _NO_EXPLANATION: frozenset[CauseKind] = frozenset({"source", "waiver", "unknown"})
 """Causes that explain why the status of a result changed, but not why a resource began or ceased to deviate."""
@@ -28,6 +31,8 @@ _KINDS: Mapping[str, CauseKind] = {
     "enforced": "selection",
 }
 """Type of a change in the timeline -> type of its cause."""
+_CHANGED_FACT = re.compile(r"([A-Z][a-z ]+)( `[^`]+` (?:was |changed \())((?<=\()[a-z ]+)?")
+"""The beginning of a stored cause with a fact type and a field."""
 
 
 class StoredCauses:
@@ -40,12 +45,13 @@ class StoredCauses:
         self._upgrades: dict[int, Cause] = {}
         self._rules: list[list[Cause]] = []
         self._redefined = group_by(timeline.redefined, lambda change: change.run.run)
+        self._raised = group_by(filter(_raises_fail_on, timeline.settings), lambda change: change.run.run)
         for index, causes in enumerate(timeline.causes):
             self._rules.append([])
             is_upgrade = timeline.find_upgrade(index) is not None
             for stored in causes:
                 controls = [aliases.get(name, name) for name in stored.controls]
-                cause = replace(stored, results=[], controls=controls, renamed=UNSET)
+                cause = replace(stored, text=_reword(stored), results=[], controls=controls, renamed=UNSET)
                 self._rules[index] += (
                     [replace(cause, upgrade=UNSET)] if cause.weakens or cause.kind in RULE_KINDS else []
                 )
@@ -99,13 +105,35 @@ class StoredCauses:
 
     def _derive(self, index: int) -> list[Cause]:
         """Return the changes of the rules that a comparison of two reports shows, except for additions."""
-        causes = []
-        for change in self._redefined.get(self._timeline.runs[index].run.number, ()):
+        number = self._timeline.runs[index].run.number
+        causes = [
+            Cause(kind="selection", text=describe_change(change), weakens=True)
+            for change in self._raised.get(number, ())
+        ]
+        for change in self._redefined.get(number, ()):
             if not _only_adds(change):
                 control = change.name.partition(":")[0]
                 controls = [control] if control in self._timeline.controls else []
                 causes.append(Cause(kind=_KINDS[change.what], text=describe_change(change), controls=controls))
         return causes
+
+
+def _reword(cause: Cause) -> str:
+    """Return the text of a stored cause without the internal names of facts, which earlier releases wrote."""
+    match = _CHANGED_FACT.match(cause.text) if cause.kind in {"file", "setting", "event"} else None
+    if match is None:
+        return cause.text
+    kind, field = (name.lower().replace(" ", "_") for name in (match[1], match[3] or ""))
+    named = capitalize(name_kind(kind)) if kind in KIND_NAMES else match[1]
+    return f"{named}{match[2]}{name_field(field)}{cause.text[match.end() :]}"
+
+
+def _raises_fail_on(change: Redefined) -> bool:
+    """Return whether fewer severities fail the run after a change of a setting."""
+    ranks: dict[str, int] = {severity: rank for rank, severity in enumerate(SEVERITIES)}
+    return (change.what, change.name) == ("setting", "fail_on") and ranks.get(change.after, 0) > ranks.get(
+        change.before, 0
+    )
 
 
 def _only_adds(change: Redefined) -> bool:

@@ -72,7 +72,7 @@ def _reported_events(assessment: Assessment) -> set[tuple[str, str, bool]]:
         for name, control in assessment.controls.items()
         for test in control.tests
         for deviation in test.deviations
-        if (event := deviation.event) is not None and not deviation.is_observation
+        if (event := deviation.event) is not None and deviation.standing == "deviation"
         for where in deviation.subjects
     }
 

@@ -13,7 +13,7 @@ from auditor.model.control import SEVERITIES, Aspect
 from auditor.model.run import Timing
 from auditor.reports.common import readiness
 from auditor.reports.common.readiness import layout as readiness_layout
-from auditor.runs.assessment import company, findings
+from auditor.runs.assessment import company, findings, rule_text
 from auditor.runs.assessment.access.columns import TABLES
 from auditor.runs.assessment.column import Column
 from auditor.runs.assessment.observation import REASONS
@@ -199,7 +199,10 @@ SHEETS: dict[str, Sequence[Column]] = {
 }
 """Sheets with a fixed name. The populations follow `Unknown`."""
 CONFIRMATIONS, QUESTIONS = "Confirmations", "Questions"
-COMPANY, OBSERVATIONS = "Company controls", "Observations"
+COMPANY, OBSERVATIONS, UPKEEP = "Company controls", "Observations", "Upkeep"
+_WHY = Column(
+    "Why no deviation", 30, "Why the finding does not count as a deviation.", tuple(rule_text.REASONS.values())
+)
 _QUESTION = Column("Question", 44, "ID of the question.")
 _QUESTION_TEXT = Column("Text", 70, "What is unknown or assumed.")
 READINESS = "Readiness"
@@ -237,7 +240,7 @@ OPTIONAL_SHEETS: dict[str, Sequence[Column]] = {
         Column("Deviations", 16, "Numbers of its deviations, separated by commas."),
         Column("Observations", 16, "Numbers of its observations, separated by commas."),
     ),
-    OBSERVATIONS: DEVIATIONS,
+    OBSERVATIONS: (*DEVIATIONS, _WHY),
     READINESS: (
         Column("Service", 30, "A service, or a repository or cluster with results that belong to no service."),
         Column("Ready", 12, "Whether it is ready for production.", ("ready", "not ready", "not proven", "no service")),
@@ -248,6 +251,7 @@ OPTIONAL_SHEETS: dict[str, Sequence[Column]] = {
         Column("Run", 9, "Last run of the period. The table shows only this run.", "number"),
         Column("Run at", 20, "Time of this run.", "time"),
     ),
+    UPKEEP: (*DEVIATIONS, _WHY),
 }
 """Sheets that exist only if they have rows. They are the last ones."""
 OPTIONAL_PATHS = {name: f"tables/{name.lower().replace(' ', '-')}.csv" for name in OPTIONAL_SHEETS}
@@ -259,6 +263,7 @@ FILES: dict[str, Sequence[Column]] = {
     "tables/not-observed.csv": (*UNOBSERVED, _VERSION),
     "tables/runs.csv": (*RUNS, _VERSION),
     **{OPTIONAL_PATHS[name]: (*columns, _VERSION) for name, columns in OPTIONAL_SHEETS.items()},
+    **{OPTIONAL_PATHS[name]: (*DEVIATIONS, _VERSION, _WHY) for name in (OBSERVATIONS, UPKEEP)},
 }
 """Path in the bundle -> columns. Columns that were added later follow the version, so that no position changes."""
 _PATTERNS = {"number": r"\d+", "date": r"\d{4}-\d\d-\d\d", "time": r"\d{4}-\d\d-\d\dT.+"}
@@ -273,7 +278,7 @@ def tables_schema() -> dict[str, Any]:
             "the first line to its cells, which are texts and can be empty. `required` lists the columns in their "
             "order. Times are RFC 3339 in UTC. A line break in a cell is written as `\\n`. "
             "`tables/deviations.csv` has a row for each deviation and resource. `tables/observations.csv` "
-            "has the findings of advised controls."
+            "and `tables/upkeep.csv` have the other findings."
         ),
         "type": "object",
         "properties": {

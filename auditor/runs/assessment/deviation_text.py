@@ -55,7 +55,7 @@ def summarize(assessment: Assessment) -> str:
         for control in assessment.controls.values()
         for test in control.tests
         for deviation in test.deviations
-        if not deviation.is_observation
+        if deviation.standing == "deviation"
     )
     parts = [plural(endings[kind], *names) for kind, names in _ENDINGS.items() if endings[kind]]
     changes = len(assessment.change_deviations)

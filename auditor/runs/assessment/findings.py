@@ -1,13 +1,13 @@
 """One ordered list of the findings of the controls and of the register, for all formats.
 
-Deviations come before observations. Both follow the company's controls, if there are any. Within that order,
+Deviations come first, then observations, then upkeep. All follow the company's controls, if there are any. Within that order,
 unreviewed changes come first, then access, then settings and other events by severity.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Literal, NamedTuple
+from typing import Literal, NamedTuple, get_args
 
 from msgspec.structs import replace
 
@@ -24,10 +24,13 @@ _FIRST: Mapping[Kind, tuple[str, ...]] = {
     "access": ("access.*", PEOPLE_CONTROL),
 }
 """The types that come before all others, in their order, each with its controls."""
+CHANGES_AND_ACCESS = tuple(pattern for patterns in _FIRST.values() for pattern in patterns)
+"""The controls that test a change or access. Their severity does not decide whether a finding is a deviation."""
+Section = Literal["deviations", "observations", "upkeep"]
 
 
 class Finding(NamedTuple):
-    """A deviation or an observation with its context."""
+    """A finding with its context."""
 
     entry: Deviation | ChangeDeviation
     controls: Sequence[str]
@@ -41,9 +44,11 @@ class Finding(NamedTuple):
         return isinstance(self.entry, ChangeDeviation)
 
     @property
-    def is_observation(self) -> bool:
-        """Whether its control was only advised. The tests of the register are always enforced."""
-        return isinstance(self.entry, Deviation) and self.entry.is_observation
+    def section(self) -> Section:
+        """The list that contains it. The tests of the register are always enforced."""
+        if isinstance(self.entry, ChangeDeviation) or self.entry.standing == "deviation":
+            return "deviations"
+        return "upkeep" if self.entry.standing == "upkeep" else "observations"
 
     @property
     def is_waived(self) -> bool:
@@ -66,17 +71,17 @@ class Finding(NamedTuple):
 
 
 def deviations(assessment: Assessment) -> list[Finding]:
-    """Return the findings of the enforced controls and of the register, by number."""
-    return [finding for finding in list_all(assessment) if not finding.is_observation]
+    """Return the deviations of the controls and of the register, by number."""
+    return list_section(assessment, "deviations")
 
 
-def observations(assessment: Assessment) -> list[Finding]:
-    """Return the findings of the advised controls, by number."""
-    return [finding for finding in list_all(assessment) if finding.is_observation]
+def list_section(assessment: Assessment, section: Section) -> list[Finding]:
+    """Return the findings of one section, by number."""
+    return [finding for finding in list_all(assessment) if finding.section == section]
 
 
 def list_all(assessment: Assessment) -> list[Finding]:
-    """Return the deviations and the observations, by number."""
+    """Return the findings of all sections, by number."""
     found = [
         Finding(deviation, [name], test.aspect, control.severity)
         for name, control in assessment.controls.items()
@@ -103,10 +108,14 @@ def _positions(company: Sequence[CompanyControl], controls: Sequence[str]) -> It
 
 def renumber(assessment: Assessment) -> Assessment:
     """Return the assessment with its findings numbered in the order of the list."""
-    company = assessment.company_controls
+    company, sections = assessment.company_controls, get_args(Section)
     ordered = sorted(
         list_all(assessment),
-        key=lambda finding: (finding.is_observation, company_position(company, finding.controls), finding.rank),
+        key=lambda finding: (
+            sections.index(finding.section),
+            company_position(company, finding.controls),
+            finding.rank,
+        ),
     )
     numbers = {finding.entry.number: number for number, finding in enumerate(ordered, 1)}
     return replace(

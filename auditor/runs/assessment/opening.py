@@ -12,7 +12,7 @@ from auditor.model.assessment import Assessment, ChangeDeviation, ServiceState
 from auditor.model.record import group_by
 from auditor.reports.common.register.services import OTHER_SYSTEMS
 from auditor.reports.common.words import one_line, sentences
-from auditor.runs.assessment import company, deviation_text, findings, observation, services, wording
+from auditor.runs.assessment import company, deviation_text, findings, observation, rule_text, services, wording
 from auditor.words import capitalize, plural, shorten, shorten_list
 
 MAX_HEADLINES = 4
@@ -129,25 +129,36 @@ def _create_headline(assessment: Assessment, finding: findings.Finding) -> Headl
     return Headline(entry.number, risk + waived, resources, deviation_text.format_dates(entry), event)
 
 
-def describe_observations(assessment: Assessment) -> str:
-    """Return how many controls were advised and since when, with the number of their findings. Empty if none was."""
-    times = [wording.describe_advised(control) for control in assessment.controls.values() if control.advised]
-    if not times:
-        return ""
-    when = times[0] if len(set(times)) == 1 else "for all or part of the period"
-    found = len(findings.observations(assessment))
-    return f"{plural(found, 'finding')} of {plural(len(times), 'control that was', 'controls that were')} only advised, {when}"
+def describe_period(assessment: Assessment) -> str:
+    """Return the period, and the part of it that has runs."""
+    if not assessment.first:
+        return "none"
+    period = f"{_format_dates(assessment.first, assessment.last)} in UTC, {plural(len(assessment.runs), 'run')}"
+    days = sorted(run.as_of[:10] for run in assessment.runs)
+    if not days or (days[0], days[-1]) == (assessment.first, assessment.last):
+        return period
+    period += f" {'on' if days[0] == days[-1] else 'from'} {_format_dates(days[0], days[-1])}"
+    has_activity = assessment.first < days[0] and (assessment.register or assessment.covered)
+    return period + ". Before the first run, only past activity such as merges was tested" * bool(has_activity)
+
+
+def _format_dates(first: str, last: str) -> str:
+    return first if first == last else f"{first} to {last}"
 
 
 def summarize(assessment: Assessment) -> Iterator[str]:
-    """Yield the lines that `auditor export` prints about the findings."""
+    """Yield the lines that `auditor export` prints about the findings and the period."""
     for line in headlines(assessment)[:1]:
         yield f"Deviations: {deviation_text.summarize(assessment)}."
         yield one_line(f"No. {line.number}: {line.text} ({line.resource}, {line.dates}).")
-    if observations := describe_observations(assessment):
+    if observations := rule_text.describe_observations(assessment):
         yield f"Observations: {observations}."
+    if upkeep := rule_text.describe_upkeep(assessment):
+        yield f"Upkeep: {upkeep}."
     if assessment.company_controls:
         yield company.summarize(assessment)
+    if assessment.first:
+        yield f"Period: {describe_period(assessment)}."
 
 
 def describe_unobserved(assessment: Assessment) -> str:

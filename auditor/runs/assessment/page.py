@@ -24,7 +24,7 @@ from auditor.reports.common.shared import web_url
 from auditor.reports.common.words import ORIGIN_SIGNS, format_time, one_line
 from auditor.reports.html import templates
 from auditor.reports.html.pages import mark_code
-from auditor.runs.assessment import company, deviation_text, findings, observation, opening, tables, wording
+from auditor.runs.assessment import company, deviation_text, findings, observation, opening, rule_text, tables, wording
 from auditor.runs.assessment.access.tables import excerpts
 from auditor.runs.assessment.readiness import list_lines
 from auditor.words import plural, shorten_list
@@ -98,7 +98,8 @@ def render(assessment: Assessment) -> str:
             results={name: wording.result(control) for name, control in assessment.controls.items()},
             causes=_causes(assessment),
             deviations=findings.deviations(assessment),
-            observations=findings.observations(assessment),
+            observations=findings.list_section(assessment, "observations"),
+            upkeep=findings.list_section(assessment, "upkeep"),
             late_marks=_mark_late_days(assessment),
             unobserved=observation.unobserved(assessment),
             not_tested=not_tested,
@@ -136,6 +137,7 @@ def _environment() -> Any:
         deviation_text=deviation_text,
         observation=observation,
         opening=opening,
+        rule_text=rule_text,
         services=services,
         readiness=readiness,
         readiness_layout=readiness_layout,
@@ -175,9 +177,11 @@ def _order_sections(assessment: Assessment) -> list[tuple[str, ControlEvidence]]
 
 
 def _result_columns(assessment: Assessment) -> dict[wording.CountedResult, str]:
-    """Return the heading for each result in the summary. Observations have a column only if a control was advised."""
-    has_advised = any(control.advised for control in assessment.controls.values())
-    return {result: name for result, name in wording.COUNTED_NAMES.items() if has_advised or result != "observed"}
+    """Return the heading for each result in the summary. Observations have a column only if there can be any."""
+    has_others = any(
+        control.advised or wording.counted_result(control) == "observed" for control in assessment.controls.values()
+    )
+    return {result: name for result, name in wording.COUNTED_NAMES.items() if has_others or result != "observed"}
 
 
 def _count_results(assessment: Assessment, controls: Container[str]) -> dict[wording.CountedResult, int]:

@@ -33,9 +33,10 @@ class Period(Struct, frozen=True):
             raise ValueError(text)
         return cls(first, last)
 
-    def with_runs(self, runs: Sequence[Run]) -> Period:
-        """Return the period with both dates. A missing date is that of the first or last run or event."""
-        times = [run.as_of for run in runs]
+    def with_runs(self, runs: Sequence[Run], register_dates: Iterable[str] = ()) -> Period:
+        """Return the period with both dates, as the cover, the register and `auditor verify` state it. A missing date
+        is the first or last one that the runs, their events or the register cover."""
+        times = [*(run.as_of for run in runs), *filter(None, register_dates)]
         event_times = [covered.start for covered in covered_periods(runs)]
         first = self.first or min([*times, *event_times], default=self.last)
         return Period(first[:10], (self.last or max(times, default=self.first))[:10])

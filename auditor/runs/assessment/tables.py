@@ -28,6 +28,7 @@ from auditor.runs.assessment import (
     opening,
     questions,
     readiness,
+    rule_text,
     wording,
 )
 from auditor.runs.assessment.access import tables as access
@@ -79,8 +80,9 @@ def optional_tables(assessment: Assessment, *, each_resource: bool) -> dict[str,
     found: dict[str, Sequence[Row]] = {
         **questions.list_tables(assessment),
         columns.COMPANY: list(_company_rows(assessment)),
-        columns.OBSERVATIONS: list(finding_rows(assessment, each_resource=each_resource, observations=True)),
+        columns.OBSERVATIONS: list(finding_rows(assessment, each_resource=each_resource, section="observations")),
         columns.READINESS: list(readiness.sheet_rows(assessment)),
+        columns.UPKEEP: list(finding_rows(assessment, each_resource=each_resource, section="upkeep")),
     }
     return {name: rows for name, rows in found.items() if rows}
 
@@ -206,8 +208,11 @@ def overview_rows(assessment: Assessment) -> Iterator[Row]:
         yield "Confirmations", opening.describe_confirmations(assessment)
     if assessment.controls or assessment.register:
         yield "Deviations", deviation_text.summarize(assessment)
-    if observations := opening.describe_observations(assessment):
-        yield "Observations", f"{observations}. {wording.OBSERVATIONS}"
+        yield from (("What counts", statement) for statement in rule_text.describe_rule(assessment))
+    if observations := rule_text.describe_observations(assessment):
+        yield columns.OBSERVATIONS, f"{observations}. {rule_text.OBSERVATIONS}"
+    if upkeep := rule_text.describe_upkeep(assessment):
+        yield columns.UPKEEP, f"{upkeep}. {rule_text.UPKEEP}"
     if assessment.company_controls:
         yield columns.COMPANY, company.MEANING
     yield "Not observed", opening.describe_unobserved(assessment)
@@ -279,9 +284,11 @@ def control_rows(assessment: Assessment, names: Mapping[str, str]) -> Iterator[R
         )
 
 
-def finding_rows(assessment: Assessment, *, each_resource: bool, observations: bool = False) -> Iterator[Row]:
-    """Yield a row for each deviation or each observation, or for each of its resources."""
-    for finding in findings.observations(assessment) if observations else findings.deviations(assessment):
+def finding_rows(
+    assessment: Assessment, *, each_resource: bool, section: findings.Section = "deviations"
+) -> Iterator[Row]:
+    """Yield a row for each finding of a section, or for each of its resources."""
+    for finding in findings.list_section(assessment, section):
         entry, own = finding.entry, one_line(findings.company_ids(assessment, finding.controls))
         if isinstance(entry, ChangeDeviation):
             for changes in [[change] for change in entry.changes] if each_resource else [entry.changes]:
@@ -291,7 +298,8 @@ def finding_rows(assessment: Assessment, *, each_resource: bool, observations: b
                 yield _change_row(assessment, replace(entry, changes=changes, responses=responses), finding.kind, own)
             continue
         [name] = finding.controls
-        context = (finding.kind, own, wording.describe_advised(assessment.controls[name]))
+        why = [] if entry.standing == "deviation" else [rule_text.REASONS[entry.standing]]
+        context = (finding.kind, own, wording.describe_advised(assessment.controls[name]), *why)
         for part in [_for_resource(entry, where) for where in entry.subjects] if each_resource else [entry]:
             cells = _finding_cells(assessment, part)
             yield (part.number, name, one_line(part.requirement), finding.aspect, *cells, *context)

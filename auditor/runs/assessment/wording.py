@@ -50,10 +50,6 @@ COUNTED_NAMES: dict[CountedResult, str] = {
     "observed": "with observations",
 }
 """Result in totals -> its name."""
-OBSERVATIONS = (
-    "Observations are findings of controls that were only advised at the time. A finding that may have arisen while "
-    "its control was enforced is a deviation."
-)
 ASPECTS: dict[Aspect, str] = {
     "design": "configuration files",
     "implementation": "settings of live systems",
@@ -143,8 +139,8 @@ def result(control: ControlEvidence) -> Result:
 
 
 def counted_result(control: ControlEvidence) -> CountedResult:
-    """Return the result of a control for totals. It is `observed` if all its findings are observations."""
-    found = [finding.is_observation for test in control.tests for finding in test.deviations]
+    """Return the result of a control for totals. It is `observed` if none of its findings is a deviation."""
+    found = [finding.standing != "deviation" for test in control.tests for finding in test.deviations]
     return "observed" if found and all(found) else result(control)
 
 
@@ -404,7 +400,7 @@ def _run_limits(assessment: Assessment) -> Iterator[str]:
 
 def _missing_runs(assessment: Assessment) -> Iterator[str]:
     """Yield sentences about the days without a run."""
-    first, _, last = assessment.asked.partition("..")
+    first, last = assessment.first, assessment.last
     if assessment.unobserved:
         count = sum(period.count for period in assessment.unobserved)
         yield f"There was no run on {plural(count, 'day')}: {shorten_list([format_days(period) for period in assessment.unobserved])}."

@@ -25,9 +25,11 @@ MAX_INTERVAL_DAYS = 31
 _DAY = 86400
 
 
-def check(period: Period, all_runs: Sequence[Run], complete: Sequence[Run]) -> Check:
-    """Return whether each run that was due in the period exists with its contents. Raises ValueError for an invalid
-    time."""
+def check(
+    period: Period, all_runs: Sequence[Run], complete: Sequence[Run], register_dates: Sequence[str] = ()
+) -> Check:
+    """Return whether each run that was due in the requested period exists with its contents. Without a requested date,
+    none is due before the first or after the last run. Raises ValueError for an invalid time."""
     runs = sorted(period.select_runs(all_runs), key=lambda run: run.as_of)
     if not runs:
         return Check.not_proven(WHAT, "There is no run in the period.")
@@ -41,7 +43,11 @@ def check(period: Period, all_runs: Sequence[Run], complete: Sequence[Run]) -> C
     first, last = period.first or runs[0].as_of[:10], period.last or runs[-1].as_of[:10]
     days = len({run.as_of[:10] for run in runs if period.contains(run.as_of)})
     total = _count_days(first, last) + 1
-    said = f"The period {first} to {last} has a run on {days:,} of {plural(total, 'day')}."
+    stated = period.with_runs(runs, register_dates)
+    length = plural(_count_days(stated.first, stated.last) + 1, "day")
+    said = f"The period {stated.first} to {stated.last} has a run on {days:,} of {length}."
+    if stated != Period(first, last):
+        said += f" This check covers only {first} to {last}. For the other days, the bundle has only past activity."
     interval = max(run.every for run in runs)
     if interval > MAX_INTERVAL_DAYS * _DAY and days < total:
         gaps.append(f"The schedule in the records allows {_format_interval(interval)} between two runs.")

@@ -17,9 +17,10 @@ from auditor.runs.assessment.pseudonyms import ORIGINALS
 from auditor.runs.bundle import CLOSING, INPUTS, STORE, deriving, outcomes, register, workbook
 from auditor.runs.bundle.archive import NAME, BundleArchive, InvalidBundle
 from auditor.runs.bundle.earlier_releases import INSTALL
-from auditor.runs.bundle.reevaluate import MALFORMED, parse_version
+from auditor.runs.bundle.reevaluate import MALFORMED
 from auditor.runs.store import FILE, Store, record_path
 from auditor.runs.store.timestamps import timestamp_path
+from auditor.version import parse_version
 from auditor.words import inflect, plural, shorten_lines
 
 WHAT = "pages"

@@ -34,6 +34,7 @@ from auditor.reports import json
 from auditor.runs.bundle import earlier_releases, parallel
 from auditor.runs.bundle.archive import MAX_FILE, InvalidBundle
 from auditor.runs.store import Store
+from auditor.version import parse_version
 from auditor.words import plural, shorten_lines
 from auditor.workers import Workers
 
@@ -222,11 +223,6 @@ def is_later(run: Run) -> bool:
 def has_earlier_approvals(tool: Mapping[str, str], build: str) -> bool:
     """Return whether a run or a register is from a version before `AGENTS_SINCE`."""
     return parse_version(tool.get("version", "")) < AGENTS_SINCE and build != package_data.build_hash()
-
-
-def parse_version(version: str) -> tuple[int, ...]:
-    """Return a version as numbers, so that 0.10.0 follows 0.9.1. A suffix such as `.dev0` is ignored."""
-    return tuple(int(part) if part.isdecimal() else 0 for part in version.partition("+")[0].split(".")[:3])
 
 
 def _runs_to_evaluate(runs: Sequence[Run]) -> Iterator[int]:

@@ -14,17 +14,20 @@ from auditor.model.assessment import Sample
 from auditor.model.bundle import Check, ExportInputs, Manifest, RegisterInputs
 from auditor.model.readings import Reading, StoredReading
 from auditor.model.register import Register, RegisterSettings, Row
+from auditor.model.run import Run
 from auditor.releases import Step
 from auditor.reports.common import register as formats
 from auditor.reports.json import encode_value
 from auditor.runs.assessment.period import Period
 from auditor.runs.bundle import STORE
 from auditor.runs.bundle.archive import MAX_FILE, BundleArchive, InvalidBundle
-from auditor.runs.bundle.reevaluate import MALFORMED, SHOWN, check_contents, has_earlier_approvals, parse_version
+from auditor.runs.bundle.reevaluate import MALFORMED, SHOWN, check_contents, has_earlier_approvals
 from auditor.runs.register import build_register, load_readings
+from auditor.runs.register.building import find_dates
 from auditor.runs.register.storing import list_names, load_records, reading_path
 from auditor.runs.store import Store, references
 from auditor.runs.store.contents import REGISTER, content_path
+from auditor.version import parse_version
 from auditor.words import plural, shorten_lines
 
 WHAT = "register"
@@ -43,16 +46,34 @@ class PackedRegister(msgspec.Struct, frozen=True):
     """Paths of the readings and their contents in the store."""
 
 
-def pack(store: Store, settings: RegisterSettings, start: str, end: str, sample: Sample | None) -> PackedRegister:
-    """Return the register of a period. An empty date stands for the first or last one that was read. Raises
-    StoreError."""
+def pack(
+    store: Store, all_runs: Sequence[Run], settings: RegisterSettings, requested: Period, sample: Sample | None
+) -> PackedRegister:
+    """Return the register for the period of a bundle. Raises StoreError."""
     readings = load_readings(store)
-    inputs = RegisterInputs(build=package_data.build_hash(), start=start, end=end, sample=sample, settings=settings)
+    period = _complete_period(requested, all_runs, readings)
+    inputs = RegisterInputs(
+        build=package_data.build_hash(), start=period.first, end=period.last, sample=sample, settings=settings
+    )
     register = _derive(readings, inputs, store.organization)
     files = render(register)
     files[INPUTS] = f"{encode_value(inputs)}\n".encode()
     # readings that were added in the meantime are not part of this register
     return PackedRegister(register, files, _object_paths(store, load_records(store)[: len(readings)]))
+
+
+def _complete_period(requested: Period, all_runs: Sequence[Run], readings: Sequence[Reading]) -> Period:
+    """Return the period with both dates. A missing one includes all runs and all readings."""
+    return requested.with_runs(requested.select_runs(all_runs), find_dates(readings, requested.first, requested.last))
+
+
+def read_dates(archive: BundleArchive) -> tuple[str, ...]:
+    """Return the first and last date that the register of a bundle states, if any. `check` verifies them."""
+    try:
+        inputs = msgspec.json.decode(archive.content(INPUTS), type=RegisterInputs) if INPUTS in archive.files else None
+    except MALFORMED:
+        return ()
+    return (inputs.start, inputs.end) if inputs else ()
 
 
 def render(register: Register) -> dict[str, bytes]:
@@ -115,6 +136,8 @@ def check(
         inputs = msgspec.json.decode(archive.content(INPUTS), type=RegisterInputs)
         packed = msgspec.json.decode(archive.content(PATHS["json"]), type=Register)
         is_earlier = has_earlier_approvals(manifest.tool, inputs.build)
+        requested = Period.parse(export.period)
+        period = _complete_period(requested, Store(archive).runs(), readings)
         lacks: list[Step] = ["acceptances"] if is_earlier else []
         derived = current = _derive(readings, inputs, manifest.organization, lacks)
         if is_earlier:
@@ -123,9 +146,9 @@ def check(
         raise InvalidBundle(str(error)) from None
     except (*MALFORMED, re.error, OverflowError) as error:
         raise InvalidBundle(f"The register of changes cannot be derived from its readings: {error}") from None
-    period = Period.parse(export.period)
-    expected = period.first, period.last, export.sample, export.build or inputs.build
-    if (inputs.start, inputs.end, inputs.sample, inputs.build) != expected:
+    # earlier builds leave a date empty that was not requested
+    has_period = Period(inputs.start, inputs.end) in {period, requested}
+    if not has_period or (inputs.sample, inputs.build) != (export.sample, export.build or inputs.build):
         raise InvalidBundle(f"The period, sample or build in {INPUTS} is not that of the bundle.")
     identical = formats.render(derived, "json") == formats.render(packed, "json")
     comparable = derived if packed.marked is not None else replace(derived, marked=None)

@@ -410,7 +410,8 @@ class _BundleChecks:
     def period(self) -> Check:
         """Check whether the runs cover the period."""
         try:
-            return coverage.check(Period.parse(self._inputs.period), self._all_runs, self._runs)
+            dates = register.read_dates(self._zip)
+            return coverage.check(Period.parse(self._inputs.period), self._all_runs, self._runs, dates)
         except (ValueError, TypeError, OverflowError) as error:
             raise InvalidBundle(f"A run has an invalid date or schedule: {error}") from None
 

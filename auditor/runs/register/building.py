@@ -66,9 +66,7 @@ def build_register(
     Raises ConfigurationError if a pattern cannot be searched."""
     times = [reading.read_at for reading in readings]
     last_read_at = max(times, default="")
-    starts = [span.start for reading in readings for span in reading.spans]
-    start = (start or min(starts or times, default=end or "1970-01-01"))[:10]
-    end = (end or max(last_read_at, start))[:10]
+    start, end = find_dates(readings, start, end)
     period = intervals.of_dates(start, end)
     tickets, people = Tickets(settings, readings), AccountIndex(settings.people, settings.machine_accounts)
     review_rules = ReviewRules(people, settings.standard, with_agents)
@@ -120,6 +118,14 @@ def build_register(
         sample=sample,
         services=services or UNSET,
     )
+
+
+def find_dates(readings: Sequence[Reading], start: str, end: str) -> tuple[str, str]:
+    """Return the first and the last date of a register. An empty one becomes the first or last one that was read."""
+    times = [reading.read_at for reading in readings]
+    starts = [span.start for reading in readings for span in reading.spans]
+    start = (start or min(starts or times, default=end or "1970-01-01"))[:10]
+    return start, (end or max([*times, start]))[:10]
 
 
 def _draw_sample(rows: list[Row], sample: Sample) -> set[str]:

@@ -150,7 +150,8 @@ def _release(row: Row) -> Value:
         return Value([row.release.tag], row.release.origin, page=row.release.page)
     if "release" in row.unknown:
         return Value([], unknown=row.unknown["release"])
-    return Value(["not released yet"])
+    may_be_deployed = row.deployments or row.unrecorded_system or "deployment" in row.unknown
+    return Value(["no release" if may_be_deployed else "not released yet"])
 
 
 def _digest(row: Row, release: Value) -> Value:
