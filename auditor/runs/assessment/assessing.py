@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from functools import partial
-from itertools import count
+from itertools import count, zip_longest
 from typing import Any
 
 from msgspec import UNSET, Struct
@@ -286,7 +286,7 @@ def _load_controls(store: Store, timeline: Timeline, reader: Reader, last: Loade
     for name in timeline.controls.keys() - controls.keys():
         runs = [
             (after[0] if after is not None else len(timeline.runs)) - 1
-            for (_, state), after in zip(timeline.states[name], [*timeline.states[name][1:], None], strict=True)
+            for (_, state), after in zip_longest(timeline.states[name], timeline.states[name][1:])
             if state != "not asked"
         ]
         if runs:

@@ -6,6 +6,7 @@ unreviewed changes come first, then access, then settings and other events by se
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple, get_args
 
@@ -15,6 +16,7 @@ from auditor.model.assessment import AspectTest, Assessment, ChangeDeviation, De
 from auditor.model.configuration import CompanyControl
 from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, Aspect, Severity
 from auditor.policy.selection import matches_any
+from auditor.words import plural
 
 Kind = Literal["unreviewed change", "unapproved deployment", "bypass", "access", "setting", "other event"]
 _FIRST: Mapping[Kind, tuple[str, ...]] = {
@@ -68,6 +70,13 @@ class Finding(NamedTuple):
         """Sort key by importance."""
         position = list(_FIRST).index(self.kind) if self.kind in _FIRST else len(_FIRST)
         return position, self.is_waived, -SEVERITIES.index(self.severity)
+
+
+def describe_kinds(found: Sequence[Finding]) -> str:
+    """Return the number of findings of each type, such as `2 unreviewed changes, 1 setting`."""
+    counts = Counter(finding.kind for finding in found)
+    names = {"bypass": ("bypass", "bypasses"), "access": ("about access", "about access")}
+    return ", ".join(plural(counts[kind], *names.get(kind, (kind,))) for kind in get_args(Kind) if counts[kind])
 
 
 def deviations(assessment: Assessment) -> list[Finding]:

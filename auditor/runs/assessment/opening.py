@@ -103,7 +103,11 @@ def headlines(assessment: Assessment) -> list[Headline]:
     """Return the most important deviations, whatever the order of the company's controls is. Each risk appears once,
     but different unreviewed changes can fill all lines except the last."""
     lines: list[Headline] = []
-    for finding in sorted(findings.deviations(assessment), key=lambda finding: (finding.is_waived, finding.rank)):
+    ranked = sorted(findings.deviations(assessment), key=lambda finding: (finding.is_waived, finding.rank))
+    has_other_kinds = any(finding.kind != "unreviewed change" and not finding.is_waived for finding in ranked)
+    for finding in ranked:
+        if has_other_kinds and finding.kind == "unreviewed change" and len(lines) == MAX_HEADLINES - 1:
+            continue
         line = _create_headline(assessment, finding)
         may_repeat = finding.kind == "unreviewed change" and len(lines) < MAX_HEADLINES - 1
         is_same_event = any(shown.event and shown.resource == line.resource for shown in lines)
@@ -164,10 +168,11 @@ def summarize(assessment: Assessment) -> Iterator[str]:
 def describe_unobserved(assessment: Assessment) -> str:
     """Return what the evidence does not cover, in numbers."""
     parts = []
+    notes = {"activity not read": " (the register can reach further back)" if assessment.register else ""}
     by_reason = group_by(observation.unobserved(assessment), lambda part: part.reason)
     for reason, text in _DAYS.items():
         if days := observation.day_numbers((part.first, part.last) for part in by_reason.get(reason, ())):
-            parts.append(f"{plural(len(days), 'day')} {text}")
+            parts.append(f"{plural(len(days), 'day')} {text}{notes.get(reason, '')}")
     controls = assessment.controls.values()
     if unknown := sum(any(test.undetermined for test in control.tests) for control in controls):
         parts.append(f"{plural(unknown, 'control')} with unknown results")

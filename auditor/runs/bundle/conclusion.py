@@ -12,7 +12,7 @@ _CLAIMS = {
     "signature": "who signed the bundle",
     "time": "when the bundle existed",
     "runs": "the chain of runs is unbroken",
-    "period": "each run that was due in the period exists",
+    "period": "no run is missing from the first to the last one",
     "origin": "when the runs were written",
     "judgement": "the results follow from the evidence and unmodified policies",
     "messages": "the messages in the runs of earlier releases are unchanged",

@@ -82,7 +82,8 @@ def test_the_time_of_an_event_decides(story, days, when, is_moved, expected):
     add_days(story, days, causes=[Cause(kind="selection", text="moved", weakens=True, controls=[QUORUM])] * is_moved)
     [finding] = findings.list_all(assess(story))
     enforcement = Enforcement(story.store, load_runs(story.store, story.store.runs()), {})
-    assert enforcement.is_observation(QUORUM, replace(finding.entry, event=Event(when=when))) == expected
+    standing = enforcement.classify(QUORUM, minimal.control(QUORUM), replace(finding.entry, event=Event(when=when)))
+    assert standing == ("advised" if expected else "deviation")
 
 
 @pytest.mark.parametrize(

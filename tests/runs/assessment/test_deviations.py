@@ -120,6 +120,7 @@ def test_tables_match_their_schema(twice):
     assert {path for path in paths if not path.startswith("csv/")} | {"csv/CONTROL.csv"} == set(columns.FILES) - {
         "tables/company-controls.csv",
         "tables/observations.csv",
+        "tables/upkeep.csv",
         "tables/confirmations.csv",
         "tables/readiness.csv",
     }

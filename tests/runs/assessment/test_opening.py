@@ -17,6 +17,7 @@ from auditor.runs.store import Store
 from tests.reports import minimal
 from tests.reports.html.browsing import Page, browsers
 from tests.runs.assessment.stories import APP, AT, RESPONSE, SOC2, Story, rows, text_of
+from tests.runs.history.keeping import QUORUM, gate
 from tests.runs.register import samples
 
 LIMIT = "permissions in the cluster"
@@ -165,3 +166,16 @@ def test_the_page_fits_a_phone_and_prints_whole(week, browser, tmp_path):
         assert page.count("#deviation-1") == 1
         page.evaluate("document.querySelectorAll('details').forEach(section => section.open = true)")
         assert page.evaluate("document.documentElement.scrollWidth") == 390
+
+
+def test_unreviewed_changes_leave_a_line_for_other_deviations(tmp_path):
+    story = Story(tmp_path / "store")
+    story.run(1, "fail")
+    unreviewed = [samples.change(day, approvals=samples.approvals()) for day in range(2, 7)]
+    pushed = samples.change(7, number=0, entered="push", request=None, approvals=None)
+    results = [replace(gate("fail"), control="duties.no_direct_pushes"), gate("fail")]
+    story.run(2, None, results=results, controls={one.control: minimal.control(one.control) for one in results})
+    page = story.files(register=samples.build(samples.reading(*unreviewed, pushed)))["index.html"]
+    cover = text_of(page.partition(b"</header>")[0])
+    assert "By type: 7 unreviewed changes" in cover
+    assert f"What {QUORUM} prevents can happen" in cover

@@ -10,6 +10,7 @@ import pytest
 
 from auditor.runs.assessment.sampling import sample_order
 from tests.cli.conftest import auditor  # noqa: F401 (a fixture)
+from tests.runs.assessment.stories import Story
 from tests.runs.bundle.making import write_zip
 from tests.runs.bundle.registers import (
     export,
@@ -54,6 +55,20 @@ def test_the_first_day_without_a_run(run, tmp_path):
     assert [month["month"] for month in months] == ["2026-10", "2026-11"]
 
 
+def test_the_cover_the_register_and_verify_state_one_period(run, tmp_path):
+    """Without `--period`, the register starts long before the only run, which is later than the last reading."""
+    Story(tmp_path / "store").run(28, "pass")
+    files = export(run, tmp_path)
+    register = json.loads(files[REGISTER])
+    period = f"{register['start']} to {register['end']}"
+    assert (register["start"][:7], register["end"]) == ("2025-11", "2026-11-28")
+    assert f"{period} in UTC, 1 run on 2026-11-28. Before the first run" in files["index.html"].decode()
+    checks = json.loads(run("verify", "evidence.zip", "--format", "json").out)["checks"]
+    [said] = [check["said"] for check in checks if check["what"] == "period"]
+    assert f"The period {period} has a run on 1 of" in said
+    assert "covers only 2026-11-28 to 2026-11-28" in said
+
+
 def test_verify_finds_a_changed_register(run, tmp_path):
     """Matching hashes do not hide a removed deviation, another approver, a missing reading or another page."""
     files = export(run, tmp_path)
@@ -72,6 +87,9 @@ def test_verify_finds_a_changed_register(run, tmp_path):
         register["rows"][0]["tests"]["approved"]["detail"] = "Other words."
 
     forged = {
+        "shorter period": edit_json(
+            other_build, "register/inputs.json", lambda inputs: inputs.update(start="2025-12-01")
+        ),
         "deviations removed": edit_json(files, REGISTER, remove_deviations),
         "text": edit_json(files, REGISTER, reword),
         "approver": edit_json(other_build, REGISTER, lambda found: found["rows"][0]["reviews"][0].update(by="eve")),
