@@ -161,7 +161,7 @@ def summarize(assessment: Assessment) -> Iterator[str]:
         yield f"Upkeep: {upkeep}."
     if assessment.company_controls:
         yield company.summarize(assessment)
-    if assessment.first:
+    if assessment.controls or assessment.register:
         yield f"Period: {describe_period(assessment)}."
 
 
