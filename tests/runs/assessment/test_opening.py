@@ -172,10 +172,10 @@ def test_unreviewed_changes_leave_a_line_for_other_deviations(tmp_path):
     story = Story(tmp_path / "store")
     story.run(1, "fail")
     unreviewed = [samples.change(day, approvals=samples.approvals()) for day in range(2, 7)]
-    pushed = samples.change(7, number=0, entered="push", request=None, approvals=None)
+    outdated = samples.change(7, approvals=samples.approvals(samples.review(when=samples.at(6), current=False)))
     results = [replace(gate("fail"), control="duties.no_direct_pushes"), gate("fail")]
     story.run(2, None, results=results, controls={one.control: minimal.control(one.control) for one in results})
-    page = story.files(register=samples.build(samples.reading(*unreviewed, pushed)))["index.html"]
+    page = story.files(register=samples.build(samples.reading(*unreviewed, outdated)))["index.html"]
     cover = text_of(page.partition(b"</header>")[0])
     assert "By type: 7 unreviewed changes" in cover
     assert f"What {QUORUM} prevents can happen" in cover
