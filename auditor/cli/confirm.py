@@ -62,8 +62,15 @@ def command(
     shown: list[Statement] = []
 
     def accept(statement: Statement) -> bool:
+        is_repeated = bool(shown) and shown[-1].doubt == statement.doubt
         shown.append(statement)
-        _print(list(_describe(statement, f"{requested_by} and {approved_by}")))
+        _print(
+            list(
+                _describe(
+                    statement._replace(doubt="") if is_repeated else statement, f"{requested_by} and {approved_by}"
+                )
+            )
+        )
         return yes or is_preview or click.confirm("Is this statement true?", default=False)
 
     outcome = confirm(

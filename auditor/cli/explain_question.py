@@ -51,8 +51,7 @@ def _describe(report: Report, question: Question, number: int) -> Iterator[Line]
     yield unbroken(f"ID: {one_line(question.id)}", 2, "dim")
     if question.at is not None:
         yield Line(Text.assemble("Location: ", (shared.evidence_location(report, question.at), "cyan")), 2, 2)
-    if isinstance(question.confirmation, int):
-        line = report.confirmations[question.confirmation]
+    for line in (report.confirmations[index] for index in question.confirmations):
         text = f"Confirmed by {line.requested_by} and {line.approved_by} until {line.expires}: {line.reason}"
         yield Line(Text(one_line(text)), 2, 2)
     if question.services:

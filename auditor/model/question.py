@@ -121,3 +121,10 @@ class Question(Record, frozen=True, kw_only=True):
     """Number of days that a confirmation can last. 0 if the question cannot be confirmed."""
     confirmation: int | UnsetType = UNSET
     """Index in `confirmations` of the report. Missing unless the question is confirmed."""
+    other_confirmations: list[int] | UnsetType = UNSET
+    """Further indexes, if the question rests on several confirmations. Missing otherwise."""
+
+    @property
+    def confirmations(self) -> list[int]:
+        """Return the indexes of all confirmations that the question rests on."""
+        return [] if self.confirmation is UNSET else [self.confirmation, *(self.other_confirmations or ())]

@@ -304,7 +304,9 @@ class Confirmations:
         for needed in ([question], self._statements.get(question.id, []), of_owner):
             numbers = [self._numbers.get(each.id, -1) for each in needed]
             if numbers and all(number >= 0 and self.lines[number].is_valid for number in numbers):
-                return replace(question, state="confirmed", confirmation=numbers[0])
+                return replace(
+                    question, state="confirmed", confirmation=numbers[0], other_confirmations=numbers[1:] or UNSET
+                )
         return question
 
     def _offer_statements(self, question: Question) -> Iterator[Answer]:
@@ -327,7 +329,8 @@ class Confirmations:
         """Return one question for a question and its parts. It is confirmed, or has an answer."""
         question = join_parts(group)
         if question.state == "confirmed":
-            return question
+            numbers = list(dict.fromkeys(number for each in group for number in each.confirmations))
+            return replace(question, other_confirmations=numbers[1:] or UNSET)
         question = replace(question, answers=list(self._offer_statements(question)))
         group = [each for each in group if not self._of_rules.needs_administrator(each.id)]
         if not (question.fingerprint and group):
@@ -354,7 +357,7 @@ class Confirmations:
         """Return the confirmations that settle a question of the finished report, none if it cannot be confirmed.
         Narrower statements come before the question itself, because they are true more often."""
         if question.confirmation is not UNSET:
-            return self.draft_renewal(question.confirmation)
+            return [each for number in question.confirmations for each in self.draft_renewal(number)]
         other = next((each.text for each in question.answers if each.type != "confirmation"), "")
         parts = self._statements.get(question.id) or self._groups.get(question.id, [])
         drafts = (self._draft_part(each) for each in parts if self._can_confirm(each))

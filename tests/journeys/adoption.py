@@ -62,10 +62,9 @@ def add_workflows(journey: Journey, **secrets: str) -> Output:
     """Generate the check and the nightly audit, complete each `TODO`, and add the store. The caller merges them."""
     output = journey.run("auditor init --github-check --github-workflow", 0)
     for path in re.findall(r"Wrote (\S+\.yml)\. Complete the values marked `TODO`", output.words):
-        text = journey.clone.read(path)
-        text = re.sub(r"@0{40}  # TODO: your copy of auditor on GitHub, and its commit", f"@{'a1' * 20}", text)
+        text = pin_action(journey.clone.read(path))
         if todo := re.search(_CREATE_APP, text):
-            _create_app(journey, *todo.groups()[1:])
+            create_app(journey, journey.run(todo[2], 0), *todo.groups()[2:])
             text = text.replace(todo[1], "")
         place = "repository"
         if todo := re.search(_CREATE_ENVIRONMENT, text):
@@ -84,9 +83,14 @@ def add_workflows(journey: Journey, **secrets: str) -> Output:
     return output
 
 
-def _create_app(journey: Journey, command: str, *secrets: str) -> None:
-    """Install the App of the link that a command prints, and store its ID and key as secrets of the repository."""
-    fields = dict(parse_qsl(journey.run(command, 0).find(r"settings/apps/new\?(\S+)")))
+def pin_action(workflow: str) -> str:
+    """Return a generated workflow with a commit of the team's copy of `auditor`."""
+    return re.sub(r"@0{40}  # TODO: your copy of auditor on GitHub, and its commit", f"@{'a1' * 20}", workflow)
+
+
+def create_app(journey: Journey, output: Output, *secrets: str) -> None:
+    """Install the App of a printed link, and store its ID and key as secrets of the repository."""
+    fields = dict(parse_qsl(output.find(r"settings/apps/new\?(\S+)")))
     permissions = {name.removeprefix("actions_"): level for name, level in fields.items() if level == "read"}
     app = journey.world.apps[fields["name"]] = App(fields["name"], 7003, journey.remote.owner, permissions)
     key = subprocess.run(["openssl", "genrsa", "2048"], capture_output=True, text=True, check=True).stdout

@@ -32,7 +32,8 @@ _CLOCKS = (
 
 
 class Journey:
-    """`check_workflow` and `nightly_workflow` are the paths of the generated workflows, once they exist."""
+    """`check_workflow` and `nightly_workflow` are the paths of the generated workflows, once they exist.
+    `commands` has each command that a person has run."""
 
     def __init__(self, team: Team, github: GitHub, folder: Path) -> None:
         self.team, self.github, self.world, self.folder = team, github, github.world, folder
@@ -50,9 +51,15 @@ class Journey:
         self.terminal = Terminal(github, self.clone.folder, variables | {"GITHUB_TOKEN": token})
         self.runner = Runner(github, self.clone, folder / "runner", variables)
         self.check_workflow = self.nightly_workflow = self.export_command = ""
+        self.commands: list[str] = []
+
+    def log_in(self, login: str, *scopes: str) -> None:
+        """Give the terminal the token that `gh auth token` prints for a person."""
+        self.terminal.variables["GITHUB_TOKEN"] = add_cli_token(self.world, login, *scopes)
 
     def run(self, command: str, code: int | None = None) -> Output:
-        """Run `auditor` in the clone, with the token that `gh auth token` prints for the owner."""
+        """Run `auditor` in the clone. Until `log_in`, it has the token of the owner."""
+        self.commands.append(command)
         self.clone.wait(minutes=1)
         return self.terminal.run(command, code)
 

@@ -48,13 +48,15 @@ def see_off_leaver(journey: Journey, login: str = "") -> Output:
     return run_night(journey)
 
 
-def export_and_verify(journey: Journey) -> Output:
-    """Export the uploaded runs as a signed bundle, and return the output of its verification."""
+def export_and_verify(journey: Journey, period: str = "") -> Output:
+    """Export the uploaded runs as a signed bundle, and return the output of its verification. `period` begins before
+    the first run."""
     [store] = journey.runner.artifacts.iterdir()
     for command in ("genpkey -algorithm ed25519 -out key.pem", "pkey -in key.pem -pubout -out key.pub"):
         subprocess.run(["openssl", *command.split()], cwd=journey.folder, check=True)
-    export = journey.run(journey.export_command.replace("RUNS", str(store)).replace("KEY", "../key.pem"), 0)
+    command = journey.export_command.replace("RUNS", str(store)).replace("KEY", "../key.pem")
+    export = journey.run(f"{command} --period {period}" if period else command, 0)
     output = journey.run(export.find(r"To verify the bundle, run `(.*?)`").replace("PUBLIC_KEY", "../key.pub"), 0)
-    for check in ("contents", "signature", "runs", "period", "results", "pages"):
+    for check in ("contents", "signature", "runs", "register" if period else "period", "results", "pages"):
         assert f"✓ proven {check}" in output
     return output

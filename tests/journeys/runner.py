@@ -29,16 +29,19 @@ _RECORDER = '#!/bin/sh\nprintf "%s\\0" "$@" >"$RUNNER_TEMP/arguments"\nenv -0 >"
 
 
 class Runner:
-    """`secrets`: the values of the secrets that the workflows use. `artifacts`: a folder for each uploaded store."""
+    """`secrets`: the values of the secrets that the workflows use. `artifacts`: a folder for each uploaded store.
+    `count`: the number of runs so far."""
 
     def __init__(self, github: GitHub, clone: Clone, folder: Path, variables: dict[str, str]) -> None:
         self.github, self.clone, self.folder, self.variables = github, clone, folder, variables
         self.secrets: dict[str, str] = {}
+        self.count = 0
         self.artifacts = folder / "artifacts"
         self.artifacts.mkdir(parents=True)
 
     def run(self, path: str, pull: Pull | None = None) -> Output:
         """Run the workflow for a pull request, which gets the result as a check, or else on its schedule."""
+        self.count += 1
         workflow = yaml.safe_load(self.clone.read(path))
         assert ("pull_request" if pull else "schedule") in workflow[True]  # YAML reads the key `on` as a Boolean
         [(name, job)] = workflow["jobs"].items()

@@ -86,19 +86,21 @@ class _Apps:
         numbers = range(max(current, 1), MOST_PEOPLE + 1)
         needed = next((n for n in numbers if all(self._is_safe(_with_approvals(job, n)) for job in jobs)), 0)
         statements = self._find_statements(self._jobs)
-        last = [self._require(needed, names)] if needed else []
+        last = [self._require(needed)] if needed else []
         if 0 < needed <= USUAL_APPROVALS:
             answers, last = [*answers, *last], []
         elif not statements and (later := self._find_statements([_with_approvals(j, USUAL_APPROVALS) for j in jobs])):
-            first = self._require(USUAL_APPROVALS, names)
+            first = self._require(USUAL_APPROVALS)
             text = f"{first.text} The next audit then prints the confirmation that {_join(later)}."
             answers.append(replace(first, text=text))
         if statements:
             answers.append(Answer(type="confirmation", text=f"Let two people confirm that {_join(statements)}."))
         return [*answers, *last], statements
 
-    def _require(self, number: int, names: str) -> Answer:
+    def _require(self, number: int) -> Answer:
         branches = [job.source for job in self.affected]
+        lacking = [it for it in branches if it.approvals < number or not (it.dismisses_stale and it.last_push)]
+        names = join_words(sorted({each.name for each in lacking or branches}), "and")
         text = f"Require {number} approvals for pull requests into {names}."
         text += "" if all(each.dismisses_stale for each in branches) else " Dismiss stale approvals."
         text += "" if all(each.last_push for each in branches) else " Require approval of the most recent push."
@@ -113,13 +115,15 @@ class _Apps:
             yield Answer(type="edit", text=" ".join(fixes))
 
     def _find_statements(self, jobs: list[Job]) -> tuple[Statement, ...]:
-        """Return statements that approvals are off, which together are enough, and of which none can be omitted."""
+        """Return statements about the Apps which together are enough, and of which none can be omitted. That an App has
+        no access is stated only where it is not enough that approvals are off."""
 
-        def suffices(off: Collection[Statement]) -> bool:
-            return all(self._is_safe(_without_approvals(job, off)) for job in jobs)
+        def suffices(stated: Collection[Statement]) -> bool:
+            return all(self._is_safe(_with_statements(job, stated)) for job in jobs)
 
         machines = sorted((each for job in jobs for each in job.machines), key=lambda each: "push" not in each.rights)
-        needed = list(dict.fromkeys(each.approvals_off for each in machines if each.approvals_off))
+        offered = (*(each.not_installed for each in machines), *(each.approvals_off for each in machines))
+        needed = list(dict.fromkeys(filter(None, offered)))
         if any(job.source.unread for job in jobs) or not suffices(needed):  # hidden rules prove no number
             return ()
         for statement in tuple(needed):
@@ -152,6 +156,10 @@ def _with_approvals(job: Job, number: int) -> Job:
     return replace(job, source=change(job.source), definition=job.definition and change(job.definition))
 
 
-def _without_approvals(job: Job, off: Collection[Statement]) -> Job:
-    machines = (replace(it, rights=it.rights - {"approve"}) if it.approvals_off in off else it for it in job.machines)
+def _with_statements(job: Job, stated: Collection[Statement]) -> Job:
+    machines = (
+        replace(each, rights=each.rights - {"approve"}) if each.approvals_off in stated else each
+        for each in job.machines
+        if each.not_installed not in stated
+    )
     return replace(job, machines=tuple(machines))

@@ -105,6 +105,8 @@ class Machine(Struct, frozen=True, kw_only=True, cache_hash=True):
     program: Program = ""
     approvals_off: Statement | None = None
     """For an App that may approve, the statement that it does not."""
+    not_installed: Statement | None = None
+    """For an App of selected repositories that has not acted in this one, the statement that it has no access."""
     at: At
 
 

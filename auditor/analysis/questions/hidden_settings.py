@@ -13,6 +13,7 @@ from auditor.analysis.questions.accepted_bypasses import find_waived
 from auditor.analysis.questions.app_files import describe_files, list_unread_files
 from auditor.analysis.questions.doubts import MAX_DAYS_IF_HIDDEN, hash_texts
 from auditor.analysis.questions.identities import MISSING_PERMISSION
+from auditor.analysis.scope.services import is_non_production
 from auditor.model.accounts import APP_SUFFIX
 from auditor.model.control import PEOPLE_CONTROL, SEVERITIES
 from auditor.model.evidence import Evidence
@@ -52,12 +53,17 @@ class HiddenSettings:
         for gap in self._report.gaps:
             is_refused = gap.topic and gap.topic.id.startswith(MISSING_PERMISSION)  # a hidden rule has its own entry
             if is_refused and gap.topic and (gap.topic.part_of or gap.topic.id) in _FOR_ROLES:
-                needed.setdefault(gap.topic.id, set()).add(self._find_container(gap.path) or ORGANIZATION)
-        found = {identity: [*map(_state_settings, sorted(names))] for identity, names in needed.items()}
+                needed.setdefault(gap.topic.id, set()).add(self._find_subject(self._find_container(gap.path)))
+        found = {identity: [*map(self._state_settings, sorted(names))] for identity, names in needed.items()}
         for question in self._report.questions:
             if (slug := find_app(question.id)) and question.id.endswith(f"#app/{slug}") and self._lacks_apps(question):
                 found[question.id] = [self._state_app(name, slug) for name in question.services]
         return found
+
+    def _find_subject(self, container: str) -> str:
+        """Return whose statement covers a container. That of the organization includes each repository with
+        `production: false`, so that a large organization needs few statements."""
+        return ORGANIZATION if not container or is_non_production(self._report.scope, container) else container
 
     def _lacks_apps(self, question: Question) -> bool:
         unread = f"{question.id.partition('#')[0]}#apps/unread"
@@ -70,13 +76,13 @@ class HiddenSettings:
         refused = {each.id.partition("#")[0] for own in self.find_needed().values() for each in own}
         if report.only or not hosted or not any(each.control == PEOPLE_CONTROL for each in report.results):
             return [], []
-        unsettled = _find_unsettled(report, self._evidence.branch)
-        read = [name for name in (*hosted, ORGANIZATION) if name not in refused]
+        unsettled = set(map(self._find_subject, _find_unsettled(report, self._evidence.branch)))
+        read = [name for name in (*hosted, ORGANIZATION) if name not in refused and name == self._find_subject(name)]
         # The organization, or a repository that is no service, can open a path to any service.
         has_path = not unsettled.isdisjoint(report.services)
         withheld = [name for name in read if name in unsettled or (has_path and name not in report.services)]
         names = [name for name in read if name not in withheld]
-        statements = [*map(_state_settings, names)]
+        statements = [*map(self._state_settings, names)]
         if ORGANIZATION not in refused:
             apps = ((name, slug) for name in names if name in report.services for slug in self._list_apps(name))
             statements += [self._state_app(name, slug) for name, slug in apps]
@@ -98,6 +104,20 @@ class HiddenSettings:
         logins = {it.lower() for each in changes for it in (*(each.agents or ()), *(each.program_approvers or ()))}
         slugs = (login.removesuffix(APP_SUFFIX) for login in sorted(logins) if login.endswith(APP_SUFFIX))
         return (slug for slug in slugs if slug != "github-actions" and slug not in harmless)
+
+    def _state_settings(self, container: str) -> Question:
+        name = container
+        if container == ORGANIZATION:
+            has_others = any(each.production is False for each in (self._report.scope.services or {}).values())
+            name = "the organization" + " and its repositories with `production: false`" * has_others
+        return Question(
+            id=f"{container}#{_NAME}",
+            state="open",
+            text=f"The settings of {name} that only administrators can read open no path to production that needs too few "
+            "people. Apart from branch rules, they have no finding that fails the audit.",
+            fingerprint=hash_texts([_NAME]),
+            max_days=MAX_DAYS_IF_HIDDEN,
+        )
 
     def _state_app(self, repository: str, slug: str) -> Question:
         """Return the statement about an App. It lapses with the App's files and approvals, and with the rulesets."""
@@ -123,18 +143,6 @@ class HiddenSettings:
         rules = (each for branch in self._evidence.branch.values() for each in branch.questions or ())
         own = (each for each in rules if each.id.startswith(f"{repository}#ruleset/"))
         return sorted({each.known or of_gaps.get(each.id, "") for each in own})
-
-
-def _state_settings(container: str) -> Question:
-    name = "the organization" if container == ORGANIZATION else container
-    return Question(
-        id=f"{container}#{_NAME}",
-        state="open",
-        text=f"The settings of {name} that only administrators can read open no path to production that needs too few "
-        "people. Apart from branch rules, they have no finding that fails the audit.",
-        fingerprint=hash_texts([_NAME]),
-        max_days=MAX_DAYS_IF_HIDDEN,
-    )
 
 
 def _find_unsettled(report: Report, branches: Container[str]) -> set[str]:

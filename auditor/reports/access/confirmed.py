@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from typing import NamedTuple
 
 from msgspec.structs import replace
 
 from auditor.analysis.questions import list_questions
+from auditor.analysis.questions.hidden_settings import find_app
 from auditor.model.access import AccessRecord
+from auditor.model.accounts import APP_SUFFIX
 from auditor.model.facts.access import AccountGroup, Permission, ServiceAccess, group_id
 from auditor.model.report import Report, Result
 from auditor.reports.common.services import count_confirmed, minimum, service_of
@@ -33,14 +35,17 @@ def apply_confirmations(report: Report) -> tuple[AccessRecord, dict[str, Confirm
     """Return the record in which `possibly_alone` follows the confirmations, and what rests on them in each service.
 
     A service that is confirmed to need several people keeps only the accounts that an accepted bypass can include, and
-    those without a holder, because the count of people omits them.
+    those without a holder, because the count of people omits them. It includes the Apps that have a question.
     """
     record = report.access or AccessRecord()
     if not report.confirmations and not any(each.confirmed_by for each in report.results):
         return record, {}
     services, groups, found = dict(record.services), dict(record.groups), {}
     held = {name for name, account in record.accounts.items() if account.type == "person" or account.holders}
-    stated = {name for each in list_questions(report) if each.state == "confirmed" for name in each.services}
+    stated: dict[str, set[str]] = {}
+    for question in (each for each in list_questions(report) if each.state == "confirmed"):
+        for name in question.services:
+            stated.setdefault(name, set()).add(question.id)
 
     def add_group(accounts: Iterable[str], service: ServiceAccess, incomplete: str = "") -> str:
         if not (names := sorted(accounts)) and not incomplete:
@@ -60,7 +65,8 @@ def apply_confirmations(report: Report) -> tuple[AccessRecord, dict[str, Confirm
         possible = {account for each in members for account in each.possible}
         people = count_confirmed(count, minimum(report)) if result.confirmed_by else 0
         is_settled = (result.accepted_bypass.people if result.accepted_bypass else people) > 1
-        cleared = held.intersection(group.accounts) - possible if is_settled else set()
+        counted = held | _list_counted_apps(stated.get(name, ()))
+        cleared = counted.intersection(group.accounts) - possible if is_settled else set()
         is_hidden = result.status == "unknown" and count.least <= 1
         accounts = set(group.accounts).union(possible if is_hidden else ()) - cleared
         doubt = group.incomplete if accounts or not is_settled else ""
@@ -68,6 +74,13 @@ def apply_confirmations(report: Report) -> tuple[AccessRecord, dict[str, Confirm
         alone = {account for each in members for account in each.certain} if is_hidden else ()
         found[name] = Confirmed(add_group(alone, service), add_group(cleared, service))
     return replace(record, services=services, groups=groups), found
+
+
+def _list_counted_apps(questions: Collection[str]) -> set[str]:
+    """Return the accounts of the Apps that these questions are about, except those on a bypass list."""
+    slugs = set(filter(None, map(find_app, questions)))
+    bypassing = {slug for slug in slugs if any(each.endswith(f"#bypass/app/{slug}") for each in questions)}
+    return {f"github:{slug}{APP_SUFFIX}" for slug in slugs - bypassing}
 
 
 def _list_actors(result: Result) -> Iterable[str]:

@@ -50,8 +50,8 @@ def list_ids(report: Report) -> dict[Key, list[str]]:
 def count_basis(report: Report, services: Collection[str]) -> tuple[int, int]:
     """Return the number of assumptions, and of confirmations, that these services rest on."""
     names = set(services)
-    states = [question.state for question in list_questions(report) if not names.isdisjoint(question.services)]
-    return states.count("assumed"), states.count("confirmed")
+    own = [question for question in list_questions(report) if not names.isdisjoint(question.services)]
+    return sum(each.state == "assumed" for each in own), len({it for each in own for it in each.confirmations})
 
 
 def describe_basis(assumptions: int, confirmations: int) -> str:

@@ -193,9 +193,10 @@ def _inconsistencies(report: Report) -> list[str]:
         if not 0 <= index < len(report.results)
     ]
     problems += [
-        f"questions[{number}].confirmation: there is no confirmation {question.confirmation}"
+        f"questions[{number}].confirmation: there is no confirmation {index}"
         for number, question in enumerate(report.questions)
-        if isinstance(question.confirmation, int) and not 0 <= question.confirmation < len(report.confirmations)
+        for index in question.confirmations
+        if not 0 <= index < len(report.confirmations)
     ]
     problems += _wrong_cells(report)
     for number, waiver in enumerate(report.waivers):

@@ -96,6 +96,7 @@ def describe_settings(report: Report, apps: Sequence[NightlyApp], explain: str) 
     yield from _list_edits(report, explain)
     for number, (title, *lines) in enumerate(steps, 1):
         yield from (EMPTY, Line(Text(f"{number}. {title.text.plain}", "bold"), 0, INDENT, keeps_code=True), *lines)
+    yield from _list_answers(report, explain)
     yield from _list_kept_bypasses(report)
     yield from (EMPTY, sentence("Then print this list again: a new rule can reveal a further setting.", 0)) * bool(
         steps
@@ -263,6 +264,24 @@ def _list_edits(report: Report, explain: str) -> Iterator[Line]:
         yield from (EMPTY, sentence("First merge the edits of files in these plans. They need no owner:", 0))
     for name in names:
         yield unbroken(f"{explain} {shlex.quote(one_line(name))}", 2, "bold")
+
+
+def _list_answers(report: Report, explain: str) -> Iterator[Line]:
+    """Yield the branch rules that open questions offer as an answer. They are no steps, because other answers exist."""
+    answers = group_by(
+        (
+            (answer.text, f"Q{number}")
+            for number, question in enumerate(report.questions, 1)
+            if question.state == "open"
+            for answer in [each for each in question.answers if each.needs == "rules"][:1]
+        ),
+        lambda pair: pair[0],
+    )
+    if answers:
+        text = f"These rules also answer open questions. For the other answers, run `{explain} QUESTION`."
+        yield from (EMPTY, sentence(text, 0))
+    for text, same in answers.items():
+        yield sentence(f"{', '.join(label for _, label in same)}: {text}", 2)
 
 
 def _list_kept_bypasses(report: Report) -> Iterator[Line]:

@@ -43,7 +43,7 @@ def find_confirmations(store: Store, runs: Sequence[RunEntry]) -> list[Confirmed
 def _load_texts(store: Store, entry: RunEntry) -> dict[int, str]:
     """Return the text of each confirmed question of a run, by the index of its confirmation."""
     [(_, questions)] = load_member(store, [entry], "questions", list[Question])
-    return {each.confirmation: each.text for each in questions or () if isinstance(each.confirmation, int)}
+    return {number: each.text for each in questions or () for number in each.confirmations}
 
 
 def list_unsettled(report: Report) -> list[Unsettled]:

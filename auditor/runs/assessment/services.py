@@ -32,6 +32,7 @@ _MOST_LIMITS = 12
 class _Question(Struct, frozen=True, gc=False):
     services: list[str] = []
     confirmation: int | None = None
+    other_confirmations: list[int] = []
 
 
 class _Basis(Struct, frozen=True):
@@ -89,8 +90,10 @@ def _load_bases(runs: Sequence[RunEntry], reader: Reader) -> Iterator[_Basis]:
             [(_, questions)] = load_member(reader.store, [entry], "questions", list[_Question])
             names = reader.current_names(entry)
             for question in questions or ():
-                if question.confirmation is not None:
-                    statement = msgspec.convert(lines[question.confirmation], Statement, from_attributes=True)
+                for number in (
+                    () if question.confirmation is None else (question.confirmation, *question.other_confirmations)
+                ):
+                    statement = msgspec.convert(lines[number], Statement, from_attributes=True)
                     for name in question.services:
                         statements[rename_id(name, names)].append(statement)
         control = (controls or {}).get(PEOPLE_CONTROL)
@@ -126,7 +129,7 @@ def _create_state(
         number=number,
         by_evidence=by_evidence,
         people=people,
-        statements=sorted(statements, key=lambda statement: statement.question),
+        statements=sorted(dict.fromkeys(statements), key=lambda statement: statement.question),
         least=service.least,
         most=service.most,
         is_open=is_open,

@@ -107,8 +107,9 @@ INFRA = Team(
 
 @dataclass(frozen=True)
 class Quarter:
-    """The clone of `infra`, and the planted events: pull requests of `platform` without an independent approval."""
+    """The first day, the clone of `infra`, and the planted events: pull requests of `platform` without an independent approval."""
 
+    start: str
     infra: Clone
     hotfix: Pull
     automatic_update: Pull
@@ -128,7 +129,7 @@ def work_for_a_quarter(journey: Journey) -> Quarter:
         clone.append(path, f"// {title}\n")
         return clone.propose(title, author)
 
-    platform.wait(days=30)
+    start = platform.wait(days=330)[:10]  # the first commits are then older than the register
     platform.merge(propose(platform, "ENG-101 Add the invoice export", "pia"), "omar")
     infra.merge(propose(infra, "ENG-102 Describe the queue", "omar", "envs/prod/main.tf"), "nora")
     update = propose(platform, "Bump fastify to 5.1.1", DEPENDABOT)
@@ -144,12 +145,12 @@ def work_for_a_quarter(journey: Journey) -> Quarter:
     platform.merge(self_approved, "quin", by="quin")
     platform.merge(propose(platform, "ENG-106 Speed up the billing page", "omar"), "pia")
     platform.wait(days=3)
-    return Quarter(infra, hotfix, update, self_approved)
+    return Quarter(start, infra, hotfix, update, self_approved)
 
 
 def _direct(clone: Clone, pull: Pull, person: str) -> Pull:
     """Name the person who directed an agent as a co-author."""
     commit = clone.remote.commits[pull.head]
     commit.coauthors = [person]
-    commit.message += f"\n\nCo-authored-by: {person} <{person}@example.com>"
+    commit.message += f"\n\nCo-authored-by: {person} <{clone.world.users[person].id}+{person}@users.noreply.github.com>"
     return pull

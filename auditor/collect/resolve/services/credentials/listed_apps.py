@@ -124,10 +124,18 @@ def _by_rights(slug: str, rights: list[Right], branch: Branch, repository: Repos
         text=f"the approvals of the App `{slug}` are off",
         known=f"{topic.known} {used['approve'].commit}" if "approve" in used else topic.known,
     )
+    absence = Statement(
+        id=f"{hosted}#app/{slug}/not-installed",
+        text=f"the App `{slug}` has no access to {hosted}",
+        known=topic.known,
+    )
     action, at = f"can have the App `{slug}` {verbs} a pull request", (app or next(iter(used.values()))).at
     machine = _build(slug, frozenset(rights), action, reason, topic, at, branch, repository)
     return replace(
-        machine, program="app", approvals_off=statement if "approve" in rights and topic.can_confirm else None
+        machine,
+        program="app",
+        approvals_off=statement if "approve" in rights and topic.can_confirm else None,
+        not_installed=absence if app and app.unread and not used and topic.can_confirm else None,
     )
 
 
