@@ -7,7 +7,7 @@ import re
 from collections.abc import Sequence
 
 from auditor.analysis.questions import list_questions
-from auditor.analysis.questions.parts import find_wholes
+from auditor.analysis.questions.parts import find_joined
 from auditor.errors import UsageError
 from auditor.model.report import Report, Result
 from auditor.reports.common.baseline import mark_existing
@@ -52,7 +52,7 @@ def find_question(report: Report, name: str) -> int:
     label = _LABEL.fullmatch(name)
     if label and 1 <= int(label[1]) <= len(identities):
         return int(label[1])
-    for identity in (name, find_wholes(report.gaps).get(name)):
+    for identity in (name, find_joined(report).get(name)):
         if identity in identities:
             return identities.index(identity) + 1
     listing = "To list the questions, run the audit with -v."

@@ -8,20 +8,17 @@ from functools import lru_cache
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from auditor.analysis.questions.identities import build_id, join_as_name, remove_lines, remove_variants
+from auditor.analysis.questions.identities import build_id, remove_lines, remove_variants
+from auditor.analysis.questions.steps import build_step_topic, identify_step, is_workflow, name_action
 from auditor.analysis.scope.declared import list_targets
-from auditor.analysis.tools.suggestions import OTHERWISE, describe_step
 from auditor.analysis.vocabulary.secrets import is_harmless
 from auditor.model.facts.actions import UnknownCommand
 from auditor.model.facts.pipelines import Job
 from auditor.model.gap import JOB_QUESTIONS, Gap
 from auditor.model.place import At
 from auditor.model.question import Answer, Topic
-from auditor.model.record import ORGANIZATION, group_by, prefixes
-from auditor.readers.text.regex import compile_lazily
-from auditor.words import sentence
+from auditor.model.record import group_by, prefixes
 
-_COMMIT = compile_lazily(r"@(?:sha256:)?[0-9a-f]{40,64}$")
 _IMAGES = frozenset({"job.builds", "job.builds.pushes", "job.publishes", "job.uploads"})
 _PRODUCTION = "job.touches.production"
 
@@ -37,15 +34,21 @@ def add_job_topics(gaps: list[Gap], jobs: Mapping[str, Job], *, has_tools: bool)
         job = next((name for name in prefixes(gap.path) if name in jobs), None)
         step = _find_step(gap, list_steps(job)) if job is not None else None
         if step is not None:
-            by_step.setdefault((_identify(step, gap.path.partition("#")[0]), step), []).append(gap)
+            by_step.setdefault((identify_step(step, gap.path.partition("#")[0]), step), []).append(gap)
         if gap.kind == _PRODUCTION:
             topics[gap] = _ask_about_production(gap, job, jobs)
         if gap.kind in JOB_QUESTIONS and job is not None:
             access[gap] = _describe_access(jobs[job])
     for identity, uses in group_by(by_step.items(), lambda item: item[0][0]).items():
         kinds = {gap.kind for _, same in uses for gap in same}
-        for (_, step), same in uses if kinds != {_PRODUCTION} else ():
-            topics |= dict.fromkeys(same, _build_topic(identity, step, kinds, has_tools=has_tools))
+        effect = "build" if kinds & _IMAGES and kinds.isdisjoint(JOB_QUESTIONS) else "deploy"
+        is_shared = len({remove_variants(gap.path) for _, same in uses for gap in same}) > 1
+        for (_, step), same in uses:
+            topic = build_step_topic(identity, step, effect, has_tools=has_tools, with_waits=kinds == {_PRODUCTION})
+            if kinds != {_PRODUCTION}:
+                topics |= dict.fromkeys(same, topic)
+            elif topic.answers:
+                topics |= {gap: _make_part(topics[gap], gap, topic, is_shared=is_shared) for gap in same}
     for gap, text in access.items():
         if text:
             topic = topics.get(gap, Topic(id=""))
@@ -60,6 +63,13 @@ def _ask_about_production(gap: Gap, job: str | None, jobs: Mapping[str, Job]) ->
     topic = Topic(id=build_id(gap.path, "production"), known=remove_lines(gap.reason))
     actions = sorted(set(_list_actions(jobs[job], gap, jobs))) if job is not None else []
     return replace(topic, known="\n".join(actions), earlier=topic.known) if actions else topic
+
+
+def _make_part(topic: Topic, gap: Gap, step: Topic, *, is_shared: bool) -> Topic:
+    """Return the question about a job as a part of that about its step. If several jobs run the step, its description
+    is the best answer, because a declaration settles only one job."""
+    answers = (*step.answers, Answer(type="declaration", text=gap.hint)) if is_shared else ()
+    return replace(topic, part_of=step.id, answers=answers)
 
 
 def _list_actions(job: Job, gap: Gap, jobs: Mapping[str, Job]) -> Iterator[str]:
@@ -91,46 +101,7 @@ def _describe_access(job: Job) -> str:
 def _find_step(gap: Gap, steps: list[UnknownCommand]) -> UnknownCommand | None:
     """Return the unknown step that the reason of a gap names. If it names several, return the one at its location."""
     steps = [step for step in steps if step.command]
-    if gap.kind == "job.authentication" and len(steps) == 1 and _is_workflow(steps[0]):
+    if gap.kind == "job.authentication" and len(steps) == 1 and is_workflow(steps[0]):
         return steps[0]
-    named = (step for step in steps if f"`{step.command}`" in gap.reason or f"`{_name_action(step)}`" in gap.reason)
+    named = (step for step in steps if f"`{step.command}`" in gap.reason or f"`{name_action(step)}`" in gap.reason)
     return min(named, key=lambda step: (step.at.source, step.at.line) != (gap.source, gap.line), default=None)
-
-
-def _name_action(step: UnknownCommand) -> str:
-    """Return the name of an action or workflow of another repository without its ref, or else the whole command."""
-    name, _, ref = step.command.partition("@")
-    return name if ref and "/" in name and " " not in step.command else step.command
-
-
-def _is_workflow(step: UnknownCommand) -> bool:
-    return ".github/workflows/" in step.command and " " not in step.command
-
-
-def _identify(step: UnknownCommand, repository: str) -> str:
-    """Return the ID of the question about a step. What an action does is the same in all repositories."""
-    if (name := _name_action(step)) != step.command:
-        return build_id(ORGANIZATION, f"{'workflow' if _is_workflow(step) else 'action'}/{name}")
-    return build_id(repository, f"step/{join_as_name(' '.join(step.command.split()[:3]))}")
-
-
-def _build_topic(identity: str, step: UnknownCommand, kinds: set[str], *, has_tools: bool) -> Topic:
-    """Return the topic of a step. A called workflow can be read, which is better than a description."""
-    name = _name_action(step)
-    effect = "build" if kinds & _IMAGES and kinds.isdisjoint(JOB_QUESTIONS) else "deploy"
-    description = "" if _is_workflow(step) or step.runs else describe_step(name, effect, is_action=name != step.command)
-    place = "Add this entry to `tools` in auditor.yaml" if has_tools else "Add this line to auditor.yaml"
-    verb = "builds and pushes an image" if effect == "build" else "deploys"
-    answer = Answer(
-        type="tool",
-        text=f"Describe what the step does. {place} if it {verb}, and fill in the values in capitals. {OTHERWISE}",
-        example=f"- {description}" if has_tools else f"tools: [{description}]",
-    )
-    return Topic(
-        id=identity,
-        known=step.command,
-        is_hidden=not _COMMIT.search(step.command),
-        answers=(answer,) if description else (),
-        is_step=True,
-        text=sentence(step.message),
-    )

@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.questions import list_doubts, list_questions
 from auditor.analysis.questions.identities import is_about_source, remove_variants
-from auditor.analysis.questions.parts import find_wholes
+from auditor.analysis.questions.parts import find_joined
 from auditor.model.comparison import REGRESSIONS, Difference
 from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, Key
 from auditor.model.question import Question
@@ -42,7 +42,7 @@ def find_new_questions(old: Report, new: Report, lapsing: Sequence[Question] = (
     earlier = {each.id: (each.fingerprint, each.services) for each in list_questions(old) if each.state == "open"}
     if old.tool != new.tool:  # another version can describe the same subject differently
         opened = [each for each in opened if each.id not in earlier]
-    joined = _find_joined(new)
+    joined = find_joined(new)
     wholes = set(joined.values())  # their fingerprints do not cover their parts
     opened = [
         each
@@ -56,13 +56,6 @@ def find_new_questions(old: Report, new: Report, lapsing: Sequence[Question] = (
     opened = [*(each for each in opened if each.id in changed), *lapsing]
     found = (NewQuestion(each, _list_results(each, new, counts)) for each in opened)
     return [each for each in found if each.results]
-
-
-def _find_joined(report: Report) -> dict[str, str]:
-    """Return the ID of each part that a report does not list -> the ID of its open question."""
-    states = {question.id: question.state for question in list_questions(report)}
-    wholes = find_wholes(report.gaps).items()
-    return {part: whole for part, whole in wholes if part not in states and states.get(whole) == "open"}
 
 
 def _find_changed(old: Report, new: Report) -> set[str]:
@@ -86,7 +79,7 @@ def _mask(subject: _Subject, names: set[str]) -> str:
 
 def _list_subjects(report: Report) -> set[_Subject]:
     opened = {question.id for question in list_questions(report) if question.state == "open"}
-    opened.update(_find_joined(report))
+    opened.update(find_joined(report))
     every = list_doubts(report)
     opened -= {doubt.topic.id for doubt in every if doubt.is_unsupported}
     doubts = (doubt for doubt in every if doubt.topic.id in opened)

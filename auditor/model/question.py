@@ -71,7 +71,8 @@ class Topic(Record, frozen=True, kw_only=True):
     text: str = ""
     """What is unknown. Empty if the reason of the first gap states it."""
     part_of: str | UnsetType = UNSET
-    """ID of a question whose answers also settle this one. While both are open, the report lists only that one."""
+    """ID of a question whose answers also settle this one. While both are open, the report lists only that one.
+    The open parts of a step or secret are also one question if the report has no open question with this ID."""
     settled_by: tuple[Statement, ...] | UnsetType = UNSET
     """Narrower statements whose confirmations together also settle the question. Present, even if empty, only if
     the answers were proven by counting again."""

@@ -32,7 +32,7 @@ from auditor.model.gap import Gap
 from auditor.model.history import Past
 from auditor.model.place import At, SourceLine
 from auditor.model.plans import PlanLimit
-from auditor.model.question import Question
+from auditor.model.question import Question, Topic
 from auditor.model.readiness import Readiness
 from auditor.model.record import Record
 
@@ -119,6 +119,9 @@ class Reason(Record, frozen=True, kw_only=True):
     known: str | UnsetType = UNSET
     """The names and values in the text, which a fingerprint covers. Missing if it covers the text, or if the result has
     a gap."""
+    step: Topic | UnsetType = UNSET
+    """Question about the unknown step at this location, if a description of the step settles this reason. Missing
+    otherwise, or if the result has a gap."""
 
 
 class Result(Record, frozen=True, kw_only=True, gc=False):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Callable, Collection, Mapping
+from functools import cache
 from operator import attrgetter
 from typing import Any
 
@@ -22,6 +23,7 @@ from auditor.model.evidence import Evidence
 from auditor.model.facts.reviews import REVIEWS
 from auditor.model.facts.services import Service
 from auditor.model.place import At, Source
+from auditor.model.question import Topic
 from auditor.model.record import ORGANIZATION, group_by
 from auditor.model.report import (
     AskedControl,
@@ -286,8 +288,9 @@ def _results(evidence: Evidence, evaluation: Evaluation, controls: Mapping[str, 
     object_ids = objects.object_ids(evidence, (failure.at for _, row, _ in rows for failure in row.failures))
     described = {*evidence.change, *evidence.deployment, *evidence.live.image, *evidence.image}
     find_source = cache_separately(evidence.sources.get, mebibytes=16)  # each access decodes all quoted lines
+    find_steps = cache(lambda: _find_steps(evidence))
     results = [
-        _result(evidence, entry, row, waiver, controls, object_ids, find_source)
+        _result(evidence, entry, row, waiver, controls, object_ids, find_source, find_steps)
         if row.status != "pass" or row.subject in described
         else _plain_pass(entry, row, controls[entry.control.id].enforced)
         for entry, row, waiver in rows
@@ -337,9 +340,10 @@ def _result(
     controls: Mapping[str, AskedControl],
     object_ids: Mapping[objects.Entry, str],
     find_source: Callable[[str], Source | None],
+    find_steps: Callable[[], Mapping[At, Topic]],
 ) -> Result:
     reasons = [Reason(gap=number) for number in row.gaps]
-    reasons += [_uncertain_reason(failure, has_gap=bool(row.gaps)) for failure in row.uncertain]
+    reasons += [_uncertain_reason(failure, find_steps, has_gap=bool(row.gaps)) for failure in row.uncertain]
     source_ids = {failure.at.source for failure in row.failures}
     sources = {source_id: source for source_id in source_ids if (source := find_source(source_id)) is not None}
     if row.error:
@@ -379,11 +383,20 @@ def _result(
     )
 
 
-def _uncertain_reason(failure: Failure, *, has_gap: bool) -> Reason:
+def _find_steps(evidence: Evidence) -> Mapping[At, Topic]:
+    from auditor.analysis.questions.steps import find_unread_deployments
+
+    return find_unread_deployments(evidence.job, has_tools=bool(evidence.scope.tools))
+
+
+def _uncertain_reason(failure: Failure, find_steps: Callable[[], Mapping[At, Topic]], *, has_gap: bool) -> Reason:
     """Return a possible failure as a reason. A gap has its own location and hint, and a hint has no text to paste."""
     text = f"{failure.message} The result is uncertain, because some evidence is missing."
     hint = failure.fix if failure.fix and not failure.example else msgspec.UNSET
-    return Reason(text=text) if has_gap else Reason(text=text, at=failure.at, hint=hint, known=_list_values(failure))
+    if has_gap:
+        return Reason(text=text)
+    step = find_steps().get(failure.at, msgspec.UNSET) if "unread waiting" in failure.absent else msgspec.UNSET
+    return Reason(text=text, at=failure.at, hint=hint, known=_list_values(failure), step=step)
 
 
 def _list_values(failure: Failure) -> str | msgspec.UnsetType:

@@ -251,9 +251,10 @@ class Confirmations:
             for index in question.results:
                 if original.state == "open" or (is_opened and report.results[index].control == PEOPLE_CONTROL):
                     causes.setdefault(index, []).append(question)
-        groups = group_parts(questions, find_wholes(report.gaps))
+        wholes = find_wholes(report)
+        groups = group_parts(questions, wholes)
         self._groups = {group[0].id: group for group in groups}
-        questions = [self._answer(group, report) for group in groups]
+        questions = [self._answer(join_parts(group, wholes), group, report) for group in groups]
         questions.sort(key=lambda question: _STATES.index(question.state))
         report = replace(
             report, questions=questions, confirmations=self.lines, proposed_confirmations=[*self._propose(questions)]
@@ -323,9 +324,8 @@ class Confirmations:
                 yield replace(answer, text=text, example="\n".join(entry if self.lines else ["confirmations:", *entry]))
                 statements = []
 
-    def _answer(self, group: Sequence[Question], report: Report) -> Question:
-        """Return one question for a question and its parts. It is confirmed, or has an answer."""
-        question = join_parts(group)
+    def _answer(self, question: Question, group: Sequence[Question], report: Report) -> Question:
+        """Return the question that stands for a group of parts. It is confirmed, or has an answer."""
         if question.state == "confirmed":
             return question
         question = replace(question, answers=list(self._offer_statements(question)))

@@ -38,6 +38,8 @@ def anonymize_topic(topic: Topic, anonymize_text: Callable[[str], str]) -> Topic
         for text in (topic.known, topic.earlier)
     )
     identity, text = anonymize_id(topic.id, anonymize_text), anonymize_text(topic.text)
+    if topic.part_of:
+        topic = replace(topic, part_of=anonymize_id(topic.part_of, anonymize_text))
     if topic.contradicts:
         topic = replace(topic, contradicts=tuple(anonymize_id(each, anonymize_text) for each in topic.contradicts))
     return replace(topic, id=identity, known=known, earlier=earlier or UNSET, answers=tuple(answers), text=text)

@@ -55,6 +55,16 @@ def is_about_source(identity: str) -> bool:
     return identity.partition("#")[2].startswith("source/")
 
 
+def build_secret_id(container: str, name: str) -> str:
+    """Return the ID of the question whether a secret of a repository or organization can change production."""
+    return build_id(container, f"secret/{name}")
+
+
+def is_about_step_or_secret(identity: str) -> bool:
+    """Return whether a question is about an unknown step or a secret, which several jobs can share."""
+    return identity.partition("#")[2].startswith(("action/", "secret/", "step/"))
+
+
 def is_about_unread_setting(identity: str) -> bool:
     """Return whether only a token that cannot read a list or a setting has this question."""
     return _OF_UNREAD_SETTING.fullmatch(identity.partition("#")[2]) is not None

@@ -156,14 +156,26 @@ def _explain_result(result: Result, index: int, report: Report) -> Doubt:
     """Return the doubt of an unknown result that has only texts as reasons."""
     reasons = result.reasons or [Reason(text=f"The result of `{result.control}` is unknown.")]
     hints = dict.fromkeys(reason.hint or report.controls[result.control].remediation for reason in reasons)
+    step = find_step(result)
     topic = Topic(
-        id=build_id(result.container if result.subject == "*" else result.subject, result.control),
+        id=identify_result(result),
         known="\n".join(sorted({reason.known or remove_lines(reason.text) for reason in reasons})),
         earlier="\n".join(sorted({remove_lines(reason.text) for reason in reasons})),
         is_hidden=True,
-        answers=tuple(Answer(type="edit", text=hint) for hint in hints if hint),
+        answers=(*(step.answers if step else ()), *(Answer(type="edit", text=hint) for hint in hints if hint)),
     )
     return Doubt(topic, reasons[0].text, reasons[0].at or None, [index], is_open=True)
+
+
+def identify_result(result: Result) -> str:
+    """Return the ID of the question about an unknown result without a gap."""
+    return build_id(result.container if result.subject == "*" else result.subject, result.control)
+
+
+def find_step(result: Result) -> Topic | None:
+    """Return the topic of the unknown step that causes all reasons of a result, None if there is no such step."""
+    steps = [reason.step for reason in result.reasons if reason.step]
+    return steps[0] if len(steps) == len(result.reasons) and len({step.id for step in steps}) == 1 else None
 
 
 def _rank(gap: Gap) -> tuple[bool, bool, bool, int]:

@@ -36,10 +36,10 @@ def suggest_action(name: str, inputs: Iterable[str], variables: Iterable[str], t
     return _format_hint(f"{{actions: {{{entry}}}}}", tools)
 
 
-def describe_step(name: str, effect: str, *, is_action: bool) -> str:
+def describe_step(name: str, effect: str, *, is_action: bool, with_waits: bool = False) -> str:
     """Return a description of an action or command with placeholders, "" if a description cannot identify it."""
     target = 'images: "REGISTRY/NAME:TAG", pushes: always' if effect == "build" else "environment: ENVIRONMENT"
-    row = f"{{effect: {effect}, {target}}}"
+    row = f"{{effect: {effect}, {target}{', waits: ALWAYS_OR_NEVER' * with_waits}}}"
     if is_action:
         return f"{{actions: {{{json.dumps(name)}: {row}}}}}"
     program, key, _ = _split_command(name.split())

@@ -18,7 +18,7 @@ from msgspec.structs import replace
 from auditor.analysis.production.changes import has_declared_targets
 from auditor.analysis.production.mentions import stages_of_job
 from auditor.analysis.production.pushed_images import PULLED_IMAGE
-from auditor.analysis.questions.identities import build_id, join_as_name, remove_variants
+from auditor.analysis.questions.identities import build_id, build_secret_id, join_as_name, remove_variants
 from auditor.analysis.scope.declared import matches_any, on_production
 from auditor.analysis.vocabulary.purposes import stages_of_name
 from auditor.analysis.vocabulary.secrets import (
@@ -150,10 +150,14 @@ def _resolve_repository(
 def _build_topic(identity: str, job: Job, doubtful: list[ProductionCredential], question: str) -> Topic:
     """Return the question that all jobs with a credential share. `question`: the job whose open question decides it."""
     first = doubtful[0]
-    name = build_id(identity.partition("#")[0], f"{first.kind}/{join_as_name(first.name)}/same-as-production")
+    repository = identity.partition("#")[0]
+    name = build_id(repository, f"{first.kind}/{join_as_name(first.name)}/same-as-production")
     jobs = (remove_variants(each).partition("#")[2] for each in (identity, first.used_by))
     known = " ".join([*jobs, job.environment, *(each.name for each in doubtful)])
-    return Topic(id=build_id(question, _JOB_QUESTION) if question else name, known=known, is_hidden=True)
+    if question:
+        return Topic(id=build_id(question, _JOB_QUESTION), known=known, is_hidden=True)
+    whole = build_secret_id(repository, first.name) if first.kind == "secret" else UNSET
+    return Topic(id=name, known=known, is_hidden=True, part_of=whole)
 
 
 def join_job_questions(gaps: list[Gap]) -> None:

@@ -8,6 +8,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Unread
+from auditor.analysis.questions.identities import build_secret_id
 from auditor.analysis.scope.declared import matches_any, on_production
 from auditor.analysis.scope.services import get_entry, names_system
 from auditor.analysis.tools.loading import find_key
@@ -215,9 +216,8 @@ def _is_shared(identity: str, secret: Secret, audit: Audit) -> bool | None:
 def _doubt_secret(identity: str, job: Job, secret: Secret, audit: Audit, hint: str = _HINT) -> Unread:
     """Return why it is unknown whether a secret can change production. It may belong to an unknown environment."""
     reason = f"It is unknown whether the secret `{secret.name}` of job `{job.name}` can change production."
+    repository = identity.partition("#")[0]
+    topic = ask("secret", secret.name, "access", of=repository, known=job.name)
     return (audit.gaps_around(identity, "job.gates") if job.unknown_environment else ()) or doubt(
-        reason,
-        hint,
-        secret.at,
-        topic=ask("secret", secret.name, "access", of=identity.partition("#")[0], known=job.name),
+        reason, hint, secret.at, topic=replace(topic, part_of=build_secret_id(repository, secret.name))
     )

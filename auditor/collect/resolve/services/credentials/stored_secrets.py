@@ -4,7 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
+from msgspec.structs import replace
+
 from auditor.analysis.people.permissions import Fix, Gate, Job, JobInput, Unread
+from auditor.analysis.questions.identities import build_secret_id
 from auditor.analysis.scope.declared import matches_any
 from auditor.analysis.vocabulary.secrets import gives_no_access, is_for_registry, names_key
 from auditor.collect.resolve.services import packages
@@ -36,12 +39,10 @@ def add_shared_secrets(paths: ServicePaths, item: SelectedJob, repository: Repos
         unread = tuple(gap for place in stored.values() for gap in place.unread)
         for name, place in shared.items():
             reason = f"Job `{item.name}` may change production with {_describe([name])}, which every writer can read."
-            unread += doubt(
-                reason,
-                _move({name: place}, item, repository).text,
-                place.at,
-                topic=ask("secret", name, of=repository.name, known=f"{place.place} {place.updated}"),
-            )
+            topic = ask("secret", name, of=repository.name, known=f"{place.place} {place.updated}")
+            if place.place == "organization":
+                topic = replace(topic, part_of=build_secret_id(repository.branches.repository.partition("/")[0], name))
+            unread += doubt(reason, _move({name: place}, item, repository).text, place.at, topic=topic)
         paths.not_evaluated.update(ENVIRONMENT_SECRETS for place in stored.values() if place.place == "not recorded")
     if secrets := proven or shared or {name: place for name, place in stored.items() if place.unread}:
         fix, name = _move(secrets, item, repository), _describe(secrets)
