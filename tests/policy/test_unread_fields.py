@@ -32,7 +32,6 @@ FOR_READERS = {
     "what the questions of a report are built from": {
         "service.assumptions.topic.can_confirm",
         "service.assumptions.topic.is_step",
-        "service.assumptions.topic.part_of",
         "hosted_repository.personal",
         "repository.app_files.sha256",
     },
