@@ -30,10 +30,7 @@ FOR_READERS = {
         "deployed_branch.inputs.selects_request",
     },
     "what the questions of a report are built from": {
-        "service.assumptions.topic.can_confirm",
         "service.assumptions.topic.is_step",
-        "service.assumptions.topic.part_of",
-        "hosted_repository.personal",
         "repository.app_files.sha256",
     },
     "what the table of services is built from": {
@@ -41,8 +38,8 @@ FOR_READERS = {
         "chart.digest_in_values",
         "workload.containers.unsafe_migration",
     },
-    "which part of a file or cloud a fact is about": {
-        "job.smokes.host",
+    "what the commands of fixes are built from": {
+        "branch_rule.inherited_from",
     },
     "what a policy of an organisation may ask, and none of ours does": {
         "access_review.access_sha256",
