@@ -15,7 +15,7 @@ from auditor.readers.git.ssh_aliases import is_alias
 
 PUBLIC_HOST = "github.com"
 PUBLIC_API = "https://api.github.com"
-_OTHER_PRODUCTS = ("gitlab", "bitbucket", "codeberg", "gitea", "azure")
+_OTHER_PRODUCTS = ("gitlab", "bitbucket", "codeberg", "gitea", "dev.azure.com")
 
 
 class OtherServer(NamedTuple):

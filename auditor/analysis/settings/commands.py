@@ -14,10 +14,10 @@ from urllib import parse
 
 from auditor.model.place import SourceLine
 from auditor.model.setting_change import REQUIREMENT_TYPES, REVIEW_TYPES, GithubSetting
+from auditor.readers.github_servers import PUBLIC_API
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import join_quoted
 
-_PUBLIC_API = "https://api.github.com"
 _APPROVALS, _LAST_PUSH = "required_approving_review_count", "require_last_push_approval"
 _ACTOR_TYPES = {
     "role": "RepositoryRole",
@@ -158,7 +158,7 @@ def _find_repository(name: str, sources: Mapping[str, SourceLine]) -> _Repositor
         api, found, _ = f"{source.uri}/".partition(f"/repos/{name}/")
         if found and source.kind == "live" and source.collector == "github":
             site = api.removesuffix("/api/v3") if api.endswith("/api/v3") else api.replace("://api.", "://", 1)
-            return _Repository(name, "" if api == _PUBLIC_API else f"{api}/", site)
+            return _Repository(name, "" if api == PUBLIC_API else f"{api}/", site)
     return None
 
 

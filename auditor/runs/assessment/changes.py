@@ -134,6 +134,8 @@ def _limits(register: Register) -> Iterator[str]:
         yield f"{unknown:,} of {plural(len(register.rows), 'change')} with unknown results"
     if imported := summary.count_imported(register):
         yield f"{plural(imported, 'change')} with results from a file of readings that the company could have edited"
+    if omitted := sum(service.omitted_changes or 0 for service in register.services or ()):
+        yield f"{plural(omitted, 'untested change')} in repositories that the company declares not to be production"
     branches = register.completeness
     if not branches or register.notices or any(branch.not_read for branch in branches):
         yield "the register does not cover the whole period"

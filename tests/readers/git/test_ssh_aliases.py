@@ -40,6 +40,8 @@ def test_alias_is_replaced_by_its_server(tmp_path, monkeypatch, start, host):
     [
         ("github-work", ""),
         ("my.ghe.com", ", api_url: https://api.my.ghe.com"),
+        ("ssh.dev.azure.com", ""),
+        ("git.eastus.cloudapp.azure.com", ", api_url: https://git.eastus.cloudapp.azure.com/api/v3"),
         ("git.example.com", ", api_url: https://git.example.com/api/v3"),
     ],
 )

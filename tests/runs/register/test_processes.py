@@ -7,6 +7,7 @@ from auditor.model.configuration import ServiceEntry, WaiverSpec
 from auditor.model.readings import Base, Unread
 from auditor.reports.common import register as formats
 from auditor.reports.common.register import summary, wording
+from auditor.runs.assessment import changes
 from auditor.runs.register import planning
 from tests.runs.register.samples import REPOSITORY, approvals, at, build, change, commit, deployment, reading, review
 
@@ -188,5 +189,6 @@ def test_the_changes_of_a_repository_without_production_are_counted_and_not_test
     assert (register.rows, register.completeness) == ([], [])
     assert facts(register)["Not production"].endswith(f"for {REPOSITORY}. 1 change there is not tested.")
     assert formats.render(register, "html")
+    assert "1 untested change in repositories" in next(changes._limits(register))
     deployed = build(reading(UNREVIEWED, deployments=[ungated()]), services=services)
     assert ([row.status for row in deployed.rows], "Not production" in facts(deployed)) == (["fail"], False)
