@@ -13,7 +13,7 @@ from tests.servers.github.environments import Environment
 from tests.servers.github.world import App, Ruleset
 
 _CREATE_APP = (
-    r"( *# TODO: create the GitHub App that `(.*)` links to, and store its ID and key in these secrets\n)"
+    r"( *# TODO: create a GitHub App for these secrets with `auditor explain --settings` or `(.*)`\n)"
     r".*secrets\.(\w+).*\n.*secrets\.(\w+)"
 )
 _CREATE_ENVIRONMENT = (

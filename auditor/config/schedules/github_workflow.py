@@ -61,7 +61,7 @@ _FALLBACK = (
 )
 APP_SECRETS = ("AUDITOR_APP_ID", "AUDITOR_APP_PRIVATE_KEY")
 _APP = f"""\
-          {TODO} create the GitHub App that `auditor doctor` links to, and store its ID and key in these secrets
+          {TODO} create a GitHub App for these secrets with `auditor explain --settings` or `auditor doctor`
           GITHUB_APP_ID: ${{{{ secrets.{APP_SECRETS[0]} }}}}
           GITHUB_APP_PRIVATE_KEY: ${{{{ secrets.{APP_SECRETS[1]} }}}}
 """
