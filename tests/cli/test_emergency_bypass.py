@@ -168,7 +168,7 @@ def test_the_bundle_gives_the_answer_of_the_night(team, tmp_path):
         service, access = rows(archive.read("tables/services.csv"))[-1], rows(archive.read("tables/access.csv"))
     assert headline.endswith("on 1 statement of management")
     assert f"{headline}. The answer changed during the period, and holds only since run 2 " in cover
-    assert "Evidence alone shows 1 or 2 people (my-org/pay). The statement is by ada and bo, in force since" in cover
+    assert "Evidence alone shows 1 or 2 people (my-org/pay). The statement is by ada and bo, valid since" in cover
     assert [service[name] for name in ("People needed", "By evidence alone", "Result", "At least")] == [
         f"{EXCEPTION}, on 1 statement of management", "1 or 2 people", "unknown", "1",
     ]  # fmt: skip

@@ -196,7 +196,7 @@ IMPORTS = {
     "analysis.migrations.(__init__|presence)": "all",
     "analysis.migrations.(documents|policy_sentences|repository_reader|topics)": WITH_SOURCES,
     "analysis.oidc_subjects": "terraform",
-    "analysis.(people|steps|tools)": "workflow gocdnext",
+    "analysis.(people|settings.(__init__|rules)|steps|tools)": "workflow gocdnext",
     "analysis.tools.hooks.helm.helm.*": "",
     "analysis.(__init__|change_waivers|extents|plan_limits|production|questions|readiness|scope|vocabulary)": "all",
     "analysis.vocabulary.secrets": "workflow gocdnext",

@@ -97,7 +97,7 @@ def test_help_groups_the_commands_and_starts_with_the_everyday_ones(capsys):
     assert run(["--help"]) == 0
     sections = re.findall(r"(?m)^(\w.*):\n((?:  [a-z].*\n(?: {4}.*\n)*)+)", capsys.readouterr().out)
     groups = {title: re.findall(r"(?m)^  (\w+)", rows) for title, rows in sections}
-    assert next(iter(groups.items())) == ("Everyday commands", ["audit", "explain", "check", "waive"])
+    assert next(iter(groups.items())) == ("Everyday commands", ["audit", "explain", "check", "waive", "confirm"])
     assert sorted(name for names in groups.values() for name in names) == sorted(COMMANDS)
     assert max(map(len, groups.values())) <= 6
 

@@ -93,6 +93,6 @@ def _describe_statements(assessment: Assessment, states: Sequence[ServiceState])
     subject = inflect(len(statements), "The statement is", "The statements are")
     names = shorten_list(list(people), _MAX_NAMES) if len(people) > _MAX_NAMES else join_words(list(people))
     return one_line(
-        f"Evidence alone shows {numbers}. {subject} by {names}, {'all ' * bool(statements[1:])}in force since "
+        f"Evidence alone shows {numbers}. {subject} by {names}, {'all ' * bool(statements[1:])}valid since "
         f"{since}, and not tested. The table of services names {inflect(len(statements), 'it', 'them')}."
     )
