@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 import yaml
 
-from auditor.cli.release_guide import read_guide
+from auditor.cli.explain.release_guide import read_guide
 from auditor.errors import UsageError
 from auditor.evidence import placeholders
 from auditor.model import Report

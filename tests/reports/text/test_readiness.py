@@ -10,7 +10,7 @@ from rich.cells import cell_len
 from rich.console import Console
 
 from auditor.cli import run
-from auditor.cli.release_guide import read_guide
+from auditor.cli.explain.release_guide import read_guide
 from auditor.model.readiness import Readiness, ReadinessCell, ReadinessRow, worst_mark
 from auditor.reports import json, text
 from auditor.reports.common.problems import list_problems

@@ -22,7 +22,9 @@ from auditor.api.projects import load_policies, load_project, policy_folders
 from auditor.api.runtime import Runtime, current_folder
 from auditor.api.store import lookup
 from auditor.api.waivers import WAIVER_DAYS, render_waivers
-from auditor.cli import common, explain_question, explain_service, options, terminal
+from auditor.cli import common, options, terminal
+from auditor.cli.explain.question import print_question, print_references
+from auditor.cli.explain.service import print_readiness
 from auditor.errors import UsageError
 from auditor.model.configuration import WaiverSpec
 from auditor.model.control import PEOPLE_CONTROL, Control
@@ -112,7 +114,7 @@ def command(
     if script is not None and (control or document or demo or waiver or settings):
         raise UsageError("--command cannot be combined with other arguments.", "Write the whole command in quotes.")
     if script is not None:
-        from auditor.cli.explain_command import print_explanation
+        from auditor.cli.explain.script import print_explanation
 
         return print_explanation(script, common.open_runtime())
     if settings and (control or waiver):
@@ -120,7 +122,7 @@ def command(
     if not (control or settings):
         raise click.UsageError("Missing argument 'SERVICE|NUMBER|QUESTION|CONTROL|FILE:LINE'.")
     if control == "release-workflow":
-        from auditor.cli.release_guide import read_guide
+        from auditor.cli.explain.release_guide import read_guide
 
         common.print_document([terminal.encode_for_stdout(read_guide(subject)).encode()])
         return 0
@@ -128,13 +130,13 @@ def command(
         raise UsageError("--report and --demo cannot be combined.", "Remove one of the options.")
     runtime, location = common.open_runtime(demo=demo, controls=controls), _parse_location(control)
     if settings:
-        from auditor.cli.explain_settings import print_settings
+        from auditor.cli.explain.settings import print_settings
 
         whole = _audit("", runtime) if document is None else _read_report(document, store, "", runtime)
         print_settings(whole.report, whole.evidence)
         return 0
     if control == "production":
-        from auditor.cli.production_reasons import explain_jobs
+        from auditor.cli.explain.production_reasons import explain_jobs
 
         explain_jobs(_find_evidence(document, store, runtime), subject)
         return 0
@@ -157,7 +159,7 @@ def command(
         report = mark_existing(audit.report)
         files = _match_sources(report, location.path, audit.root) if location else set()
         has_findings = any(each.at.source in files for result in report.results for each in result.findings)
-        if explain_service.print_readiness(report, control, may_be_path=bool(location), has_findings=has_findings):
+        if print_readiness(report, control, may_be_path=bool(location), has_findings=has_findings):
             return 0
         audit = audit._replace(control="" if location else control)
     if location is not None and subject:
@@ -199,7 +201,7 @@ def _explain_results(audit: _Audit, location: _Location | None, subject: str, wa
             text.show_paths(report, row, console)
         else:
             text.show_results(report, results, console)
-    explain_question.print_references(report, results)
+    print_references(report, results)
     _explain_production(evidence, results)
     return 0
 
@@ -236,7 +238,7 @@ def _find_evidence(document: Path | None, store: str | None, runtime: Runtime) -
 
 def _explain_production(evidence: Evidence | None, results: list[Result]) -> None:
     if evidence is not None and evidence.job:
-        from auditor.cli.production_reasons import explain_results
+        from auditor.cli.explain.production_reasons import explain_results
 
         explain_results(evidence, results)
 
@@ -245,7 +247,7 @@ def _explain_question(report: Report, name: str, waiver: bool) -> int:
     """Print a question. Raises UsageError if there is no such question."""
     if waiver:
         raise UsageError("A waiver applies only to findings.", "To see the answers to a question, remove --waiver.")
-    explain_question.print_question(report, find_question(report, name))
+    print_question(report, find_question(report, name))
     return 0
 
 
