@@ -5,15 +5,17 @@ from __future__ import annotations
 import logging
 from collections.abc import Callable, Iterator
 
+from msgspec import UNSET
 from msgspec.structs import replace
 
-from auditor.analysis.scope.services import find_declared_process
+from auditor.analysis.scope.services import find_declared_process, is_non_production
 from auditor.collect.plan import without_inherited
 from auditor.collect.repositories import find_repositories, repository_at
 from auditor.collect.runner import create_tasks, find_label_reader
 from auditor.config import Configuration
 from auditor.errors import AuditorError
 from auditor.evidence.context import CollectContext
+from auditor.model.configuration import Scope
 from auditor.model.readings import Interruption, Reading, Unread, Wanted
 from auditor.readers.http.response_store import ResponseStore
 
@@ -49,8 +51,7 @@ class ChangeSources:
             read = task.collector.read_changes
             try:
                 for item in read(task.options, replace(context, collector=task.name), wanted) if read else ():
-                    process = find_declared_process(scope, item.repository)
-                    yield replace(item, process=process) if process and isinstance(item, Reading) else item
+                    yield _with_declarations(item, scope) if isinstance(item, Reading) else item
             except AuditorError:
                 raise
             except Exception as error:  # an internal error of one collector does not stop the others
@@ -60,3 +61,9 @@ class ChangeSources:
                 yield Interruption(repository=scope.organization, unread=Unread(reason=reason, hint=hint))
             finally:
                 task.collector.close()
+
+
+def _with_declarations(reading: Reading, scope: Scope) -> Reading:
+    """Return a reading with what `auditor.yaml` declares today, so that a later edit does not change the past."""
+    production = False if is_non_production(scope, reading.repository) else UNSET
+    return replace(reading, process=find_declared_process(scope, reading.repository) or UNSET, production=production)

@@ -319,6 +319,8 @@ class Reading(Record, frozen=True, kw_only=True):
     """For each topic that this part contains."""
     process: Process | UnsetType = UNSET
     """The process that `auditor.yaml` declared for the repository. Missing if it declared none."""
+    production: bool | UnsetType = UNSET
+    """`false` if `auditor.yaml` declared this for the repository. Missing otherwise."""
     imported: Imported | UnsetType = UNSET
     """Missing if a writer of the store read it from the source."""
 

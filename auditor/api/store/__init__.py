@@ -47,7 +47,10 @@ def open_history(project: Project, runtime: Runtime, alerts: Alerts, *, place: s
     if not place and project.configuration.store is None:
         return History(project, runtime, is_expected=save and not runtime.demo)
     from auditor.api.store.history import StoredHistory
+    from auditor.api.store.lookup import has_place
     from auditor.api.store.runs import open_for_run
 
     runs = alerts.runs = open_for_run(project.configuration, runtime, place, save=save)
-    return History(project, runtime) if runs is None else StoredHistory(project, runs, alerts, reuse=reuse)
+    if runs is None:  # `store` has no place, or the run is not saved
+        return History(project, runtime, is_expected=save and not place and not has_place(project.configuration))
+    return StoredHistory(project, runs, alerts, reuse=reuse)

@@ -98,23 +98,24 @@ def _build(
     services: list[RegisterService] = []
     for repository in repositories:
         declarations = Declarations(settings, repository)
-        if omitted := declarations.summarize_omitted(period):
-            services.append(omitted)
+        first, last = tested_period = declarations.select_tested(period)
+        if tested_period != period and first == last:
+            services += filter(None, [declarations.summarize([], period)])
             continue
         own: dict[tuple[str, str], Row] = {}
         for name, branch in sorted(repository.branches.items()) or [("", Branch())]:
             builder = _RowBuilder(repository, name, branch, declarations, tickets, review_rules, waivers, lacks)
-            indexes = [i for i, change in enumerate(builder.line) if period[0] <= change.record.merged_at < period[1]]
+            indexes = [i for i, change in enumerate(builder.line) if first <= change.record.merged_at < last]
             for index in indexes:
                 row, mark = builder.build(index, marker)
                 own[name, change_key(builder.line[index].record)] = row
                 if mark is not None:
                     marked[row.id] = mark
             records = [builder.line[index].record for index in indexes]
-            completeness.append(compare_sources(repository.name, name, branch, records, period, last_read_at))
+            completeness.append(compare_sources(repository.name, name, branch, records, tested_period, last_read_at))
         contradictions += _assign_conflicts(repository, own, period)
         rows += [*own.values(), *AncestryTest(repository, declarations, waivers).list_rows(period)]
-        services += filter(None, [declarations.summarize(list(own.values()))])
+        services += filter(None, [declarations.summarize(list(own.values()), period)])
     tested = {entry.repository for entry in completeness}
     contradicted = {contradiction.row for contradiction in contradictions}
     sampled = _draw_sample(rows, sample) if sample is not None else set()

@@ -147,6 +147,8 @@ class Repository:
         self.conflicts: dict[tuple[str, ...], Conflict] = {}
         self.processes: dict[str, Process | None] = {}
         """Time of each reading -> the declared process."""
+        self.production_until = ""
+        """Time of the last reading without `production: false`. Empty if there is none."""
         self._find_tickets = find_tickets
         self._people = people
         self._since = ""
@@ -156,6 +158,8 @@ class Repository:
         self._since = min(self._since or reading.read_at, reading.read_at)
         seen = Seen(reading.read_at, self._since)
         self.processes[reading.read_at] = reading.process or None
+        if reading.production is not False:
+            self.production_until = max(self.production_until, reading.read_at)
         for span in reading.spans:
             self._add_span(span, seen)
         for rules in reading.rules:

@@ -13,6 +13,7 @@ from itertools import takewhile
 from typing import NamedTuple
 
 from msgspec import UNSET
+from msgspec.structs import replace
 
 from auditor.analysis.scope.recorded_systems import is_declared_creator
 from auditor.analysis.scope.services import find_declared_process, find_service
@@ -67,25 +68,27 @@ class Declarations:
         has_gate = bool(record.required or record.gates or record.bypass) and not self.find_system(record)
         return process.name == "reviewed" and (process.was_declared or not has_gate)
 
-    def summarize_omitted(self, period: Interval) -> RegisterService | None:
-        """Return what the register discloses about a repository with `production: false`. None if its changes are
-        tested: it has another entry, or it was deployed since the start of the period."""
-        if self.entry is None or self.entry.production is not False:
-            return None
-        if any(each.record.when >= period[0] for each in self._facts.deployments.values()):
-            return None
-        times = (change.record.merged_at for branch in self._facts.branches.values() for change in branch.line())
-        return RegisterService(
-            repository=self._repository,
-            process=None,
-            since="",
-            earlier_changes=0,
-            other_changes=0,
-            omitted_changes=sum(period[0] <= time < period[1] for time in times),
-        )
+    def select_tested(self, period: Interval) -> Interval:
+        """Return the part of a period whose changes are tested. `production: false` ends it with the last reading
+        without this entry, unless the repository was deployed since the start of the period."""
+        is_omitted = self.entry is not None and self.entry.production is False
+        if not is_omitted or any(each.record.when >= period[0] for each in self._facts.deployments.values()):
+            return period
+        return period[0], min(period[1], max(period[0], self._facts.production_until))
 
-    def summarize(self, rows: Sequence[Row]) -> RegisterService | None:
+    def summarize(self, rows: Sequence[Row], period: Interval) -> RegisterService | None:
         """Return what the register discloses about the repository. None if nothing was ever declared."""
+        start = self.select_tested(period)[1]
+        if start == period[1]:
+            return self._summarize_tested(rows)
+        times = (change.record.merged_at for branch in self._facts.branches.values() for change in branch.line())
+        untested = RegisterService(
+            repository=self._repository, process=None, since="", earlier_changes=0, other_changes=0
+        )
+        summary = self._summarize_tested(rows) if rows else None
+        return replace(summary or untested, omitted_changes=sum(start <= time < period[1] for time in times))
+
+    def _summarize_tested(self, rows: Sequence[Row]) -> RegisterService | None:
         process = self._current or "gated"
         other = sum((row.process or "gated") != process for row in rows)
         if self._current is None and not self.system and not other:

@@ -185,10 +185,18 @@ def test_a_record_is_read_again_until_its_ancestry_is_known(ancestry):
 
 def test_the_changes_of_a_repository_without_production_are_counted_and_not_tested():
     services = {REPOSITORY: ServiceEntry(production=False)}
-    register = build(reading(UNREVIEWED, deployments=[]), services=services)
+    register = build(reading(UNREVIEWED, deployments=[], production=False), services=services)
     assert (register.rows, register.completeness) == ([], [])
     assert facts(register)["Not production"].endswith(f"for {REPOSITORY}. 1 change there is not tested.")
     assert formats.render(register, "html")
     assert "1 untested change in repositories" in next(changes._limits(register))
-    deployed = build(reading(UNREVIEWED, deployments=[ungated()]), services=services)
+    deployed = build(reading(UNREVIEWED, deployments=[ungated()], production=False), services=services)
     assert ([row.status for row in deployed.rows], "Not production" in facts(deployed)) == (["fail"], False)
+
+
+def test_a_later_declaration_without_production_keeps_the_earlier_deviations():
+    earlier = reading(UNREVIEWED, day=12, deployments=[])
+    later = reading(UNREVIEWED, change(15), deployments=[], production=False)
+    register = build(earlier, later, services={REPOSITORY: ServiceEntry(production=False)})
+    assert [row.status for row in register.rows] == ["fail"]
+    assert facts(register)["Not production"].endswith("1 change there is not tested.")
