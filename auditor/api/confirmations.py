@@ -120,8 +120,14 @@ class _Session:
         [self.confirmations] = found
 
     def list_due(self) -> list[tuple[str, Draft]]:
-        """Return the drafts for all open questions and for the entries that need a renewal, each after its name."""
-        asked = (each for each in self.report.questions if each.state == "open")
+        """Return the drafts for the open questions and for the entries that need a renewal, each after its name. A
+        question that only affects advice needs no confirmation."""
+        results = self.report.results
+        asked = (
+            each
+            for each in self.report.questions
+            if each.state == "open" and (each.services or any(results[index].enforced for index in each.results))
+        )
         due = [(each.id, draft) for each in asked for draft in self.confirmations.draft_question(each)]
         for number, line in self._list_ending():
             due += [(line.question, draft) for draft in self.confirmations.draft_renewal(number)]

@@ -36,7 +36,7 @@ from auditor.model.report import ConfirmationLine, ConfirmationState, Reason, Re
 from auditor.policy import assemble, verdict, waivers
 from auditor.policy.rule_questions import RuleQuestions
 from auditor.policy.run_controls import WAIVER_CONTROL
-from auditor.words import join_words, plural, shorten_list
+from auditor.words import capitalize, join_words, plural, shorten_list
 
 if TYPE_CHECKING:
     from auditor.releases import Step
@@ -389,7 +389,7 @@ class Confirmations:
         current, days = self._find_current(), min(self._max_days, MAX_DAYS_IF_HIDDEN)
         entries = [self._draft(each, each.text) for each in statements if (each.id, each.fingerprint) not in current]
         drafts = [Draft(each, each.reason, days) for each in report.proposed_confirmations]
-        return [*drafts, *(Draft(replace(each, reason=""), each.reason + _PAST, days) for each in entries)], withheld
+        return [*drafts, *(Draft(each, each.reason + _PAST, days) for each in entries)], withheld
 
     def spell(self, identity: str) -> set[str]:
         """Return each ID under which auditor.yaml can confirm a question."""
@@ -401,6 +401,7 @@ class Confirmations:
     def _draft_part(self, question: Question) -> Draft:
         entry, days = self._draft(question, ""), min(question.max_days, self._max_days)
         if any(each.id == question.id for own in self._statements.values() for each in own):
+            entry = replace(entry, reason=f"{capitalize(question.text)}.")  # a bundle shows what was signed
             return Draft(entry, f"We have checked that {question.text}.", days)
         question = replace(question, state=self._questions.get(question.id, question).state)
         check = describe_check(question.id, entry.bypass_actors or None) if question.state == "open" else ""

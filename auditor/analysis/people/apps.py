@@ -100,7 +100,7 @@ class _Apps:
     def _require(self, number: int) -> Answer:
         branches = [job.source for job in self.affected]
         lacking = [it for it in branches if it.approvals < number or not (it.dismisses_stale and it.last_push)]
-        names = join_words(sorted({each.name for each in lacking or branches}), "and")
+        names = ", and into ".join(sorted({each.name for each in lacking or branches}))
         text = f"Require {number} approvals for pull requests into {names}."
         text += "" if all(each.dismisses_stale for each in branches) else " Dismiss stale approvals."
         text += "" if all(each.last_push for each in branches) else " Require approval of the most recent push."

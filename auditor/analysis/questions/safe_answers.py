@@ -45,7 +45,7 @@ class Draft(NamedTuple):
     """A confirmation that lacks only its people, reason and date."""
 
     entry: ConfirmationSpec
-    """Its `reason` is empty, unless the audit has read the answer."""
+    """Its `reason` is empty, unless the question does not show what is attested."""
     statement: str
     """What the two people attest, in sentences."""
     max_days: int

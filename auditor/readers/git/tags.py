@@ -35,7 +35,7 @@ def list_tags(root: Path) -> tuple[Path, dict[str, str]]:
     if (common / "shallow").exists():
         raise ShallowClone(
             "this is a shallow clone or a copy of one commit, so tags can be missing",
-            "Audit a full clone (`git fetch --unshallow --tags`).",
+            "Audit a full clone (`git fetch --unshallow --tags`). The files that `files: true` downloads have no history.",
         )
     tags_by_name = _read_packed_tags(common) | _read_loose_tags(common / "refs/tags")
     if any(

@@ -14,9 +14,9 @@ _RULE_SETTINGS = REQUIREMENT_TYPES | {"ref_rules"}
 
 
 def advise_reading(settings: Iterable[GithubSetting]) -> Iterator[Line]:
-    """Yield the advice to record the rules first, if a setting changes them. A report does not show whether a reading
-    followed the last merge, so the advice does not depend on the store."""
+    """Yield the advice to record the rules first, if a setting changes them. One reading is enough, because
+    GitHub's rule insights decide the merges after it."""
     if any(setting.rule or setting.type in _RULE_SETTINGS for setting in settings):
-        text = f"First record the rules that applied to past merges, and commit `{READINGS_FILE}`:"
+        text = f"If you have not yet committed `{READINGS_FILE}`, first record the rules that applied to past merges:"
         yield from (EMPTY, Line(Text(text, "yellow"), keeps_code=True))
         yield unbroken("auditor changes --save-readings", 2, "green")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from msgspec.structs import replace
@@ -81,6 +81,7 @@ def headlines(assessment: Assessment) -> list[Headline]:
     but different unreviewed changes can fill all lines except the last."""
     lines: list[Headline] = []
     ranked = sorted(findings.deviations(assessment), key=lambda finding: (finding.is_waived, finding.rank))
+    ranked = _postpone_repetitions(ranked)
     has_other_kinds = any(finding.kind != "unreviewed change" and not finding.is_waived for finding in ranked)
     for finding in ranked:
         if has_other_kinds and finding.kind == "unreviewed change" and len(lines) == MAX_HEADLINES - 1:
@@ -93,6 +94,23 @@ def headlines(assessment: Assessment) -> list[Headline]:
         if len(lines) == MAX_HEADLINES:
             break
     return lines
+
+
+def _postpone_repetitions(ranked: Sequence[findings.Finding]) -> list[findings.Finding]:
+    """Return the findings with those last that repeat an earlier one of the register, such as the weekly merge of a bot."""
+    first: dict[str, findings.Finding] = {}
+
+    def repeats(finding: findings.Finding) -> bool:
+        entry = finding.entry
+        return isinstance(entry, ChangeDeviation) and first.setdefault(entry.found, finding) is not finding
+
+    return sorted(ranked, key=repeats)
+
+
+def order_scope(assessment: Assessment, names: Sequence[str]) -> list[str]:
+    """Return the names of repositories or clusters, with the services first."""
+    services = {state.service for state in assessment.services}
+    return sorted(names, key=lambda name: name not in services)
 
 
 def _create_headline(assessment: Assessment, finding: findings.Finding) -> Headline:

@@ -41,9 +41,12 @@ def find_confirmations(store: Store, runs: Sequence[RunEntry]) -> list[Confirmed
 
 
 def _load_texts(store: Store, entry: RunEntry) -> dict[int, str]:
-    """Return the text of each confirmed question of a run, by the index of its confirmation."""
+    """Return the texts of the questions that rest on each confirmation of a run, by its index."""
     [(_, questions)] = load_member(store, [entry], "questions", list[Question])
-    return {number: each.text for each in questions or () for number in each.confirmations}
+    texts: dict[int, str] = {}
+    for question in questions or ():
+        texts |= {number: f"{texts.get(number, '')} {question.text}".lstrip() for number in question.confirmations}
+    return texts
 
 
 def list_unsettled(report: Report) -> list[Unsettled]:

@@ -112,7 +112,7 @@ class Quarter:
     start: str
     infra: Clone
     hotfix: Pull
-    automatic_update: Pull
+    automatic_updates: list[Pull]
     self_approved: Pull
 
 
@@ -132,8 +132,10 @@ def work_for_a_quarter(journey: Journey) -> Quarter:
     start = platform.wait(days=330)[:10]  # the first commits are then older than the register
     platform.merge(propose(platform, "ENG-101 Add the invoice export", "pia"), "omar")
     infra.merge(propose(infra, "ENG-102 Describe the queue", "omar", "envs/prod/main.tf"), "nora")
-    update = propose(platform, "Bump fastify to 5.1.1", DEPENDABOT)
-    platform.merge(update, WORKFLOW, by=WORKFLOW)
+    updates = []
+    for version in ("5.1.1", "5.1.2"):
+        updates.append(propose(platform, f"Bump fastify to {version}", DEPENDABOT))
+        platform.merge(updates[-1], WORKFLOW, by=WORKFLOW)
     infra.merge(propose(infra, "Update the AWS provider", "renovate[bot]", "envs/prod/main.tf"), "omar")
     platform.merge(propose(platform, "ENG-103 Fix the tax rounding", "quin"), "nora")
     hotfix = propose(platform, "INC-7 Stop double charges", "ada")
@@ -145,7 +147,7 @@ def work_for_a_quarter(journey: Journey) -> Quarter:
     platform.merge(self_approved, "quin", by="quin")
     platform.merge(propose(platform, "ENG-106 Speed up the billing page", "omar"), "pia")
     platform.wait(days=3)
-    return Quarter(start, infra, hotfix, update, self_approved)
+    return Quarter(start, infra, hotfix, updates, self_approved)
 
 
 def _direct(clone: Clone, pull: Pull, person: str) -> Pull:

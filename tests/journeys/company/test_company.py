@@ -72,7 +72,6 @@ def change_settings(team):
     offers = team.run("auditor explain --settings", 0)
     line = offers.find(r'print this list again: (bypass_actors: \["organization owners"\])')
     team.clone.edit({"auditor.yaml": ("\nscope:\n", f"\nscope:\n  {line}\n")})
-    team.run(printed.find_command(offers, "auditor changes"), 1)
     steps.apply_settings(team, team.run("auditor explain --settings", 0))
 
 
@@ -97,11 +96,15 @@ def check_pull_requests(team):
 def check_bundle(bundle, quarter, before, answer):
     cover = " ".join(re.sub(r"<[^>]+>", "", bundle.read("index.html").decode()).split())
     assert answer in cover
+    headlines = cover.partition("The most important ones:")[2].partition("What counts")[0]
+    assert (headlines.count("Bump fastify"), "INC-7" in headlines) == (1, True)
+    assert "Scopefernbill: fernbill/infra, fernbill/platform" in cover
+    assert "The App claude has no access to fernbill/infra. Checked on GitHub" in cover.replace("`", "")
     register = json.loads(bundle.read("register/register.json"))
     assert len(register["rows"]) > len(before["rows"])
     assert list_unknown(register) <= list_unknown(before)
     assert {(row["Control"], row["Resource"]) for row in read_table(bundle, "deviations")} == {
-        ("", f"fernbill/platform#{quarter.automatic_update.number}"),
+        *(("", f"fernbill/platform#{each.number}") for each in quarter.automatic_updates),
         ("duties.changes_reviewed", f"fernbill/platform@main/{quarter.hotfix.merge_commit[:12]}"),
         ("duties.bypasses_explained", f"fernbill/platform@main/{quarter.hotfix.merge_commit[:12]}"),
         ("duties.changes_reviewed", f"fernbill/platform@main/{quarter.self_approved.merge_commit[:12]}"),
