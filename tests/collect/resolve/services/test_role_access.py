@@ -11,6 +11,7 @@ from tests.collect.resolve.services.organization import (
     WITH_ROLE,
     WITH_SECRET,
     collect,
+    count_again,
     environment,
     github,
     interval,
@@ -234,6 +235,13 @@ def test_a_role_in_the_project_counts_for_the_platform_of_the_job(tmp_path, name
     text = GOOGLE.replace("ROLE", f"roles/{name}") + account.replace("pull_request", "environment:production")
     files = workflow(steps, environment="production") | {"pay/infra/trust.tf": text}
     assert interval(audit(tmp_path, files)) == expected
+
+
+def test_a_role_counts_if_the_evidence_of_a_check_lacks_the_job_that_uses_it(tmp_path):
+    evidence = audit(tmp_path, CASES["administrator that a job uses"][0])
+    jobs = {identity: job for identity, job in evidence.job.items() if "plan.yml" not in identity}
+    service = count_again(evidence, job=jobs)[0][PAY]
+    assert (service.least, service.most) == ONE
 
 
 def test_a_role_for_a_namespace_of_aks_is_recorded(tmp_path):

@@ -184,10 +184,11 @@ class RoleAccess:
     ) -> Iterator[SelectedJob]:
         """Yield the jobs that use a role. If there are none, add a path for each kind of run that it accepts."""
         role, grant, unread = administrator
-        users = {entry.job: entry.named for trust in role.trusts.values() for entry in trust.used_by}
+        jobs = self._audit.facts["job"]  # with earlier evidence, a check has no jobs of other repositories
+        users = {it.job: it.named for trust in role.trusts.values() for it in trust.used_by if it.job in jobs}
         for identity, is_named in users.items():
             permission = f"{role.label}, which has `{grant}` in production's account"
-            item = SelectedJob(identity, self._audit.facts["job"][identity], unread=unread, permission=permission)
+            item = SelectedJob(identity, jobs[identity], unread=unread, permission=permission)
             repository = self._find_repository(identity.partition("#")[0], own)
             yield replace(item, entrances=list(self._roles.check_role(role, item, repository, is_named=is_named)))
         at = role.first.at
