@@ -43,6 +43,8 @@ def find_service_changes(
         if changes is None:
             _match_renamed(before, after)
         opened, closed = _missing(after, before, required), _missing(before, after, required, surely=True)
+        if opened and was is not None:  # a possible path is no longer listed if a cheaper one replaces it
+            closed = [number for number in closed if was.paths[number].most]
         if opened or closed or _has_other_number(was, now):
             paths = [OpenedPath(path=number) for number in opened]
             people = confirmed.get(former.get(name, ""), UNSET)

@@ -42,3 +42,8 @@ def test_a_path_of_outsiders_that_becomes_proven_is_opened_if_one_person_is_requ
 def test_a_path_is_not_closed_if_it_now_uses_a_machine_account():
     old, new = people.service(1, 2), people.service(1, 1, actor="machine")
     assert closed(people.report({APP: old}), people.report({APP: new})) == []
+
+
+def test_a_possible_path_is_not_closed_by_a_change_that_opens_another_path():
+    service = people.service(1, 1, name="deploy.yml/other")
+    assert closed(people.report({APP: people.service(1, 0)}), people.report({APP: service})) == []
