@@ -8,7 +8,16 @@ from pathlib import Path
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from auditor.compare.check import app_files, lines, missing_files, own_workflows, rules, settings, unlisted_jobs
+from auditor.compare.check import (
+    app_files,
+    lines,
+    missing_files,
+    own_workflows,
+    readings,
+    rules,
+    settings,
+    unlisted_jobs,
+)
 from auditor.compare.check.change import Change
 from auditor.compare.check.differences import UNKNOWN, Declarations, compare_evaluations, list_variants, weigh
 from auditor.compare.check.edited_rules import apply_deciding_rules, describe_edits, evaluate_edits
@@ -36,11 +45,14 @@ def compare_sides(change: Change, sides: CheckedSides, evaluator: Evaluator) -> 
     )
     old, new = merged or (old, new)
     comparison = compare_pair(old, new)
-    pipelines = _describe_pipelines(sides, configuration, old, new, comparison)
+    others = [
+        *_describe_pipelines(sides, configuration, old, new, comparison),
+        *readings.describe_edit(sides, configuration),
+    ]
     add_settings = partial(_add_settings, change, sides, subfolder, old.evidence)
     if not both.edited:
         missing_files.require_for_change(sides.moves, edits_rules=False)
-        return add_settings(new.report, comparison, pipelines)
+        return add_settings(new.report, comparison, others)
     candidates = [(declared[1].report, compare_pair(*declared))] if declared else []
     owners = rules.find_owners(both.edited, configuration, sides.old.top)
     edits = evaluate_edits(both, owners, sides.new, new, evaluator)
@@ -56,7 +68,7 @@ def compare_sides(change: Change, sides: CheckedSides, evaluator: Evaluator) -> 
     setting_changes = describe_edits(both, edits, owners, new.report, excluded)
     report, comparison = max([(new.report, comparison), *candidates], key=lambda candidate: weigh(candidate[1]))
     causes = settings.without_applied_fixes(comparison.causes, before.configuration, after.configuration)
-    return add_settings(report, replace(comparison, causes=causes), [*setting_changes, *pipelines])
+    return add_settings(report, replace(comparison, causes=causes), [*setting_changes, *others])
 
 
 def _describe_pipelines(

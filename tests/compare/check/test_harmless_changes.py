@@ -46,6 +46,22 @@ def test_unknown_results_of_both_sides_are_only_in_the_details(team):
     assert "unknown results" in check(team, "--format", "text", "-v")[1]
 
 
+def test_new_readings_are_named_and_edited_ones_weaken_the_audit(team):
+    readings = team.root / "auditor-readings.jsonl"
+    readings.write_bytes(b'{"approvals":1}\n')
+    commit(team.root, "Save the readings")
+
+    readings.write_bytes(b'{"approvals":1}\r\n{"approvals":2}\r\n')
+    assert check(team)[:2] == (
+        0,
+        f"This change makes nothing worse. The edit of `{readings.name}` applies after the merge.",
+    )
+    readings.write_bytes(b'{"approvals":0}\n')
+    assert "1 saved reading, which the change replaces" in check(team)[1]
+    readings.unlink()
+    assert check(team)[1].startswith(HARMLESS)
+
+
 def test_a_source_that_was_not_read_is_stated(team):
     code, output, page, _ = check(team, "--format", "text", "--offline")
 
