@@ -3,6 +3,7 @@ artifact of the nightly workflow. Each line is one reading as JSON."""
 
 from __future__ import annotations
 
+import codecs
 import os
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
@@ -29,6 +30,7 @@ MAX_BYTES = 50 * 1024 * 1024
 """GitHub warns of larger files."""
 _TIME = compile_lazily(r"2\d{3}-\d\d-\d\dT\d\d:\d\d:\d\dZ")
 _RESTORE = "Restore the file from Git, or delete it and run `auditor changes --save-readings` where it was written."
+_REPAIR = "Restore the file from Git, or remove this line. After a merge conflict, keep the lines of both sides."
 
 
 def save_readings(root: Path, readings: Sequence[Reading], runtime: Runtime) -> None:
@@ -91,12 +93,12 @@ def _read(path: Path) -> bytes:
 
 def _parse(path: Path, data: bytes) -> Iterator[Reading]:
     """Yield the readings of the file. Raises UsageError."""
-    for number, line in enumerate(data.splitlines(), 1):
+    for number, line in enumerate(data.removeprefix(codecs.BOM_UTF8).splitlines(), 1):
         try:
             reading = _decode(line) if line.strip() else None
         except (ValueError, RecursionError) as error:
             reason = redact.remove_secrets(str(error))[:200]
-            raise UsageError(f"{_name(path)}:{number}: not a valid reading: {reason}.", _RESTORE) from None
+            raise UsageError(f"{_name(path)}:{number}: not a valid reading: {reason}.", _REPAIR) from None
         yield from filter(None, [reading])
 
 

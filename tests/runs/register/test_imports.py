@@ -1,5 +1,6 @@
 """Changing the rules after the first reading makes no earlier merge unknown, also in another store."""
 
+import codecs
 import json
 import zipfile
 from pathlib import Path
@@ -142,7 +143,13 @@ def test_an_invalid_file_is_reported_and_neither_imported_nor_overwritten(adopte
     outcome = adopted.run("changes", "--save-readings")
     assert (outcome.code, FILE.read_bytes()) == (2, content)
     assert f"{FILE}:1: not a valid reading" in outcome.err
+    assert "keep the lines of both sides" in " ".join(outcome.err.split())
     assert not any(each.imported for each in load_readings(Store("store")))
+
+
+def test_a_file_that_was_saved_on_windows_is_imported(adopted):
+    FILE.write_bytes(codecs.BOM_UTF8 + FILE.read_bytes().replace(b"\n", b"\r\n"))
+    assert adopted.register().imports
 
 
 def test_readings_of_other_repositories_or_of_the_future_are_not_imported(adopted):
