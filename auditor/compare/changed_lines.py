@@ -26,11 +26,12 @@ from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.evidence import Evidence
 from auditor.model.facts.services import ProductionPath
 from auditor.model.place import At
-from auditor.model.record import group_by, prefixes
+from auditor.model.record import group_by, is_within, prefixes
 from auditor.model.report import Report, Result
 from auditor.readers.text.redact import is_distinctive, remove_secrets
 from auditor.readers.text.regex import compile_lazily
 
+_HIDDEN = "The effect of this edit depends on a setting that was not read."
 _LONGEST = 400
 _WORD = compile_lazily(r"[\w.-]{3,}")
 _MOST_COMPARED = 50
@@ -68,6 +69,8 @@ def add_locations(
         at, nearby = found.get(difference.key), by_resource.get(difference.subject)
         if difference.at is not None:
             at = lines.find([difference.at]) if difference.is_question else None
+            if difference.is_question and (cause := lines.of_hidden_setting(difference.at, difference.subject)):
+                at, difference = cause, replace(difference, why=f"{_HIDDEN} {difference.why}")
         elif difference.control == PEOPLE_CONTROL:
             is_worse = difference.change in FAILING or difference.before == "pass"
             at = (numbers.get(difference.subject) or nearby) if is_worse and difference.change in REGRESSIONS else None
@@ -95,6 +98,15 @@ class _Lines(Struct, frozen=True, dict=True):
         return self.find([*locations, *(one.at for one in near if one.at)], near) or self.find(
             [one.at for one in facts if one.at], facts
         )
+
+    def of_hidden_setting(self, at: At, subject: str) -> At | None:
+        """Return the edit that raises a question about the response of a server. None if several files can be the cause."""
+        source = self.report.sources.get(at.source)
+        if source is None or source.kind != "live":
+            return None
+        own = {name: [one for one in facts if is_within(one.id, subject)] for name, facts in self._facts.items()}
+        edited = [facts for name, facts in own.items() if facts and self.file(name) is not None]
+        return self.find([one.at for one in edited[0] if one.at], edited[0]) if len(edited) == 1 else None
 
     def of_service(self, entry: ServiceChange, by_resource: dict[str, At]) -> ServiceChange:
         """Return a service with the edited line of each opened path. `by_resource`: the lines of the regressions."""

@@ -205,7 +205,10 @@ def summarize(report: Report, entry: Entry, results: Mapping[Key, Result]) -> Su
     path = service.paths[opened.path] if service is not None and opened is not None else None
     people = [one for one in entry.differences if one.control == PEOPLE_CONTROL and one.change in FAILING]
     only_people = all(one.control == PEOPLE_CONTROL for one in entry.differences)
-    if ranked and not (people and path is not None and _outranks(path, ranked)):
+    question = next((one for one in entry.differences if one.is_question), None)
+    if question and ranked and not people and not any(report.controls[one.result.control].enforced for one in ranked):
+        summary = _summarize_question(report, question)  # advice does not block the change
+    elif ranked and not (people and path is not None and _outranks(path, ranked)):
         summary = _summarize_findings(report, ranked, differences[ranked[0].result.key])
     elif service is not None and opened is not None and (people or only_people or service.paths[opened.path].most):
         risks = (shared.headline(report, part.result) for one in ranked for part in one.parts or [one])

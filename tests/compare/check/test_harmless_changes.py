@@ -5,6 +5,7 @@ import re
 
 import pytest
 
+from tests import auditing
 from tests.cli.teams import open_team
 from tests.compare.check.clones import HARMLESS, commit, edit
 from tests.compare.check.files import WORKFLOW
@@ -97,3 +98,18 @@ def test_a_blocked_change_does_not_repeat_what_is_unchanged(team):
 
     assert code
     assert not re.search("Unchanged|unchanged|: still|infra", output + page), output
+
+
+def test_a_question_about_an_unread_setting_shows_the_edit_that_raises_it(team):
+    [review] = (rule for rule in team.pay.rulesets[0].rules if rule["type"] == "pull_request")
+    review["parameters"]["required_approving_review_count"] = 2
+    agent = ".github/workflows/claude.yml"
+    write_file(team.root, agent, (auditing.FIXTURES / "journeys/company/platform" / agent).read_text())
+
+    code, output, _, _ = check(team)
+
+    assert (code, f"{agent}:1 + name: Claude" in output, "The effect of this edit depends" in output) == (
+        3,
+        True,
+        True,
+    ), output
