@@ -96,7 +96,7 @@ def confirm(
             drafts, withheld = session.confirmations.draft_proposed(session.report)
             session.offer([("", each) for each in drafts], accept)
             notes += _describe_withheld(withheld)
-        if is_all:
+        if is_all and not notes:  # otherwise, the next run can still renew them
             notes += session.describe_remaining()
         return session.finish(notes, write=write)
 

@@ -115,14 +115,26 @@ def renew_waivers(folder: Path | None, approval: WaiverSpec, runtime: Runtime, *
         if is_expiring(each, report.as_of, SOON) and each.expires < checked.expires
         if not report.only or any(result.control == each.control for result in report.results)
     }
+    notes = _describe_expired(report)
     if not due:
-        return [f"No waiver expires within {SOON.days} days and before {checked.expires}, so nothing was changed."]
+        return [
+            f"No waiver expires within {SOON.days} days and before {checked.expires}, so nothing was changed.",
+            *notes,
+        ]
     texts = {"reason": approval.reason, "requested_by": approval.requested_by, "approved_by": approval.approved_by}
     values = {key: quote(text) for key, text in texts.items() if text} | {"expires": checked.expires}
     path, data = read_configuration(project.configuration)
     write_file(path, [set_values(path, data, "waivers", due, values)])
     names = [one_line(f"{waiver_name(each)}: {approval.reason or each.reason}") for each in due.values()]
-    return [f"Renewed {plural(len(due), 'waiver')} in {path} until {checked.expires}:", *(f"  {it}" for it in names)]
+    heading = f"Renewed {plural(len(due), 'waiver')} in {path} until {checked.expires}:"
+    return [heading, *(f"  {it}" for it in names), *notes]
+
+
+def _describe_expired(report: Report) -> list[str]:
+    """Return the lines that name the expired waivers, whose findings need a new decision."""
+    names = [f"  {one_line(waiver_name(each))}" for each in report.waivers if each.state == "expired"]
+    heading = "Expired waivers cannot be renewed. Run `auditor audit -v`, and then `auditor waive` for their problems:"
+    return [heading, *shorten_lines(names)] if names else []
 
 
 def render_waivers(

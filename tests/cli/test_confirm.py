@@ -137,3 +137,17 @@ def test_a_renewed_waiver_keeps_its_reason_and_its_limits(team):
 
     changed = yaml.safe_load("{requested_by: cy, expires: 2027-02-22}")
     assert (code, read_entries(team, "waivers")) == (0, [each | changed for each in before]), output
+
+
+def test_entries_that_expired_together_get_advice_that_keeps_them(team):
+    team.owner_token.scopes += ("admin:org",)
+    team.pay.rulesets[0].bypass_actors = [ADMINISTRATORS]
+    team.configure("scope: {bypass_actors: [role admin]}")
+    team.run("owner", "waive", "1", *TERMS)
+    team.run("owner", "confirm", "--proposed", "--yes", *TERMS)
+    path = team.root / "auditor.yaml"
+    path.write_text(path.read_text().replace("2027-02-22", "2026-11-01"))
+
+    assert "Expired waivers cannot be renewed" in team.run("owner", "waive", "--renew", *PEOPLE)[1]
+    output = join_lines(team.run("owner", "confirm", *TERMS)[1])
+    assert ("Then run this command again" in output, "remove the entry" in output) == (True, False), output
