@@ -150,7 +150,8 @@ class Confirmations:
         if identity in self._of_rules and identity not in self._unasked:  # it is meant for runs with another token
             return "contradicted" if self._of_rules.is_contradicted(identity, entry) else "not judged"
         if is_about_hidden_settings(identity):  # it is meant for runs with another token
-            return "contradicted" if container in self._failing else "not judged"
+            is_read = not self._of_owner  # a token that needs these statements cannot refute them
+            return "contradicted" if is_read and container in self._failing else "not judged"
         if report.only or identity in self._unasked or (report.world is not None and report.world.unread):
             return "not judged"
         if identity.startswith(MISSING_PERMISSION) and not (self._failing or self._find_similar(identity)):

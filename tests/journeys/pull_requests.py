@@ -20,6 +20,7 @@ def check_changes(journey: Journey, changes: Sequence[Change]) -> None:
         if change.cause:
             annotations = re.findall(r"(?m)^::(?:error|warning) .*", output.text)
             assert any(change.cause in each for each in annotations), change.title
+            assert not any("#hidden-settings" in each for each in annotations), "A token refutes what it cannot read"
             journey.clone.close(pull)
         else:
             journey.clone.merge(pull, *people[:-1][: journey.team.approvals])
