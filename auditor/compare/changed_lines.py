@@ -66,17 +66,17 @@ def add_locations(
         numbers[entry.service] = at
     differences = []
     for difference in comparison.differences:
-        at, nearby = found.get(difference.key), by_resource.get(difference.subject)
+        at, nearby, why = found.get(difference.key), by_resource.get(difference.subject), difference.why
         if difference.at is not None:
             at = lines.find([difference.at]) if difference.is_question else None
             if difference.is_question and (cause := lines.of_hidden_setting(difference.at, difference.subject)):
-                at, difference = cause, replace(difference, why=f"{_HIDDEN} {difference.why}")
+                at, why = cause, f"{_HIDDEN} {why}"
         elif difference.control == PEOPLE_CONTROL:
             is_worse = difference.change in FAILING or difference.before == "pass"
             at = (numbers.get(difference.subject) or nearby) if is_worse and difference.change in REGRESSIONS else None
         elif difference.change in REGRESSIONS and difference.subject not in report.containers:
             at = (nearby or at) if difference.change == "no longer judged" else (at or nearby)
-        differences.append(replace(difference, at=at, edit=lines.quote(at)) if at else difference)
+        differences.append(replace(difference, at=at, why=why, edit=lines.quote(at)) if at else difference)
     return replace(comparison, differences=differences, fewer_people=fewer, services=services)
 
 
