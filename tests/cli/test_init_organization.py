@@ -86,6 +86,7 @@ def test_a_repository_without_production_is_watched(auditor, github):
         "acme/pdf, but `cd.yml/run` may deploy or publish.",
         "acme/site, but `vercel[bot]` has deployed it.",
     ]
+    assert not [gap["hint"] for gap in report["gaps"] if "production: false" in gap["hint"]]
     assert {path.name for path in Path().iterdir()} == {".git", "auditor.yaml"}  # no run store without `place`
 
 

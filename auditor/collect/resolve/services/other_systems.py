@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
+from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.people import controls
@@ -183,6 +184,7 @@ class OtherSystems:
             branch=system.branch or entry.branch,
             tags=list(dict.fromkeys([*entry.tag_patterns, *system.tags])),
             environment=entry.environment or ("" if is_identified else system.environment),
+            production=UNSET,
         )
         return format_setting(self._name, entry)
 
