@@ -26,11 +26,12 @@ from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.evidence import Evidence
 from auditor.model.facts.services import ProductionPath
 from auditor.model.place import At
-from auditor.model.record import group_by, prefixes
+from auditor.model.record import group_by, is_within, prefixes
 from auditor.model.report import Report, Result
 from auditor.readers.text.redact import is_distinctive, remove_secrets
 from auditor.readers.text.regex import compile_lazily
 
+_HIDDEN = "The effect of this edit depends on a setting that was not read."
 _LONGEST = 400
 _WORD = compile_lazily(r"[\w.-]{3,}")
 _MOST_COMPARED = 50
@@ -65,15 +66,17 @@ def add_locations(
         numbers[entry.service] = at
     differences = []
     for difference in comparison.differences:
-        at, nearby = found.get(difference.key), by_resource.get(difference.subject)
+        at, nearby, why = found.get(difference.key), by_resource.get(difference.subject), difference.why
         if difference.at is not None:
             at = lines.find([difference.at]) if difference.is_question else None
+            if difference.is_question and (cause := lines.of_hidden_setting(difference.at, difference.subject)):
+                at, why = cause, f"{_HIDDEN} {why}"
         elif difference.control == PEOPLE_CONTROL:
             is_worse = difference.change in FAILING or difference.before == "pass"
             at = (numbers.get(difference.subject) or nearby) if is_worse and difference.change in REGRESSIONS else None
         elif difference.change in REGRESSIONS and difference.subject not in report.containers:
             at = (nearby or at) if difference.change == "no longer judged" else (at or nearby)
-        differences.append(replace(difference, at=at, edit=lines.quote(at)) if at else difference)
+        differences.append(replace(difference, at=at, why=why, edit=lines.quote(at)) if at else difference)
     return replace(comparison, differences=differences, fewer_people=fewer, services=services)
 
 
@@ -95,6 +98,15 @@ class _Lines(Struct, frozen=True, dict=True):
         return self.find([*locations, *(one.at for one in near if one.at)], near) or self.find(
             [one.at for one in facts if one.at], facts
         )
+
+    def of_hidden_setting(self, at: At, subject: str) -> At | None:
+        """Return the edit that raises a question about the response of a server. None if several files can be the cause."""
+        source = self.report.sources.get(at.source)
+        if source is None or source.kind != "live":
+            return None
+        own = {name: [one for one in facts if is_within(one.id, subject)] for name, facts in self._facts.items()}
+        edited = [facts for name, facts in own.items() if facts and self.file(name) is not None]
+        return self.find([one.at for one in edited[0] if one.at], edited[0]) if len(edited) == 1 else None
 
     def of_service(self, entry: ServiceChange, by_resource: dict[str, At]) -> ServiceChange:
         """Return a service with the edited line of each opened path. `by_resource`: the lines of the regressions."""

@@ -5,6 +5,7 @@ import re
 
 import pytest
 
+from tests import auditing
 from tests.cli.teams import open_team
 from tests.compare.check.clones import HARMLESS, commit, edit
 from tests.compare.check.files import WORKFLOW
@@ -46,6 +47,22 @@ def test_unknown_results_of_both_sides_are_only_in_the_details(team):
     assert "unknown results" in check(team, "--format", "text", "-v")[1]
 
 
+def test_new_readings_are_named_and_edited_ones_weaken_the_audit(team):
+    readings = team.root / "auditor-readings.jsonl"
+    readings.write_bytes(b'{"approvals":1}\n')
+    commit(team.root, "Save the readings")
+
+    readings.write_bytes(b'{"approvals":1}\r\n{"approvals":2}\r\n')
+    assert check(team)[:2] == (
+        0,
+        f"This change makes nothing worse. The edit of `{readings.name}` applies after the merge.",
+    )
+    readings.write_bytes(b'{"approvals":0}\n')
+    assert "1 saved reading, which the change replaces" in check(team)[1]
+    readings.unlink()
+    assert check(team)[1].startswith(HARMLESS)
+
+
 def test_a_source_that_was_not_read_is_stated(team):
     code, output, page, _ = check(team, "--format", "text", "--offline")
 
@@ -81,3 +98,18 @@ def test_a_blocked_change_does_not_repeat_what_is_unchanged(team):
 
     assert code
     assert not re.search("Unchanged|unchanged|: still|infra", output + page), output
+
+
+def test_a_question_about_an_unread_setting_shows_the_edit_that_raises_it(team):
+    [review] = (rule for rule in team.pay.rulesets[0].rules if rule["type"] == "pull_request")
+    review["parameters"]["required_approving_review_count"] = 2
+    agent = ".github/workflows/claude.yml"
+    write_file(team.root, agent, (auditing.FIXTURES / "journeys/company/platform" / agent).read_text())
+
+    code, output, _, _ = check(team)
+
+    assert (code, f"{agent}:1 + name: Claude" in output, "The effect of this edit depends" in output) == (
+        3,
+        True,
+        True,
+    ), output
