@@ -64,7 +64,7 @@ class History:
         incomplete, return only `after`."""
         commits, commit = [], after
         while commit not in known:
-            if not self.parents.get(commit):
+            if not self.parents.get(commit) or len(commits) > len(self.parents):  # a faulty server can list a cycle
                 return [after]
             commits.append(commit)
             commit = self.parents[commit][0]
