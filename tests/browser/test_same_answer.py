@@ -156,9 +156,14 @@ def test_runs_of_three_releases(worker):
     assert (states["judgement"], states["messages"], states["pages"]) == ("proven", "not proven", "proven")
 
 
-def test_bundle_of_an_earlier_release(worker):
-    states = compare(worker, (auditing.FIXTURES / "formats/670273b7/evidence.zip").read_bytes())
-    assert (states["judgement"], states["messages"], states["pages"]) == ("proven", "not proven", "not proven")
+@pytest.mark.parametrize(
+    "bundle",
+    [key.with_suffix(".zip") for key in sorted(auditing.FIXTURES.glob("formats/*/*.pub")) if key.parent.name != "1"],
+    ids=lambda bundle: f"{bundle.parent.name}/{bundle.stem}",
+)
+def test_bundle_of_an_earlier_release(worker, bundle):
+    states = compare(worker, bundle.read_bytes(), key=bundle.with_suffix(".pub").read_bytes())
+    assert ({states["signature"], states["judgement"]}, "wrong" in states.values()) == ({"proven"}, False)
 
 
 @pytest.mark.parametrize("name", MANIPULATIONS if os.environ.get("AUDITOR_ALL_MANIPULATIONS") else SELECTED)
