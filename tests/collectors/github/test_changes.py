@@ -5,6 +5,7 @@ import pytest
 
 from auditor.collectors.github.changes import replaced
 from auditor.collectors.github.changes.activity import UNKNOWN_ACTOR
+from auditor.collectors.github.changes.history import History
 from tests.collectors.github.merges import PAY, SHOP, counts, of
 from tests.servers.github import compliant, history
 from tests.servers.github.server import GitHub
@@ -433,3 +434,7 @@ def test_approvals_of_machine_accounts_do_not_count(world, collect, configured):
     assert [(approval.by, approval.independent, approval.current) for approval in change.approvals] == [
         ("dina", False, True)
     ]
+
+
+def test_a_cycle_of_parents_is_an_incomplete_line():
+    assert History(parents={"a": ["b"], "b": ["a"]}).first_parent_commits("a", set()) == ["a"]
