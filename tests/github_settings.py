@@ -53,8 +53,8 @@ def _handle(method: str, path: str, body: dict[str, Any], answers: Answers) -> A
                 for question, answer in answers.items()
                 if question.startswith(f"GET /{path}/") and "name" in answer
             ]
-        case "GET", ["rulesets", _]:
-            return answers[f"GET /{path}?includes_parents=true"]
+        case "GET", ["rulesets", number]:
+            return _derive_ruleset(repository, int(number), answers) | answers[f"GET /{path}?includes_parents=true"]
         case "GET", ["environments", environment]:
             listed = answers[f"GET {repository}/environments?{_PAGE}"]["environments"]
             return next(each for each in listed if each["name"] == environment)
@@ -98,6 +98,15 @@ def _handle(method: str, path: str, body: dict[str, Any], answers: Answers) -> A
         case _:
             raise AssertionError(f"{method} {path} is not known here")
     return {}
+
+
+def _derive_ruleset(repository: str, number: int, answers: Answers) -> dict[str, Any]:
+    """Return the rules and the condition that a short recorded ruleset of `main` omits."""
+    rules = answers.get(f"GET {repository}/rules/branches/main?{_PAGE}", [])
+    return {
+        "conditions": {"ref_name": {"include": ["refs/heads/main"], "exclude": []}},
+        "rules": [rule for rule in rules if rule["ruleset_id"] == number],
+    }
 
 
 def _add_ruleset(repository: str, body: dict[str, Any], answers: Answers) -> dict[str, Any]:

@@ -106,9 +106,7 @@ def test_everything_to_paste_is_tried(control):
     code = LIBRARY.modules[control.path].partition("\npackage ")[2]
     if control.id in ONLY_GITHUB:
         pass
-    elif (
-        '"example"' in code or '"settings": setting' in code or "\n\n    " in code or r"\n\n    " in code
-    ):  # Rego is indented by tabs: this is a text
+    elif re.search(r'"example"|"settings": (?:\[_)?setting|\n\n    |\\n\\n    ', code):  # Rego is indented by tabs
         wanted.add("fix")
     assert wanted == {case.paste for name, case in CASES if name == control.id}, (
         f"name them in tests/policies/remediations/{control.family}.yaml"

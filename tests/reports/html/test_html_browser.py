@@ -90,7 +90,7 @@ def test_contrast(browser: Any, folder: Path, scheme: str, name: str) -> None:
 def test_long_lists_are_loaded_on_demand(browser: Any, folder: Path) -> None:
     """A single repository can also be shown."""
     page = Page(browser, folder / "many.html")
-    assert page.evaluate("document.querySelectorAll('*').length") < 10_000
+    assert page.evaluate("document.querySelectorAll('*').length") < 12_000  # with the first rows of each list
     before = page.count("#overview tr[data-in]")
     page.page.locator("#overview button.more").click()
     assert page.count("#overview tr[data-in]") == before + 100
