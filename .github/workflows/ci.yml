@@ -40,6 +40,27 @@ jobs:
           restore-keys: tools-${{ matrix.groups }}-
       - run: make test-groups GROUPS="${{ matrix.groups }}"
 
+  # The quick tests with the oldest and the newest Python, and on macOS. A failure blocks neither a merge nor a release.
+  platform:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {os: ubuntu-24.04, python: "3.11"}
+          - {os: ubuntu-24.04, python: "3.14"}
+          - {os: macos-15, python: "3.13"}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    continue-on-error: true
+    env: {UV_PYTHON: "${{ matrix.python }}"}
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with: {fetch-depth: 0, persist-credentials: false}
+      - run: pipx install uv==0.13.9
+      - run: make setup
+      - run: .venv/bin/pytest -n auto -m 'not slow'
+      - run: .venv/bin/pytest -n auto tests/collect/reuse
+
   # The required check. Without the condition, a failed group would skip it, and GitHub accepts a skipped check.
   test:
     needs: [lint, group]
