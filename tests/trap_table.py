@@ -108,7 +108,7 @@ def readme() -> str:
         "",
         "A misconfiguration is a setting that looks correct but does not protect. Its `trap.yaml` contains the `changes` to",
         "a compliant configuration in `fixtures/base`, and the controls that must fail because of them. A folder without",
-        "such controls guards against false alarms. To add one, see `CONTRIBUTING.md`.",
+        "such controls guards against false alarms. To add one, see `docs/contributing/misconfigurations.md`.",
         "",
     ]
     listed: set[str] = set()

@@ -103,7 +103,7 @@ def new(control: str, folder: Path, built_in: bool) -> int:
         for path in scaffold_built_in(control):
             common.print_note(f"Wrote {os.path.relpath(path)}.")
         common.print_note(
-            "Edit this working example, and then run `make docs reports`. CONTRIBUTING.md lists the tests."
+            "Edit this working example, and then run `make docs reports`. docs/contributing/controls.md lists the tests."
         )
         return 0
     built_in_folder = package_data.data_folder("policies") / "controls"

@@ -1,5 +1,5 @@
 """Each misconfiguration (trap) changes exactly the controls that it names, in a base that is otherwise compliant. To add
-one, see "Add a misconfiguration" in CONTRIBUTING.md."""
+one, see docs/contributing/misconfigurations.md."""
 
 from __future__ import annotations
 

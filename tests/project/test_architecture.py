@@ -295,9 +295,10 @@ def test_the_manual_names_every_command_format_and_collector():
 
 
 def test_the_collector_of_contributing_works(tmp_path):
-    """The example in CONTRIBUTING.md finds a file and reads it, and yields a gap where it is broken or missing."""
+    """The example for contributors finds a file and reads it, and yields a gap where it is broken or missing."""
     example = re.search(
-        r"(?m)^    from collections(?:.*\n(?=    |\n))+", (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8")
+        r"(?m)^    from collections(?:.*\n(?=    |\n))+",
+        (ROOT / "docs/contributing/collectors.md").read_text(encoding="utf-8"),
     )
     names = {}
     exec(textwrap.dedent(example[0]), names)
@@ -363,7 +364,7 @@ def test_the_architecture_names_existing_files(page):
 
 
 def test_tests_are_in_the_folder_of_their_package():
-    """Each package has a folder of tests, and CONTRIBUTING.md describes the other folders."""
+    """Each package has a folder of tests, and docs/contributing/tests.md describes the other folders."""
     packages = {path.parent.name for path in ROOT.glob("auditor/*/__init__.py")}
     folders = {path.relative_to(ROOT).parts[1] for path in ROOT.glob("tests/**/test_*.py")}
     assert folders == packages | {"cluster", "controllers", "journeys", "package", "policies", "project", "servers"}

@@ -1,4 +1,4 @@
-"""The quick tests, the short tests and the parts of `core` contain the tests that CONTRIBUTING.md describes."""
+"""The quick tests, the short tests and the parts of `core` are as docs/contributing/tests.md describes them."""
 
 from __future__ import annotations
 

@@ -25,7 +25,7 @@ Trait = Literal[
     "hosting", "last_image", "linter", "named_actions", "package_program", "previews", "remote_commands",
     "remote_requests", "rolls_back", "tags_only", "test_runner", "verbs", "writes_deploy",
 ]  # fmt: skip
-"""A property of the programs of a tool. The table in CONTRIBUTING.md describes each one."""
+"""A property of the programs of a tool. The table in docs/contributing/tools.md describes each one."""
 Switches = Annotated[str, Meta(pattern=r"^([^\s=]+=\S+( |$))*$")]
 """Tests such as `dry-run=true $MODE=plan` for inputs and variables, of which one must hold. A value matches one word of
 the input, and `*` matches any text."""
@@ -34,7 +34,7 @@ ActionTrait = Literal[
     "notifies", "opens_pull_request", "previews", "pushes_image", "pushes_only", "pushes_release", "repository_is_folder",
     "rsync", "updates_dependencies",
 ]  # fmt: skip
-"""A property of an action. The table in CONTRIBUTING.md describes each one."""
+"""A property of an action. The table in docs/contributing/tools.md describes each one."""
 INPUT_FIELDS = ("installs", "stores", "restores", "build_context", "dockerfile", "build_args", "pulls", "pulls_to")
 """The templates of a row that select inputs of a job."""
 
@@ -120,7 +120,7 @@ class Rule(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, omit_d
     notes: str = ""
     """Template for the operands and inputs that cannot select what it deploys, such as a message."""
     hook: str = ""
-    """Built-in tools only: `MODULE.FUNCTION` that runs first. CONTRIBUTING.md describes when this row still applies."""
+    """Built-in tools only: `MODULE.FUNCTION` that runs first. docs/contributing/tools.md states when this row applies."""
     deployment_hook: str = ""
     """Built-in tools only: function that adds the images in other files to a deployment."""
     builds_hook: str = ""

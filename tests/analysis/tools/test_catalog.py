@@ -87,5 +87,5 @@ def test_each_wiping_row_has_an_example():
 
 def test_the_guide_for_contributors_explains_each_trait_and_list():
     used = {name.partition(" of ")[0] for tool in TOOLS for name in tool.description.lists}
-    guide = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8")
+    guide = (ROOT / "docs/contributing/tools.md").read_text(encoding="utf-8")
     assert [name for name in (*get_args(Trait), *get_args(ActionTrait), *used) if f"`{name}`" not in guide] == []
