@@ -4,6 +4,7 @@ import gc
 import importlib
 import re
 import runpy
+import sys
 
 import pytest
 
@@ -72,7 +73,7 @@ def test_only_the_constant_patterns_of_libraries_are_kept(file, tmp_path):
     for _ in range(2):
         with keep_prepared_values(["audit"]):
             assert re.match(runpy.run_path(str(library))["Reader"].WORD, "Aab")["word"] == "Aa"
-        assert file.exists()
+        assert file.exists() == (sys.version_info < (3, 14))  # later versions store no patterns
     assert re.compile is original
 
 

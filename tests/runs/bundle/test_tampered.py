@@ -166,7 +166,7 @@ CHANGES = {
     ),
     "unsigned: a record nested deep": (
         change_files(lambda files: {**files, record_path(1): b'{"evidence":{"head":{"a":' + b"[" * 100_000}),
-        "recursion",
+        "recursion|Stack overflow",  # the latter since Python 3.14
     ),
     "unsigned: a content that fills the memory": (
         change_files(lambda files: making.add_content(files, bytes(1 << 25))),
