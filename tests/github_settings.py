@@ -103,6 +103,8 @@ def _handle(method: str, path: str, body: dict[str, Any], answers: Answers) -> A
 def _derive_ruleset(repository: str, number: int, answers: Answers) -> dict[str, Any]:
     """Return the rules and the condition that a short recorded ruleset of `main` omits."""
     rules = answers.get(f"GET {repository}/rules/branches/main?{_PAGE}", [])
+    for rule in (each for each in rules if each["type"] == "pull_request"):
+        rule["parameters"].setdefault("required_review_thread_resolution", False)
     return {
         "conditions": {"ref_name": {"include": ["refs/heads/main"], "exclude": []}},
         "rules": [rule for rule in rules if rule["ruleset_id"] == number],
