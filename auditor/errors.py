@@ -63,6 +63,7 @@ class PolicyError(AuditorError):
         location = path + (f":{line}" if line else "") + (f":{column}" if line and column else "")
         super().__init__(f"{location}: {code}: {message}" if code else f"{location}: {message}")
         self.path, self.line, self.column, self.code, self.message = path, line, column, code, message
+        self.location = location
 
     def __reduce__(self) -> tuple[object, ...]:
         return type(self), (self.path, self.line, self.column, self.code, self.message), self.__dict__
@@ -77,7 +78,7 @@ class LintError(PolicyError):
 
 
 class StyleError(LintError):
-    """A problem that cannot change a result. Only `auditor policy check` reports it."""
+    """A problem that cannot change a result. Only `auditor policy check` reports it, in a custom policy as advice."""
 
 
 class CompileError(PolicyError):

@@ -52,9 +52,12 @@ To evaluate the current folder, run `auditor audit`. To see an example, run `aud
 Exit codes:
   0  No finding and no unknown result with severity high or critical
   1  At least one finding with severity high or critical
-  2  The audit could not run, or a control could not be evaluated
+  2  The audit could not run, or a control with this severity has an error
   3  No such finding, but at least one unknown result with this severity
   4  Nothing to evaluate, or no production environment found
+
+To change the severity, use `--fail-on`, or `fail_on` in auditor.yaml. Below this severity, the error of a control is
+reported, but does not affect the exit code.
 """
 
 

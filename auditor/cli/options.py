@@ -47,7 +47,9 @@ def verdict(command: Callable[..., Any]) -> Callable[..., Any]:
     for decorate in reversed(
         [
             option(
-                "--fail-on", type=click.Choice(list(SEVERITIES)), help="Lowest severity that fails (default: high)."
+                "--fail-on",
+                type=click.Choice(list(SEVERITIES)),
+                help="Lowest severity whose findings, unknown results and errors affect the exit code (default: high).",
             ),
             option(
                 "--control", "controls", multiple=True, metavar="GLOB", help="Controls to evaluate; can be repeated."

@@ -12,7 +12,7 @@ from auditor.api.projects import policy_folders
 from auditor.cli import common
 from auditor.errors import UsageError
 from auditor.policy import catalogue
-from auditor.policy.check import findings, notes
+from auditor.policy.check import errors_and_advice
 from auditor.policy.library import Library, load
 from auditor.words import plural
 
@@ -27,17 +27,21 @@ def command() -> None:
 def check() -> int:
     """Check the source code of your policies.
 
-    If you have no policies of your own, the command checks the built-in policies. The exit code is 1 if there is a
-    problem.
+    The exit code is 1 if there is an error: a policy or test does not load, or can give a wrong result. Lines with
+    `advice:`, such as those about style, do not affect the exit code.
+
+    If you have no policies of your own, the command checks the built-in policies, where style problems are errors.
     """
     folders = policy_folders(common.open_runtime())
-    library = load(folders)
-    errors = findings(library, only_users=bool(folders))
-    for finding in (*errors, *notes(library)):
+    errors, advice = errors_and_advice(load(folders), only_users=bool(folders))
+    for finding in errors:
         click.echo(str(finding))
+    for finding in advice:
+        click.echo(f"{finding.location}: advice: {finding.code}: {finding.message}")
     where = " and ".join(os.path.relpath(folder) for folder in folders) or "the built-in policies"
     others = "" if folders else " To include your own, add their folder to `policies` in auditor.yaml."
-    common.print_note(f"Found {plural(len(errors), 'problem') if errors else 'no problems'} in {where}.{others}")
+    optional = " The advice is optional." if advice else ""
+    common.print_note(f"Found {plural(len(errors), 'error') if errors else 'no errors'} in {where}.{optional}{others}")
     return 1 if errors else 0
 
 

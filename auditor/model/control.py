@@ -202,8 +202,8 @@ class Metadata(Record, frozen=True, kw_only=True):
     """Date from which findings affect the exit code. Empty if they already do."""
     aliases: list[str] = []
     """Former IDs of the control."""
-    added_in: str
-    """First version that contains the control."""
+    added_in: str = ""
+    """First version that contains the control. Only built-in controls need it."""
 
 
 def with_named_examples(text: str, examples: Mapping[str, str]) -> str:

@@ -260,7 +260,7 @@ class AskedControl(Record, frozen=True, kw_only=True):
     effective_on: str = ""
     """Date from which findings affect the exit code. Empty if they already do."""
     added_in: str
-    """First version that contains the control."""
+    """First version that contains the control. Empty if a custom control specifies none."""
     file: str
     """Path of the policy."""
     assessed: list[Aspect] = []

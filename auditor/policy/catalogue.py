@@ -136,7 +136,8 @@ def explain(control: Control) -> str:
         rows = [(key, ", ".join(clauses)) for key, clauses in normalize(control.frameworks).items()]
         lines += ["", "Compliance mapping", *_columns([(_framework(key), clauses) for key, clauses in rows])]
     links = [(link.description or "Documentation", link.ref) for link in control.links]
-    lines += ["", "References", *_columns([*links, ("Policy source", f"{control.path} (since {control.added_in})")])]
+    since = f" (since {control.added_in})" if control.added_in else ""
+    lines += ["", "References", *_columns([*links, ("Policy source", control.path + since)])]
     return "\n".join(lines) + "\n"
 
 
@@ -260,5 +261,6 @@ def _section(control: Control) -> list[str]:
             f"{_framework(key)}: {', '.join(clauses)}" for key, clauses in normalize(control.frameworks).items()
         ]
         rows.append(f"Compliance mapping: {'; '.join(clauses_by_framework)}")
-    rows.append(f"[Policy source]({control.path.removeprefix('policies/')}), since {control.added_in}")
+    since = f", since {control.added_in}" if control.added_in else ""
+    rows.append(f"[Policy source]({control.path.removeprefix('policies/')}){since}")
     return [*lines, *(f"- {row.removesuffix('.')}." for row in rows), ""]

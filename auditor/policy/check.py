@@ -36,6 +36,16 @@ def check(library: Library) -> None:
             raise finding
 
 
+def errors_and_advice(library: Library, *, only_users: bool = False) -> tuple[list[PolicyError], list[PolicyError]]:
+    """Return the problems that fail `auditor policy check`, and those that do not. Style is advice in the user's
+    policies, and an error in built-in ones."""
+    errors: list[PolicyError] = []
+    advice = _notes(library)
+    for finding in findings(library, only_users=only_users):
+        (advice if isinstance(finding, StyleError) and finding.path not in library.ours else errors).append(finding)
+    return errors, sorted(advice, key=_position)
+
+
 def findings(library: Library, *, only_users: bool = False) -> list[PolicyError]:
     """Return all problems of the policies, by file and line. `only_users`: the built-in policies were checked when they
     were shipped."""
@@ -53,8 +63,15 @@ def findings(library: Library, *, only_users: bool = False) -> list[PolicyError]
         if control.title.endswith("."):
             problems.append(StyleError(control.path, control.line, 0, "metadata", "`title` must not end with a period"))
         problems += _frameworks(control, library)
-        problems += _tests(control, library) if control.path in library.ours else []
-    return sorted(problems, key=lambda finding: (finding.path, finding.line, finding.column, finding.message))
+        if control.path in library.ours:
+            problems += _tests(control, library)
+            if not control.added_in:
+                problems.append(_finding(control, "metadata", "add `added_in`, the first version with this control"))
+    return sorted(problems, key=_position)
+
+
+def _position(finding: PolicyError) -> tuple[str, int, int, str]:
+    return finding.path, finding.line, finding.column, finding.message
 
 
 def _reads(control: Control, rules: Rules) -> Iterable[PolicyError]:
@@ -74,7 +91,7 @@ def _finding(control: Control, code: str, message: str) -> LintError:
     return LintError(control.path, control.line, 0, code, message)
 
 
-def notes(library: Library) -> list[PolicyError]:
+def _notes(library: Library) -> list[PolicyError]:
     """Return the notes about policies of users, which are no errors: deprecated fields and missing tests."""
     user_controls = [control for control in library.controls.values() if control.path not in library.ours]
     return [note for control in user_controls for note in _tests(control, library)] + [

@@ -40,7 +40,6 @@ _POLICY = """# METADATA
 #       image: node:22
 #     fails: |
 #       image: node:latest    # can be another image in each run
-#   added_in: "{version}"
 package controls.{family}.{name}
 
 # The resources to evaluate. Both CI systems have the same facts: to list them, run `auditor collect`.
@@ -129,9 +128,8 @@ def scaffold_built_in(control: str, root: Path = ROOT) -> list[Path]:
         )
     policy, test = scaffold(control, root / "policies/controls")
     text = policy.read_text(encoding="utf-8")
-    policy.write_text(
-        text.replace("#   remediation:", f"{_family_metadata(family)}#   remediation:", 1), encoding="utf-8"
-    )
+    metadata = f'#   added_in: "{__version__}"\n{_family_metadata(family)}'
+    policy.write_text(text.replace("#   remediation:", f"{metadata}#   remediation:", 1), encoding="utf-8")
 
     names = {"family": family, "name": name, "folder": f"{family}-{name}".replace("_", "-")}
     misconfiguration = root / "fixtures/traps/gocdnext" / names["folder"] / "trap.yaml"
@@ -173,6 +171,6 @@ def scaffold(control: str, folder: Path) -> list[Path]:
         if path.exists():
             raise UsageError(f"{path}: the file already exists", "Use another name, or delete the file.")
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(text.format(family=family, name=name, version=__version__), encoding="utf-8")
+        path.write_text(text.format(family=family, name=name), encoding="utf-8")
         written.append(path)
     return written

@@ -385,7 +385,7 @@ def test_deprecated_field_is_a_note(auditor, tmp_path):
     policy.write_text(source + "\n_raised if {\n\tsome _, gate in input.gate\n\tcount(gate.overrides) > 0\n}\n")
     checked = auditor("policy", "check")
     assert "`gate.overrides` is deprecated. Use `quorum_override`" in checked.out
-    assert (checked.code, checked.err) == (0, "Found no problems in mine.\n")
+    assert (checked.code, checked.err) == (0, "Found no errors in mine. The advice is optional.\n")
 
 
 def test_report_lists_assumptions(auditor):

@@ -1,10 +1,11 @@
 """Only problems that can change a result stop an audit with the user's policies."""
 
+import msgspec
 import pytest
 
 from auditor.api.projects import load_policies
 from auditor.errors import PolicyError
-from auditor.policy.check import findings
+from auditor.policy.check import errors_and_advice
 from auditor.policy.scaffold import scaffold
 from tests import auditing
 
@@ -12,7 +13,7 @@ RULES = "# The resources to evaluate."
 STYLE = {
     "comment": (RULES, f"# {'word ' * 40}\n{RULES}"),
     "title": ("container images\n", "container images.\n"),
-    "version": (RULES, f"import rego.v1\n\n{RULES}"),
+    "pattern": ('image.digest == ""', r'regex.match("^node\\:", image.reference)'),
     "keyword": (RULES, f"import future.keywords.in\n\n{RULES}"),
     "helper": ("in input.job\n}", "in jobs\n}\n\njobs := input.job"),
     "parameter": ("#   per:", "#   parameters: {limit: {default: 1, schema: {type: integer}}}\n#   per:"),
@@ -33,10 +34,11 @@ def test_controls_of_one_family_run_despite_style_problems_and_broken_tests(tmp_
     (tmp_path / ".github/workflows").mkdir(parents=True)
     (tmp_path / ".github/workflows/test.yml").write_text(WORKFLOW)
 
-    reported = {finding.path for finding in findings(load_policies([folder]), only_users=True)}
+    errors, advice = errors_and_advice(load_policies([folder]), only_users=True)
     report = auditing.judge(auditing.collect(tmp_path), folders=(folder,))
 
-    assert reported == {f"policies/team/{name}.rego" for name in (*STYLE, "title_test")}
+    assert {error.path for error in errors} == {"policies/team/title_test.rego"}
+    assert {note.path for note in advice if note.code != "tests"} == {f"policies/team/{name}.rego" for name in STYLE}
     assert auditing.controls_with(report, "fail") >= {f"team.{name}" for name in STYLE}
 
 
@@ -50,15 +52,47 @@ def test_controls_of_one_family_run_despite_style_problems_and_broken_tests(tmp_
         ),
         ("_unnamed if not input.job.a", "S1"),
         ("_names contains job.nmae if some job in input.job", "no field `nmae`"),
+        ("import rego.v1\n_unnamed if not input.job.a", "S1"),
+        (r'_digits if regex.match("^\\d$", input.job.a.name)', "outside of ASCII"),
+        (r'_word if regex.match("\bnode", input.job.a.name)', "backspace"),
         ("import data.lib.fixes", "S13"),
         ("# " + "é" * 600, "602 columns"),
     ],
-    ids=["misspelled rule", "variable with its name", "not", "field", "import", "line that is not parsed"],
+    ids=[
+        "misspelled rule",
+        "variable with its name",
+        "not",
+        "field",
+        "not in v1",
+        "class",
+        "escape",
+        "import",
+        "long line",
+    ],
 )
 def test_a_style_problem_does_not_hide_a_problem_that_stops_the_audit(tmp_path, rule, message):
     create(tmp_path, "images", RULES, f"# {'word ' * 40}\n{rule}\n\n{RULES}")
     with pytest.raises(PolicyError, match=message):
         load_policies([tmp_path])
+
+
+def test_a_built_in_control_needs_the_style_and_its_first_version(tmp_path):
+    create(tmp_path / "own", "images", *STYLE["title"])
+    library = load_policies([tmp_path / "own"])
+    path = "own/team/images.rego"
+    built_in = msgspec.structs.replace(
+        library,
+        modules={path: library.modules[path]},
+        controls={"team.images": library.controls["team.images"]},
+        ours=frozenset({path, "own/team/images_test.rego"}),
+        test_files={name: file for name, file in library.test_files.items() if name.startswith("own/")},
+    )
+    errors, advice = errors_and_advice(built_in)
+    assert [error.message for error in errors] == [
+        "`title` must not end with a period",
+        "add `added_in`, the first version with this control",
+    ]
+    assert advice == []
 
 
 def test_a_built_in_family_is_reserved(tmp_path):

@@ -54,17 +54,38 @@ def test_an_agent_finds_the_cause_and_the_fix(tmp_path):
     assert shell(query, folder).stdout == ""
 
 
+def write_first_policy(folder):
+    """Write the files of the guide's example, and return the page and the policy."""
+    page = read("custom-policies.md")
+    names = (".github/workflows/ci.yml", "auditor.yaml", "policies/team/registry.rego")
+    for name, text in zip(names, blocks(page, "yaml") + blocks(page, "rego"), strict=True):
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(text)
+    return page, folder / names[-1]
+
+
+@pytest.mark.slow
+def test_the_first_custom_policy_gives_the_output_of_the_guide(tmp_path):
+    """The policy has no `added_in` and no tests, and imports `rego.v1`."""
+    page, policy = write_first_policy(tmp_path)
+    finding, mistake = blocks(page, "text")
+    evaluated = shell(blocks(page, "sh")[0], tmp_path)
+    assert evaluated.returncode == 1, evaluated.stderr
+    assert finding in evaluated.stdout
+    checked = shell("auditor policy check", tmp_path)
+    assert (checked.returncode, checked.stdout) == (0, mistake.splitlines(keepends=True)[1])
+    policy.write_text(policy.read_text().replace("(image.reference", "(image.referense"))
+    checked = shell("auditor policy check", tmp_path)
+    assert (checked.returncode, checked.stdout + checked.stderr) == (1, mistake)
+
+
 @pytest.mark.slow
 def test_the_steps_for_a_custom_policy_lead_to_a_finding(tmp_path):
-    page = read("custom-policies.md")
-    new, evaluate, facts = blocks(page, "sh")
-    (tmp_path / ".github/workflows").mkdir(parents=True)
-    job = "{runs-on: ubuntu-latest, container: 'node:latest', steps: [{run: make}]}"
-    (tmp_path / ".github/workflows/ci.yml").write_text(f"on: push\njobs:\n  test: {job}\n")
-    assert shell(f"auditor init\n{new}", tmp_path).returncode == 0
-    with (tmp_path / "auditor.yaml").open("a") as file:
-        file.write(blocks(page, "yaml")[0].strip() + "\n")
-    evaluated = shell(evaluate, tmp_path)
+    page, _ = write_first_policy(tmp_path)
+    _, template, facts = blocks(page, "sh")
+    workflow = tmp_path / ".github/workflows/ci.yml"
+    workflow.write_text(workflow.read_text().replace("node:22", "node:latest"))
+    evaluated = shell(template, tmp_path)
     assert evaluated.returncode == 1, evaluated.stderr
     assert "node:latest" in evaluated.stdout
     assert "node:latest" in shell(facts, tmp_path).stdout

@@ -114,10 +114,13 @@ def _pattern(module: Module, use: Use) -> Iterator[LintError]:
     if kind not in {"String", "RawString"}:
         yield module.finding(use.start, "S8", "the pattern must be a literal")
         return
-    text = module.text(fields["span"])
-    if kind == "String" and "\\" in text:
-        yield module.finding(use.start, "S8", "write the pattern between backticks")
-    for rule, message in incompatibilities(text):
+    pattern = fields["value"]
+    if "\b" in pattern:
+        yield module.finding(use.start, "S8", r"between quotes, \b is a backspace. Use a class such as [^0-9A-Za-z_]")
+    elif kind == "String" and "\\" in module.text(fields["span"]):
+        message = "write the pattern between backticks, where a backslash needs no escape"
+        yield module.finding(use.start, "S8", message, is_style=True)
+    for rule, message in incompatibilities(pattern):
         yield module.finding(use.start, rule, message)
 
 

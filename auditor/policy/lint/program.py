@@ -14,7 +14,8 @@ from auditor.policy.lint.tree import Module, Rule, literal_part, uses, walk
 Path = tuple[str, ...]
 RESERVED = frozenset({"parameters", "system", "input", "data"})
 OWN_ROOTS = frozenset({"controls", "lib"})
-_REDUNDANT_IMPORTS = frozenset({"rego.v1", *(f"future.keywords.{word}" for word in ("contains", "every", "if", "in"))})
+_ALLOWED_IMPORTS = frozenset({NOT_IMPORT, "rego.v1"})
+_REDUNDANT_IMPORTS = frozenset(f"future.keywords.{word}" for word in ("contains", "every", "if", "in"))
 
 
 @dataclass
@@ -55,16 +56,16 @@ class Program:
 
 
 def check_imports(module: Module) -> Iterator[LintError]:
-    """Report all imports except `future.keywords.not`."""
+    """Report all imports except `future.keywords.not` and `rego.v1`."""
     for statement in module.tree["imports"]:
-        name = import_name(module, statement)
-        if name != NOT_IMPORT:
-            rule = "S1" if name.startswith("future.keywords") else "S13"
+        name, start = import_name(module, statement), statement["span"]["start"]
+        if name in _REDUNDANT_IMPORTS:
+            yield module.finding(start, "S1", f"`import {name}` has no effect. Remove it", is_style=True)
+        elif name not in _ALLOWED_IMPORTS:
             yield module.finding(
-                statement["span"]["start"],
-                rule,
-                f"the only allowed import is `{NOT_IMPORT}`. Use full paths, such as data.lib.x.y",
-                is_style=name in _REDUNDANT_IMPORTS,
+                start,
+                "S1" if name.startswith("future.keywords") else "S13",
+                f"only `{NOT_IMPORT}` and `rego.v1` can be imported. Use full paths, such as data.lib.x.y",
             )
 
 

@@ -25,6 +25,7 @@ def codes(source: str, path: str = PATH) -> set[str]:
 RIGHT = [
     ("S1", 'answer if not startswith(input.image, "registry.example/")', {}, True),
     ("S1", "answer if not input.x in {1, 2}", {}, True),
+    ("S1", 'import rego.v1\n\nanswer if not startswith(input.image, "registry.example/")', {}, True),
     (
         "S2",
         "default answer := false\n\nanswer if {\n\tis_array(input.reviews)\n\tsome review in input.reviews\n\treview.approved\n}",
@@ -149,7 +150,7 @@ WRONG = [
     ("S18", "a := json.marshal(input.raw)", True),
     ("S18", "a if object.subset(input.a, [])", True),
     ("S13", "import data.lib.y\n\na := 1", False),
-    ("S13", "import rego.v1\n\na := 1", False),
+    ("S1", "import future.keywords.in\n\na := 1", False),
     ("S13", "import input.x\n\na := 1", False),
     ("S20", f"import {NOT[7:]} as nope\n\na := 1", False),
     ("S13", "a := data.lib.nope.b", True),

@@ -108,7 +108,7 @@ def change_policy(_):
 
 def make_endless_policy():
     """Return policies with a custom one that does not terminate."""
-    policy = scaffold._POLICY.format(version="1", family="own", name="slow").partition("failures contains")[0]
+    policy = scaffold._POLICY.format(family="own", name="slow").partition("failures contains")[0]
     slow = (
         "count([1 | some a in numbers.range(1, 9000); some b in numbers.range(1, 9000); some c in "
         "numbers.range(1, 9000); a + b + c < 0])"
