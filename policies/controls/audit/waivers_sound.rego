@@ -111,9 +111,10 @@ _confirmation_fix(entry) := sprintf("Set `expires` to a date within the next %v.
 	entry.state in {"lapsed", "contradicted", "expired"}
 	entry.confirms.needs_administrator
 	not _contradicted_by_merge(entry)
-} else := sprintf("Let two people check the question again. Then run `auditor confirm`, or update `reason` and set `%v`.", [
-	concat(": ", ["fingerprint", entry.confirms.current_fingerprint]),
-]) if {
+} else := sprintf(
+	"Let two people check the question again. Then run `auditor confirm`, or update `reason` and set `%v`.",
+	[concat(": ", ["fingerprint", entry.confirms.current_fingerprint])],
+) if {
 	entry.state == "lapsed"
 } else := sprintf("Remove the confirmation, or correct `question`. Did you mean `%v`?", [similar]) if {
 	similar := entry.confirms.similar
