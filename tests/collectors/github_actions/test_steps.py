@@ -36,6 +36,20 @@ def test_a_step_in_the_background_ends_when_the_job_waits_for_it(collect_job, wa
 
 
 @pytest.mark.parametrize(
+    ("later", "fails"),
+    [
+        (["- cancel: scan"], False),
+        (["- cancel: scan", "- wait-all:"], False),
+        (["- wait: scan", "- cancel: scan"], True),
+        (["- {id: server, background: true, run: ./server}", "- cancel: server"], True),
+    ],
+)
+def test_a_canceled_step_cannot_fail_the_job(collect_job, later, fails):
+    (scan,) = collect_job(SCAN, *later).scans
+    assert (scan.fails, "`cancel`" in scan.why) == (fails, not fails)
+
+
+@pytest.mark.parametrize(
     ("concurrency", "fails"),
     [
         ("release", True),

@@ -141,9 +141,9 @@ class Builder:
         return tuple(steps)
 
     def _add_steps(self, node: Node | None, steps: list[Step], waiting: dict[int, str], *, group: bool = False) -> None:
-        def await_steps(indexes: list[int]) -> None:
+        def await_steps(indexes: list[int], *, cancels: bool = False) -> None:
             for index in indexes:
-                steps[index] = replace(steps[index], awaited_by=len(steps))
+                steps[index] = replace(steps[index], awaited_by=len(steps), is_canceled=cancels)
                 del waiting[index]
 
         for item in node.children() if node is not None else ():
@@ -156,7 +156,8 @@ class Builder:
                 await_steps(list(waiting))
             elif awaited is not None:
                 names = {text.text.lower() for text in self.texts(awaited)}
-                await_steps([index for index, name in waiting.items() if name.lower() in names])
+                indexes = [index for index, name in waiting.items() if name.lower() in names]
+                await_steps(indexes, cancels=item.get("cancel") is not None)
             elif item.entries is not None:
                 step = self._step(item, group=group)
                 if step.in_background:

@@ -132,6 +132,8 @@ class Step(Struct, frozen=True, kw_only=True):
     awaited_by: int | None = None
     """For a step in the background: index of the first step that runs only after it. It can be the number of steps. None
     if only the end of the job waits for it."""
+    is_canceled: bool = False
+    """Whether a later `cancel` step stops it before any step waits for it."""
 
     @property
     def texts(self) -> list[str]:

@@ -243,8 +243,7 @@ class StepReader(Struct, kw_only=True):
         dispatch_count, action_steps = len(actions.dispatches), self._action_steps
         unknown_count, local_count = len(actions.unknown_effects), len(actions.local_changes)
         handles_failure = step.condition is not None and not is_possible(step.condition, lookup, SUCCEEDED)
-        why = self._weakness(step, lookup)
-        why = "" if why and is_failure_raised(step, later_steps, lookup) else why
+        why = self._weakness(step, lookup, later_steps)
         self.values.set_variables(lookup)
         outer_folder, verified = actions.current.get("folder", ""), len(actions.fetched.verifications)
         outer_name = actions.current.get(STEP_NAME, "")
@@ -381,10 +380,12 @@ class StepReader(Struct, kw_only=True):
         if has_tests and is_own and not self._has_other_code:
             self._tests[-1].add(step, lookup, later_steps, self.values.written)
 
-    def _weakness(self, step: Step, lookup: Lookup) -> str:
+    def _weakness(self, step: Step, lookup: Lookup, later_steps: list[Step]) -> str:
         """Return why a failure of the step does not fail the job."""
+        if step.is_canceled:
+            return "a `cancel` step can stop it before it has finished"
         if step.continue_on_error is not None and lookup.value_of(step.continue_on_error).can_be(True):
-            return "the step has `continue-on-error`"
+            return "" if is_failure_raised(step, later_steps, lookup) else "the step has `continue-on-error`"
         return ""
 
     def _run_script(self, step: Step, script: Script, lookup: Lookup) -> None:
@@ -399,7 +400,7 @@ class StepReader(Struct, kw_only=True):
         errexit, pipefail = _SHELLS.get(shell, ("-e" in shell, "pipefail" in shell))
         is_shell = not shell or any(word.rpartition("/")[2] in SHELLS for word in shell.split())
         is_optional = self._in_optional_action or can_be_skipped(step, lookup)
-        may_fail = is_optional or step.continue_on_error is not None
+        may_fail = is_optional or step.is_canceled or step.continue_on_error is not None
         self.value_inputs.run_script(step, script, lookup, is_shell=is_shell, is_optional=may_fail)
         if not is_shell:
             from auditor.collectors.github_actions.steps.other_languages import translate_or_record
