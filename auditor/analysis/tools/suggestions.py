@@ -53,7 +53,9 @@ def note_command_hint(effect: UnknownCommand, context: JobContext) -> None:
         whole = (
             each for each in clues.variants if each[:1] == words[:1] and " ".join(each).startswith(effect.command[:40])
         )
-        started = (each for each in clues.variants if posixpath.basename(words[0]) in map(posixpath.basename, each))
+        shell = words[0].partition("@")[0]  # `bash@NAME` is the shell of a container
+        program = shell if shell in SHELLS else posixpath.basename(words[0])
+        started = (each for each in clues.variants if program in map(posixpath.basename, each))
         clues.hint = suggest_command(next(whole, next(started, words if effect.runs else [])), context.workspace.tools)
 
 

@@ -8,6 +8,7 @@ from auditor import config
 from auditor.collect import defaults
 from auditor.model.configuration import Scope
 from auditor.model.facts.pipelines import Job
+from tests import auditing
 from tests.analysis.steps.effects.servers import WATCHED, messages, over_ssh, results
 from tests.workflows import job, statuses, step, write
 
@@ -23,6 +24,7 @@ KEY = "AWS_SECRET_ACCESS_KEY"
         ("go", "docker-compose run --rm tools npx cdk deploy", "assumed"),
         ("go", "docker compose run --rm tools zork", "unknown"),
         ("go", "docker compose run --rm builder sh -c 'zork deploy'", "assumed"),
+        ("go", "docker compose run --rm deploy sh -c zork", "assumed"),
         ("go", "docker compose run --rm app pytest", "no"),
         ("deploy", "docker exec tools zork up", "assumed"),
         ("deploy", "docker exec tools ls", "no"),
@@ -34,6 +36,22 @@ KEY = "AWS_SECRET_ACCESS_KEY"
 def test_a_container_with_a_credential_is_never_harmless(tmp_path, name, command, status):
     write(tmp_path, {name: job(step(command, KEY))})
     assert statuses(tmp_path) == {name: status}
+
+
+@pytest.mark.parametrize(
+    ("command", "tool"),
+    [
+        ("docker compose run --rm toolbox bash <<'EOF'\nzork deploy\nEOF", "bash"),
+        ("docker-compose exec -T toolbox sh <<'EOF'\nzork deploy\nEOF", "sh"),
+        ("docker compose run zork up", "zork"),
+    ],
+)
+def test_a_container_that_runs_a_shell_is_no_program(tmp_path, command, tool):
+    write(tmp_path, {"deploy": job(step(command, KEY), environment="production")})
+    evidence = auditing.collect(tmp_path)
+    (deploy,) = evidence.job.values()
+    assert [(touch.tool, touch.verb) for touch in deploy.touches] == [(tool, "deploy")]
+    assert any(f'programs: ["{command.split()[0]}"]' in each.value for each in evidence.assumed)
 
 
 def add_files(root, files: dict[str, str]) -> None:

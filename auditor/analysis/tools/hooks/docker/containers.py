@@ -11,7 +11,7 @@ from auditor.analysis.steps.commands.nested import skip_options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.effects.deployments import record_touch, referenced_images
 from auditor.analysis.vocabulary.purposes import names_deployment
-from auditor.readers.shell.simple import unwrap
+from auditor.readers.shell.simple import SHELLS, unwrap
 from auditor.readers.shell.state import Command
 from auditor.readers.text.images import split
 from auditor.readers.text.regex import compile_lazily
@@ -70,5 +70,10 @@ def record_container(command: Command, start: Start, context: JobContext, run_to
     inner = replace(command, words=unwrap(start.words, {})[0] or start.words)
     if run_tool is None or not run_tool(inner, name, context):
         text = " ".join(start.words)
-        text = clip(text if names_deployment(text) and " " in text else f"{start.target} {text}".strip())
+        if names_deployment(text) and " " in text:
+            text = clip(text)
+        elif start.words and inner.name in SHELLS:  # the shell is the program, but the target can show its purpose
+            text = clip(" ".join([f"{inner.name}@{start.target}", *inner.words[1:]]))
+        else:
+            text = clip(f"{start.target} {text}".strip())
         context.add_unknown_effect(f"the effect of the container {start.target} is unknown", command.at, text)
