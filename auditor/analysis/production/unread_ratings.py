@@ -47,6 +47,7 @@ from auditor.analysis.vocabulary.secrets import (
     is_harmless,
     is_public_name,
     may_be_deploy_hook,
+    may_only_read,
 )
 from auditor.model.facts.actions import UnknownCommand
 from auditor.readers.text.regex import compile_lazily
@@ -133,7 +134,8 @@ def rate_command(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
         is_check = _may_check_request(job) and not (is_named or names_production or is_change)
         is_source = bool(names_production or declared) and not is_named and _may_only_read_production(effect, job)
         is_data = not (is_in_deployment or names_production or is_change) and may_promote_data(effect, job)
-        is_shown = is_named or is_in_deployment or is_change or bool(declared) or names_change(effect, job)
+        is_suggested = names_change(effect, job) and not all(map(may_only_read, credentials))
+        is_shown = is_named or is_in_deployment or is_change or bool(declared) or is_suggested
         return UnreadStep(effect, credentials, is_shown and not (clues.is_possible or is_check or is_source or is_data))
     if _removes_other_stage(effect, job) and not any(map(context.is_for_infrastructure, declared)):
         return None

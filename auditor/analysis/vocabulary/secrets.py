@@ -13,7 +13,7 @@ import msgspec
 from msgspec import Struct
 
 from auditor.analysis.tools.loading import find_key, find_program
-from auditor.analysis.vocabulary.stages import STAGE_WORDS, mentions_production
+from auditor.analysis.vocabulary.stages import STAGE_WORDS, mentions_production, names_reader
 from auditor.analysis.vocabulary.words import Condition, WordGroups, normalize
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_arguments, cache_by_text
@@ -277,6 +277,12 @@ def may_deploy_with(secret: str) -> bool:
     if _has(secret, "social_network") and _has(secret, "social_login"):
         is_for_other_use |= not (mentions_infrastructure(secret) or mentions_production(secret))
     return not (is_harmless(secret) or _has(secret, "read_only")) and (not is_for_other_use or _is_for_server(secret))
+
+
+def may_only_read(secret: str) -> bool:
+    """Return whether a secret is named like a role that only reads. This justifies only a question, because a word such
+    as `RO` can also stand for a country."""
+    return names_reader(secret) and "WRITE" not in secret.upper()
 
 
 def may_be_deploy_hook(secret: str) -> bool:

@@ -355,3 +355,19 @@ def test_tags_can_name_the_stage(tmp_path, tags, expected):
 def test_commands_of_package_managers_are_no_scripts(tmp_path, command):
     write(tmp_path, {"other": job(step(command, "AWS_SECRET_ACCESS_KEY"))})
     assert statuses(tmp_path)["other"] == "no"
+
+
+@pytest.mark.parametrize(
+    ("secret", "keys", "expected"),
+    [
+        ("CLOUDFLARE_RO_TOKEN", {}, "unknown"),
+        ("CLOUDFLARE_READ_ONLY_TOKEN", {}, "unknown"),
+        ("CLOUDFLARE_READ_WRITE_TOKEN", {}, "named"),
+        ("CLOUDFLARE_DNS_TOKEN", {}, "named"),
+        ("CLOUDFLARE_RO_TOKEN", {"name": "Deploy"}, "named"),
+    ],
+)
+def test_an_unknown_action_with_a_key_for_reading_is_a_question(tmp_path, secret, keys, expected):
+    settings = {"with": {"config": "dns/production.yaml"}, "env": {"CLOUDFLARE_TOKEN": f"${{{{ secrets.{secret} }}}}"}}
+    write(tmp_path, {"sync": job(step("acme/zone-sync@v1", "", **settings, **keys))}, REQUEST)
+    assert statuses(tmp_path) == {"sync": expected}
