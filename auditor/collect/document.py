@@ -86,7 +86,8 @@ def _document(
     unread_files.add_checkouts(gathered.unread, context, repository_folders(context), workers)
     has_reviews = any(facts[kind] for kind in REVIEW_KINDS)
     has_services = facts["service"] or (configuration.scope.services and any(gap.kind == "service" for gap in gaps))
-    derived = [*(DERIVED_KINDS if has_services else ()), *(REVIEW_KINDS if has_reviews else ())]
+    derived = [kind for kind in DERIVED_KINDS if has_services or facts[kind]]
+    derived += REVIEW_KINDS if has_reviews else ()
     return Evidence(
         as_of=context.as_of,
         period=context.period,
