@@ -257,7 +257,8 @@ class CollectContext(Struct, frozen=True):
     ledger: SourceLedger = field(default_factory=SourceLedger)
     """Records what is read."""
     earlier_approvals: bool = False
-    """Whether to read approvals on GitHub without agents and `scope.people`, to verify a run of release 1.0 or earlier."""
+    """Whether to verify a run of release 1.0 or earlier. These read approvals on GitHub without agents and `scope.people`,
+    and count each inactive deployment record as successful."""
     _by_folder: dict[str, RepositoryRoot] = {}
     _by_hosted_name: dict[str, RepositoryRoot] = {}
 

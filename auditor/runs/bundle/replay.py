@@ -6,7 +6,7 @@ environment variables of the user (`compare_replay`). It reads only this folder:
     files/auditor.yaml     configuration, with the keys that it refers to
     answers/               recorded responses; no server is accessed
     evidence.json          evidence of the run
-    earlier-approvals      empty; exists if the version of the run evaluated no agents and second accounts
+    earlier-approvals      empty; exists if the version of the run evaluated no agents, second accounts and skipped builds
 """
 
 from __future__ import annotations

@@ -7,6 +7,8 @@ import yaml
 
 from auditor import evidence as documents
 from auditor.collectors.github.deployments import commits
+from auditor.readers.http.response_store import ResponseStore
+from auditor.runs.bundle import replay
 from tests import auditing
 from tests.cli.conftest import auditor
 from tests.servers.github import compliant, history
@@ -253,6 +255,38 @@ def test_deployments_that_never_started_are_not_evaluated(app, collect):
     finish(app, canceled, wait(app, canceled, PRODUCTION), "error")
     record(app, PRODUCTION, waiting.commit, "sam", TIME)
     assert results(collect()) == []
+
+
+@pytest.mark.parametrize(
+    ("states", "time", "expected"),
+    [
+        (["inactive"], TIME, []),
+        (["pending", "inactive"], TIME, []),
+        (["in_progress", "inactive"], TIME, ["failed"]),
+        (["success", "inactive"], TIME, ["succeeded"]),
+        (["success", "inactive"], "2026-07-01T09:00:00Z", ["succeeded"]),
+        (["pending"] * 20 + ["success", "inactive"], TIME, ["succeeded"]),
+    ],
+)
+def test_a_skipped_build_is_no_deployment_if_all_statuses_are_known(app, collect, states, time, expected):
+    made = record(app, PRODUCTION, app.branches["main"], "vercel[bot]", time)
+    made.statuses += [(state, later(time)) for state in states]
+    evidence, identity = collect(since="200d"), f"my-org/app#deployments/{made.id}"
+    for facts in (evidence.deployment, evidence.deployment_record):
+        assert [fact.outcome for name, fact in facts.items() if name == identity] == expected
+
+
+def test_a_skipped_build_is_a_deployment_in_the_replay_of_an_earlier_release(app, collect, tmp_path):
+    made = record(app, PRODUCTION, app.branches["main"], "vercel[bot]", TIME)
+    made.statuses.append(("inactive", later(TIME)))
+    collect()
+    (tmp_path / replay.FILES).mkdir()
+    (tmp_path / replay.FILES / "auditor.yaml").write_bytes((tmp_path / "auditor.yaml").read_bytes())
+    evidence = auditing.collect(tmp_path, responses=ResponseStore(tmp_path / replay.ANSWERS))
+    (tmp_path / replay.EVIDENCE).write_bytes(documents.encode(evidence))
+    assert replay.replay(tmp_path).examples == []
+    (tmp_path / replay.EARLIER_APPROVALS).touch()
+    assert f"deployment my-org/app#deployments/{made.id}: only in the responses" in replay.replay(tmp_path).examples
 
 
 def test_a_deployment_that_waited_into_the_audit_period_is_evaluated(app, collect):

@@ -32,8 +32,9 @@ _FIELDS = (
 _RUN_URL = compile_lazily(r"https?://[^/]+/([^/]+/[^/]+)/actions/runs/(\d{1,18})\b(.*/jobs?/)?")
 """The URL of a run or job. It can contain a former name of the repository."""
 _STARTED = {"IN_PROGRESS", "SUCCESS"}
-_SUCCEEDED = {"ACTIVE", "SUCCESS", "INACTIVE", "DESTROYED"}
-"""States of a record. A successful deployment becomes inactive when the next one succeeds."""
+_SUCCEEDED = {"ACTIVE", "SUCCESS"}
+_ENDED = {"INACTIVE", "DESTROYED"}
+"""States of a successful deployment after the next one has succeeded, and of a build that a platform has skipped."""
 _FAILED = {"FAILURE", "ERROR"}
 
 
@@ -108,6 +109,8 @@ def read(repository: GithubRepository, environment: str, period: Period, *, with
         f"orderBy: {{field: CREATED_AT, direction: DESC}}) {{ {PAGE_INFO} nodes {{ {fields} }} }}"
     )
     oldest_complete = moment(period.end, days_before=RETENTION_DAYS)
+    context = repository.api.context
+    keeps_success = None if context.earlier_approvals else moment(context.as_of, days_before=RETENTION_DAYS)
     records = Records()
     by_number: dict[int, DeploymentRecord] = {}
     earlier: list[DeploymentRecord] = []
@@ -116,7 +119,7 @@ def read(repository: GithubRepository, environment: str, period: Period, *, with
             repository, f"{name}:{environment}", text, "deployments", needs=NEEDS, page=PAGE, merged=False
         ):
             for at, value in response.each("data", "repository", "deployments", "nodes", show="databaseId"):
-                record = _parse_record(at, value, oldest_complete)
+                record = _parse_record(at, value, oldest_complete, keeps_success)
                 by_number[record.number] = record
                 earlier += [record] if max(record.created, record.started) < period.start else []
             records.is_all = not page["pageInfo"]["hasNextPage"]
@@ -128,9 +131,13 @@ def read(repository: GithubRepository, environment: str, period: Period, *, with
     return records
 
 
-def _parse_record(at: At, value: dict[str, Any], oldest_complete: str) -> DeploymentRecord:
-    """Summarize the statuses of a record. `oldest_complete`: the time before which GitHub deletes statuses. Raises
-    RequestError."""
+def _parse_record(at: At, value: dict[str, Any], oldest_complete: str, keeps_success: str | None) -> DeploymentRecord:
+    """Summarize the statuses of a record. Raises RequestError.
+
+    `oldest_complete`: the time before which GitHub deletes statuses, at the end of the audit period. `keeps_success`: the
+    same time at the audit, from which a missing success proves that there was none. None counts each inactive record as
+    successful, as versions before 1.1 did.
+    """
     if value["databaseId"] is None:
         raise RequestError(f"GitHub returned the deployment of {moment(value['createdAt'])[:10]} without its ID.")
     connection = value["statuses"] or {"totalCount": 0, "nodes": []}
@@ -141,7 +148,10 @@ def _parse_record(at: At, value: dict[str, Any], oldest_complete: str) -> Deploy
     created, state = moment(value["createdAt"]), value["state"]
     is_complete = created >= oldest_complete and connection["totalCount"] <= len(statuses)
     has_failed = "SUCCESS" not in times and (state in _FAILED or not _FAILED.isdisjoint(times))
-    has_succeeded = "SUCCESS" in times or (state in _SUCCEEDED and not has_failed and "WAITING" not in times)
+    has_all = keeps_success is not None and created >= keeps_success and 0 < connection["totalCount"] <= len(statuses)
+    has_failed |= has_all and state in _ENDED and "IN_PROGRESS" in times and "SUCCESS" not in times
+    implies_success = state in _SUCCEEDED or (state in _ENDED and not has_all)
+    has_succeeded = "SUCCESS" in times or (implies_success and not has_failed and "WAITING" not in times)
     started = min((times[name] for name in _STARTED & times.keys()), default="")
     if not started and (has_succeeded or state == "IN_PROGRESS" or (has_failed and not is_complete)):
         started = created

@@ -31,6 +31,11 @@ def test_records_of_a_platform(short, read):
     ]
 
 
+def test_a_skipped_build_is_no_deployment(short, read):
+    platforms.deploy(short.repository, TIME, state="inactive")
+    assert origins(read(short.world, NOVEMBER)) == []
+
+
 def test_an_entry_names_the_environment_and_the_branch(short, read):
     made = short.repository
     platforms.unmerged_commit(made, "bo", "2026-11-05T08:00:00Z", "live")
