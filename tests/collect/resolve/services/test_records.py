@@ -307,7 +307,7 @@ def test_a_platform_in_the_records_is_not_listed_as_unsupported(pay, audit, tmp_
 def test_one_ruleset_is_one_fix(pay, audit):
     pay.protections, pay.rulesets = [], []
     entries = priorities.rank(auditing.judge(audit(VERCEL)))
-    [entry] = [each for each in entries if '"type": "pull_request"' in each.example]
+    [entry] = [each for each in entries if "auditor: main" in each.example]
     assert entry.effect == "Then a change needs 2 people."
     assert {"branches.no_deletion", "branches.approvals_required"} <= {result.control for result in entry.results}
 
