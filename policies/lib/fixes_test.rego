@@ -159,5 +159,5 @@ test_checks_that_reported_are_named if {
 test_the_check_of_the_pull_request_pipeline_is_named if {
 	doc := data.lib.sample_test.hosted({"pipeline": data.lib.sample_test.pipelines})
 	some failure in data.controls.branches.required_checks.failures with input as doc
-	startswith(failure.fix, "Require `gocdnext / pr`.")
+	startswith(failure.fix, "Require `gocdnext / pr` or `ci/gocdnext/PROJECT/pr` (the name")
 }

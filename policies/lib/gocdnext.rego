@@ -280,6 +280,25 @@ watch_job(job, touch, rollout) := data.lib.examples.slots.fill(data.lib.examples
 	values := object.union(data.lib.rollout_fixes.watch_values(job, touch, rollout), names)
 }
 
+# The name of a pipeline's status check depends on a setting of the project. A required check that never reports
+# blocks every merge, so a name that has reported on the branch comes first.
+status_check(pipeline, branch) := max(_reported(pipeline, branch)) if {
+	count(_reported(pipeline, branch)) > 0
+} else := sprintf("gocdnext / %v", [pipeline])
+
+# The status check to require, as a part of a fix.
+check_to_require(pipeline, branch) := sprintf("`%v`", [status_check(pipeline, branch)]) if {
+	count(_reported(pipeline, branch)) > 0
+} else := sprintf("`gocdnext / %v` or `ci/gocdnext/PROJECT/%v` (the name that a pull request shows)", [
+	pipeline, pipeline,
+])
+
+_reported(pipeline, branch) := {name |
+	is_array(branch.reports)
+	some name in branch.reports
+	reports_as(pipeline, name)
+}
+
 # The pipeline with this name reports this status check.
 reports_as(pipeline, check) if lower(check) == lower(sprintf("gocdnext / %v", [pipeline]))
 

@@ -262,8 +262,24 @@ _formats := {
 	"notaryv1": "a Notary v1 signature", "unknown": "a format that depends on the version of cosign",
 }
 
+_without_plugin := concat(" ", [
+	"The cosign plugin has no input for the format. Run cosign in a script instead, and select the format.",
+	"For a legacy tag, pass `--new-bundle-format=false --use-signing-config=false`.",
+])
+
+_is_by_plugin(proof) if {
+	some job in input.job
+	object.get(job, "plugin", "") == "cosign"
+	some proofs in [job.signs, job.attests]
+	is_array(proofs)
+	proof in proofs
+}
+
 _fix(proof, entry) := "Use the same signing tool in the pipeline and in the policy." if {
 	count({proof.format, entry.formats[0]} & {"notation", "notaryv1"}) > 0
+} else := _without_plugin if {
+	proof.format != "legacy"
+	_is_by_plugin(proof)
 } else := "Set `cosign-release` in `sigstore/cosign-installer`, or pass `--new-bundle-format` to cosign." if {
 	proof.format == "unknown"
 } else := "Sign with cosign 3, or remove `type: SigstoreBundle` or `signatureFormat` from the policy." if {

@@ -83,8 +83,8 @@ def test_permanently_unknown_control_is_accepted(tmp_path: Path) -> None:
 def test_gocdnext_version_is_explained(tmp_path: Path) -> None:
     write_file(tmp_path, ".gocdnext/a.yaml", PIPELINE)
     text = initial_text(tmp_path)
-    assert 'version: "0.93"' in text
-    assert "set `version: documented`" in text
+    assert 'version: "0.131"' in text
+    assert 'set `version: "0.93"`' in text
 
 
 def test_configuration_for_github_actions(tmp_path: Path) -> None:

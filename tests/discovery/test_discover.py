@@ -33,7 +33,7 @@ def test_pipelines_charts_and_policies_are_found(tmp_path: Path) -> None:
     )
     assert discover.sources(result) == {
         "repository": [{"path": "."}, {"path": "sub"}],
-        "gocdnext": [{"path": ".gocdnext", "version": "0.93"}, {"path": "sub/.gocdnext", "version": "0.93"}],
+        "gocdnext": [{"path": ".gocdnext", "version": "0.131"}, {"path": "sub/.gocdnext", "version": "0.131"}],
         "kubernetes": {"cluster": "default", "manifests": ["c/Chart.yaml", "k/"]},
         "helm": {"charts": [{"path": "c"}]},
     }
@@ -322,7 +322,7 @@ def test_examples_and_tests_are_excluded(tmp_path: Path) -> None:
         ("gocdnext", ".gocdnext"),
     ]
     assert [(assumption.value, assumption.line) for assumption in assumed if "examples" in assumption.what] == [
-        ('["examples/x/.gocdnext"]', 'sources: {gocdnext: {path: examples/x/.gocdnext, version: "0.93"}}'),
+        ('["examples/x/.gocdnext"]', 'sources: {gocdnext: {path: examples/x/.gocdnext, version: "0.131"}}'),
         ('["c/tests"]', "sources: {helm: {charts: [{path: c/tests}]}}"),
         ('["docs/examples"]', "sources: {kubernetes: {cluster: default, manifests: [docs/examples]}}"),
     ]

@@ -8,7 +8,9 @@ a `Pipeline` and lists what gocdnext rejects or ignores. `project` adds the chec
 Analysis: `jobs` determines the effects of each job, in the order in which jobs pass data. `plugin_steps` covers
 plugins, `auditor/analysis/steps` scripts, and `markers` the keys `deploy`, `environment` and `cluster`.
 
-`version` selects the behavior: `0.93` is what gocdnext 0.93 does, `documented` is what its documentation describes.
+`version` selects the behavior: `0.93` is what gocdnext 0.93 does, and `documented` is what its documentation
+describes. `0.131` is `0.93` with the changes in the changelog. It also stands for later versions, so syntax that is
+merely unknown is no finding.
 """
 
 from __future__ import annotations
@@ -47,12 +49,13 @@ USES_CHANGES = True
 ELSEWHERE = dict.fromkeys(("implementation", "operation", *SERVER_KINDS), "sources.gocdnext.url")
 UNANSWERED = {
     "duties.author_excluded": """\
-In gocdnext 0.93, pipeline files cannot prevent the author of a change from approving it. To check whether authors
+In gocdnext, pipeline files cannot prevent the author of a change from approving it. To check whether authors
 can approve, auditor must read the approver groups from the server. Until you set `sources.gocdnext.url`, the result
 is unknown. The next line keeps this unknown result from failing the audit."""
 }
 
-Version = Literal["0.93", "documented"]
+Version = Literal["0.131", "0.93", "documented"]
+NEWEST: Version = "0.131"
 
 
 class Config(Record, frozen=True, kw_only=True):
@@ -60,8 +63,9 @@ class Config(Record, frozen=True, kw_only=True):
 
     path: str = PIPELINES
     """The pipeline folder, a single file, or a glob of them, relative to the folder of the configuration."""
-    version: Version = "0.93"
-    """Which behavior of gocdnext to assume: that of version 0.93, or the behavior that its documentation describes."""
+    version: Version = NEWEST
+    """Which behavior of gocdnext to assume: `0.131` for this or a later version, `0.93`, or `documented` for the
+    behavior that the documentation of 0.93 describes."""
     url: str = ""
     """The URL of the gocdnext server. Without it, only the files are read. GOCDNEXT_TOKEN contains the token."""
     project: str = ""

@@ -6,7 +6,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from auditor.collectors.gocdnext import Version, scalars
+from auditor.collectors.gocdnext import NEWEST, Version, scalars
 from auditor.collectors.gocdnext.pipeline import (
     Approval,
     Artifacts,
@@ -80,6 +80,10 @@ def build_job(name: str, at: At, node: Node, version: Version) -> Job:
     gate, marker = non_null(entries.get("approval")), non_null(entries.get("deploy"))
     if gate is not None:
         result.approval = build_approval(gate, key_position(node, "approval"))
+        if version == NEWEST:
+            # upstream: klinux/gocdnext CHANGELOG.md, since 0.123
+            names = (approver.text.strip() for approver in result.approval.approvers)
+            result.approval.subjects = frozenset(name for name in names if name.startswith("sub:"))
     if marker is not None:
         result.deploy = _build_deploy(marker, key_position(node, "deploy"))
     strategy = node.get("strategy", "matrix")

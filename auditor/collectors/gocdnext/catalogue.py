@@ -14,6 +14,8 @@ from auditor.collectors.gocdnext import Version
 # Plugins that run `command` in a shell, without `set -e`.
 # upstream: klinux/gocdnext plugins, up to 0.93
 SHELL_PLUGINS = frozenset({"node", "php", "python", "ruby"})
+_PREFIXES = {"0.93": ("",), "0.131": ("", "newer_"), "documented": ("", "documented_")}
+"""Version -> the prefixes of the keys in `lists` that apply to it."""
 
 
 class Input(Struct, frozen=True):
@@ -47,7 +49,7 @@ def load_manifests(version: Version) -> dict[str, PluginManifest]:
 
 
 def _parse_manifest(name: str, lists: Mapping[str, str], version: Version) -> PluginManifest:
-    prefixes = ("", "documented_") if version == "documented" else ("",)
+    prefixes = _PREFIXES[version]
     words, written = (" ".join(lists.get(prefix + key, "") for prefix in prefixes) for key in ("inputs", "outputs"))
     inputs: dict[str, Input] = {}
     for word in shlex.split(words) if '"' in words else words.split():  # shlex is slow

@@ -9,13 +9,15 @@ from auditor.readers.text.located import Diagnostic
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip, inflect, join_quoted
 
-_LABEL = {"0.93": compile_lazily(r"[a-z0-9][a-z0-9._/-]*"), "documented": compile_lazily(r"[a-z0-9][a-z0-9._/:-]*")}
+_LABEL = compile_lazily(r"[a-z0-9][a-z0-9._/-]*")
+_DOCUMENTED_LABEL = compile_lazily(r"[a-z0-9][a-z0-9._/:-]*")
+_SUBJECT = compile_lazily(r"sub:[^\s:]{1,64}:\S{1,255}")
 _MAX_LABELS = 16
 _MIN_TIMEOUT, _MAX_TIMEOUT = 60.0, 2160 * 3600.0
 
 
 def check_gate(job: Job, version: Version) -> list[Diagnostic]:
-    """Return the errors of an approval gate. Version 0.93 compares the required approvals with the number of entries in
+    """Return the errors of an approval gate. gocdnext compares the required approvals with the number of entries in
     both lists; the documentation counts the members of the groups."""
     gate = job.approval
     assert gate is not None
@@ -31,14 +33,17 @@ def check_gate(job: Job, version: Version) -> list[Diagnostic]:
     but_entries = f"but `approvers` and `approver_groups` have only {entries} {inflect(entries, 'entry', 'entries')}"
     if gate.required is not None and gate.required < 0:
         refuse("invalid-value", "`approval.required` must be 1 or more", gate.required_at)
-    if version == "0.93" and gate.required is not None and 0 < entries < gate.required:
+    if version != "documented" and gate.required is not None and 0 < entries < gate.required:
         problem = f"`approval.required` is {gate.required}, {but_entries}"
         refuse("quorum-over-entries", problem, gate.required_at)
+    for approver in gate.approvers:
+        if approver.text.strip() in gate.subjects and not _SUBJECT.fullmatch(approver.text.strip()):
+            refuse("invalid-value", "an approver that starts with `sub:` must be `sub:PROVIDER:SUBJECT`", approver.at)
     if len(gate.overrides) > _MAX_LABELS:
         refuse("too-many", f"more than {_MAX_LABELS} labels in `approval.quorum_by_label`")
     seen: set[str] = set()
     for override in gate.overrides:
-        if not _LABEL[version].fullmatch(override.label):
+        if not (_DOCUMENTED_LABEL if version == "documented" else _LABEL).fullmatch(override.label):
             refuse("invalid-name", f'"{clip(override.label)}" is not a valid label in `quorum_by_label`', override.at)
         if override.label in seen:
             refuse("duplicate-label", f'duplicate label "{clip(override.label)}" in `quorum_by_label`', override.at)
@@ -49,7 +54,7 @@ def check_gate(job: Job, version: Version) -> list[Diagnostic]:
                 f'label "{clip(override.label)}" in `quorum_by_label` must require 1 or more approvals',
                 override.at,
             )
-        elif version == "0.93" and 0 < entries < override.required:
+        elif version != "documented" and 0 < entries < override.required:
             problem = f'label "{clip(override.label)}" in `quorum_by_label` requires {override.required} approvals, {but_entries}'
             refuse("quorum-over-entries", problem, override.at)
     if job.timeout is not None and not _is_valid_timeout(job.timeout.text.strip()):

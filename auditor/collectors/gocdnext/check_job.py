@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from auditor.collectors.gocdnext import Version, scalars
+from auditor.collectors.gocdnext import NEWEST, Version, scalars
 from auditor.collectors.gocdnext.build import non_null, non_null_items, read_texts
 from auditor.collectors.gocdnext.check_gate import check_gate
 from auditor.collectors.gocdnext.pipeline import Job, Pipeline, text_of
@@ -19,6 +19,7 @@ ENVIRONMENT = compile_lazily(r"[a-zA-Z0-9][a-zA-Z0-9._-]{0,63}")
 ALIAS = compile_lazily(r"[a-z][a-zA-Z0-9_-]*")
 VARIABLE = compile_lazily(r"[A-Za-z_][A-Za-z0-9_]*")
 _ALLOWED_REFERENCE = compile_lazily(r"needs\.[A-Za-z0-9_-]+\.outputs\.[a-z][a-zA-Z0-9_-]*|CI_[A-Z0-9_]+")
+_VARIABLE_REFERENCE = compile_lazily(r"vars\.[A-Za-z_][A-Za-z0-9_]*")
 _KEY_EXPRESSION = compile_lazily(r'\{\{\s*(\w+)\s+"([^"]*)"\s*\}\}', re.ASCII)
 _KEY_LITERAL = compile_lazily(r"[a-zA-Z0-9\-_.]*")
 _SPACE = compile_lazily(r"[ \t\n]")
@@ -60,7 +61,7 @@ def check(job: Job, pipeline: Pipeline, version: Version) -> list[Diagnostic]:
     if job.approval is not None:
         return checker.diagnostics + check_gate(job, version)
     _check_plugin(checker)
-    _check_deploy(checker, merged_nodes.get("deploy"))
+    _check_deploy(checker, merged_nodes.get("deploy"), version)
     _check_environment(checker, merged_nodes.get("environment"))
     _check_matrix(checker)
     if (rules := merged_nodes.get("rules")) is not None and non_null_items(rules):
@@ -185,7 +186,7 @@ def _check_plugin(checker: _JobChecker) -> None:
         checker.refuse("invalid-value", f'"{clip(reference)}" is not a valid plugin reference', job.uses.at)
 
 
-def _check_deploy(checker: _JobChecker, node: Node | None) -> None:
+def _check_deploy(checker: _JobChecker, node: Node | None, version: Version) -> None:
     deploy, job = checker.job.deploy, checker.job
     if deploy is None:
         return
@@ -201,7 +202,7 @@ def _check_deploy(checker: _JobChecker, node: Node | None) -> None:
             deploy.at,
         )
     for name, value in (("version", deploy.version), ("revision", deploy.revision)):
-        _check_deploy_text(checker, name, value)
+        _check_deploy_text(checker, name, value, version)
     target = node.get("target") if node is not None else None
     if target is None:  # null is an empty mapping
         return
@@ -214,16 +215,18 @@ def _check_deploy(checker: _JobChecker, node: Node | None) -> None:
         checker.refuse("invalid-value", "`deploy.target.sync_mode` must be trigger or observe", position_of(target))
 
 
-def _check_deploy_text(checker: _JobChecker, name: str, value: Text | None) -> None:
+def _check_deploy_text(checker: _JobChecker, name: str, value: Text | None, version: Version) -> None:
     """Check the references in `deploy.version` or `deploy.revision`. gocdnext displays these texts, so they must not
     contain secrets."""
-    rest = text_of(value)
+    rest, variables = text_of(value), "`vars.NAME`, to " if version == NEWEST else ""
     while value is not None and "${{" in rest:
         body, close, rest = rest.partition("${{")[2].partition("}}")
+        if variables and _VARIABLE_REFERENCE.fullmatch(body.strip()):
+            continue
         if close and "}" not in body and not _ALLOWED_REFERENCE.fullmatch(body.strip()):
             checker.refuse(
                 "invalid-value",
-                f"`deploy.{name}` can refer only to CI_ variables and to outputs of jobs in `needs`",
+                f"`deploy.{name}` can refer only to {variables}CI_ variables and to outputs of jobs in `needs`",
                 value.at,
             )
 

@@ -11,7 +11,7 @@ from msgspec import UNSET
 
 from auditor.analysis.production.decision import decide
 from auditor.analysis.production.signs import JobSigns
-from auditor.analysis.questions.identities import build_file_topic
+from auditor.analysis.questions.identities import build_file_topic, build_id
 from auditor.analysis.steps.commands.interpreting import values_reader
 from auditor.analysis.steps.files.workspace import Workspace
 from auditor.analysis.tools.declared import list_assumptions
@@ -30,10 +30,11 @@ from auditor.model.evidence import Assumed
 from auditor.model.facts import pipelines as facts
 from auditor.model.facts.actions import AuditRun
 from auditor.model.gap import gap_at
+from auditor.model.question import Topic
 from auditor.model.record import Remark, RemarkCause
 from auditor.readers.text import globs
 from auditor.readers.text.document import Document
-from auditor.readers.text.located import Diagnostic
+from auditor.readers.text.located import Diagnostic, sort_and_limit
 from auditor.words import sentence
 
 REJECT_FOLDER = frozenset({"name-twice", "over-limit"})
@@ -156,8 +157,11 @@ def _file_facts(
     if not refused and folder_problem:
         refused = None
         yield from _rejected_folder_gaps(folder_problem, identity, pipeline, document)
+    elif not refused and file.unclear:
+        refused = None
+        yield from _unclear_file_gaps(file, identity, pipeline, document)
     for kind, value in (("pipeline_file.refused", refused), ("pipeline_file.ignored", ignored)):
-        if value is None and not (folder_problem and kind == "pipeline_file.refused"):
+        if value is None and not ((folder_problem or file.unclear) and kind == "pipeline_file.refused"):
             reason = (
                 "Another file in the folder could not be read. It may define this pipeline or one that it refers to."
             )
@@ -184,6 +188,20 @@ def _rejected_folder_gaps(problem: str, identity: str, pipeline: str, document: 
     yield Gap(kind="pipeline_file.refused", path=identity, reason=reason, hint=hint, source=document.source)
     if pipeline:
         yield Gap(kind="pipeline", path=pipeline, reason=reason, hint=hint, source=document.source, unapplied=True)
+
+
+def _unclear_file_gaps(file: PipelineFile, identity: str, pipeline: str, document: Document) -> Iterator[Gap]:
+    """Yield the gaps of a file with unknown syntax. gocdnext may reject it, or it may change what the jobs do."""
+    at, messages = (
+        files.locate_in(document, file.unclear[0].at),
+        [each.message for each in sort_and_limit(file.unclear)],
+    )
+    reason = sentence(f"It is unknown whether gocdnext supports this: {'; '.join(messages)}")
+    hint = f"Correct the file, unless a version of gocdnext after {file.version} has added this syntax."
+    topic = Topic(id=build_id(identity, "unknown-syntax"), known="; ".join(messages))
+    yield gap_at(at, "pipeline_file.refused", identity, reason, hint=hint, topic=topic)
+    if pipeline:
+        yield gap_at(at, "pipeline", pipeline, reason, hint=hint, unapplied=True, topic=topic)
 
 
 def _oversized_folder_facts(

@@ -162,12 +162,16 @@ def _artifacts(job: Job, pipeline_context: PipelineContext) -> tuple[Artifacts, 
 
 def _references(job: Job, pipeline_context: PipelineContext) -> Callable[[str], list[Reference]]:
     """Return a function that finds the references in a text of the job. An output is resolved if its job declares it
-    and, in version 0.93, is listed in `needs`."""
+    and, except in the documented version, is listed in `needs`."""
     jobs, needs = pipeline_context.pipeline.jobs, {need.text for need in job.needs}
+    version = pipeline_context.version
 
     def resolve_reference(reference: expressions.Reference) -> Reference:
         if reference.form == "other":  # gocdnext evaluates no expressions
             return Reference("other", reference.raw, reference.start, reference.name, resolved=False)
+        if reference.namespace and (reference.namespace == "secrets") != (reference.name in job.secret_names):
+            name = f"{reference.namespace}.{reference.name}"  # the name alone has another value
+            return Reference("other", reference.raw, reference.start, name, resolved=False)
         if reference.form != "output":
             return Reference("variable", reference.raw, reference.start, reference.name)
         other = jobs.get(reference.job)
@@ -175,10 +179,10 @@ def _references(job: Job, pipeline_context: PipelineContext) -> Callable[[str], 
             other is not None
             and reference.alias in other.outputs
             and (other.matrix is None or bool(reference.cell))
-            and (pipeline_context.version == "documented" or reference.job in needs)
+            and (version == "documented" or reference.job in needs)
         )
         return Reference(
             "output", reference.raw, reference.start, reference.alias, pipeline_context.job_id(reference.job), resolved
         )
 
-    return lambda text: list(map(resolve_reference, expressions.find_references(text))) if "$" in text else []
+    return lambda text: list(map(resolve_reference, expressions.find_references(text, version))) if "$" in text else []

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from auditor.collectors.gocdnext import Version, build, check_job, check_pipeline, no_effect
+from auditor.collectors.gocdnext import NEWEST, Version, build, check_job, check_pipeline, no_effect
 from auditor.collectors.gocdnext.extends import resolve_extends
-from auditor.collectors.gocdnext.pipeline import Job, Pipeline, PipelineFile
+from auditor.collectors.gocdnext.pipeline import UNCLEAR, Job, Pipeline, PipelineFile
 from auditor.collectors.gocdnext.plugins import plugin_of
 from auditor.collectors.gocdnext.schema import file_schema
 from auditor.collectors.gocdnext.starts import add_starts
@@ -22,7 +22,7 @@ MAX_ENTRIES = 2000  # below `jobs`, including templates
 _YAML_VERSION = compile_lazily(rb"(?:\xef\xbb\xbf)?(?:[#%][^\n]*\n|[ \t\r]*\n)*?%YAML[ \t]+([^\s#]+)")
 
 
-def decode(data: bytes, path: str, *, version: Version = "0.93", repositories: Collection[str] = ()) -> PipelineFile:
+def decode(data: bytes, path: str, *, version: Version = NEWEST, repositories: Collection[str] = ()) -> PipelineFile:
     """Parse one pipeline file.
 
     - `path`: relative to the repository.
@@ -41,7 +41,7 @@ def decode(data: bytes, path: str, *, version: Version = "0.93", repositories: C
     if root.entries is None and not root.is_null:
         file.refused.append(Diagnostic("wrong-shape", "a pipeline must be a mapping", position_of(root)))
         return file
-    refused, dropped = validate(root, file_schema(version))
+    refused, dropped = validate(root, file_schema(version), may_be_newer=version == NEWEST)
     file.refused += refused
     file.ignored += dropped
     jobs = root.get("jobs")
@@ -52,7 +52,8 @@ def decode(data: bytes, path: str, *, version: Version = "0.93", repositories: C
         raise Unreadable(f"more than {MAX_JOBS} jobs")
     _add_diagnostics(file.pipeline, root, file)
     for remarks in (file.refused, file.refused_on_apply, file.ignored):
-        remarks[:] = sort_and_limit(remarks)
+        file.unclear += [remark for remark in remarks if remark.code == UNCLEAR]
+        remarks[:] = sort_and_limit(remark for remark in remarks if remark.code != UNCLEAR)
     if any(remark.code == "duplicate-key" for remark in refused):
         file.pipeline = None  # gocdnext cannot parse the file, and the first value of the duplicate key is lost here
     return file

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 
-from auditor.collectors.gocdnext import PIPELINES
+from auditor.collectors.gocdnext import NEWEST, PIPELINES
 from auditor.discovery.base import Discovery, File
 
 
@@ -13,11 +13,11 @@ class Pipelines(Discovery):
     """Finds the folders with pipelines. Each of them belongs to a repository of its own."""
 
     comments = (
-        "Files are evaluated as gocdnext 0.93 reads them. It rejects or ignores some documented keys (exclude_pr_author, oidc,",
-        "require-digest-match). If your server is newer and supports them, set `version: documented`.",
+        f"Files are evaluated as gocdnext {NEWEST} reads them. Syntax that a later version may have added gives a question.",
+        'If your server runs gocdnext 0.93, set `version: "0.93"`.',
         "To evaluate who approved deployments, add `url: https://HOST` and set GOCDNEXT_TOKEN (docs/sources/gocdnext.md).",
     )
-    defaults: Mapping[str, str] = {"version": "0.93"}
+    defaults: Mapping[str, str] = {"version": NEWEST}
 
     def owns_file(self, file: File) -> bool:
         return file.name == PIPELINES or (file.suffix in {".yaml", ".yml"} and file.folder.name == PIPELINES)

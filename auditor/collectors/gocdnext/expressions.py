@@ -1,5 +1,5 @@
-"""Find references in texts: `${{ NAME }}`, `${{ needs.JOB.outputs.ALIAS }}` (also of a matrix cell), `${VAR}` and
-`$VAR`.
+"""Find references in texts: `${{ NAME }}` (also with `vars.` or `secrets.`), `${{ needs.JOB.outputs.ALIAS }}` (also of
+a matrix cell), `${VAR}` and `$VAR`.
 
 The time is linear in the length of the text: no pattern can backtrack.
 """
@@ -11,12 +11,14 @@ from typing import Literal
 
 from msgspec import Struct
 
+from auditor.collectors.gocdnext import NEWEST, Version
 from auditor.collectors.gocdnext.pipeline import Job
 from auditor.readers.text.located import Text
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 
 _NAME = compile_lazily(r"[A-Za-z_][A-Za-z0-9_]*")
+_WITH_NAMESPACE = compile_lazily(r"(vars|secrets)\.([A-Za-z_][A-Za-z0-9_]*)")
 _OUTPUT = compile_lazily(r"needs\.([A-Za-z0-9_-]+)\.outputs\.([a-z][a-zA-Z0-9_-]*)")
 _CELL = compile_lazily(r"needs\.([A-Za-z0-9_-]+)\.matrix\[([^\[\]]{1,512})\]\.outputs\.([a-z][a-zA-Z0-9_-]*)")
 _SHELL = compile_lazily(r"\$(?:\{([A-Za-z_][A-Za-z0-9_]*)|([A-Za-z_][A-Za-z0-9_]*))")
@@ -41,11 +43,26 @@ class Reference(Struct, frozen=True):
     """The name of the output."""
     cell: str = ""
     """The matrix cell as written, or ""."""
+    namespace: str = ""
+    """`vars` or `secrets` if the name is looked up only there, or ""."""
+
+
+def find_references(text: str, version: Version = NEWEST) -> tuple[Reference, ...]:
+    """Return all references of a text, in order."""
+    references = _parse_references(text)
+    if version == NEWEST and ("vars." in text or "secrets." in text):
+        return tuple(map(_read_namespace, references))
+    return references
+
+
+def _read_namespace(reference: Reference) -> Reference:
+    # upstream: klinux/gocdnext CHANGELOG.md, since 0.110
+    match = _WITH_NAMESPACE.fullmatch(reference.name)
+    return Reference("name", reference.raw, reference.start, match[2], namespace=match[1]) if match else reference
 
 
 @cache_by_text
-def find_references(text: str) -> tuple[Reference, ...]:
-    """Return all references of a text, in order."""
+def _parse_references(text: str) -> tuple[Reference, ...]:
     if "$" not in text:
         return ()
     return tuple(sorted([*_find_expressions(text), *_find_variables(text)], key=lambda reference: reference.start))

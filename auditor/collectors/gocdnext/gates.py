@@ -15,8 +15,6 @@ from auditor.model.gap import Gap, gap_at
 from auditor.model.question import Topic
 from auditor.model.record import Fact
 
-_NO_AUTHOR_EXCLUSION = "gocdnext 0.93 files cannot exclude authors from approving."
-
 
 def gate_facts(job: Job, approval: Approval, context: PipelineContext) -> Iterator[tuple[str, Fact] | Gap]:
     """Yield the fact of an approval gate and of each label override, with the gaps of unknown values."""
@@ -27,13 +25,19 @@ def gate_facts(job: Job, approval: Approval, context: PipelineContext) -> Iterat
     excluded, exclusion = _author_exclusion(approval, version)
     if excluded is None:
         at = locate(approval.author_excluded_at or approval.at)
-        reason = _NO_AUTHOR_EXCLUSION if version == "0.93" else "`exclude_pr_author` is neither true nor false."
+        reason = (
+            f"gocdnext {version} files cannot exclude authors from approving."
+            if version != "documented"
+            else "`exclude_pr_author` is neither true nor false."
+        )
         hint = (
             "Set `sources.gocdnext.url` to read the approver groups. `auditor check` does not read the server, so give it an evidence file with `--evidence`."
-            if version == "0.93"
+            if version != "documented"
             else "Set `exclude_pr_author` to true."
         )
-        topic = Topic(id=build_source_id("gocdnext"), known=identity, is_hidden=True) if version == "0.93" else UNSET
+        topic = (
+            Topic(id=build_source_id("gocdnext"), known=identity, is_hidden=True) if version != "documented" else UNSET
+        )
         yield gap_at(at, "gate.author_excluded", identity, reason, hint=hint, topic=topic)
     overrides = {f"{identity}#{override.label}": override for override in approval.overrides}
     yield (
@@ -44,6 +48,7 @@ def gate_facts(job: Job, approval: Approval, context: PipelineContext) -> Iterat
             name=job.name,
             required=approval.required,
             approvers=[name.text for name in approval.approvers],
+            has_subjects=bool(approval.subjects) or UNSET,
             groups=[name.text.strip() for name in approval.groups],
             author_excluded=excluded,
             author_exclusion=exclusion,

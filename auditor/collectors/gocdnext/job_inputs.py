@@ -8,6 +8,7 @@ from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.inputs.images import Run, list_image_inputs
 from auditor.analysis.steps.inputs.sources import describe_job_result, describe_registry
 from auditor.analysis.steps.inputs.stored_results import list_skipped_builds, resolve_objects
+from auditor.collectors.gocdnext import NEWEST
 from auditor.collectors.gocdnext.context import PipelineContext
 from auditor.collectors.gocdnext.pipeline import Job, Pipeline
 from auditor.model.facts.inputs import Input
@@ -58,12 +59,18 @@ def _list_refs(name: str, pipelines: Mapping[str, Pipeline], seen: set[str]) -> 
 
 
 def _list_caches(job: Job, pipeline: PipelineContext) -> Iterator[Input]:
-    """Yield the caches of a job. All branches and pipelines of a project share a key, so each of them is also an input."""
+    """Yield the caches of a job. The pipelines of a project share a key, so each of them is also an input.
+
+    Since 0.120, a run reads only the caches of its own ref and of the default branch. A run that another pipeline starts
+    can still write the shared cache.
+    """
     # upstream: klinux/gocdnext docs/src/content/docs/concepts/cache.md, up to 0.93
     at = pipeline.locate(job.at)
     for key in _list_keys(job):
         yield Input(type="cache", name=key, origin="cache", at=at)
         for name, other in pipeline.others.items():
+            if pipeline.version == NEWEST and not any(other.find_starts("upstream")):
+                continue
             if any(key in _list_keys(writer) for writer in other.jobs.values() if writer.cache):
                 refs = dict.fromkeys(_list_refs(name, pipeline.others, set()))
                 yield from (

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from auditor.collectors.gocdnext import Version
+from auditor.collectors.gocdnext import NEWEST, Version
 from auditor.collectors.gocdnext.build import non_null
+from auditor.collectors.gocdnext.catalogue import load_manifests
 from auditor.collectors.gocdnext.expressions import find_references
-from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Plugin, text_of
+from auditor.collectors.gocdnext.pipeline import UNCLEAR, Job, Pipeline, Plugin, text_of
 from auditor.collectors.gocdnext.plugins import plugin_of_notification, variable_name
 from auditor.collectors.gocdnext.unresolved_references import find_in_pipeline_variables, find_unresolved_references
 from auditor.readers.text.located import Diagnostic, key_position, position_of
@@ -41,8 +42,8 @@ def find_in_file(root: Node) -> Iterator[Diagnostic]:
 
 
 def find_in_pipeline(pipeline: Pipeline, version: Version) -> Iterator[Diagnostic]:
-    """Find jobs, approval gates, plugins and notifications with settings that have no effect. Some of them apply only
-    to version 0.93."""
+    """Find jobs, approval gates, plugins and notifications with settings that have no effect. Some of them do not
+    apply to the documented version."""
     seen: set[str] = set()
     for stage in pipeline.stages:
         if stage.text in seen:
@@ -60,12 +61,12 @@ def find_in_pipeline(pipeline: Pipeline, version: Version) -> Iterator[Diagnosti
             yield from _find_in_plugin(job, job.plugin, version)
         yield from find_unresolved_references(job, pipeline, version)
     yield from find_in_pipeline_variables(pipeline, version)
-    if version == "0.93":
-        yield from _find_unset_variables(pipeline)
+    if version != "documented":
+        yield from _find_unset_variables(pipeline, version)
         for notification in pipeline.notifications or ():
             plugin = plugin_of_notification(notification, version)
             if plugin is not None:
-                yield from _find_unknown_inputs(plugin)
+                yield from _find_unknown_inputs(plugin, version)
 
 
 def _find_in_job(job: Job) -> Iterator[Diagnostic]:
@@ -102,7 +103,7 @@ def _find_in_gate(job: Job, pipeline: Pipeline, version: Version) -> Iterator[Di
     required = non_null(job.own_nodes["approval"].get("required")) if non_null(job.own_nodes.get("approval")) else None
     if required is not None and gate.required == 1 and required.text.lstrip("+-0_") == "":
         yield Diagnostic("required-zero", f'job "{job.name}": `required: 0` counts as 1', position_of(required))
-    if version == "0.93" and not any(pipeline.find_starts("pull_request")):
+    if version != "documented" and not any(pipeline.find_starts("pull_request")):
         gate.overrides_honoured = False if pipeline.starts_known else None
     if gate.overrides and gate.overrides_honoured is False:
         problem = (
@@ -112,7 +113,7 @@ def _find_in_gate(job: Job, pipeline: Pipeline, version: Version) -> Iterator[Di
 
 
 def _find_in_plugin(job: Job, plugin: Plugin, version: Version) -> Iterator[Diagnostic]:
-    yield from _find_unknown_inputs(plugin)
+    yield from _find_unknown_inputs(plugin, version)
     manifest = plugin.manifest
     if manifest is not None and manifest.outputs is not None:
         for output in job.outputs.values():
@@ -123,7 +124,7 @@ def _find_in_plugin(job: Job, plugin: Plugin, version: Version) -> Iterator[Diag
                 )
                 yield Diagnostic("output-not-written", problem, output.at)
     command = plugin.inputs.get("command")
-    if version == "0.93" and command is not None and manifest is not None and manifest.runs_without_shell:
+    if version != "documented" and command is not None and manifest is not None and manifest.runs_without_shell:
         words = [word for word in _SHELL_OPERATORS if word in command.text.split()]
         if words:
             problem = (
@@ -132,7 +133,7 @@ def _find_in_plugin(job: Job, plugin: Plugin, version: Version) -> Iterator[Diag
             yield Diagnostic("command-no-shell", problem, command.at)
 
 
-def _find_unknown_inputs(plugin: Plugin) -> list[Diagnostic]:
+def _find_unknown_inputs(plugin: Plugin, version: Version) -> list[Diagnostic]:
     """Find inputs that the plugin does not have. For the short form of a plugin reference, the server rejects them
     instead (`find_apply_errors`)."""
     manifest = plugin.manifest
@@ -142,15 +143,22 @@ def _find_unknown_inputs(plugin: Plugin) -> list[Diagnostic]:
         return []
     known_variables = set(map(variable_name, manifest.inputs))
     return [
-        Diagnostic(
-            "unknown-input", f"plugin {manifest.name} has no input `{clip(name)}`, so this key is ignored", value.at
-        )
-        for name, value in plugin.written_inputs.items()
+        _describe_unknown_input(plugin, name, version, ", so this key is ignored")
+        for name in plugin.written_inputs
         if variable_name(name) not in known_variables
     ]
 
 
-def _find_unset_variables(pipeline: Pipeline) -> list[Diagnostic]:
+def _describe_unknown_input(plugin: Plugin, name: str, version: Version, effect: str = "") -> Diagnostic:
+    """Return the diagnostic for an input that is not in the manifest. A later plugin may have it, unless it is only
+    documented or another spelling of a known input."""
+    at, known = plugin.written_inputs[name].at, load_manifests("documented")[plugin.name].inputs
+    if version == NEWEST and variable_name(name) not in map(variable_name, known):
+        return Diagnostic(UNCLEAR, f"unknown input `{clip(name)}` of plugin {plugin.name}", at)
+    return Diagnostic("unknown-input", f"plugin {plugin.name} has no input `{clip(name)}`{effect}", at)
+
+
+def _find_unset_variables(pipeline: Pipeline, version: Version) -> list[Diagnostic]:
     """Find variables that are empty or have version zero in a pipeline that only starts manually. A manual start cannot
     set variables, so its jobs always use this value."""
     if not pipeline.starts or any(start.cause != "manual" for start in pipeline.starts):
@@ -161,7 +169,7 @@ def _find_unset_variables(pipeline: Pipeline) -> list[Diagnostic]:
         if not value.text.strip() or _VERSION_ZERO.fullmatch(value.text.strip())
     }
     texts = (text for job in pipeline.jobs.values() if empty for text in job.texts)
-    used = {reference.name for text in texts for reference in find_references(text.text)}
+    used = {reference.name for text in texts for reference in find_references(text.text, version)}
     return [
         Diagnostic(
             "trigger-variable",
@@ -193,9 +201,9 @@ def find_apply_errors(pipeline: Pipeline, version: Version) -> Iterator[Diagnost
             yield Diagnostic("reserved-name", f'job "{clip(name)}" has a name reserved for compliance policies', at)
         if plugin is None or plugin.manifest is None or plugin.identity.catalogue_name != plugin.manifest.name:
             continue
-        for key, value in plugin.written_inputs.items():
+        for key in plugin.written_inputs:
             if key not in plugin.manifest.inputs:
-                yield Diagnostic("unknown-input", f"plugin {plugin.name} has no input `{clip(key)}`", value.at)
+                yield _describe_unknown_input(plugin, key, version)
         for key, input_ in plugin.manifest.inputs.items():
             if input_.required and key not in plugin.written_inputs:
                 yield Diagnostic(

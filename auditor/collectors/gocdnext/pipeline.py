@@ -18,6 +18,8 @@ from auditor.readers.text.located import Diagnostic, Text
 from auditor.readers.text.yaml import Node
 
 Cause = Literal["push", "pull_request", "tag", "manual", "schedule", "upstream", "poll"]
+UNCLEAR = "unclear"
+"""The code of the diagnostics that belong in `PipelineFile.unclear`."""
 
 
 def text_of(value: Text | None) -> str:
@@ -40,6 +42,8 @@ class Approval(Struct, kw_only=True):
 
     at: At
     approvers: list[Text] = []
+    subjects: frozenset[str] = frozenset()
+    """The `approvers` that match only an identity (`sub:PROVIDER:SUBJECT`), and never a name or e-mail address."""
     groups: list[Text] = []
     required: int | None = 1
     """The required approvals in effect: 1 if the key is absent or 0. None if the value is not a number."""
@@ -288,5 +292,7 @@ class PipelineFile(Struct, kw_only=True):
     """Errors that only the server reports, such as unknown plugin inputs and reserved names."""
     ignored: list[Diagnostic] = []
     """Values that gocdnext accepts, but that have no effect or another one than it seems."""
+    unclear: list[Diagnostic] = []
+    """Unknown syntax that a later version of gocdnext may support."""
     incomplete_fields: set[str] = set()
     """Which of `refused` and `ignored` may lack entries, because another file could not be read."""

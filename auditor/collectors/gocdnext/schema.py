@@ -35,6 +35,8 @@ class KeyedMap(Struct, frozen=True):
     lenient: bool = False
     """Whether gocdnext decodes this mapping key by key: then the last of two equal keys applies, and `<<` is not
     supported."""
+    rejected: tuple[str, ...] = ()
+    """Beginnings of other keys that gocdnext is known to reject."""
 
 
 class Either(Struct, frozen=True):
@@ -159,6 +161,7 @@ FILE: dict[str, Shape] = {
     "services": ListOf(SERVICE),
     "notifications": ListOf(KeyedMap({"on": "text", "uses": "text", "with": TEXT_MAP, "secrets": TEXTS})),
 }
+FILE_CORRECTIONS = {"on": "when", "job": "jobs", "stage": "stages", "triggers": "when", "env": "variables"}
 
 
 @cache
@@ -171,6 +174,6 @@ def file_schema(version: Version) -> KeyedMap:
         job["strategy"] = KeyedMap({"matrix": Either(list=ListOf(MapOf(TEXTS)), map=MapOf(TEXTS))})
         job["artifacts"] = Either(list=TEXTS, map=ARTIFACTS)
         top["services"] = Either(list=ListOf(SERVICE), map=MapOf(SERVICE))
-    job["approval"] = KeyedMap(approval, APPROVAL_CORRECTIONS)
+    job["approval"] = KeyedMap(approval, APPROVAL_CORRECTIONS, rejected=("exclude_pr_author",))
     top["jobs"] = MapOf(KeyedMap(job, JOB_CORRECTIONS))
-    return KeyedMap(top, {"on": "when", "job": "jobs", "stage": "stages", "triggers": "when", "env": "variables"})
+    return KeyedMap(top, FILE_CORRECTIONS, rejected=("x-",))

@@ -5,10 +5,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from auditor.collectors.gocdnext import Version
+from auditor.collectors.gocdnext import NEWEST, Version
 from auditor.collectors.gocdnext.expressions import JobText, Reference, find_references, job_texts
-from auditor.collectors.gocdnext.pipeline import Job, Pipeline
+from auditor.collectors.gocdnext.pipeline import UNCLEAR, Job, Pipeline
 from auditor.readers.text.located import Diagnostic
+
+_SECRET_NOT_LISTED = "secret-not-listed", "refers to a secret that is not in `secrets`, so the job fails"
 
 
 def find_unresolved_references(job: Job, pipeline: Pipeline, version: Version) -> Iterator[Diagnostic]:
@@ -16,7 +18,7 @@ def find_unresolved_references(job: Job, pipeline: Pipeline, version: Version) -
     and outputs of all jobs can be used."""
     seen: set[tuple[str, str]] = set()
     for job_text in job_texts(job, containing="${{"):
-        for reference in find_references(job_text.text.text):
+        for reference in find_references(job_text.text.text, version):
             if reference.form == "variable" or (job_text.key, reference.raw) in seen:
                 continue
             seen.add((job_text.key, reference.raw))
@@ -32,7 +34,7 @@ def find_in_pipeline_variables(pipeline: Pipeline, version: Version) -> Iterator
         job_text = JobText(f"variables.{name}", text)
         problems = (
             (job, reference, *_find_problem(job, pipeline, version, job_text, reference))
-            for reference in find_references(text.text)
+            for reference in find_references(text.text, version)
             if reference.form != "variable"
             for job in pipeline.jobs.values()
             if job.approval is None and name not in job.variables and name not in job.secret_names
@@ -56,27 +58,41 @@ def _problem_of_variable(job: Job, pipeline: Pipeline, name: str) -> tuple[str, 
         return "", ""
     if name in pipeline.variables or name in job.variables or name in (job.matrix or {}):
         return "variable-of-variable", "refers to a variable instead of a secret in `secrets`, so the job fails"
-    return "secret-not-listed", "refers to a secret that is not in `secrets`, so the job fails"
+    return _SECRET_NOT_LISTED
+
+
+def _problem_of_namespace(job: Job, pipeline: Pipeline, reference: Reference) -> tuple[str, str]:
+    """Return the problem with `${{ vars.NAME }}` or `${{ secrets.NAME }}`."""
+    name = reference.name
+    if reference.namespace == "secrets":
+        return ("", "") if name in job.secret_names else _SECRET_NOT_LISTED
+    if name in pipeline.variables or name in job.variables or name in (job.matrix or {}):
+        return "", ""
+    return "variable-not-declared", "refers to a variable that is not in `variables`, so the job fails"
 
 
 def _find_problem(
     job: Job, pipeline: Pipeline, version: Version, job_text: JobText, reference: Reference
 ) -> tuple[str, str]:
     """Return the code and the text of the problem with a reference, or two empty strings."""
-    if not job_text.supports_expressions and (version == "0.93" or job_text.key != "script"):
+    if not job_text.supports_expressions and (version != "documented" or job_text.key != "script"):
         return "not-resolved", "is not resolved, because expressions are not supported there"
     if reference.form == "other":
+        if version == NEWEST:
+            return UNCLEAR, "is an unknown kind of reference"
         if job_text.supports_expressions:
             return "no-reference", "is not a valid reference, so the job fails"
         return "", ""
-    if reference.form == "name" and version == "0.93" and job_text.key.startswith("variables."):
+    if reference.namespace:
+        return _problem_of_namespace(job, pipeline, reference)
+    if reference.form == "name" and version != "documented" and job_text.key.startswith("variables."):
         return _problem_of_variable(job, pipeline, reference.name)
     if reference.form != "output":
         return "", ""
     other = pipeline.jobs.get(reference.job)
     if other is None:
         return "output-no-job", f'refers to "{reference.job}", which is not a job of this pipeline, so the job fails'
-    if version == "0.93" and reference.job not in {need.text for need in job.needs}:
+    if version != "documented" and reference.job not in {need.text for need in job.needs}:
         return "output-not-needed", f'refers to "{reference.job}", which is not in `needs`, so the job fails'
     if reference.alias not in other.outputs:
         return "output-not-declared", f'refers to an output that "{reference.job}" does not declare, so the job fails'

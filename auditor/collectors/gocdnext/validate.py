@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from auditor.collectors.gocdnext import scalars
+from auditor.collectors.gocdnext.pipeline import UNCLEAR
 from auditor.collectors.gocdnext.schema import Either, KeyedMap, ListOf, MapOf, Shape
 from auditor.model.place import At
 from auditor.readers.inputs import identify
@@ -27,15 +28,19 @@ _WORDS = {
 _TYPED = {"integer": scalars.integer, "number": scalars.number, "boolean": scalars.boolean}
 
 
-def validate(root: Node, level: KeyedMap) -> tuple[list[Diagnostic], list[Diagnostic]]:
-    """Return the errors for which gocdnext rejects a document, and what it ignores without a message."""
-    validator = _Validator()
+def validate(root: Node, level: KeyedMap, *, may_be_newer: bool = False) -> tuple[list[Diagnostic], list[Diagnostic]]:
+    """Return the errors for which gocdnext rejects a document, and what it ignores without a message.
+
+    `may_be_newer`: whether the server may support keys that the schema lacks.
+    """
+    validator = _Validator(may_be_newer=may_be_newer)
     validator.value(root, level, "", "")
     return validator.refused, validator.ignored
 
 
 class _Validator:
-    def __init__(self) -> None:
+    def __init__(self, *, may_be_newer: bool) -> None:
+        self.may_be_newer = may_be_newer
         self.refused: list[Diagnostic] = []
         self.ignored: list[Diagnostic] = []
         self.seen: set[tuple[int, int]] = set()
@@ -115,8 +120,11 @@ class _Validator:
         for key, value in node.pairs():
             if key not in shape.keys:
                 correction = f"; use `{shape.corrections[key]}`" if key in shape.corrections else ""
-                message = f"unknown key `{clip(key)}`{yaml_mistakes.odd_character_hint(key)} in {_describe_value(path, job)}{correction}"
-                self.refused.append(_diagnostic("unknown-key", job, message, key_position(node, key)))
+                hint = yaml_mistakes.odd_character_hint(key)
+                is_mistake = correction or hint or key == "<<" or key.startswith(shape.rejected)
+                code = UNCLEAR if self.may_be_newer and not is_mistake else "unknown-key"
+                message = f"unknown key `{clip(key)}`{hint} in {_describe_value(path, job)}{correction}"
+                self.refused.append(_diagnostic(code, job, message, key_position(node, key)))
             elif not (shape.keys[key] == "text" and value.tag == "str" and value.text):
                 self.value(value, shape.keys[key], f"{path}.{key}" if path else key, job)
 

@@ -37,6 +37,7 @@ class _Variables:
 
     def __init__(self, job: Job, context: JobContext, pipeline_context: PipelineContext) -> None:
         self._job, self._context, self._locate = job, context, pipeline_context.locate
+        self._version = pipeline_context.version
         self._declared = pipeline_context.pipeline.variables | job.variables
         self._traced: dict[tuple[str, int], Traced] = {}
         self.has_requests = any(pipeline_context.pipeline.find_starts("pull_request"))
@@ -62,7 +63,7 @@ class _Variables:
     def trace(self, text: str, at: At, level: int = 0) -> Traced:
         """Return a text with the values of its variables."""
         parts, end = list[Traced](), 0
-        for reference in find_references(text):
+        for reference in find_references(text, self._version):
             if reference.start >= end:
                 parts += [plain(text[end : reference.start]), self.read(reference.name, at, level)]
                 end = reference.start + len(reference.raw)

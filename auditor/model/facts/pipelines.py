@@ -345,11 +345,14 @@ class Gate(Fact, frozen=True, kw_only=True):
     """Number of required approvals, unless a label changes it."""
     approvers: list[str]
     """Users who can approve."""
+    has_subjects: bool | UnsetType = UNSET
+    """Whether `approvers` has entries `sub:PROVIDER:SUBJECT`, which gocdnext matches only with this identity. Missing if
+    it has none."""
     groups: list[str]
     """Groups that can approve. An empty name stands for a group without members."""
     author_excluded: bool | None
     """Whether the author of a change cannot approve it. On GitHub, this is the person who started the run ("Prevent
-    self-review"). In gocdnext 0.93, this depends on the members of the groups: `null` if the server was not read."""
+    self-review"). In gocdnext, this depends on the members of the groups: `null` if the server was not read."""
     approving_authors: list[Remark] = []
     """People who write changes and can approve on the gocdnext server, as in `server_gate.authors`."""
     author_exclusion: str
@@ -376,4 +379,4 @@ class QuorumOverride(Fact, frozen=True, kw_only=True):
     base: int | None
     """Number of required approvals without a label."""
     applies: bool | None
-    """Whether the label can have an effect. gocdnext 0.93 reads labels only if a pull request starts the pipeline."""
+    """Whether the label can have an effect. gocdnext reads labels only if a pull request starts the pipeline."""

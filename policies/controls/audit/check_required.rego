@@ -57,10 +57,10 @@ failures contains {
 	some [id, run, branch] in _checked
 	not _is_required(id, run, branch)
 	message := sprintf("Branch `%v` does not require status check `%v`, which runs `auditor check`.", [
-		input.branch[branch].name, _status(id, run),
+		input.branch[branch].name, _status(id, run, branch),
 	])
-	fix := sprintf("Add `%v` to \"Require status checks to pass\" in the rulesets of %v. %v", [
-		_status(id, run), data.lib.own_checks.repository(id), "Keep the other required status checks.",
+	fix := sprintf("Add %v to \"Require status checks to pass\" in the rulesets of %v. %v", [
+		_to_require(id, run, branch), data.lib.own_checks.repository(id), "Keep the other required status checks.",
 	])
 }
 
@@ -136,9 +136,17 @@ _by_workflow(id, branch) if {
 	endswith(id, concat("", ["/", path]))
 }
 
-_status(id, run) := run.name if {
+_status(id, run, _) := run.name if {
 	data.lib.ci.is_github(input.pipeline_file[id])
-} else := sprintf("gocdnext / %v", [run.name])
+}
+
+_status(id, run, branch) := data.lib.gocdnext.status_check(run.name, input.branch[branch]) if {
+	not data.lib.ci.is_github(input.pipeline_file[id])
+}
+
+_to_require(id, run, branch) := data.lib.gocdnext.check_to_require(run.name, input.branch[branch]) if {
+	not data.lib.ci.is_github(input.pipeline_file[id])
+} else := sprintf("`%v`", [run.name])
 
 _setting(id, run, branch) := data.lib.settings.change(branch, input.branch[branch].name, "checks", names) if {
 	names := [run.name | _has_reported(id, run, branch)]

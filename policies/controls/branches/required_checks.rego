@@ -46,6 +46,7 @@
 #     yet. For checks of GitHub Actions, `auditor explain --settings` prints the command.
 #   remediation_examples:
 #     gocdnext: |
+#       # New projects report `ci/gocdnext/PROJECT/pr` instead. Use the name that a pull request shows.
 #       # To find APP_ID, replace COMMIT with a commit on which the check has reported:
 #       # gh api repos/OWNER/NAME/commits/COMMIT/check-runs --jq '.check_runs[] | [.name, .app.id]'
 #       gh api -X POST repos/OWNER/NAME/rulesets --input - <<'END'
@@ -126,9 +127,11 @@ failures contains {"subject": id, "message": message, "at": branch.at, "absent":
 	not _pipeline_required(id, names)
 	some name in names
 	message := sprintf("Branch `%v` does not require the status check of its pull request pipeline, %v.", [
-		branch.name, sprintf("`gocdnext / %v`", [name]),
+		branch.name, sprintf("`%v`", [data.lib.gocdnext.status_check(name, branch)]),
 	])
-	fix := sprintf("Require `gocdnext / %v`, with the app of gocdnext as its source. %v", [name, _where(id)])
+	fix := sprintf("Require %v, with the app of gocdnext as its source. %v", [
+		data.lib.gocdnext.check_to_require(name, branch), _where(id),
+	])
 }
 
 # The status checks of other CI systems are expected to contain the name of the pipeline.
@@ -317,10 +320,10 @@ _where(id) := sprintf(
 )
 
 # The status check to require: that of the pull request pipeline, or one that reported on the latest changes.
-_meant(id, branch) := data.lib.words.code({sprintf("gocdnext / %v", [name]) | some name in names}) if {
+_meant(id, branch) := data.lib.words.joined(sort(checks)) if {
 	is_string(branch.name)
-	names := _pipelines(split(id, "@")[0])
-	count(names) > 0
+	checks := {data.lib.gocdnext.check_to_require(name, branch) | some name in _pipelines(split(id, "@")[0])}
+	count(checks) > 0
 } else := data.lib.words.code(_validating(split(id, "@")[0])) if {
 	count(_validating(split(id, "@")[0])) > 0
 } else := sprintf("a status check that reports on changes, such as %v", [

@@ -37,6 +37,14 @@ test_pass_required_workflow if {
 	count(data.controls.branches.required_checks.failures) == 1 with input as piped
 }
 
+test_fail_with_the_name_that_has_reported if {
+	every checks in [[], [_check("lint", "7001")]] {
+		doc := object.union(_document(checks, ["ci/gocdnext/pay/pr", "lint"]), _pipeline)
+		[failure] := [each | some each in data.controls.branches.required_checks.failures with input as doc]
+		startswith(failure.fix, "Require `ci/gocdnext/pay/pr`")
+	}
+}
+
 test_fail_none_required if {
 	doc := _document([], ["lint"])
 	some failure in data.controls.branches.required_checks.failures with input as doc

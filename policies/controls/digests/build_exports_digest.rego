@@ -2,7 +2,7 @@
 # title: Release builds output the digest of the image they push
 # description: |
 #   - The job must declare an output for the digest.
-#   - The job must also set this output. The `buildx` plugin of gocdnext 0.93, for example, sets no outputs.
+#   - The job must also set this output. The `buildx` plugin of gocdnext, for example, sets no outputs.
 #   - In GitHub Actions, the output of a step must also be listed in `outputs` of the job. A called workflow
 #     must list the output again under `on.workflow_call.outputs`. An artifact with the digest also counts.
 #   - A job that deploys the digest to production needs no output, unless a later job can process the image.
@@ -53,7 +53,7 @@
 #     fails: |
 #       build:
 #         uses: ghcr.io/klinux/gocdnext-plugin-buildx@v1
-#         outputs: {digest: IMAGE_DIGEST}    # the buildx plugin of gocdnext 0.93 does not set it
+#         outputs: {digest: IMAGE_DIGEST}    # the buildx plugin of gocdnext does not set it
 #   added_in: "0.1.0"
 package controls.digests.build_exports_digest
 

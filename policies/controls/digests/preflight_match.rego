@@ -2,7 +2,7 @@
 # title: The release digest is verified before each production deployment
 # description: |
 #   - The deployment job can make this check itself, or wait for another job that makes it.
-#   - A check does not count if the CI system ignores it. For example, gocdnext 0.93 ignores
+#   - A check does not count if the CI system ignores it. For example, gocdnext ignores
 #     `require-digest-match` if the plugin's name includes its registry.
 #   - No comparison is needed if a run deploys the digest that it built, because no tag is involved. However,
 #     if another pipeline has already released the image and deployed it to staging, the run must not build

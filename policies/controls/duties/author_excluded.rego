@@ -10,7 +10,7 @@
 #   - If a job waits for several gates, the gate that requires the most approvals must exclude the person. An
 #     exclusion in another gate is not enough.
 #   - A setting that excludes the author counts only if your version of gocdnext supports it.
-#   - With gocdnext 0.93, the control fails if any possible approver wrote a commit in the audit period. To
+#   - With gocdnext, the control fails if any possible approver wrote a commit in the audit period. To
 #     read the approver groups, `auditor` needs `url` in the gocdnext source and the role `admin`. Without
 #     this access, the result is unknown.
 # related_resources:
@@ -48,7 +48,7 @@
 #     Configure the approval gate to exclude the author of the change, or the person who started the run.
 #   remediation_examples:
 #     gocdnext: |
-#       # version 0.93 rejects this key: keep authors out of the approver groups instead
+#       # gocdnext rejects this key: keep authors out of the approver groups instead
 #       jobs:
 #         approve-prod:
 #           approval:

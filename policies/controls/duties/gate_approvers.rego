@@ -4,7 +4,8 @@
 #   - If a job waits for several gates, the control evaluates the gate that requires the most approvals. If
 #     several gates require the same number of approvals, only one of these gates needs valid groups.
 #   - In gocdnext, a group with an empty name has no members, and variables in group names are not replaced.
-#     Display names are not valid approvers, because people can choose any display name.
+#     Display names are not valid approvers, because people can choose any display name. E-mail
+#     addresses and `sub:PROVIDER:SUBJECT` are valid.
 #   - In GitHub Actions, the groups are the teams among the required reviewers of the environment.
 #   - For a pull request in a deployment repository, the groups are the teams that must approve as code
 #     owners.
@@ -26,7 +27,7 @@
 #   subjects: [job.pipeline]
 #   subjects_description: production jobs that wait for an approval gate
 #   reads: [job.gates, gate.code_owners, absent job.approved, job.touches.namespace]
-#   looks_up: [gate.required, gate.groups, gate.approvers]
+#   looks_up: [gate.required, gate.groups, gate.approvers, gate.has_subjects]
 #   production_jobs: true
 #   per: repository
 #   frameworks:
@@ -126,9 +127,15 @@ _by_variable(gate) := [[text, ""] |
 	])
 ]
 
+_is_subject(gate, approver) if {
+	gate.has_subjects
+	startswith(trim_space(approver), "sub:")
+}
+
 _by_name(gate) := [[text, _impostor] |
 	data.lib.ci.is_gocdnext(gate)
 	some approver in gate.approvers
 	not contains(approver, "@")
+	not _is_subject(gate, approver)
 	text := sprintf("names `%v`, a display name that anyone can choose", [approver])
 ]

@@ -148,3 +148,7 @@ test_fail_code_owners_are_individual_people if {
 }
 
 test_unknown_code_owners_unread if _reviewed({"code_owners": null, "groups": []}) == []
+
+test_pass_subject if _failures({"g": {"approvers": ["sub:oidc:17"], "has_subjects": true}}) == 0
+
+test_fail_subject_is_a_name_in_earlier_versions if _failures({"g": {"approvers": ["sub:oidc:17"]}}) == 1

@@ -6,8 +6,8 @@
 #   - In gocdnext, if several approval gates precede a production job, the gate that requires the most
 #     approvals counts.
 #   - That gate can require more approvals for certain labels (`quorum_by_label`). The higher number counts
-#     only if pull requests start the pipeline, because gocdnext 0.93 ignores labels in all other runs.
-#   - gocdnext 0.93 rejects labels that contain a colon, such as `migration:destructive`.
+#     only if pull requests start the pipeline, because gocdnext ignores labels in all other runs.
+#   - gocdnext rejects labels that contain a colon, such as `migration:destructive`.
 #   - The parameter `labels` lists the pull request labels that mark a destructive change.
 #   - Jobs without an approval gate are evaluated by `duties.production_gated`.
 # related_resources:
@@ -49,7 +49,7 @@
 #     For destructive migrations, require more approvals, or an approval from the database's owners.
 #   remediation_examples:
 #     gocdnext: |
-#       # version 0.93 needs one approver or group for each required approval
+#       # gocdnext needs one approver or group for each required approval
 #       approval:
 #         approver_groups: [release-approvers, sre, dba]
 #         required: {minimum}
@@ -65,7 +65,7 @@
 #       approval:
 #         approver_groups: [release-approvers, sre, dba]
 #         required: 2
-#         # gocdnext 0.93 reads labels only in runs for pull requests, so 2 approvals are enough
+#         # gocdnext reads labels only in runs for pull requests, so 2 approvals are enough
 #         quorum_by_label: {migration-destructive: 3}
 #   added_in: "0.1.0"
 package controls.migrations.destructive_gate

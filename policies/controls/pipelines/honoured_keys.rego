@@ -6,13 +6,13 @@
 #     and `environment` beside `uses` in a job. GitHub also rejects a called workflow that needs more
 #     permissions than its caller has. If the caller uses the repository's default permissions, this check
 #     needs the source `github`.
-#   - If `auditor` does not recognize a key, the result is unknown, because GitHub may support the key.
-#   - gocdnext 0.93 rejects a file with unknown keys, such as `exclude_pr_author`, `oidc` or
-#     `strategy.matrix`.
-#   - gocdnext 0.93 ignores `include`, a second YAML document, and `approval:` without a value. It also
+#   - If `auditor` does not recognize a key, the result is unknown, because the CI system may support the key.
+#     If you set `version: "0.93"` for gocdnext, every unknown key is a finding.
+#   - gocdnext rejects a file with `exclude_pr_author`, `oidc` or `strategy.matrix`.
+#   - gocdnext ignores `include`, a second YAML document, and `approval:` without a value. It also
 #     ignores `require-digest-match` if the plugin's name includes its registry.
-#   - In gocdnext 0.93, `${{ NAME }}` in a variable can refer only to `CI_*` and to the secrets of the job.
-#     If one variable refers to another variable, the job cannot run.
+#   - In gocdnext, `${{ NAME }}` in a variable can refer only to `CI_*` and to the secrets of the job.
+#     To refer to another variable, use `${{ vars.NAME }}` (since gocdnext 0.110).
 #   - A rejected file never makes another control pass. That control's result is unknown instead.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/reference/yaml/
@@ -51,7 +51,7 @@
 #     passes: |
 #       approval: {approver_groups: [release-approvers, sre], required: 2}
 #     fails: |
-#       # version 0.93 rejects the file, because it does not support exclude_pr_author
+#       # gocdnext rejects the file, because it does not support exclude_pr_author
 #       approval: {approver_groups: [release-approvers], required: 2, exclude_pr_author: true}
 #   added_in: "0.1.0"
 package controls.pipelines.honoured_keys

@@ -61,7 +61,7 @@ class CiServer:
             reason = f"It is unknown which accounts in gocdnext have the name `{user}`."
             by_name = (
                 ()
-                if "@" in user
+                if "@" in user and not user.startswith("sub:")
                 else doubt(
                     reason,
                     "Use e-mail addresses or groups in the gate.",

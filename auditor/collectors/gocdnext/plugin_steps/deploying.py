@@ -12,6 +12,7 @@ from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.tools.hooks.kubectl import cluster
 from auditor.analysis.tools.hooks.wrangler import pages_environment
 from auditor.analysis.tools.loading import load_hook
+from auditor.collectors.gocdnext import NEWEST
 from auditor.collectors.gocdnext.plugin_steps.step import Step
 from auditor.model.record import Remark
 
@@ -27,7 +28,14 @@ def helm(step: Step) -> None:
 
 
 def kubectl(step: Step) -> None:
-    cluster.kubectl(step.split_command(*_cluster_options(step)), step.context)
+    command, name = step.split_command(*_cluster_options(step)), "continue_on_error"
+    # upstream: klinux/gocdnext plugins/kubectl/entrypoint.sh, since 0.114
+    if step.pipeline_context.version == NEWEST:
+        if "$" in step.value(name):
+            command.fails, command.why = False, f"`{name}` is set by a value that the file does not contain"
+        elif step.is_enabled(name, "true", "1", "yes", "on"):
+            command.fails, command.why = False, f"`{name}` is set"
+    cluster.kubectl(command, step.context)
 
 
 def kustomize(step: Step) -> None:
@@ -106,6 +114,13 @@ def site(step: Step) -> None:
         environment = "production" if step.is_enabled("prod") else "preview"
     elif step.plugin.name == "cloudflare-pages":
         environment = pages_environment(step.value("branch"), step.context)
+    record_touch(step.context, step.at, "deploy", step.plugin.name, environment=environment)
+
+
+def app(step: Step) -> None:
+    """Publish a mobile app. Only the track `production` of Google Play reaches all users; the others reach testers."""
+    track = step.value("track") if step.plugin.name == "google-play" else "testers"
+    environment = "" if "$" in track else "production" if track.endswith("production") else "preview"
     record_touch(step.context, step.at, "deploy", step.plugin.name, environment=environment)
 
 

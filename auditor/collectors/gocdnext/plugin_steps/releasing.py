@@ -46,8 +46,11 @@ def run_check(step: Step) -> None:
     )
     requires_match = step.is_enabled(_REQUIRE)
     if step.has_input(_REQUIRE) and requires_match:
-        honoured = step.pipeline_context.version == "documented"
-        reason = "" if honoured else "gocdnext 0.93 ignores `require-digest-match`, so the digests are not compared"
+        version = step.pipeline_context.version
+        honoured = version == "documented"
+        reason = (
+            "" if honoured else f"gocdnext {version} ignores `require-digest-match`, so the digests are not compared"
+        )
         output = next((alias for alias, variable in context.outputs.items() if variable == "IMAGE_DIGEST"), "")
         context.actions.digest_checks.append(
             DigestCheck(

@@ -18,12 +18,15 @@ from auditor.analysis.steps.files.storage import Sbom
 from auditor.analysis.steps.images.digest_origin import NOTHING, image_origin
 from auditor.analysis.tools.hooks.scanners import scan_exclusions
 from auditor.analysis.tools.hooks.scanners.scan_exclusions import TRIVY_SETTINGS, Settings, settings_file
+from auditor.collectors.gocdnext import NEWEST
 from auditor.collectors.gocdnext.plugin_steps.step import Step
-from auditor.model.facts.actions import ScanCause
+from auditor.model.facts.actions import ScanCause, SignatureFormat
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 _KMS = ("awskms://", "gcpkms://", "azurekms://", "hashivault://", "k8s://", "pkcs11:")
+_RELEASE = compile_lazily(r"v?0\.([0-9]{1,4})(?:\.[0-9]+)?")
 _TRIVY_SUBJECTS = {"image": "image", "repo": "repository", "config": "configuration"}
 
 
@@ -32,12 +35,25 @@ def cosign(step: Step) -> None:
     trace = image_origin(image, context)
     key, secret = _signing_key(step)
     action = step.value("action")
-    signing = SigningMethod("cosign", key, secret, step.input_location("image"))
+    signing = SigningMethod("cosign", key, secret, step.input_location("image"), format=_signature_format(step))
     if action == "sign":
         record_signature(context, signing, image, trace)
     elif action == "attest":
         kind, predicate = predicate_uri(step.value("predicate-type")), step.value("predicate")
         record_attestation(context, signing, image, trace, predicate, kind, read_predicate(predicate, context, {}))
+
+
+def _signature_format(step: Step) -> SignatureFormat:
+    """Return the format that the plugin writes. It contains cosign 3 since 0.127, and `v1` is its latest release."""
+    # upstream: klinux/gocdnext CHANGELOG.md, since 0.127
+    identity = step.plugin.identity
+    if step.pipeline_context.version != NEWEST:
+        return "legacy"
+    if identity.digest:
+        return "unknown"
+    if release := _RELEASE.fullmatch(identity.tag):
+        return "bundle" if int(release[1]) >= 127 else "legacy"
+    return "bundle" if identity.tag in {"", "v1", "latest"} else "unknown"
 
 
 def _signing_key(step: Step) -> tuple[str, str]:

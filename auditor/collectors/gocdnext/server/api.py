@@ -101,7 +101,7 @@ def _convert(value: Any, record: type[T], path: str, document: ResponseDocument)
 
 
 def _unexpected(path: str, problem: str, document: ResponseDocument) -> Missing:
-    hint = "Check that `sources.gocdnext.url` is the URL of gocdnext 0.93."
+    hint = "Check that `sources.gocdnext.url` is the URL of gocdnext 0.93 or later."
     return Missing(f"The response to {_name(path)} has an unexpected format: {problem}.", hint, document.source)
 
 

@@ -114,7 +114,11 @@ def _contains_author(name: str, authors: list[Remark], project: Project) -> bool
 def is_listed(user: User, approval: Approval) -> bool:
     """Return whether a gate lets a user approve without a group: it names them, or it has no lists."""
     # upstream: klinux/gocdnext server/internal/store/approvals.go, up to 0.93
-    names = {approver.text.strip().casefold() for approver in approval.approvers}
+    if f"sub:{user.provider}:{user.external_id}" in approval.subjects:
+        return True
+    names = {
+        name.casefold() for approver in approval.approvers if (name := approver.text.strip()) not in approval.subjects
+    }
     return not (approval.approvers or approval.groups) or not names.isdisjoint(
         {user.email.casefold(), user.name.casefold()} - {""}
     )

@@ -150,6 +150,7 @@ class User(Entry, kw_only=True):
     email: str
     name: str = ""
     provider: str = ""
+    external_id: str = ""
     role: str
     disabled_at: Time | None = None
 

@@ -1,9 +1,10 @@
-# Plugins of gocdnext, according to the manifests and entry points of version 0.93.0
+# Plugins of gocdnext, according to the manifests and entry points of version 0.93.0, and the changelog up to 0.131
 #
 # The `lists` of the last row are the manifest of a plugin:
 # - `inputs`: `*` marks required ones, and `=` a default.
 # - `outputs`: the variables that it writes. `any` if it runs commands of the repository, which can write all outputs.
 # - `documented_inputs`, `documented_outputs`: those that the documentation describes, but that version 0.93 does not have.
+# - `newer_inputs`: those that were added after 0.93.
 plugins:
   ai-review:
     effect: none
@@ -12,12 +13,26 @@ plugins:
       inputs: provider* model base-ref=origin/main head-ref=HEAD mode=console pr-number repo scm-provider=github
         system-prompt temperature=0 max-tokens=4096 max-diff-bytes=50000 diff-exclude severity-threshold=warning
         fail-on-error=false
+  android:
+    tool: gradle
+    hook: checking.build_tool
+    lists:
+      category: build
+      inputs: command* working-dir=. jdk=17 sdk-components gradle-opts build-cache parallel configuration-cache
+        console=plain daemon=false args keystore keystore-password key-alias key-password sign-paths zipalign=true
+      outputs: any
   ansible:
     hook: deploying.remote
     lists:
       category: deploy
       inputs: playbook* inventory extra-vars tags limit ssh-user ssh-private-key become-password vault-password
         check=false
+  app-store-connect:
+    hook: deploying.app
+    lists:
+      category: deploy
+      inputs: app-id* ipa* api-key-id* api-issuer-id* api-key* track=upload beta-groups release-notes language=en-US
+        platform=IOS wait-timeout=1800 working-dir
   argocd:
     hook: deploying.argocd
     lists:
@@ -48,6 +63,7 @@ plugins:
       category: container
       inputs: image* tags=latest platforms=linux/amd64,linux/arm64 dockerfile=Dockerfile context=. build-args
         push=true registry username password cache cache-to cache-from mirror mirror-username mirror-password
+      newer_inputs: compression=gzip
       documented_outputs: IMAGE_DIGEST
   check-pipeline-run:
     hook: releasing.run_check
@@ -116,6 +132,11 @@ plugins:
     lists:
       category: notifications
       inputs: host* port=587 username password tls=starttls from* to* cc subject* body* format=plain
+  firebase-app-distribution:
+    hook: deploying.app
+    lists:
+      category: deploy
+      inputs: app-id* artifact* service-account-json* groups testers release-notes
   flyway:
     hook: deploying.migrate
     lists:
@@ -153,6 +174,12 @@ plugins:
     lists:
       category: lint
       inputs: args=./... working-dir=. timeout=5m
+  google-play:
+    hook: deploying.app
+    lists:
+      category: deploy
+      inputs: package-name* artifact* track* service-account-json* status=completed rollout release-notes
+        language=en-US mapping
   goose:
     hook: deploying.migrate
     lists:
@@ -200,6 +227,7 @@ plugins:
     lists:
       category: deploy
       inputs: command* kubeconfig namespace
+      newer_inputs: continue_on_error=false
   kustomize:
     hook: deploying.kustomize
     lists:
@@ -253,6 +281,7 @@ plugins:
     lists:
       category: build
       inputs: command working-dir=. manager=auto install=true frozen=true prod=false
+      newer_inputs: node-version
       outputs: any
   npm-publish:
     - {when: with dry-run=true, effect: none}

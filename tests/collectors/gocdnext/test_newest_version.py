@@ -1,0 +1,94 @@
+"""The behavior of gocdnext 0.131, and how it differs from 0.93."""
+
+import pytest
+
+from auditor.collectors.gocdnext import Config
+from auditor.collectors.gocdnext.server.approvers import is_listed
+from auditor.collectors.gocdnext.server.records import User
+
+NEW = "0.131"
+HEAD = "variables: {TAG: v1, NS: prod}"
+PLUGIN = "uses: ghcr.io/klinux/gocdnext-plugin-"
+KUBECTL = PLUGIN + "kubectl@v1\nsecrets: [KEY]\nwith: {command: rollout status deployment/a, %s}"
+DEPLOY = "image: a\nscript: [x]\nsecrets: [KEY]\ndeploy: {environment: e, version: '%s'}"
+
+
+def test_default_version():
+    assert Config().version == NEW
+
+
+@pytest.mark.parametrize(
+    ("body", "old", "new"),
+    [
+        (KUBECTL % "kubeconfig: '${{ secrets.KEY }}'", ["no-reference"], []),
+        (KUBECTL % "namespace: '${{ vars.NS }}'", ["no-reference"], []),
+        (KUBECTL % "kubeconfig: '${{ secrets.TAG }}'", ["no-reference"], ["secret-not-listed"]),
+        (KUBECTL % "kubeconfig: '${{ vars.KEY }}'", ["no-reference"], ["variable-not-declared"]),
+        (KUBECTL % "namespace: '${{ env.NS }}'", ["no-reference"], ["unclear"]),
+        (KUBECTL % "continue_on_error: 'true'", ["unknown-input"], []),
+        (KUBECTL % "later: a", ["unknown-input"], ["unclear"]),
+        (DEPLOY % "${{ vars.TAG }}", ["invalid-value", "no-reference"], []),
+        (DEPLOY % "${{ TAG }}", ["invalid-value"], ["invalid-value"]),
+        (DEPLOY % "${{ secrets.KEY }}", ["invalid-value", "no-reference"], ["invalid-value"]),
+        ("later: a", ["unknown-key"], ["unclear"]),
+        ("oidc: {audience: a}", ["unknown-key"], ["unknown-key"]),
+        ("approval: {exclude_pr_author: true}", ["unknown-key"], ["unknown-key"]),
+        ("approval: {approvers: ['sub:oidc']}", [], ["invalid-value"]),
+    ],
+)
+def test_diagnostics(job, codes, body, old, new):
+    for version, expected in (("0.93", old), (NEW, new)):
+        file = job(body, version, HEAD)
+        assert codes(file.refused + file.ignored + file.unclear) == expected
+
+
+def test_unknown_syntax_is_a_gap(collect):
+    """No control passes for a file that gocdnext may reject."""
+    found = collect({"p.yaml": "stages: [s]\nlater: a\njobs: {j: {stage: s}}"}, NEW)
+    assert [file.refused for file in found.facts["pipeline_file"].values()] == [None]
+    assert [gap.kind for gap in found.gaps if gap.unapplied] == ["pipeline"]
+
+
+def test_references_with_a_namespace_are_resolved(does):
+    (touch,) = does(KUBECTL % "kubeconfig: '${{ secrets.KEY }}', namespace: '${{ vars.NS }}'", NEW, HEAD).touches
+    assert (touch.credential, touch.namespace) == ("KEY", "prod")
+
+
+@pytest.mark.parametrize(("value", "can_fail"), [("false", True), ("true", False), ("YES", False), ("$X", False)])
+def test_continue_on_error(does, value, can_fail):
+    (touch,) = does(KUBECTL % f"continue_on_error: '{value}'", NEW).touches
+    assert (not touch.why) == can_fail
+
+
+@pytest.mark.parametrize(
+    ("version", "reference", "expected"),
+    [
+        ("0.93", "@v1", "legacy"),
+        (NEW, "@v1", "bundle"),
+        (NEW, ":0.126.0", "legacy"),
+        (NEW, "@sha256:" + "a" * 64, "unknown"),
+    ],
+)
+def test_signature_format(does, version, reference, expected):
+    assert does(f"{PLUGIN}cosign{reference}\nwith: {{image: r.io/a}}", version).signs[0].format == expected
+
+
+@pytest.mark.parametrize(("track", "environment"), [("production", "production"), ("internal", "preview")])
+def test_google_play(does, track, environment):
+    assert does(f"{PLUGIN}google-play@v1\nwith: {{track: {track}}}", NEW).touches[0].environment == environment
+
+
+def test_a_subject_matches_only_its_identity(job, collect):
+    body = "approval: {approvers: ['sub:oidc:17']}"
+    owner = User(id="1", email="a@example.com", role="maintainer", provider="oidc", external_id="17")
+    other = User(id="2", email="b@example.com", role="maintainer", name="sub:oidc:17")
+    for version, expected in ((NEW, [True, False]), ("0.93", [False, True])):
+        assert [is_listed(user, job(body, version).pipeline.jobs["j"].approval) for user in (owner, other)] == expected
+    (gate,) = collect({"p.yaml": f"stages: [s]\njobs: {{j: {{stage: s, {body}}}}}"}, NEW).facts["gate"].values()
+    assert gate.has_subjects is True
+
+
+@pytest.mark.parametrize(("version", "refs"), [("0.93", ["*"]), (NEW, [])])
+def test_pull_requests_write_their_own_cache(does, version, refs):
+    found = does("image: a\nscript: [x]\ncache: [{key: k, paths: [p]}]", version, "when: {event: [pull_request]}")
+    assert [each.ref for each in found.inputs if each.type == "cache" and each.origin == "run"] == refs
