@@ -280,8 +280,8 @@ watch_job(job, touch, rollout) := data.lib.examples.slots.fill(data.lib.examples
 	values := object.union(data.lib.rollout_fixes.watch_values(job, touch, rollout), names)
 }
 
-# The name of a pipeline's status check depends on a setting of the project. A required check that never reports
-# blocks every merge, so a name that has reported on the branch comes first.
+# The name of a pipeline's status check depends on a setting of the project. A required check that never
+# reports blocks every merge, so a name that has reported on the branch comes first.
 status_check(pipeline, branch) := max(_reported(pipeline, branch)) if {
 	count(_reported(pipeline, branch)) > 0
 } else := sprintf("gocdnext / %v", [pipeline])

@@ -146,3 +146,16 @@ def test_connaisseur_reads_the_legacy_format(tmp_path, version, status):
     for path in (Path(__file__).parents[2] / "fixtures/base/connaisseur/cluster").iterdir():
         write_file(tmp_path, f"cluster/{path.name}", path.read_text().replace("my-org", "acme"))
     assert audit_release(tmp_path, [install(version), SIGN_WITH_KEY]) == {status}
+
+
+def test_the_cosign_plugin_of_gocdnext_writes_bundles(tmp_path):
+    """The plugin has no input for the format, so the fix cannot be an option."""
+    folder = auditing.lay(auditing.FIXTURES / "base/gocdnext-0.93", None, tmp_path / "tree")
+    configuration = folder / "auditor.yaml"
+    text = configuration.read_text().replace(
+        'version: "0.93"}', 'version: "0.131"}\n  kubernetes: {manifests: [cluster]}'
+    )
+    configuration.write_text(text)
+    policy = kyverno(imageReferences=["*"], attestors=KEYS)
+    write_file(folder, "cluster/policy.yaml", json.dumps({**policy, "metadata": {"name": "signed"}}))
+    assert "The cosign plugin has no input for the format." in repr(auditing.audit(folder).results)
