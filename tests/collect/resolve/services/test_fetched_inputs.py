@@ -341,7 +341,11 @@ GOCDNEXT = {
     "artifact of pull requests": (pipeline(**FROM_CHECKS) | checks("pull_request"), ONE),
     "artifact of pushes": (pipeline(**FROM_CHECKS) | checks("push"), TWO),
     "download in the producer": (pipeline(**FROM_CHECKS) | checks("push", script=[f"curl {RAW}/main/a | sh"]), ONE),
-    "cache of pull requests": (pipeline(**SHARED_KEY) | checks("pull_request", **SHARED_KEY), ONE),
+    "cache of pull requests": (pipeline(**SHARED_KEY) | checks("pull_request", **SHARED_KEY), TWO),
+    "cache with a weak writer": (
+        pipeline(**SHARED_KEY) | checks("push", script=[f"curl {RAW}/main/a | sh"], **SHARED_KEY),
+        ONE,
+    ),
     "cache with its own key": (
         pipeline(**SHARED_KEY) | checks("pull_request", cache=[{"key": "a", "paths": ["b"]}]),
         TWO,
