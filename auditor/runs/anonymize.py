@@ -306,6 +306,8 @@ class _Anonymizer:
         contains are kept."""
         if text.startswith(_DEPLOY_KEY):
             return _DEPLOY_KEY + self.pseudonym(text)
+        if text.startswith("sub:"):  # without its prefix, an approver of gocdnext would count as a display name
+            return f"sub:{self.pseudonym(text)}"
         if text.lower() in self._people and not any(fnmatchcase(text, glob) for glob in self.declared):
             return self.pseudonym(text)
         prefix, _, name = text.rpartition("user ")

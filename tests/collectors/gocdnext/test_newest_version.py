@@ -5,6 +5,8 @@ import pytest
 from auditor.collectors.gocdnext import Config
 from auditor.collectors.gocdnext.server.approvers import is_listed
 from auditor.collectors.gocdnext.server.records import User
+from auditor.runs.anonymize import anonymize
+from tests import auditing
 
 NEW = "0.131"
 HEAD = "variables: {TAG: v1, NS: prod}"
@@ -92,3 +94,10 @@ def test_a_subject_matches_only_its_identity(job, collect):
 def test_pull_requests_write_their_own_cache(does, version, refs):
     found = does("image: a\nscript: [x]\ncache: [{key: k, paths: [p]}]", version, "when: {event: [pull_request]}")
     assert [each.ref for each in found.inputs if each.type == "cache" and each.origin == "run"] == refs
+
+
+def test_an_anonymized_subject_is_no_display_name(collect, tmp_path):
+    collect({"p.yaml": "stages: [s]\njobs: {j: {stage: s, approval: {approvers: ['sub:oidc:dana']}}}"}, NEW)
+    (gate,) = anonymize(auditing.collect(tmp_path)).gate.values()
+    assert gate.approvers[0].startswith("sub:")
+    assert "dana" not in gate.approvers[0]
