@@ -402,7 +402,7 @@ my-org/shop/.gocdnext/prod.yaml:14: Approval gate `approve-release-manager` requ
 my-org/shop/.gocdnext/prod.yaml:22: Approval gate `approve-sre` requires 1 approval for destructive migrations, not 3.
 How to fix it: For destructive migrations, require more approvals, or an approval from the database's owners.
 
-    # version 0.93 needs one approver or group for each required approval
+    # gocdnext needs one approver or group for each required approval
     approval:
       approver_groups: [release-approvers, sre, dba]
       required: 3</failure></testcase>
