@@ -62,7 +62,7 @@ class History:
     def first_parent_commits(self, after: str, known: set[str]) -> list[str]:
         """Return the commits from `after` to a known one along the first parents, latest first. If the line is
         incomplete, return only `after`."""
-        commits, commit = [], after
+        commits, commit = list[str](), after
         while commit not in known:
             if not self.parents.get(commit) or len(commits) > len(self.parents):  # a faulty server can list a cycle
                 return [after]
