@@ -22,9 +22,9 @@ def test_failures_that_differ_only_in_values_are_one_finding() -> None:
 
 def test_the_fingerprint_covers_values_quoted_code_and_missing_evidence() -> None:
     changes = [{}, {"values": ("tag",)}, {"message": "Job `ship` may push."}, {"absent": ("unread checks",)}]
-    assert len({_uncertain_reason(replace(FAILURE, **each), has_gap=False).known for each in changes}) == 4
+    assert len({_uncertain_reason(replace(FAILURE, **each), dict, has_gap=False).known for each in changes}) == 4
 
 
 def test_the_whole_message_counts_if_the_values_are_not_known() -> None:
     for failure in (replace(FAILURE, values=()), replace(FAILURE, message="Job `a`b` may push.")):
-        assert _uncertain_reason(failure, has_gap=False).known is UNSET
+        assert _uncertain_reason(failure, dict, has_gap=False).known is UNSET

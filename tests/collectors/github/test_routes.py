@@ -9,7 +9,7 @@ from tests.servers.github import server
 
 NOT_COLLECTED = re.compile(
     r"/installation\b|/pulls\b|/issues/|/code-scanning/|/(check-runs|status|commits)$|^/orgs/\{}/rulesets(/\{})?$"
-    r"|/teams/\{}$|/environments/\{}(/secrets/.+)?$"
+    r"|/teams/\{}$|/environments/\{}(/secrets/.+)?$|/secrets/public-key$"
 )
 """Routes of the tests' GitHub that are used to sign in or to publish, by the commands of plans, or only by tests."""
 
