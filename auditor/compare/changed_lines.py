@@ -69,7 +69,8 @@ def add_locations(
         at, nearby, why = found.get(difference.key), by_resource.get(difference.subject), difference.why
         if difference.at is not None:
             at = lines.find([difference.at]) if difference.is_question else None
-            if difference.is_question and (cause := lines.of_hidden_setting(difference.at, difference.subject)):
+            needs_edit = difference.is_question and not numbers.get(difference.subject)  # a new path has its own
+            if needs_edit and (cause := lines.of_hidden_setting(difference.at, difference.subject)):
                 at, why = cause, f"{_HIDDEN} {why}"
         elif difference.control == PEOPLE_CONTROL:
             is_worse = difference.change in FAILING or difference.before == "pass"
