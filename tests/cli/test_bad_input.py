@@ -300,7 +300,7 @@ def test_a_policy_that_takes_all_there_is(auditor, here, rule, why, monkeypatch)
 
 
 BROKEN_POLICIES: list[tuple[str, Callable[[str], str], str]] = [
-    ("no Rego", lambda good: good + "subjects contains {\n", "named.rego:48:1: "),
+    ("no Rego", lambda good: good + "subjects contains {\n", "named.rego:47:1: "),
     (
         "no METADATA",
         lambda good: good[good.index("package") :],
@@ -312,7 +312,7 @@ BROKEN_POLICIES: list[tuple[str, Callable[[str], str], str]] = [
         lambda good: good.replace("aspects: [design]", "aspects: design"),
         "named.rego:10: metadata: custom.aspects must be a list, not `design`",
     ),
-    ("10,000 brackets", lambda good: good + "x := " + "[" * 10_000, "named.rego:47:14: "),
+    ("10,000 brackets", lambda good: good + "x := " + "[" * 10_000, "named.rego:46:14: "),
     ("Latin-1", lambda good: good + "# \udce9\n", "named.rego"),
 ]
 
