@@ -245,7 +245,7 @@ def renamed_in_a_later_month(s: Story) -> None:
 def classic_protection(s: Story) -> None:
     s.repository.rulesets = []
     s.repository.protections = [Protection("main", 1, checks=[("test", compliant.ACTIONS)])]
-    s.change(2, "++++?+")
+    s.change(2, "++++++")  # the rule has no history, but the rule insights show that it applied
     s.deploy()
 
 
