@@ -139,3 +139,10 @@ test_a_rule_that_covers_nothing_does_not_apply_where_another_rule_does if {
 	}
 	data.lib.proofs._namespaces_of("rule", "sbom") == {"a"} with input as {"attestation_coverage": coverage}
 }
+
+test_the_plugin_has_no_input_for_the_format if {
+	proof := {"format": "bundle"}
+	doc := {"job": {"a": {"plugin": "cosign", "signs": [proof], "attests": []}}}
+	fix := data.lib.proofs._fix(proof, {"formats": ["legacy"]}) with input as doc
+	startswith(fix, "The cosign plugin has no input")
+}

@@ -27,6 +27,7 @@ SOURCES = (
     "readers/http/response_store.py",
     "readers/der.py",
     "readers/git/remotes.py",
+    "readers/git/ssh_aliases.py",
     "readers/text/__init__.py",
     "readers/text/prepared.py",
     "readers/text/regex.py",

@@ -47,10 +47,8 @@ def _signature_format(step: Step) -> SignatureFormat:
     """Return the format that the plugin writes. It contains cosign 3 since 0.127, and `v1` is its latest release."""
     # upstream: klinux/gocdnext CHANGELOG.md, since 0.127
     identity = step.plugin.identity
-    if step.pipeline_context.version != NEWEST:
+    if step.pipeline_context.version != NEWEST or identity.digest:  # a digest shows no release
         return "legacy"
-    if identity.digest:
-        return "unknown"
     if release := _RELEASE.fullmatch(identity.tag):
         return "bundle" if int(release[1]) >= 127 else "legacy"
     return "bundle" if identity.tag in {"", "v1", "latest"} else "unknown"
