@@ -23,7 +23,8 @@ def is_alias(host: str) -> bool:
 
 def find_host_name(host: str) -> str:
     """Return the `HostName` that applies to a host, or "". Blocks that begin with `Match` are skipped."""
-    return next(_read_host_names(os.path.expanduser("~/.ssh/config"), host, 0), "").replace("%h", host).lower()  # noqa: PTH111 - does not raise without a home
+    path = os.path.expanduser("~/.ssh/config")  # noqa: PTH111 - does not raise without a home
+    return next(_read_host_names(path, host, 0), "").replace("%h", host).lower()
 
 
 def _read_host_names(path: str, host: str, depth: int) -> Iterator[str]:

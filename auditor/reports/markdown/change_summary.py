@@ -68,13 +68,10 @@ def _opening(report: Report, comparison: Comparison) -> list[list[str]]:
     sign = SIGNS.get(comparison.exit_code, "❌")
     if not comparison.exit_code:
         is_relaxed = any(setting.switches_off for setting in comparison.settings)
-        sign = (
-            "⚠️"
-            if is_relaxed or change_answer.is_riskier(comparison)
-            else "➖"
-            if comparison.unread or unknown
-            else sign
-        )
+        if is_relaxed or change_answer.is_riskier(comparison):
+            sign = "⚠️"
+        elif comparison.unread or unknown:
+            sign = "➖"
     texts = [
         describe(report, comparison, brief=brief) for describe in (change_answer.numbers, change_answer.assumptions)
     ]
