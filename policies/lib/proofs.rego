@@ -267,6 +267,11 @@ _without_plugin := concat(" ", [
 	"For a legacy tag, pass `--new-bundle-format=false --use-signing-config=false`.",
 ])
 
+_name_release := concat(" ", [
+	"Add the release of the cosign plugin as a tag before its digest, such as `:0.131.0@sha256:...`.",
+	"The plugin writes Sigstore bundles since 0.127.",
+])
+
 _is_by_plugin(proof) if {
 	some job in input.job
 	object.get(job, "plugin", "") == "cosign"
@@ -277,6 +282,9 @@ _is_by_plugin(proof) if {
 
 _fix(proof, entry) := "Use the same signing tool in the pipeline and in the policy." if {
 	count({proof.format, entry.formats[0]} & {"notation", "notaryv1"}) > 0
+} else := _name_release if {
+	proof.format == "unknown"
+	_is_by_plugin(proof)
 } else := _without_plugin if {
 	proof.format != "legacy"
 	_is_by_plugin(proof)

@@ -146,3 +146,10 @@ test_the_plugin_has_no_input_for_the_format if {
 	fix := data.lib.proofs._fix(proof, {"formats": ["legacy"]}) with input as doc
 	startswith(fix, "The cosign plugin has no input")
 }
+
+test_a_tag_shows_the_format_of_a_pinned_plugin if {
+	proof := {"format": "unknown"}
+	doc := {"job": {"a": {"plugin": "cosign", "signs": [proof], "attests": []}}}
+	fix := data.lib.proofs._fix(proof, {"formats": ["legacy"]}) with input as doc
+	startswith(fix, "Add the release of the cosign plugin")
+}

@@ -69,6 +69,8 @@ def undeclared(name: str, target: Path) -> Path:
     pipeline says that this is production."""
     folder = auditing.lay(auditing.FIXTURES / "base" / name, None, target)
     (folder / "auditor.yaml").unlink()
+    for path in folder.glob(".gocdnext/*"):  # only auditor.yaml stated the release of the pinned plugins
+        path.write_text(path.read_text().replace("plugin-cosign@", "plugin-cosign:0.93.0@"))
     if UNDECLARED[name]:
         for path in (folder / "cluster").iterdir():
             text = path.read_text(encoding="utf-8")

@@ -148,9 +148,18 @@ def test_connaisseur_reads_the_legacy_format(tmp_path, version, status):
     assert audit_release(tmp_path, [install(version), SIGN_WITH_KEY]) == {status}
 
 
-def test_the_cosign_plugin_of_gocdnext_writes_bundles(tmp_path):
-    """The plugin has no input for the format, so the fix cannot be an option."""
+@pytest.mark.parametrize(
+    ("tag", "status", "fix"),
+    [
+        ("", "unknown", "Add the release of the cosign plugin as a tag"),
+        (":0.126.0", "pass", ""),
+        (":0.131.0", "fail", "The cosign plugin has no input for the format."),
+    ],
+)
+def test_the_format_of_the_cosign_plugin_depends_on_its_release(tmp_path, tag, status, fix):
     folder = auditing.lay(auditing.FIXTURES / "base/gocdnext-0.93", None, tmp_path / "tree")
+    release = folder / ".gocdnext/release.yaml"
+    release.write_text(release.read_text().replace("plugin-cosign@", f"plugin-cosign{tag}@"))
     configuration = folder / "auditor.yaml"
     text = configuration.read_text().replace(
         'version: "0.93"}', 'version: "0.131"}\n  kubernetes: {manifests: [cluster]}'
@@ -158,4 +167,6 @@ def test_the_cosign_plugin_of_gocdnext_writes_bundles(tmp_path):
     configuration.write_text(text)
     policy = kyverno(imageReferences=["*"], attestors=KEYS)
     write_file(folder, "cluster/policy.yaml", json.dumps({**policy, "metadata": {"name": "signed"}}))
-    assert "The cosign plugin has no input for the format." in repr(auditing.audit(folder).results)
+    results = [each for each in auditing.audit(folder).results if each.control == CONTROLS[0]]
+    assert {each.status for each in results} == {status}
+    assert fix in repr(results)

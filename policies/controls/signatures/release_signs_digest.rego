@@ -9,7 +9,8 @@
 #     condition.
 #   - The image must be scanned before it is signed, and signed before a job publishes its release tag.
 #   - An enforced admission policy for the image must accept the signer (key or keyless) and the format.
-#     cosign 3 writes Sigstore bundles, and earlier versions write the legacy format.
+#     cosign 3 writes Sigstore bundles, and earlier versions write the legacy format. A policy that cannot be
+#     read is not compared. `signatures.admission_policy` is then unknown.
 #   - If a pipeline builds an image to deploy it to production, the image counts as released. It does not need
 #     a release tag. The control fails if the deployment builds the image itself, as `flyctl deploy` or
 #     `docker compose up --build` on a server does.

@@ -68,7 +68,9 @@ def test_continue_on_error(does, value, can_fail):
         ("0.93", "@v1", "legacy"),
         (NEW, "@v1", "bundle"),
         (NEW, ":0.126.0", "legacy"),
-        (NEW, "@sha256:" + "a" * 64, "legacy"),
+        (NEW, "@sha256:" + "a" * 64, "unknown"),
+        (NEW, ":v1@sha256:" + "a" * 64, "unknown"),
+        (NEW, ":0.126.0@sha256:" + "a" * 64, "legacy"),
     ],
 )
 def test_signature_format(does, version, reference, expected):

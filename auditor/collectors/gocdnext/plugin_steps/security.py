@@ -47,11 +47,11 @@ def _signature_format(step: Step) -> SignatureFormat:
     """Return the format that the plugin writes. It contains cosign 3 since 0.127, and `v1` is its latest release."""
     # upstream: klinux/gocdnext CHANGELOG.md, since 0.127
     identity = step.plugin.identity
-    if step.pipeline_context.version != NEWEST or identity.digest:  # a digest shows no release
+    if step.pipeline_context.version != NEWEST:
         return "legacy"
     if release := _RELEASE.fullmatch(identity.tag):
         return "bundle" if int(release[1]) >= 127 else "legacy"
-    return "bundle" if identity.tag in {"", "v1", "latest"} else "unknown"
+    return "bundle" if identity.tag in {"", "v1", "latest"} and not identity.digest else "unknown"
 
 
 def _signing_key(step: Step) -> tuple[str, str]:
