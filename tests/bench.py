@@ -7,6 +7,7 @@ With `--services COUNT`, only an organization of this size is measured, and the 
 from __future__ import annotations
 
 import argparse
+import json
 import os
 import platform
 import re
@@ -19,6 +20,7 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
+from auditor.policy import engine as engines
 from auditor.version import full_version
 from auditor.workers.limits import usable_jobs
 from tests import auditing, bench_migrations, bench_organization, bench_platform, bench_quota
@@ -78,6 +80,17 @@ def measure_services(folder: Path, count: int) -> Iterator[str]:
     yield measure(f"{case}, next day with {CHANGED_SERVICES} changed", "audit --store ../store", place)
 
 
+def measure_engines(folder: Path) -> Iterator[str]:
+    """Yield the rows for the demo and for a small organization, with each engine. The results must be the same."""
+    few = bench_organization.create(folder / "few", FEW_SERVICES)
+    for case, option, place, runs in (("demo", " --demo", folder, 3), (f"{FEW_SERVICES} services", "", few, 1)):
+        results = []
+        for engine in engines.NAMES:
+            yield measure(f"{case}, {engine}", f"audit{option} --engine {engine} --format json=out.json", place, runs)
+            results.append(json.loads((place / "out.json").read_bytes())["results"])
+        assert results[0] == results[1], f"{case}: the engines give different results"
+
+
 def describe_machine() -> str:
     """Return the processor and the version of Python."""
     info = Path("/proc/cpuinfo")
@@ -114,10 +127,14 @@ which {bench_platform.CRDS} are large CRDs,
 Each service is a Git repository with four pipelines, and one cluster contains all rollouts
 (`tests/bench_organization.py`). To print the figures for another size, run `make bench SERVICES=10000`.
 """
-    few = bench_organization.create(folder / "few", FEW_SERVICES)
-    yield from HEADER
-    yield measure(f"{FEW_SERVICES} services, without a store", "audit --format json=../report.json", few)
-    yield from measure_services(folder, MANY_SERVICES)
+    yield from (*HEADER, *measure_services(folder, MANY_SERVICES))
+    yield """
+## Engines
+
+Both engines evaluate the same policies, and the benchmark checks that their results are the same. These audits use no
+store. With OPA, the processor time includes that of the `opa` program.
+"""
+    yield from (*HEADER, *measure_engines(folder))
     yield from bench_quota.build_section(folder)
 
 
@@ -132,8 +149,8 @@ def main() -> None:
             PAGE.write_text(before + "\n".join(bench_quota.build_section(Path(temporary))) + "\n")
         elif count := options.services:
             list(measure_services(Path(temporary), count))
-        elif shutil.which("helm") is None:
-            sys.exit("The benchmark renders charts. To install Helm, run `.ci/tools helm`.")
+        elif not (shutil.which("helm") and shutil.which("opa")):
+            sys.exit("The benchmark needs Helm and OPA. To install them, run `.ci/tools helm opa`.")
         else:
             PAGE.write_text("\n".join(build_page(Path(temporary))) + "\n")
 

@@ -104,6 +104,15 @@ def run(
     return Result(code, bytes(stdout), bytes(server.stderr))
 
 
+def limit_memory(server: Server, size: int) -> None:
+    """Limit the address space of a running program to `size` bytes. A later call can raise the limit. Only on Linux."""
+    with contextlib.suppress(ImportError, AttributeError, ValueError, OSError):
+        import resource
+
+        resource.prlimit(server.process.pid, resource.RLIMIT_CORE, (0, 0))
+        resource.prlimit(server.process.pid, resource.RLIMIT_AS, (size, resource.getrlimit(resource.RLIMIT_AS)[1]))
+
+
 def bare_environment(home: Path = ROOT) -> dict[str, str]:
     """Return the minimal environment variables, which contain no tokens. Windows requires SYSTEMROOT for libraries."""
     required = {name: os.environ[name] for name in ("SYSTEMROOT",) if name in os.environ}

@@ -101,16 +101,23 @@ class Linker:
         # regorus searches the module from its start for each rule that it evaluates, but not for functions.
         return "\n".join([f"package {PACKAGE}", *sorted(texts.values(), key=_is_function), ""])
 
-    def list_indexes(self, controls: Iterable[str]) -> list[str]:
-        """Return a reference to each rule `name[key]` that the built-in controls use, after those that it uses itself."""
+    def name_indexes(self) -> dict[str, str]:
+        """Return a reference to each built-in rule `name[key]`, by its name in linked modules."""
         try:
-            texts = self._find_used(product([f"controls.{each}" for each in controls if self.contains(each)], _OUTPUTS))
-            references = {
+            return {
                 self.name(package, rule): f"data.{package}.{rule}"
                 for package in self._sources
                 for rule, text in self._statements(package).items()
                 if text.startswith(f"{rule}[")
             }
+        except NotLinkable:
+            return {}
+
+    def list_indexes(self, controls: Iterable[str]) -> list[str]:
+        """Return a reference to each rule `name[key]` that the built-in controls use, after those that it uses itself."""
+        try:
+            texts = self._find_used(product([f"controls.{each}" for each in controls if self.contains(each)], _OUTPUTS))
+            references = self.name_indexes()
             order = TopologicalSorter(
                 {name: [each for each in self._renamed[name][1] if each != name] for name in texts}
             )

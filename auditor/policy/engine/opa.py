@@ -1,5 +1,7 @@
-"""Run policies with the `opa` executable, which is the reference engine. Each query or batch of documents is one
-process."""
+"""Run policies with the `opa` executable, which is the reference engine.
+
+One server evaluates the controls. Any other query, and each control of a group that failed, runs in its own `opa eval`.
+"""
 
 from __future__ import annotations
 
@@ -18,11 +20,13 @@ from typing import Any
 
 from auditor import programs
 from auditor.errors import AuditorError, CompileError, EngineError, EvaluationError, PolicyError
+from auditor.model.record import group_by
 from auditor.policy.engine import Answers, NoValue, Outcome, Policies, QueryFailure, QueryValue
 from auditor.policy.engine.builtins import ALLOWED, OPERATORS
-from auditor.policy.engine.linking import Linker
+from auditor.policy.engine.linking import ANSWERS, PACKAGE, Linker
+from auditor.policy.engine.opa_server import OpaServer
 from auditor.policy.engine.places import one_line
-from auditor.policy.engine.queries import ControlQueries, check_loadable, control_query, document_error
+from auditor.policy.engine.queries import ControlQueries, check_loadable, document_error
 from auditor.policy.engine.streaming import default_jobs, in_order
 from auditor.programs import Limits, Result, Server, describe_exit
 from auditor.readers.text.regex import compile_lazily
@@ -31,13 +35,25 @@ OLDEST = (1, 17, 0)
 LOAD_TIMEOUT = 30.0
 BASE_MEMORY = 2048 * 1024 * 1024
 MEMORY_PER_BYTE = 140  # OPA needs 35 to 70 bytes for a byte of input
-BATCH_BYTES = 4 * 1024 * 1024
-BATCH_DOCUMENTS = 200
-BATCH_CONTROLS = 400  # Linux allows 128 KiB in one argument
 _HINT = "Install OPA from https://www.openpolicyagent.org/docs/#running-opa and add it to the PATH, or use --engine embedded."
 _VERSION = compile_lazily(r"^Version: v?(\d+)\.(\d+)\.(\d+)", re.MULTILINE)
+_ENTRY = f"""package {PACKAGE}
 
-Named = tuple[str, bytes]
+answers := value if {{
+	request := input
+	[_, value] := [
+		[_count(reference) | some reference in request.indexes],
+		{{id: {{"subjects": data.controls[family][name].subjects, "failures": data.controls[family][name].failures}} |
+			some id in request.controls
+			[family, name] := split(id, ".")
+		}},
+	] with input as request.document
+}}
+
+_count("") := 0
+"""
+"""The module of `ANSWERS`. It evaluates the indexes first, because OPA would otherwise evaluate a rule `name[key]` again
+for each key, which takes quadratic time. `_count` gets one more definition for each index."""
 
 
 class Opa:
@@ -66,9 +82,10 @@ class Opa:
         """See `Engine.load`. OPA always loads all modules."""
         policies = OpaPolicies(self, modules, data, Linker(modules, built_in, sha256))
         try:
-            outcome = policies.query("true", b"{}", LOAD_TIMEOUT)
-            if isinstance(outcome, QueryFailure):
-                raise _compile_error(outcome.error)
+            if not built_in or any(path not in built_in for path in modules) or not policies.start_server():
+                outcome = policies.query("true", b"{}", LOAD_TIMEOUT)  # rejects the forbidden built-in functions
+                if isinstance(outcome, QueryFailure):
+                    raise _compile_error(outcome.error)
         except BaseException:
             policies.close()
             raise
@@ -106,11 +123,15 @@ class OpaPolicies(Policies):
         self._temporary = tempfile.TemporaryDirectory(prefix="auditor-opa-")
         root = Path(self._temporary.name)
         self._folder, self._home, self._capabilities = root / "modules", root / "home", root / "capabilities.json"
+        self._server = OpaServer(engine.path, self._folder, self._home, LOAD_TIMEOUT)
+        self._indexes = functools.cache(linker.list_indexes)
         try:
             self._folder.mkdir()
             self._home.mkdir()
             self._capabilities.write_bytes(engine.capabilities)
             (self._folder / "data.json").write_bytes(data)
+            counts = (f'_count("{reference}") := count({reference})\n' for reference in linker.name_indexes().values())
+            (self._folder / "entry.rego").write_bytes("".join([_ENTRY, *counts]).encode())
             for name, path in self._paths.items():
                 (self._folder / name).write_bytes(modules[path].encode())
         except BaseException:
@@ -122,22 +143,25 @@ class OpaPolicies(Policies):
         if failed := document_error(document):
             return dict.fromkeys(controls, failed)
         query = functools.partial(self.query, document=document, timeout=timeout)
-        return self._queries.ask(controls, query, lambda group: query(self._with_indexes(group)))
+        together = functools.partial(self._query_together, document=document, timeout=timeout)
+        answers: Answers = {}
+        for group in group_by(controls, self._linker.contains).values():  # an error in a custom control stays cheap
+            answers |= self._queries.ask(group, query, together)
+        return {control: answers[control] for control in controls}
 
     def ask_many(
-        self, controls: Sequence[str], documents: Iterable[Named], *, timeout: float, jobs: int = 0
+        self, controls: Sequence[str], documents: Iterable[tuple[str, bytes]], *, timeout: float, jobs: int = 0
     ) -> Iterator[tuple[str, Answers]]:
-        """Evaluate documents as described in `Policies.ask_many`. One process evaluates a batch of documents, and
-        `timeout` is the limit for the process."""
+        """See `Policies.ask_many`."""
 
-        distinct_controls = list(dict.fromkeys(controls))
+        def ask(item: tuple[str, bytes]) -> tuple[str, Answers]:
+            return item[0], self.ask(controls, item[1], timeout=timeout)
 
-        def work(batch: list[Named]) -> list[tuple[str, Answers]]:
-            answers = self._batch(distinct_controls, [document for _, document in batch], timeout)
-            return [(name, answer) for (name, _), answer in zip(batch, answers, strict=True)]
+        return in_order(ask, documents, default_jobs(jobs), self.close)
 
-        for answers in in_order(work, batches(documents), default_jobs(jobs), self.close):
-            yield from answers
+    def start_server(self) -> bool:
+        """Start the server now instead of for the first document, and return whether it runs."""
+        return self._server.start(self._memory(b"")) is not None
 
     def evaluate(self, reference: str, document: bytes, *, timeout: float) -> Outcome:
         """See `Policies.evaluate`."""
@@ -155,18 +179,24 @@ class OpaPolicies(Policies):
             ".",
             query,
         ]
-        limits = Limits(seconds=timeout, memory=BASE_MEMORY + MEMORY_PER_BYTE * (len(document) + self._size))
+        limits = Limits(seconds=timeout, memory=self._memory(document))
         try:
             finished = _run(command, limits, document, self._folder, self._home, self._register)
         except EngineError as error:
             return QueryFailure(error)
         return self._outcome(finished, timeout)
 
-    def _with_indexes(self, controls: Sequence[str]) -> str:
-        """Return a query with the value of `control_query` that evaluates the indexes first. Otherwise, OPA evaluates
-        a rule `name[key]` again for each key, which takes quadratic time."""
-        indexes = ", ".join(f"count({reference})" for reference in self._linker.list_indexes(controls))
-        return f"[answers | _ = [{indexes}]; answers := {control_query(controls)}][0]"
+    def _query_together(self, controls: Sequence[str], document: bytes, timeout: float) -> Outcome:
+        """Return the value of `control_query`. There is none unless each control has an answer."""
+        fields = json.dumps({"controls": controls, "indexes": self._indexes(tuple(controls))})
+        request = fields[:-1].encode() + b',"document":' + document + b"}"
+        served = self._server.evaluate(ANSWERS, request, timeout=timeout, memory=self._memory(document))
+        outcome = served or self.query(ANSWERS, request, timeout)
+        is_complete = isinstance(outcome, QueryValue) and len(outcome.value) == len(controls)
+        return outcome if is_complete else NoValue()
+
+    def _memory(self, document: bytes) -> int:
+        return BASE_MEMORY + MEMORY_PER_BYTE * (len(document) + self._size)
 
     def _outcome(self, finished: Result, timeout: float) -> Outcome:
         """Return the value in the output of OPA. Everything except exit code 0 with JSON and without errors is
@@ -190,30 +220,6 @@ class OpaPolicies(Policies):
         line, column = (int(location.get("row", 0)), int(location.get("col", 0))) if path else (0, 0)
         return EvaluationError(path, line, column, code, message.removeprefix(f"{code}: "))
 
-    def _batch(self, controls: Sequence[str], batch: Sequence[bytes], timeout: float) -> list[Answers]:
-        """Return the answers for some documents. If their common process fails, the batch is divided in half, down to
-        single documents."""
-        if len(batch) == 1 or len(controls) > BATCH_CONTROLS:
-            return [self.ask(controls, document, timeout=timeout) for document in batch]
-        if not any(map(document_error, batch)) and (answers := self._query_batch(controls, batch, timeout)) is not None:
-            return answers
-        half = len(batch) // 2
-        return self._batch(controls, batch[:half], timeout) + self._batch(controls, batch[half:], timeout)
-
-    def _query_batch(self, controls: Sequence[str], batch: Sequence[bytes], timeout: float) -> list[Answers] | None:
-        """Evaluate several documents in one process. Returns None if this fails."""
-        query = f"{{i: r | some i, d in input.docs; r := {self._with_indexes(controls)} with input as d}}"
-        outcome = self.query(query, b'{"docs":[' + b",".join(batch) + b"]}", timeout)
-        if not isinstance(outcome, QueryValue) or not isinstance(outcome.value, dict):
-            return None
-        batch_answers = []
-        for index in range(len(batch)):
-            answers = self._queries.split(controls, QueryValue(outcome.value.get(str(index))))
-            if answers is None:
-                return None
-            batch_answers.append(answers)
-        return batch_answers
-
     def _register(self, server: Server) -> None:
         """Let `close` end a running OPA. Raises EngineError after `close`."""
         with self._lock:
@@ -226,6 +232,7 @@ class OpaPolicies(Policies):
             self._closed = True
             for server in self._running:
                 server.kill()
+        self._server.close()
         with contextlib.suppress(OSError):
             self._temporary.cleanup()
 
@@ -244,20 +251,6 @@ def _run(
         return programs.run(command, limits, stdin, environment=environment, folder=folder, on_start=on_start)
     except programs.ProgramError as error:
         raise EngineError(str(error)) from None
-
-
-def batches(documents: Iterable[Named]) -> Iterator[list[Named]]:
-    """Group documents into batches with a limited size and number. A large document is a batch by itself."""
-    batch: list[Named] = []
-    size = 0
-    for name, document in documents:
-        if batch and (size + len(document) > BATCH_BYTES or len(batch) >= BATCH_DOCUMENTS):
-            yield batch
-            batch, size = [], 0
-        batch.append((name, document))
-        size += len(document)
-    if batch:
-        yield batch
 
 
 def open_opa() -> Opa:

@@ -94,7 +94,7 @@ def test_ask_many_is_in_order_and_lazy(rego, jobs: int) -> None:
     with rego.load(MODULES) as policies:
         stream = policies.ask_many(["t.named"], documents(), timeout=20, jobs=jobs)
         first = next(stream)
-        assert len(taken) < 650 or jobs > 1  # another thread can finish all later batches first
+        assert len(taken) == 1 or jobs > 1  # another thread can finish all later documents first
         got = [first, *stream]
     assert [name for name, _ in got] == ["twin", "twin"] + [f"d{n}" for n in range(2, 700)]
     assert [answers["t.named"].subjects for _, answers in got] == [[f"k{n}"] for n in range(700)]
@@ -102,7 +102,7 @@ def test_ask_many_is_in_order_and_lazy(rego, jobs: int) -> None:
 
 @pytest.mark.parametrize("jobs", [1, 2])
 def test_ask_many_with_a_bad_document_and_a_failing_one(rego, jobs: int) -> None:
-    """One document that is none, and one over which a control fails, cost what they are, whatever batch they were in."""
+    """One document that is none, and one over which a control fails, do not affect the other documents."""
     documents = [
         (str(n), TWO if n not in {3, 5} else b"{nope" if n == 3 else b'{"thing": {"c": {"name": "3"}}}')
         for n in range(8)
@@ -181,7 +181,7 @@ def test_bad_documents_are_refused_alike(rego, document: bytes, reason: str) -> 
 
 
 def test_sixty_four_levels_are_read(rego) -> None:
-    """The deepest document that is allowed is one that the engine takes, in a batch too."""
+    """The deepest document that is allowed is one that the engine takes."""
     document = b'{"thing": {"a": {"name": ' + b"[" * 61 + b"]" * 61 + b"}}}"
     with rego.load(MODULES) as policies:
         got = [answers["t.named"] for _, answers in policies.ask_many(["t.named"], [("a", document)] * 3, timeout=10)]

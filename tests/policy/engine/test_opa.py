@@ -13,9 +13,10 @@ import pytest
 
 from auditor.errors import CompileError, EngineError
 from auditor.policy.engine import QueryFailure, Value, open_engine
-from auditor.policy.engine.opa import BATCH_BYTES, batches, open_opa
+from auditor.policy.engine.opa import open_opa
 from tests.policy.engine.processes import PARENT, ROOT, at_work, gone
 from tests.policy.engines import GREEDY, NAMED, TWO, control, engine
+from tests.real import tool
 
 
 def fake(folder: Path, monkeypatch: pytest.MonkeyPatch, script: str) -> None:
@@ -96,7 +97,7 @@ def test_environment_and_arguments(monkeypatch, tmp_path: Path) -> None:
         "eval --format json --stdin-input --strict-builtin-errors --timeout 30000ms --capabilities"
         in (tmp_path / "arguments").read_text()
     )
-    assert (tmp_path / "files").read_text().split() == ["data.json", "m0.rego"]
+    assert (tmp_path / "files").read_text().split() == ["data.json", "entry.rego", "m0.rego"]
 
 
 @pytest.mark.parametrize("script", ["echo junk", "echo '{}'", "exit 3"])
@@ -193,8 +194,9 @@ def test_nothing_is_left_behind(monkeypatch, tmp_path: Path) -> None:
 
 
 @pytest.mark.opa
-def test_interrupted(monkeypatch) -> None:
-    """Ctrl-C amid an evaluation that never ends leaves no opa running."""
+@pytest.mark.parametrize("how", [signal.SIGINT, signal.SIGKILL], ids=["SIGINT", "SIGKILL"])
+def test_interrupted(monkeypatch, how) -> None:
+    """If `auditor` ends during an evaluation that never ends, no opa keeps running."""
     engine("opa", monkeypatch)
     parent = subprocess.Popen(
         [sys.executable, "-c", PARENT, "opa", "2"], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, cwd=ROOT
@@ -202,19 +204,33 @@ def test_interrupted(monkeypatch) -> None:
     assert parent.stdout is not None
     assert parent.stdout.readline() == b"ready\n"
     running = at_work(parent.pid, 1)
-    parent.send_signal(signal.SIGINT)
+    parent.send_signal(how)
     parent.wait(5)
     parent.stdout.close()
     assert all(gone(pid) for pid in running)
 
 
-def test_batches() -> None:
-    """Batches are bounded by bytes and number; a document beyond is a batch by itself; nothing is lost."""
-    small, large = ("s", b"{}"), ("l", b" " * (BATCH_BYTES + 1))
-    assert [len(batch) for batch in batches([small] * 450)] == [200, 200, 50]
-    assert [[name for name, _ in batch] for batch in batches([small, large, small, small])] == [
-        ["s"],
-        ["l"],
-        ["s", "s"],
-    ]
-    assert list(batches([])) == []
+def logged(folder: Path, monkeypatch: pytest.MonkeyPatch, before: str = "") -> Path:
+    """Put an `opa` on PATH that runs the real one. Return the file in which it lists its subcommands."""
+    fake(folder, monkeypatch, f'echo $1 >>{folder}/log; {before}\nexec {tool("opa")} "$@"')
+    return folder / "log"
+
+
+@pytest.mark.opa
+@pytest.mark.parametrize(("built_in", "compilations"), [(["t/n.rego"], ["run"]), ([], ["eval", "run"])])
+def test_the_policies_are_compiled_once_for_all_documents(monkeypatch, tmp_path: Path, built_in, compilations) -> None:
+    """Custom policies are compiled once more before, to reject the forbidden functions."""
+    log = logged(tmp_path, monkeypatch)
+    with open_opa().load({"t/n.rego": NAMED}, built_in=built_in) as policies:
+        for _ in range(3):
+            got = policies.ask_many(["t.named"], [("a", TWO), ("b", TWO)], timeout=30, jobs=2)
+            assert [answers["t.named"].subjects for _, answers in got] == [["a", "b"]] * 2
+    assert log.read_text().split() == ["version", "capabilities", *compilations]
+
+
+@pytest.mark.opa
+def test_without_a_server_each_document_has_its_own_process(monkeypatch, tmp_path: Path) -> None:
+    log = logged(tmp_path, monkeypatch, "[ $1 != run ] || exit 1")
+    with open_opa().load({"t/n.rego": NAMED}, built_in=["t/n.rego"]) as policies:
+        assert [policies.ask(["t.named"], TWO, timeout=30)["t.named"].subjects for _ in range(2)] == [["a", "b"]] * 2
+    assert log.read_text().split()[2:] == ["run", "eval", "eval", "eval"]
