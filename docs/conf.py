@@ -30,7 +30,6 @@ MOVED = {
     "docs/pull-requests.md": "docs/guides/pull-requests.md",
     "docs/python.md": "docs/reference/python.md",
     "docs/release-workflow.md": "docs/guides/release-workflow.md",
-    "policies/README.md": "docs/reference/controls.md",
 }
 """Former path of a page -> its current path. The site redirects the former address, and keeps the anchor."""
 exclude_patterns += MOVED

@@ -18,7 +18,6 @@ POINTERS = {
     "docs/facts.md": [],  # error of `auditor collect --kind`
     "docs/gocdnext.md": [],  # hint for the source gocdnext
     "docs/pull-requests.md": [],  # .pre-commit-hooks.yaml
-    "policies/README.md": [],  # `auditor policy docs --help`
 }
 """Former path -> the headings that its links have named. The current page has them too."""
 

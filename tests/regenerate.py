@@ -24,6 +24,7 @@ from auditor.reports import text as terminal
 from tests import answering, auditing, command_table, fact_table, key_table, moved_pages, role_table, trap_table
 from tests.analysis.production import table as production_table
 from tests.cluster import demo as demo_cluster
+from tests.policies import opa_data
 from tests.readers.oci import recipes
 
 ROOT = auditing.ROOT
@@ -138,6 +139,7 @@ def files(what: str) -> dict[Path, str]:
     if what == "docs":
         return {
             **trap_table.files(),
+            opa_data.FILE: opa_data.text(),
             ROOT / "README.md": readme(),
             **moved_pages.files(),
             role_table.PAGE: role_table.page(role_table.PAGE),

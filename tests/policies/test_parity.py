@@ -1,14 +1,11 @@
-"""Both engines give the same answers for every base, for the demo and in every policy test. tests/policies/test_traps.py compares
-them for misconfigurations."""
+"""Both engines give the same answers for every base and for the demo. tests/policies/test_traps.py compares them for
+misconfigurations."""
 
-import json
 import os
-import subprocess
 
 import pytest
 
 from auditor.evidence.compressed import encode
-from auditor.policy import testing
 from auditor.policy.engine import Value, open_engine
 from tests import auditing, real
 from tests.parity import Comparison
@@ -53,23 +50,3 @@ def test_the_demo_is_judged_alike():
     assert encode(auditing.judge(evidence, "opa")) == report
     with open_engine("embedded").load(auditing.library().modules, auditing.data(evidence)) as original:
         assert encode(auditing.judge(evidence, policies=original)) == report
-
-
-@pytest.mark.slow
-def test_policy_tests_have_one_outcome(tmp_path):
-    """Every test_ rule passes on the real opa too, by its own test command."""
-    known = auditing.library()
-    (tmp_path / "data.json").write_bytes(testing.data_for(known.controls))
-    command = [
-        real.tool("opa"),
-        "test",
-        "--format=json",
-        auditing.ROOT / "policies/controls",
-        auditing.ROOT / "policies/lib",
-        tmp_path / "data.json",
-    ]
-    done = subprocess.run(command, capture_output=True, text=True, timeout=120, check=False, stdin=subprocess.DEVNULL)
-    outcomes = json.loads(done.stdout)
-    ours = testing._tests(known.tests)  # `test_rego` runs them in the embedded engine
-    assert sorted(outcome["name"] for outcome in outcomes) == sorted(test.name for test in ours)
-    assert not [outcome["name"] for outcome in outcomes if outcome.get("fail") or outcome.get("error")]
