@@ -21,14 +21,14 @@ from auditor.analysis.steps.inputs.downloads import finish_downloads
 from auditor.analysis.steps.job_fields import action_fields, job_gap, remove_duplicates
 from auditor.analysis.steps.scripts.scripts import note_missing_outputs, run_script
 from auditor.analysis.vocabulary.purposes import names_deployment, names_free_text
-from auditor.collectors.gocdnext import Version, plugin_steps
+from auditor.collectors.gocdnext import plugin_steps
 from auditor.collectors.gocdnext.context import PipelineContext, job_context, script_constants
 from auditor.collectors.gocdnext.credentials import find_authentication, is_secret_used, record_leaked_inputs
 from auditor.collectors.gocdnext.graph import sort_by_needs
 from auditor.collectors.gocdnext.job_inputs import list_job_inputs
 from auditor.collectors.gocdnext.markers import TOOL, record_markers
 from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Plugin, text_of
-from auditor.collectors.gocdnext.plugins import plugin_of
+from auditor.collectors.gocdnext.plugins import NOTIFICATION_STAGE, notification_jobs
 from auditor.collectors.gocdnext.value_inputs import record_value_inputs
 from auditor.model.facts import pipelines as facts
 from auditor.model.facts.actions import IdentityToken, JobImage, Secret
@@ -38,7 +38,6 @@ from auditor.model.record import Fact
 from auditor.readers.text.images import split
 from auditor.readers.text.located import Text
 
-NOTIFICATION_STAGE = "_notifications"
 MAX_MATRIX_CELLS = 32
 
 
@@ -97,25 +96,6 @@ def _referenced_jobs(job: Job, pipeline: Pipeline) -> list[str]:
         if "needs." in text.text:
             names += [part.split(".", 1)[0].split(" ", 1)[0] for part in text.text.split("needs.")[1:]]
     return [name for name in dict.fromkeys(names) if name in pipeline.jobs and name != job.name]
-
-
-def notification_jobs(pipeline: Pipeline, version: Version) -> list[Job]:
-    """Convert notifications to jobs, because each of them runs a plugin after the pipeline has ended."""
-    jobs = []
-    for number, notification in enumerate(pipeline.notifications or ()):
-        if notification.uses is not None and notification.uses.text.strip():
-            jobs.append(
-                Job(
-                    name=f"_notify_{number}",
-                    at=notification.at,
-                    stage=Text(NOTIFICATION_STAGE, notification.at),
-                    uses=notification.uses,
-                    inputs=notification.inputs,
-                    secrets=list(notification.secrets),
-                )
-            )
-            jobs[-1].plugin = plugin_of(jobs[-1], version, pipeline)
-    return jobs
 
 
 def _analyze_job(job: Job, context: JobContext, pipeline_context: PipelineContext, deploying: set[str]) -> JobSigns:

@@ -9,7 +9,7 @@ from auditor.collectors.gocdnext.build import non_null
 from auditor.collectors.gocdnext.catalogue import load_manifests
 from auditor.collectors.gocdnext.expressions import find_references
 from auditor.collectors.gocdnext.pipeline import UNCLEAR, Job, Pipeline, Plugin, text_of
-from auditor.collectors.gocdnext.plugins import plugin_of_notification, variable_name
+from auditor.collectors.gocdnext.plugins import notification_jobs, plugin_of_notification, variable_name
 from auditor.collectors.gocdnext.unresolved_references import find_in_pipeline_variables, find_unresolved_references
 from auditor.readers.text.located import Diagnostic, key_position, position_of
 from auditor.readers.text.regex import compile_lazily
@@ -59,6 +59,8 @@ def find_in_pipeline(pipeline: Pipeline, version: Version) -> Iterator[Diagnosti
             yield from _find_in_gate(job, pipeline, version)
         if job.plugin is not None:
             yield from _find_in_plugin(job, job.plugin, version)
+        yield from find_unresolved_references(job, pipeline, version)
+    for job in notification_jobs(pipeline, version):
         yield from find_unresolved_references(job, pipeline, version)
     yield from find_in_pipeline_variables(pipeline, version)
     if version != "documented":

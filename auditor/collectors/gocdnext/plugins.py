@@ -18,6 +18,7 @@ from auditor.readers.text.images import split
 from auditor.readers.text.located import Text
 from auditor.readers.text.text_cache import cache_by_text
 
+NOTIFICATION_STAGE = "_notifications"
 _IMAGE_PREFIX = "gocdnext-plugin-"
 _VARIABLE_PREFIX = "PLUGIN_"
 
@@ -51,6 +52,25 @@ def plugin_of_notification(notification: Notification, version: Version) -> Plug
     if notification.uses is None or not notification.uses.text.strip():
         return None
     return _build_plugin(notification.uses, notification.inputs, {}, version)
+
+
+def notification_jobs(pipeline: Pipeline, version: Version) -> list[Job]:
+    """Convert notifications to jobs, because each of them runs a plugin after the pipeline has ended."""
+    jobs = []
+    for number, notification in enumerate(pipeline.notifications or ()):
+        if notification.uses is not None and notification.uses.text.strip():
+            jobs.append(
+                Job(
+                    name=f"_notify_{number}",
+                    at=notification.at,
+                    stage=Text(NOTIFICATION_STAGE, notification.at),
+                    uses=notification.uses,
+                    inputs=notification.inputs,
+                    secrets=list(notification.secrets),
+                )
+            )
+            jobs[-1].plugin = plugin_of(jobs[-1], version, pipeline)
+    return jobs
 
 
 def _plugin_variables(job: Job, variables: Mapping[str, Text]) -> dict[str, Text]:

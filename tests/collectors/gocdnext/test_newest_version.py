@@ -62,6 +62,20 @@ def test_continue_on_error(does, value, can_fail):
     assert (not touch.why) == can_fail
 
 
+@pytest.mark.parametrize("version", ["0.93", NEW])
+@pytest.mark.parametrize("name", ["continue_on_error", "continue-on-error"])
+def test_continue_on_error_counts_with_each_server(does, version, name):
+    assert does(KUBECTL % f"{name}: true", version).touches[0].why
+
+
+@pytest.mark.parametrize(("secrets", "expected"), [("[HOOK]", []), ("[]", ["secret-not-listed"])])
+def test_references_of_notifications_are_checked(job, codes, secrets, expected):
+    inputs = "{webhook: '${{ secrets.HOOK }}', channel: '${{ vars.NS }}'}"
+    head = f"{HEAD}\nnotifications: [{{on: failure, {PLUGIN}slack@v1, secrets: {secrets}, with: {inputs}}}]"
+    file = job("image: a\nscript: [x]", NEW, head)
+    assert codes(file.refused + file.ignored + file.unclear) == expected
+
+
 @pytest.mark.parametrize(
     ("version", "reference", "expected"),
     [

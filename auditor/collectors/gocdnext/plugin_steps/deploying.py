@@ -12,8 +12,8 @@ from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.tools.hooks.kubectl import cluster
 from auditor.analysis.tools.hooks.wrangler import pages_environment
 from auditor.analysis.tools.loading import load_hook
-from auditor.collectors.gocdnext import NEWEST
 from auditor.collectors.gocdnext.plugin_steps.step import Step
+from auditor.collectors.gocdnext.plugins import variable_name
 from auditor.model.record import Remark
 
 
@@ -28,9 +28,10 @@ def helm(step: Step) -> None:
 
 
 def kubectl(step: Step) -> None:
-    command, name = step.split_command(*_cluster_options(step)), "continue_on_error"
+    """Run kubectl. `continue_on_error` counts with each version of the server, because `v1` is the latest plugin."""
+    command = step.split_command(*_cluster_options(step))
     # upstream: klinux/gocdnext plugins/kubectl/entrypoint.sh, since 0.114
-    if step.pipeline_context.version == NEWEST:
+    for name in (name for name in step.plugin.inputs if variable_name(name) == "PLUGIN_CONTINUE_ON_ERROR"):
         if "$" in step.value(name):
             command.fails, command.why = False, f"`{name}` is set by a value that the file does not contain"
         elif step.is_enabled(name, "true", "1", "yes", "on"):
