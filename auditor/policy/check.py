@@ -10,7 +10,7 @@ from collections.abc import Iterable
 
 import msgspec
 
-from auditor.errors import LintError, PolicyError, StyleError
+from auditor.errors import AnnotationError, LintError, PolicyError, StyleError
 from auditor.model.control import Control
 from auditor.model.evidence import KINDS
 from auditor.policy import fields
@@ -19,7 +19,7 @@ from auditor.policy.engine.schema import mismatch
 from auditor.policy.frameworks import unknown_references
 from auditor.policy.library import Library
 from auditor.policy.lint import lint
-from auditor.policy.metadata.annotations import suggestion
+from auditor.policy.metadata.annotations import package_of, suggestion
 from auditor.readers.text.regex import compile_lazily
 
 INPUT = frozenset({*KINDS, "as_of", "period", "scope"})
@@ -40,7 +40,7 @@ def errors_and_advice(library: Library, *, only_users: bool = False) -> tuple[li
     """Return the problems that fail `auditor policy check`, and those that do not. Style is advice in the user's
     policies, and an error in built-in ones."""
     errors: list[PolicyError] = []
-    advice = _notes(library)
+    advice = [*_notes(library), *_unused_files(library)]
     for finding in findings(library, only_users=only_users):
         (advice if isinstance(finding, StyleError) and finding.path not in library.ours else errors).append(finding)
     return errors, sorted(advice, key=_position)
@@ -103,6 +103,24 @@ def _notes(library: Library) -> list[PolicyError]:
         for field in fields.read_fields(source)
         if field.record in _KIND_OF and (instead := deprecations(_KIND_OF[field.record]).get(field.field))
     ]
+
+
+def _unused_files(library: Library) -> Iterable[PolicyError]:
+    """Report the user's files that no audit evaluates, such as a policy with `deny` rules for Conftest."""
+    paths = library.modules.keys() - library.ours - {control.path for control in library.controls.values()}
+    controls = (f"controls.{control.id}" for control in library.controls.values() if control.path not in library.ours)
+    used = "".join(library.rules.texts_at(controls)) if paths else ""
+    for path in paths:
+        try:
+            package, line = package_of(path, library.modules[path])
+        except AnnotationError:  # `lint` reports the syntax
+            continue
+        if f"data.{package}" not in used:
+            message = (
+                "audits ignore this file, because it is not a control and no control uses it. "
+                "To create a control, run `auditor policy new FAMILY.NAME`"
+            )
+            yield LintError(path, line, 0, "unused", message)
 
 
 @functools.cache

@@ -6,6 +6,7 @@ import pytest
 from auditor.api.projects import load_policies
 from auditor.errors import PolicyError
 from auditor.policy.check import errors_and_advice
+from auditor.policy.library import load
 from auditor.policy.scaffold import scaffold
 from tests import auditing
 
@@ -74,6 +75,16 @@ def test_a_style_problem_does_not_hide_a_problem_that_stops_the_audit(tmp_path, 
     create(tmp_path, "images", RULES, f"# {'word ' * 40}\n{rule}\n\n{RULES}")
     with pytest.raises(PolicyError, match=message):
         load_policies([tmp_path])
+
+
+def test_a_file_that_no_control_uses_gets_advice(tmp_path):
+    create(tmp_path, "images", 'image.digest == ""', "image.digest == data.helpers.none")
+    (tmp_path / "helpers.rego").write_text('package helpers\n\nnone := ""\n')
+    (tmp_path / "main.rego").write_text("package main\n\ndeny contains id if some id, _ in input.job\n")
+    (tmp_path / "broken.rego").write_text("deny contains 1\n")
+    errors, advice = errors_and_advice(load([tmp_path]), only_users=True)
+    assert {error.path for error in errors} == {f"{tmp_path.name}/broken.rego"}
+    assert [(note.path, note.code) for note in advice] == [(f"{tmp_path.name}/main.rego", "unused")]
 
 
 def test_a_built_in_control_needs_the_style_and_its_first_version(tmp_path):
