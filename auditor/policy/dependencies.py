@@ -14,7 +14,7 @@ _PACKAGE = compile_lazily(r"\npackage\s+(\S+)")
 _RULE = compile_lazily(r"\n(?=[a-z_])")  # searching for a line break is much faster than searching for `^`
 _HEAD = compile_lazily(r"(?:default\s+)?([a-z_][a-z0-9_]*)")
 _COMMENT = compile_lazily(r"\n\s*#.*")
-_KIND = compile_lazily(r"\binput\.([a-z_]+)")
+_KIND = compile_lazily(r'\binput(?:\.|\[\s*["`])([a-z_]+)')
 _PRODUCTION = compile_lazily(r"\binput\.scope\.production\.([a-z_]+)")
 _FULL = compile_lazily(r"\bdata\.([a-z0-9_.]+)")
 _WORD = compile_lazily(r"(?<![.\w])[a-z_][a-z0-9_]*")

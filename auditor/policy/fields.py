@@ -13,15 +13,19 @@ from typing import Annotated, Any, NamedTuple, Union, get_args, get_origin
 
 import msgspec
 
-from auditor.model.evidence import KINDS
+from auditor.model.evidence import KINDS, Evidence
 from auditor.readers.text.regex import compile_lazily
 
+_MAX_ARGUMENTS = 16
 _INDEX = r"\[(?:[^\[\]]|\[[^\[\]]*\])*\]"
-_CHAIN = rf"[a-z_]\w*(?:\.[a-z_]\w*|{_INDEX})*"
+_CHAIN = rf"[a-z_]\w*(?:\.[A-Za-z_]\w*|{_INDEX})*"
 _ITERATION = compile_lazily(rf"\b(?:some|every)\s+(?:\w+\s*,\s*)?(\w+)\s+in\s+({_CHAIN})(?![\w(])")
 _ASSIGNMENT = compile_lazily(rf"(?<![\w.])(\w+)\s*:=\s*({_CHAIN})[ \t]*(?=$|[}};#|])", re.MULTILINE)
 _REFERENCE = compile_lazily(rf"(?<![\w.\"]){_CHAIN}(?!\w*\()")
-_STEP = compile_lazily(rf"\.([a-z_]\w*)|({_INDEX})")
+_STEP = compile_lazily(rf"\.([A-Za-z_]\w*)|({_INDEX})")
+_QUOTED_FIELD = compile_lazily(r'(?<=[\w\]])\["([A-Za-z_]\w*)"\]')
+_FIELD_WITH_DEFAULT = compile_lazily(rf'(\bobject\.get\(\s*{_CHAIN}),[ \t]*"([A-Za-z_]\w*)"')
+_CALL = compile_lazily(r"(?<![\w.])(\w+)\((?=([^()]*)(\)?))")
 _RULE = compile_lazily(r"^(?=[a-z_])", re.MULTILINE)
 _STRING = compile_lazily(r'"(?:[^"\\\n]|\\.)*"|`[^`]*`')
 _COMMENT = compile_lazily(r"#.*")
@@ -37,36 +41,66 @@ class FieldRead(NamedTuple):
 
 
 def read_fields(source: str) -> Iterator[FieldRead]:
-    """Yield the fields that a module reads. Each rule is read separately, because variables are valid in one rule
-    only."""
-    text = _COMMENT.sub("", _STRING.sub(lambda match: re.sub(r"[^\n]", "_", match[0]), source))
+    """Yield the fields that a module reads, as `job.name`, `job["name"]` or `object.get(job, "name", "")`. Each rule is
+    read separately, because variables are valid in one rule only."""
+    text = _FIELD_WITH_DEFAULT.sub(r"\1.\2", _QUOTED_FIELD.sub(r".\1", source))
+    rules = _RULE.split(_COMMENT.sub("", _STRING.sub(lambda match: re.sub(r"[^\n]", "_", match[0]), text)))
     line = 1
-    for rule in _RULE.split(text):
-        yield from _fields_of_rule(rule, line)
+    for rule, names in zip(rules, _types_by_rule(rules), strict=True):
+        yield from _fields_of_rule(rule, line, names)
         line += rule.count("\n")
 
 
-def _fields_of_rule(rule: str, line: int) -> Iterator[FieldRead]:
-    names = _variable_types(rule)
+def _types_by_rule(rules: list[str]) -> list[Mapping[str, Any]]:
+    """Return the types of the variables in each rule. A parameter of a function has a type if all calls in the module
+    pass this type."""
+    variables = [_variable_types(rule, {}) for rule in rules]
+    heads = {number: head for number, rule in enumerate(rules) if (head := _CALL.match(rule))}
+    for _ in range(3 if heads else 0):  # functions call other functions
+        passed: dict[tuple[str, int], set[Any]] = {}
+        for rule, names in zip(rules, variables, strict=True):
+            for call in _CALL.finditer(rule, 1):  # without the head
+                for position, argument in enumerate(_arguments(call)):
+                    kind = _follow(argument, names)[0] if _REFERENCE.fullmatch(argument) else None
+                    passed.setdefault((call[1], position), set()).add(kind)
+        for number, head in heads.items():
+            candidates = {
+                name: passed.get((head[1], position), set()) for position, name in enumerate(_arguments(head))
+            }
+            variables[number] = _variable_types(rules[number], _unambiguous(candidates))
+    return variables
+
+
+def _arguments(call: re.Match[str]) -> list[str]:
+    """Return the arguments of a call. If it contains other calls or literals with commas, all of them are ""."""
+    arguments = [argument.strip() for argument in call[2].split(",")]
+    is_plain = call[3] and not any(each.count("[") != each.count("]") or "{" in each for each in arguments)
+    return arguments if is_plain else [""] * _MAX_ARGUMENTS
+
+
+def _unambiguous(candidates: Mapping[str, set[Any]]) -> dict[str, Any]:
+    """Return the type of each name that has exactly one known type."""
+    return {name: next(iter(kinds)) for name, kinds in candidates.items() if len(kinds) == 1 and None not in kinds}
+
+
+def _fields_of_rule(rule: str, line: int, names: Mapping[str, Any]) -> Iterator[FieldRead]:
     for reference in _REFERENCE.finditer(rule):
         number = line + rule.count("\n", 0, reference.start())
         for record, field, exists in _follow(reference[0], names)[1]:
             yield FieldRead(record, field, number, exists)
 
 
-def _variable_types(rule: str) -> Mapping[str, Any]:
+def _variable_types(rule: str, parameters: Mapping[str, Any]) -> Mapping[str, Any]:
     """Return the type of each variable in a rule. Variables with an unknown or ambiguous type are missing."""
     definitions = [(name, chain, True) for name, chain in _ITERATION.findall(rule)]
     definitions += [(name, chain, False) for name, chain in _ASSIGNMENT.findall(rule)]
-    variables: dict[str, Any] = {}
+    variables = dict(parameters)
     for _ in range(4):  # the type of a variable can depend on other variables
-        candidates: dict[str, set[Any]] = {}
+        candidates = {name: {kind} for name, kind in parameters.items()}
         for name, chain, element in definitions:
             kind = _follow(chain, variables)[0]
             candidates.setdefault(name, set()).add(_element_type(kind) if element else kind)
-        latest = {
-            name: next(iter(kinds)) for name, kinds in candidates.items() if len(kinds) == 1 and None not in kinds
-        }
+        latest = _unambiguous(candidates)
         if latest == variables:
             break
         variables = latest
@@ -82,7 +116,7 @@ def _follow(chain: str, names: Mapping[str, Any]) -> tuple[Any, list[tuple[type[
     read_on_the_way: list[tuple[type[msgspec.Struct], str, bool]] = []
     for field, index in _STEP.findall(chain, root.end()):
         if current == "input":
-            current = dict[str, KINDS[field]] if field in KINDS else None  # type: ignore[valid-type]
+            current = dict[str, KINDS[field]] if field in KINDS else _fields(Evidence).get(field)  # type: ignore[valid-type]
         elif index:
             current = _element_type(current)
         elif isinstance(current, type) and issubclass(current, msgspec.Struct):

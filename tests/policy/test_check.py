@@ -106,6 +106,18 @@ def test_a_built_in_control_needs_the_style_and_its_first_version(tmp_path):
     assert advice == []
 
 
+def test_a_fact_type_in_brackets_must_be_listed(tmp_path):
+    create(tmp_path, "images", "in input.job\n}", 'in input["gate"]\n}')
+    with pytest.raises(PolicyError, match="does not list `gate`"):
+        load_policies([tmp_path])
+
+
+def test_the_other_annotations_of_opa_are_accepted(tmp_path):
+    keys = "# scope: package\n# authors: [Ada]\n# organizations: [Acme]\n# related_resources: [https://example.com]\n"
+    create(tmp_path, "images", "# custom:", f"{keys}# custom:")
+    assert [link.ref for link in load_policies([tmp_path]).controls["team.images"].links] == ["https://example.com"]
+
+
 def test_a_built_in_family_is_reserved(tmp_path):
     scaffold("duties.images", tmp_path / "policies")
     with pytest.raises(PolicyError, match="family `duties` is built in"):

@@ -19,6 +19,15 @@ def missing(body):
         ("some id, job in input.job\n\tevery one in job.publishes {\n\t\tone.imge\n\t}", "Publish", "imge"),
         ("job := input.job[id]\n\tmine := job.publishes\n\tsome one in mine\n\tone.imge", "Publish", "imge"),
         ("input.change[id].approvals[0].of", "Approval", "of"),
+        ("some id, job in input.job\n\tjob.Images", "Job", "Images"),
+        ('some id, job in input["job"]\n\tjob["imagse"]', "Job", "imagse"),
+        ('some id, job in input.job\n\tobject.get(job, "imagse", [])', "Job", "imagse"),
+        ("input.scope.prodution.namespaces", "Scope", "prodution"),
+        (
+            "some job in input.job\n\t_a(1, job)\n}\n\n_a(_, j) if _b(j.images[0])\n\n_b(i) if {\n\ti.tga",
+            "JobImage",
+            "tga",
+        ),
     ],
 )
 def test_a_misspelt_field_is_found_however_deep(body, record, field):
@@ -36,6 +45,8 @@ def test_a_misspelt_field_is_found_however_deep(body, record, field):
         'some id, job in input.job\n\tcontains("job.stagee", job.stage)  # job.stagee',
         "some one in input.job\n\tsome one in input.gate\n\tone.votes",
         "some id, job in input.job\n\tinput.scope.production.namespaces[job.stage]",
+        "_a(input.job[id])\n\t_a(input.gate[id])\n}\n\n_a(fact) if {\n\tfact.approvers",
+        "_a(input.job[id])\n\t_a(object.union(input.job[id], {}))\n}\n\n_a(fact) if {\n\tfact.anything",
     ],
 )
 def test_what_is_there_or_not_known_is_no_finding(body):

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
+from typing import Any, Literal
 
 import msgspec
 
@@ -26,8 +27,13 @@ _SCOPE_KINDS = ("scope",)
 class _Block(Record, frozen=True, kw_only=True):
     title: str
     description: str
-    related_resources: list[Link] = []
+    related_resources: list[Link | str] = []
     custom: Metadata
+    # Other annotations of OPA, which have no effect.
+    scope: Literal["package", "subpackages"] = "package"
+    authors: list[Any] = []
+    organizations: list[str] = []
+    entrypoint: bool = False
 
 
 def package_of(path: str, source: str) -> tuple[str, int]:
@@ -125,7 +131,7 @@ def _control(path: str, line: int, package: str, data: _Block) -> Control:
         id=package.removeprefix("controls."),
         title=data.title,
         description=data.description.strip(),
-        links=data.related_resources,
+        links=[Link(ref=link) if isinstance(link, str) else link for link in data.related_resources],
         path=path,
         line=line,
     )
