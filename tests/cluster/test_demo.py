@@ -36,7 +36,7 @@ def test_an_audit_finds_in_the_cluster_what_the_demo_shows(recorded, auditor, mo
     with package_data.unpacked_demo() as folder:
         file = folder / "auditor.yaml"
         settings = yaml.safe_load(file.read_text(encoding="utf-8"))
-        only = {"sources": {"kubernetes": settings["sources"]["kubernetes"]}, "waivers": []}
+        only = {"sources": {"kubernetes": settings["sources"]["kubernetes"]}, "waivers": [], "services": {}}
         file.write_text(yaml.safe_dump(settings | only), encoding="utf-8")
         got = auditor("audit", "--config", file, "--format", "json")
     report = json.loads(got.out)
