@@ -23,6 +23,7 @@ class Need(IntEnum):
     LIMITS = auto()
     SPACE = auto()
     CAUSE = auto()
+    HINT = auto()
     WHOLE_FIX = auto()
     DETAIL = auto()
     OTHER_FINDINGS = auto()

@@ -9,6 +9,7 @@ from rich.cells import cell_len
 from rich.text import Text
 
 from auditor.readers.text.regex import compile_lazily
+from auditor.reports.text.fitting import Need, Part, always
 from auditor.reports.text.lines import Line, as_printed, lay_out, unbroken
 
 _LONGEST = 26
@@ -31,11 +32,12 @@ def beside(line: Line, hint: str, width: int) -> list[Line]:
     return as_printed([*rows, last])
 
 
-def everything(explain: str, width: int, *, has_settings: bool) -> list[Line]:
-    """Return how to list all problems and questions, and all settings on GitHub."""
+def everything(explain: str, width: int, *, has_settings: bool) -> Part:
+    """Return how to list all problems and questions, and all settings on GitHub if there is room."""
     options = _OF_AUDIT.fullmatch(explain)
     line = Line(Text.assemble(("All of them: ", "dim"), f"auditor audit{options[1]} -v" if options else "add -v"))
-    return beside(line, f"For an owner: {command(explain, '--settings')}", width) if has_settings else [line]
+    with_settings = beside(line, f"For an owner: {command(explain, '--settings')}", width)
+    return always(line) + [(Need.HINT, with_settings)] * has_settings
 
 
 def long_command(explain: str, target: str, width: int) -> Iterator[Line]:

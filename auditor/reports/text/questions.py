@@ -111,7 +111,7 @@ def _open(report: Report, entries: list[Entry], rows: list[services.Row], width:
     shown = question_list.select_open(needed, _MOST_OPEN)
     yield from (_versions(entry, width, weigh(entry)) for entry in shown)
     if shown and shown[0].id and not printed and (unknown or report.exit_code == 3):
-        yield [(Need.CAUSE, [unbroken(f"All answers: {hints.command(explain, shown[0].label)}", 2, "dim")])]
+        yield [(Need.HINT, [unbroken(f"All answers: {hints.command(explain, shown[0].label)}", 2, "dim")])]
 
 
 def _proposals(report: Report) -> Iterator[Line]:

@@ -124,7 +124,7 @@ def _closing(report: Report, problems: list[Problem], width: int, explain: str) 
         yield [(Need.LIMITS, [heading.exit_code(report)])]
     yield always(*heading.notices(report))
     if enforced or others:
-        yield always(*hints.everything(explain, width, has_settings=has_settings(report)))
+        yield hints.everything(explain, width, has_settings=has_settings(report))
     if enforced or list_questions(report):
         yield always(*hints.long_command(explain, "1" if enforced and report.exit_code != 3 else "Q1", width))
 

@@ -25,6 +25,7 @@ from auditor.reports.common.words import one_line, split_code
 from auditor.reports.text import lines
 from auditor.reports.text.summary import command_for
 from tests.reports import minimal, sample
+from tests.reports.text.screens import screen
 
 GOLDEN = Path(__file__).with_name("sample.txt")
 DEMO = Path(__file__).parents[3] / "reports/demo/report.json"
@@ -283,6 +284,13 @@ def test_summary_of_the_example_organization() -> None:
     assert rows[-2].endswith(" · exit code 1")
     assert rows[-1].startswith("All of them: auditor audit -v  ")
     assert rows[-1].endswith("  For an owner: auditor explain --settings")
+
+
+def test_a_critical_problem_comes_before_the_hint_for_an_owner() -> None:
+    """With `--demo`, the hint needs a row of its own."""
+    page = screen(json_format.decode(DEMO.read_bytes()), explain="auditor explain --demo")
+    assert len(page.splitlines()) <= 40
+    assert "Also critical:" in page
 
 
 def test_controls_and_findings_are_counted_separately() -> None:
