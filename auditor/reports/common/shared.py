@@ -24,7 +24,7 @@ from auditor.model.report import (
 from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common import assumptions, locations
 from auditor.reports.common.words import ALL_STATUSES, KNOWN, encode_text, one_line, sentences, tally
-from auditor.words import join_words
+from auditor.words import join_words, plural
 
 WHOLE_CONTROL = "*"
 """Subject of a result that applies to the whole control."""
@@ -348,7 +348,7 @@ def verdict(report: Report) -> str:
 
 
 def explain_verdict(report: Report) -> str:
-    """Return why a run is not evaluated, or does not fail despite its findings. Empty for other runs."""
+    """Return why a run is not evaluated, or does not fail despite its findings or errors. Empty for other runs."""
     if report.exit_code == 4:
         if report.no_production is not None:
             return "It is unknown what belongs to production, so nothing there could be evaluated."
@@ -365,7 +365,15 @@ def explain_verdict(report: Report) -> str:
         for result in (report.results if report.exit_code in (0, 3) else ())
         if result.status == "fail"
     }
-    return f"The findings do not fail the run, because they are {join_words(sorted(reasons), 'or')}." if reasons else ""
+    text = f"The findings do not fail the run, because they are {join_words(sorted(reasons), 'or')}." if reasons else ""
+    return sentences([explain_errors(report), text])
+
+
+def explain_errors(report: Report) -> str:
+    """Return how many enforced controls had an error in a run that does not fail. Empty for other runs."""
+    results = report.results if report.exit_code in (0, 3) else ()
+    controls = {result.control for result in results if result.status == "error" and result.enforced}
+    return f"{plural(len(controls), 'control')} had an error, which does not fail the run." if controls else ""
 
 
 def summary_line(report: Report) -> str:

@@ -329,14 +329,15 @@ def verdict(report: Report) -> tuple[str, str]:
     ]
     evaluated = plural(shared.count_evaluated(report)[0], "evaluated control")
     counts = Counter(status for _, status in with_results)
+    errors = 0 if shared.explain_errors(report) else counts["error"]  # `reason` counts them
     if failed := counts["fail"]:
         severe = sum(status == "fail" and control.severity == "critical" for control, status in with_results)
         of_them = f", {severe} of them critical" if severe and failed > 1 else ""
         verbs = ("has findings", "have findings") if report.exit_code in (0, 3) else ("fails", "fail")
-        verb, rest = inflect(failed, *verbs), _other_controls(counts["unknown"], counts["error"])
+        verb, rest = inflect(failed, *verbs), _other_controls(counts["unknown"], errors)
         texts = [f"{failed} of {evaluated} {verb}{of_them}.{rest}"]
-    elif counts["error"]:
-        texts = [f"{plural(counts['error'], 'control')} could not be evaluated"]
+    elif errors:
+        texts = [f"{plural(errors, 'control')} could not be evaluated"]
     elif unknown := counts["unknown"]:
         texts = [
             f"{unknown} of {evaluated} {inflect(unknown, 'has', 'have')} an unknown result",

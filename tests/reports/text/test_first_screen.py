@@ -356,3 +356,17 @@ def test_a_narrow_terminal_names_who_can_act() -> None:
     out = io.StringIO()
     text.show(people.report({"my-org/shop": people.service(1, 1)}), Console(file=out, width=40))
     assert "Who: one person alone" in flat(out.getvalue())
+
+
+@pytest.mark.parametrize("has_service", [True, False])
+@pytest.mark.parametrize("has_finding", [True, False])
+def test_a_passed_run_names_its_errors_beside_the_answer(has_service: bool, has_finding: bool) -> None:
+    base = people.report({"my-org/shop": people.service(2, 2)} if has_service else {})
+    results = [minimal.result("digests.b", "error", name, reasons=[Reason(text="It is too slow.")]) for name in "ab"]
+    results += [minimal.result("digests.b", "fail", "c", findings=[minimal.finding("No.", "prod", 3)])] * has_finding
+    controls = base.controls | {"digests.b": minimal.control("digests.b", "low")}
+    page = screen(minimal.changed(base, results=base.results + results, controls=controls, exit_code=0))
+    answer = flat(page.split("\n\n")[1])
+    assert answer.startswith("✓ ")
+    assert answer.count("1 control had an error, which does not fail the run.") == 1
+    assert "could not be evaluated" not in answer
