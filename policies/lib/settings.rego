@@ -49,7 +49,8 @@ rule(id, branch, setting, purpose, text) := {
 	"example": _ruleset(id, branch, purpose, text),
 }
 
-# For custom policies: the command that requires these status checks. 15368 is the ID of GitHub Actions.
+# For custom policies: the command that requires these status checks. 15368 is the ID of GitHub Actions
+# on github.com.  For another server, `auditor` replaces it in the `example` of a failure.
 checks(id, branch, names) := _ruleset(id, branch, "checks", text) if {
 	entries := [sprintf(`{"context": "%v", "integration_id": 15368}`, [_json(name)]) | some name in names]
 	text := sprintf(

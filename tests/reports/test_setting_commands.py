@@ -9,14 +9,14 @@ from functools import partial
 
 import pytest
 
-from auditor.analysis.settings.commands import Instruction, build_instructions
+from auditor.analysis.settings.commands import Instruction, build_instructions, name_server
 from auditor.model.place import SourceLine
 from auditor.model.setting_change import GithubSetting
 from tests.servers.github import shell
 from tests.servers.github.environments import Environment
 from tests.servers.github.first_run import OWNER, REPOSITORY, TOKENS, build_world
 from tests.servers.github.server import GitHub
-from tests.servers.github.world import Actors, Protection, Repository
+from tests.servers.github.world import Actors, App, Protection, Repository
 
 change = partial(GithubSetting, repository=REPOSITORY)
 classic, ruleset = partial(change, name="main", rule="classic"), partial(change, rule="ruleset", ruleset=42)
@@ -152,3 +152,25 @@ def test_commands_and_links_name_an_enterprise_server(github, pay):
     secret = build(change(type="secret", name="production", values=("KEY",)), api="https://git.example.com/api/v3")[0]
     assert secret.page == "https://git.example.com/my-org/pay/settings/secrets/actions"
     assert "--repo git.example.com/my-org/pay" in secret.command
+
+
+@pytest.mark.parametrize("rule", ["ruleset", "new ruleset"])
+def test_a_check_gets_the_id_that_actions_has_on_an_enterprise_server(github, pay, rule):
+    github.ghes, check = "3.19.1", change(type="checks", name="main", rule=rule, ruleset=42, values=("lint",))
+    github.world.apps.pop("github-actions", None)
+    before = deepcopy(pay.rulesets)
+    assert "404" in run(github, check)
+    assert pay.rulesets == before
+    github.world.apps["github-actions"] = App("github-actions", 17, OWNER)
+    assert not run(github, check)
+    [added] = [each for each in pay.rulesets[-1].rules if each["type"] == "required_status_checks"]
+    assert {"context": "lint", "integration_id": 17} in added["parameters"]["required_status_checks"]
+    assert "integration_id: 15368" in build(check)[0].command
+
+
+@pytest.mark.parametrize("api", ["https://api.github.com", "https://git.example.com/api/v3"])
+def test_the_command_of_a_policy_has_the_id_of_actions_only_for_github_com(api):
+    sources = {"s": SourceLine(uri=f"{api}/repos/{REPOSITORY}", kind="live", collector="github")}
+    command = name_server('gh api -X POST repos/a/b/rulesets\n{"integration_id": 15368}', REPOSITORY, sources)
+    is_public = api == "https://api.github.com"
+    assert ("15368" in command, f"gh api {api}/apps/github-actions" in command) == (is_public, not is_public)

@@ -35,7 +35,9 @@ _NOTES = {
     "workflow_approvals": 'Also turn off "Allow GitHub Actions to create and approve pull requests", if it is on.',
 }
 _NEED_VALUES = ("checks", "environment_branches")
-_ACTIONS_APP = 15368
+_ACTIONS_APP = "15368"
+"""ID of GitHub Actions on github.com. Another server can have another ID."""
+_REQUIRED_APP = compile_lazily(rf'(?<="integration_id": ){_ACTIONS_APP}\b')
 _PLAIN_RULES = ("deletion", "non_fast_forward", "required_linear_history")
 _REVIEW_DEFAULTS = (
     f"{{{_APPROVALS}: 0, dismiss_stale_reviews_on_push: false,\n"
@@ -126,9 +128,14 @@ def join_notes(instructions: Iterable[Instruction]) -> str:
 
 
 def name_server(command: str, repository: str, sources: Mapping[str, SourceLine]) -> str:
-    """Return a command of a policy with the address of the repository's server, unless this is github.com."""
+    """Return a command of a policy for the repository's server. Policies write their commands for github.com."""
     found = _find_repository(repository, sources)
-    return _ENDPOINT.sub(lambda match: match[1] + quote(found.api), command) if found and found.api else command
+    if found is None or not found.api:
+        return command
+    if _REQUIRED_APP.search(command):
+        lookup = "# Replace APP_ID with the output of: gh api apps/github-actions --jq .id"
+        command = f"{lookup}\n{_REQUIRED_APP.sub('APP_ID', command)}"
+    return _ENDPOINT.sub(lambda match: match[1] + quote(found.api), command)
 
 
 def find_site(repository: str, sources: Mapping[str, SourceLine]) -> str:
@@ -184,8 +191,9 @@ def _change_branch(repository: _Repository, changes: list[GithubSetting]) -> Ins
     if first.rule == "classic":
         return Instruction(repository.page("branches"), _chain(*_change_classic_rule(repository, changes)))
     if first.rule == "new ruleset":
-        filters = _add_requirements(changes, is_new=True)
-        return _extend_own_ruleset(repository, f"refs/heads/{first.name}", filters)
+        lookups, app = _find_actions_app(repository, changes)
+        filters = _add_requirements(changes, app, is_new=True)
+        return _extend_own_ruleset(repository, f"refs/heads/{first.name}", filters, lookups)
     return _change_ruleset(repository, changes) if first.rule else Instruction(repository.page("rules"), "")
 
 
@@ -196,8 +204,22 @@ def _require_reviews(changes: list[GithubSetting], switches: Mapping[str, str], 
     return filters + [text for name, text in switches.items() if any(change.type == name for change in changes)]
 
 
-def _add_requirements(changes: list[GithubSetting], *, is_new: bool) -> list[str]:
-    """Return the filters that add requirements to a ruleset. `is_new`: it may lack the rule for pull requests."""
+def _look_up_id(variable: str, endpoint: str) -> tuple[str, str]:
+    """Return the command that reads an ID from the server, and the expression for this ID in later filters."""
+    return f"{_read(variable, endpoint, '.id')} && export {variable}", f"(env.{variable} | tonumber)"
+
+
+def _find_actions_app(repository: _Repository, changes: list[GithubSetting]) -> tuple[list[str], str]:
+    """Return the commands that status checks need to find the ID of GitHub Actions, and its expression."""
+    if not repository.api or all(change.type != "checks" for change in changes):
+        return [], _ACTIONS_APP
+    lookup, app = _look_up_id("app", repository.root_endpoint("apps", "github-actions"))
+    return [lookup], app
+
+
+def _add_requirements(changes: list[GithubSetting], app: str, *, is_new: bool) -> list[str]:
+    """Return the filters that add requirements to a ruleset. `app`: the source of status checks. `is_new`: the ruleset
+    may lack the rule for pull requests."""
     types, parameters = {change.type for change in changes}, dict[str, list[str]]()
     added: list[str] = [each for each in _PLAIN_RULES if each in types]
     if is_new and types & REVIEW_TYPES:
@@ -210,7 +232,7 @@ def _add_requirements(changes: list[GithubSetting], *, is_new: bool) -> list[str
         parameters["required_status_checks"] = [
             ".strict_required_status_checks_policy //= false",
             f".required_status_checks += ({json.dumps(names)} - [.required_status_checks[]?.context]",
-            f"map({{context: ., integration_id: {_ACTIONS_APP}}}))",
+            f"map({{context: ., integration_id: {app}}}))",
         ]
     return [_add_rules(added)] * bool(added) + [
         f'(.rules[] | select(.type == "{rule}").parameters) |= (\n    ' + "\n    | ".join(filters) + ")"
@@ -259,15 +281,14 @@ def _change_ruleset(repository: _Repository, changes: list[GithubSetting]) -> In
         note = "This ruleset belongs to the organization. Changing it affects all its repositories, and needs an owner."
     elif any(change.type in REQUIREMENT_TYPES - REVIEW_TYPES for change in changes):
         note = "The new rules apply to each branch that this ruleset covers."
-    filters = [*_RULESET_BODY, *_add_requirements(changes, is_new=False)]
-    lookups: list[str] = []
+    lookups, app = _find_actions_app(repository, changes)
+    filters = [*_RULESET_BODY, *_add_requirements(changes, app, is_new=False)]
     folders = {"team": ("orgs", owner, "teams"), "user": ("users",), "app": ("apps",)}
     for index, (actor_type, name) in enumerate(_list_actors(changes), 1):
         identity = _ROLE_IDS.get(name, name) if actor_type == "role" else name
         if actor_type in folders and not identity.isdecimal():
-            lookup = _read(f"actor{index}", repository.root_endpoint(*folders[actor_type], name), ".id")
-            lookups.append(f"{lookup} && export actor{index}")
-            identity = f"(env.actor{index} | tonumber)"
+            lookup, identity = _look_up_id(f"actor{index}", repository.root_endpoint(*folders[actor_type], name))
+            lookups.append(lookup)
         elif actor_type not in _ACTOR_TYPES or (identity and not identity.isdecimal()):
             return Instruction(page, "")
         has_id = f" and .actor_id == {identity}" if identity else ""
@@ -275,13 +296,16 @@ def _change_ruleset(repository: _Repository, changes: list[GithubSetting]) -> In
     return Instruction(page, _chain(*lookups, _update(endpoint, *filters)), note=note)
 
 
-def _extend_own_ruleset(repository: _Repository, ref: str, filters: list[str]) -> Instruction:
+def _extend_own_ruleset(
+    repository: _Repository, ref: str, filters: list[str], lookups: Sequence[str] = ()
+) -> Instruction:
     """Return a change of the one ruleset that all commands for a ref share. The first command creates it."""
     name, is_tag = f"auditor: {ref.removeprefix('refs/heads/')}", ref.startswith("refs/tags/")
     head = json.dumps({"name": name, "target": "tag" if is_tag else "branch", "enforcement": "active", "rules": []})
     empty = f'{head[:-1]},\n  "conditions": {json.dumps({"ref_name": {"include": [ref], "exclude": []}})}}}'
     rulesets = repository.endpoint("rulesets")
     command = _chain(
+        *lookups,
         _read(
             "id",
             f"--paginate {rulesets}",

@@ -57,13 +57,14 @@
 #          "required_status_checks": [{"context": "gocdnext / pr", "integration_id": APP_ID}]}}]}
 #       END
 #     GitHub Actions: |
-#       # 15368 is the ID of GitHub Actions, and `test` the name of a job
+#       # `test` is the name of a job. To find APP_ID, the ID of GitHub Actions on your server:
+#       # gh api apps/github-actions --jq .id
 #       gh api -X POST repos/OWNER/NAME/rulesets --input - <<'END'
 #       {"name": "auditor: main", "target": "branch", "enforcement": "active",
 #        "conditions": {"ref_name": {"include": ["refs/heads/main"], "exclude": []}},
 #        "rules": [{"type": "required_status_checks", "parameters": {
 #          "strict_required_status_checks_policy": false,
-#          "required_status_checks": [{"context": "test", "integration_id": 15368}]}}]}
+#          "required_status_checks": [{"context": "test", "integration_id": APP_ID}]}}]}
 #       END
 #   examples:
 #     passes: |
