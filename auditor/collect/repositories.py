@@ -75,6 +75,7 @@ def repository_at(
         info.trouble if info else "",
         nameless,
         info.hint if info else "",
+        info.has_alias if info else False,
     )
 
 

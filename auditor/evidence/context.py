@@ -50,6 +50,8 @@ class RepositoryRoot(Struct, frozen=True):
     """Why its remote, and therefore its name, is unknown."""
     git_hint: str = ""
     """How to make its Git data readable, if permissions are not the cause."""
+    has_alias: bool = False
+    """Whether the host in `remote` is an SSH alias whose server is unknown."""
 
 
 class ChartDeployment(Struct, frozen=True):

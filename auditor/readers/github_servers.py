@@ -33,7 +33,8 @@ def may_be_github(host: str) -> bool:
 
 
 def is_enterprise(host: str) -> bool:
-    """Return whether the host of a remote can be a GitHub server, and is neither github.com nor an SSH alias."""
+    """Return whether the host of a remote can be a GitHub server, and looks like neither github.com nor an SSH alias.
+    This is for advice, where the protocol is unknown."""
     return may_be_github(host) and not _is_public(host) and not is_alias(host)
 
 
@@ -51,7 +52,7 @@ def format_source(remote: str) -> str:
 
 def find_other_server(remote_hosts: Iterable[str]) -> OtherServer | None:
     """Return the server that a variable names instead of github.com. Otherwise, return that of a remote, unless another
-    remote is on github.com."""
+    remote is on github.com. `remote_hosts` must not contain SSH aliases."""
     for name in ("GITHUB_API_URL", "GH_HOST"):
         if value := os.environ.get(name, "").strip():
             origin, path = _split_address(value)
@@ -59,7 +60,7 @@ def find_other_server(remote_hosts: Iterable[str]) -> OtherServer | None:
             if not _is_public(host.removesuffix(":443")):
                 return OtherServer(name, host, build_api_url(host) if name == "GH_HOST" else origin + path)
     hosts = sorted(remote_hosts)
-    other = "" if any(map(_is_public, hosts)) else next(filter(is_enterprise, hosts), "")
+    other = "" if any(map(_is_public, hosts)) else next(filter(may_be_github, hosts), "")
     return OtherServer("the Git remote", other, build_api_url(other)) if other else None
 
 

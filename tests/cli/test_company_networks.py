@@ -8,8 +8,12 @@ import subprocess
 import pytest
 import yaml
 
+from auditor.api.publish.destination import find_target
+from auditor.errors import UsageError
+from auditor.readers.git.checkout import find_checkout
 from auditor.readers.http import client
 from tests.collectors.kubernetes import certificates, serving
+from tests.reports import minimal
 from tests.servers.github import compliant
 from tests.servers.github.server import GitHub
 
@@ -120,6 +124,26 @@ def test_github_com_is_still_used(auditor, clone, hosts, monkeypatch, remote, op
         monkeypatch.setenv(name, value)
     auditor("doctor")
     assert set(hosts) == {"api.github.com"}
+
+
+@pytest.mark.parametrize("remote", ["https://github-internal/my-org/pay", "git@work:my-org/pay"])
+def test_a_server_without_a_dot_is_no_ssh_alias(auditor, clone, hosts, tmp_path, remote):
+    (tmp_path / ".ssh").mkdir()
+    (tmp_path / ".ssh/config").write_text("Host work\n  HostName github-internal\n")
+    clone(remote)
+    outcome = auditor("doctor")
+    assert (outcome.code, hosts) == (2, [])
+    assert "Add `api_url: https://github-internal/api/v3`" in words(outcome)
+
+
+def test_results_are_published_to_github_com_only_for_an_ssh_alias(clone, monkeypatch):
+    folder = clone("git@github-internal:my-org/pay")
+    monkeypatch.setenv("GITHUB_REPOSITORY", "my-org/pay")
+    report = minimal.make([], checkout=find_checkout(folder))
+    assert find_target(report).api_url == "https://api.github.com"
+    subprocess.run(["git", "remote", "set-url", "origin", "https://github-internal/my-org/pay"], check=True)
+    with pytest.raises(UsageError, match="the GitHub server github-internal"):
+        find_target(report)
 
 
 def test_offline_audit_needs_no_address(auditor, clone, hosts):

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any, Protocol
 from urllib.parse import urlsplit
 
@@ -14,6 +15,7 @@ from auditor.errors import UsageError
 from auditor.model.record import Record
 from auditor.model.report import Report
 from auditor.readers import ci_environment
+from auditor.readers.git.repository import git_info, git_root
 from auditor.readers.github_servers import PUBLIC_API, PUBLIC_HOST, find_other_server
 from auditor.readers.http import address
 
@@ -90,12 +92,18 @@ def _api_url(page: str = "") -> str:
     GH_HOST or `page` names another server than github.com."""
     if configured := _variable("GITHUB_API_URL"):
         return configured.rstrip("/")
-    if other := find_other_server([_split_url(page)[0]]):
+    if other := find_other_server({_split_url(page)[0]} - {_find_alias()}):
         raise UsageError(
             f"Cannot determine the API of the GitHub server {other.host}, which {other.named_by} names.",
             f"Set GITHUB_API_URL to {other.api_url}. That server then gets the token. For github.com, use {PUBLIC_API}.",
         )
     return PUBLIC_API
+
+
+def _find_alias() -> str:
+    """Return the SSH alias in the remote of the current folder, or "". A report stores each remote as an HTTPS URL."""
+    info = git_info(top) if (top := git_root(Path.cwd())) else None
+    return info.remote.partition("/")[0] if info and info.remote and info.has_alias else ""
 
 
 def _find_repository(page: str) -> str:

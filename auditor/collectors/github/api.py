@@ -285,7 +285,9 @@ def _default_url(context: CollectContext) -> str:
     if context.answers.replay or context.answers.offline:
         return PUBLIC_API
     top = git_root(context.root.absolute())
-    remotes = [git_info(top).remote or "" if top else "", *(place.remote for place in context.places)]
+    own = git_info(top) if top else None
+    remotes = [place.remote for place in context.places if not place.has_alias]
+    remotes += [own.remote] if own and own.remote and not own.has_alias else []
     if other := find_other_server(remote.partition("/")[0] for remote in remotes):
         raise UsageError(
             f"Nothing was sent to github.com, because {other.named_by} names {other.host} and `sources.github.api_url` "

@@ -36,9 +36,25 @@ def remote_name(url: str, *, is_own: bool = False) -> str:
     else:
         host, path = _split_scp_url(url)
     host = host.lower().rstrip(".")
-    if is_own and host and host != "github.com" and (not separator or "ssh" in scheme.lower()):
+    if is_own and _may_be_alias(url, host):
         host = _resolve_alias(host)
     return _join_name(host, unquote(path))
+
+
+def has_unknown_alias(url: str) -> bool:
+    """Return whether a URL has an SSH alias for which this machine's configuration names no server."""
+    host = remote_name(url).partition("/")[0]
+    if not _may_be_alias(url, host):
+        return False
+    from auditor.readers.git.ssh_aliases import find_host_name, is_alias
+
+    return is_alias(host) and not find_host_name(host)
+
+
+def _may_be_alias(url: str, host: str) -> bool:
+    """Return whether the SSH configuration can replace the host of a URL. Other protocols have no aliases."""
+    scheme, separator, _ = url.partition("://")
+    return host not in {"", "github.com"} and (not separator or "ssh" in scheme.lower())
 
 
 def _resolve_alias(host: str) -> str:

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from msgspec import Struct
 
-from auditor.readers.git.remotes import remote_name
+from auditor.readers.git.remotes import has_unknown_alias, remote_name
 from auditor.readers.text import files
 from auditor.readers.text.files import Unreadable, git_root
 from auditor.readers.text.regex import compile_lazily
@@ -54,6 +54,8 @@ class GitInfo(Struct, frozen=True):
     """Field -> why it could not be read."""
     hint: str = ""
     """What to do if the files are readable, but their format is not supported."""
+    has_alias: bool = False
+    """Whether the host in `remote` is an SSH alias whose server is unknown."""
 
     @property
     def trouble(self) -> str:
@@ -74,7 +76,8 @@ def git_info(root: Path) -> GitInfo:
         settings = parse_config(read_text(shared_folder / "config", _MAX_CONFIG))
     except Unreadable as error:
         reasons["remote"] = f".git/config: {error.reason}"
-    remote = None if reasons else _find_remote(settings)
+    url = _find_url(settings)
+    remote = None if reasons else remote_name(url, is_own=True)
     if any("\ufffd" in value or "\ufffd" in section for section, key, value in settings if key in {"url", "insteadof"}):
         remote = None
         reasons["remote"] = ".git/config: the remote is not UTF-8 text"
@@ -84,7 +87,7 @@ def git_info(root: Path) -> GitInfo:
         branch = _find_default_branch(git_folder, shared_folder, settings)
     except Unreadable as error:
         reasons["default_branch"], hint = error.reason, error.hint
-    return GitInfo(remote, branch, reasons, hint)
+    return GitInfo(remote, branch, reasons, hint, has_unknown_alias(url))
 
 
 def read_text(path: Path | str, limit: int) -> str:
@@ -182,8 +185,8 @@ def _parse_value(text: str, position: int) -> tuple[str, int]:
     return "".join(out).strip(), position
 
 
-def _find_remote(settings: list[tuple[str, str, str]]) -> str:
-    """Return the remote `origin`, or the only remote."""
+def _find_url(settings: list[tuple[str, str, str]]) -> str:
+    """Return the URL of the remote `origin`, or of the only remote."""
     urls: dict[str, str] = {}
     rewrites: list[tuple[str, str]] = []
     for section, key, value in settings:
@@ -196,7 +199,7 @@ def _find_remote(settings: list[tuple[str, str, str]]) -> str:
     if matches:
         short, base = max(matches, key=lambda pair: len(pair[0]))
         url = base + url.removeprefix(short)
-    return remote_name(url, is_own=True)
+    return url
 
 
 def _find_default_branch(git_folder: Path, shared_folder: Path, settings: list[tuple[str, str, str]]) -> str:
@@ -220,7 +223,7 @@ def _find_default_branch(git_folder: Path, shared_folder: Path, settings: list[t
     if configured and configured[0] in branches:
         return configured[0]
     current = _read_symbolic_reference(git_folder / "HEAD").removeprefix("refs/heads/")
-    if _find_remote(settings) or current not in _find_branches(shared_folder, [current]):
+    if remote_name(_find_url(settings)) or current not in _find_branches(shared_folder, [current]):
         return ""  # CI runners check out a single branch; and before the first commit, there is no branch
     return current
 
