@@ -80,6 +80,10 @@ def test_google_play(does, track, environment):
     assert does(f"{PLUGIN}google-play@v1\nwith: {{track: {track}}}", NEW).touches[0].environment == environment
 
 
+def test_google_play_without_a_track_is_no_preview(does):
+    assert does(f"{PLUGIN}google-play@v1", NEW).touches[0].environment == ""
+
+
 def test_a_subject_matches_only_its_identity(job, collect):
     body = "approval: {approvers: ['sub:oidc:17']}"
     owner = User(id="1", email="a@example.com", role="maintainer", provider="oidc", external_id="17")

@@ -118,9 +118,10 @@ def site(step: Step) -> None:
 
 
 def app(step: Step) -> None:
-    """Publish a mobile app. Only the track `production` of Google Play reaches all users; the others reach testers."""
+    """Publish a mobile app. Only the track `production` of Google Play reaches all users; the others reach testers.
+    The plugin has no default track."""
     track = step.value("track") if step.plugin.name == "google-play" else "testers"
-    environment = "" if "$" in track else "production" if track.endswith("production") else "preview"
+    environment = "" if not track or "$" in track else "production" if track.endswith("production") else "preview"
     record_touch(step.context, step.at, "deploy", step.plugin.name, environment=environment)
 
 
