@@ -258,7 +258,7 @@ class CollectContext(Struct, frozen=True):
     progress: Callable[[str], None] = _no_progress
     ledger: SourceLedger = field(default_factory=SourceLedger)
     """Records what is read."""
-    earlier_approvals: bool = False
+    earlier_rules: bool = False
     """Whether to verify a run of release 1.0 or earlier. These read approvals on GitHub without agents and `scope.people`,
     and count each inactive deployment record as successful."""
     _by_folder: dict[str, RepositoryRoot] = {}

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from auditor import api, package_data
-from auditor.runs.bundle.reevaluate import has_earlier_approvals
+from auditor.runs.bundle.reevaluate import has_earlier_rules
 from tests.cli.conftest import auditor  # noqa: F401 (a fixture)
 from tests.releases import interfaces, samples
 from tests.releases.documents import STORED, list_values, unpack
@@ -79,12 +79,12 @@ def test_the_results_of_a_stored_bundle_are_proven(auditor, release, bundle):
     states = {check["what"]: check["state"] for check in json.loads(outcome.out)["checks"]}
     assert outcome.code == 0, outcome.out
     assert [states[name] for name in ("signature", "runs", "answers", "register", "judgement")] == ["proven"] * 5
-    is_earlier = has_earlier_approvals({"version": release}, "another")
+    is_earlier = has_earlier_rules({"version": release}, "another")
     assert ("declares a version before 1.1" in outcome.out) == is_earlier
     assert ("did not check who directed an agent" in outcome.out) == ((release, bundle) == ("1.0.0", "approvals"))
 
 
 def test_only_earlier_releases_are_verified_with_the_earlier_rules_for_approvals():
-    assert has_earlier_approvals({"version": "1.0.0"}, "another")
-    assert not has_earlier_approvals({"version": "1.1.0.dev0"}, "another")
-    assert not has_earlier_approvals({"version": "1.0.0"}, package_data.build_hash())
+    assert has_earlier_rules({"version": "1.0.0"}, "another")
+    assert not has_earlier_rules({"version": "1.1.0.dev0"}, "another")
+    assert not has_earlier_rules({"version": "1.0.0"}, package_data.build_hash())

@@ -100,7 +100,7 @@ class GithubRepository:
     def accounts(self) -> AccountIndex:
         """Return the declared people and machine accounts."""
         context = self.api.context
-        people = {} if context.earlier_approvals else context.scope.people
+        people = {} if context.earlier_rules else context.scope.people
         return self.once("account index", lambda: AccountIndex(people, context.scope.machine_accounts))
 
     def is_production(self, branch: str) -> bool:

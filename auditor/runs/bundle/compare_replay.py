@@ -26,7 +26,7 @@ from auditor.model.run import ResponseReference, Run, Tree
 from auditor.readers.http.response_store import ResponseStore
 from auditor.runs.bundle import parallel, reevaluate
 from auditor.runs.bundle.archive import MAX_FILE, MAX_FILES, NOT_CHECKED_HERE, InvalidBundle
-from auditor.runs.bundle.replay import ANSWERS, EARLIER_APPROVALS, EVIDENCE, FILES, ReplayResult, servers
+from auditor.runs.bundle.replay import ANSWERS, EARLIER_RULES, EVIDENCE, FILES, ReplayResult, servers
 from auditor.runs.store import Store
 from auditor.words import plural, shorten_lines
 from auditor.workers import Workers
@@ -114,7 +114,7 @@ def check(
 
 def _describe_earlier_rules(runs: Sequence[Run]) -> list[str]:
     """Return a note if runs were compared with weaker rules. Nothing proves the version in the record of a run."""
-    numbers = [run.number for run in runs if reevaluate.has_earlier_approvals(run.tool, run.build)]
+    numbers = [run.number for run in runs if reevaluate.has_earlier_rules(run.tool, run.build)]
     if not numbers:
         return []
     note = (
@@ -204,8 +204,8 @@ def _replay_run(
         evidence = store.evidence(run) if run.number in evaluated else reevaluate.load_documents(store, run, sizes)[0]
         with (folder / EVIDENCE).open("wb") as file:
             file.writelines(documents.pieces(evidence))
-        if reevaluate.has_earlier_approvals(run.tool, run.build):
-            (folder / EARLIER_APPROVALS).touch()
+        if reevaluate.has_earlier_rules(run.tool, run.build):
+            (folder / EARLIER_RULES).touch()
         try:
             _write_files(folder / FILES, store.configuration(run))
             _write_responses(ResponseStore(folder / ANSWERS, now=run.as_of), store, run)

@@ -220,7 +220,7 @@ def is_later(run: Run) -> bool:
     return parse_version(run.tool.get("version", "")) > parse_version(__version__)
 
 
-def has_earlier_approvals(tool: Mapping[str, str], build: str) -> bool:
+def has_earlier_rules(tool: Mapping[str, str], build: str) -> bool:
     """Return whether a run or a register is from a version before `AGENTS_SINCE`."""
     return parse_version(tool.get("version", "")) < AGENTS_SINCE and build != package_data.build_hash()
 

@@ -22,7 +22,7 @@ from auditor.reports.json import encode_value
 from auditor.runs.assessment.period import Period
 from auditor.runs.bundle import STORE
 from auditor.runs.bundle.archive import MAX_FILE, BundleArchive, InvalidBundle
-from auditor.runs.bundle.reevaluate import MALFORMED, SHOWN, check_contents, has_earlier_approvals
+from auditor.runs.bundle.reevaluate import MALFORMED, SHOWN, check_contents, has_earlier_rules
 from auditor.runs.register import build_register, load_readings
 from auditor.runs.register.building import find_dates
 from auditor.runs.register.storing import list_names, load_records, reading_path
@@ -136,7 +136,7 @@ def check(
         readings = _load_readings(archive, manifest, sizes)
         inputs = msgspec.json.decode(archive.content(INPUTS), type=RegisterInputs)
         packed = msgspec.json.decode(archive.content(PATHS["json"]), type=Register)
-        is_earlier = has_earlier_approvals(manifest.tool, inputs.build)
+        is_earlier = has_earlier_rules(manifest.tool, inputs.build)
         requested = Period.parse(export.period)
         period = _complete_period(requested, Store(archive).runs(), readings)
         lacks: list[Step] = ["acceptances", "later_rules"] if is_earlier else []

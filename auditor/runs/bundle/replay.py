@@ -6,7 +6,7 @@ environment variables of the user (`compare_replay`). It reads only this folder:
     files/auditor.yaml     configuration, with the keys that it refers to
     answers/               recorded responses; no server is accessed
     evidence.json          evidence of the run
-    earlier-approvals      empty; exists if the version of the run evaluated no agents, second accounts and skipped builds
+    earlier-rules          empty; exists if the version of the run evaluated no agents, second accounts and skipped builds
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ from auditor.readers.text.yaml import parse
 from auditor.runs.store.configuration import referenced_files
 
 FILES, ANSWERS, EVIDENCE = "files", "answers", "evidence.json"
-EARLIER_APPROVALS = "earlier-approvals"
+EARLIER_RULES = "earlier-rules"
 SHOWN = 5
 """Maximum number of examples."""
 REDACTED = "a secret was removed from a response"
@@ -231,7 +231,7 @@ def _collect(
         rule_paths={"configuration": [root / config.NAME]},
         period=evidence.period,
         answers=answers,
-        earlier_approvals=(root.parent / EARLIER_APPROVALS).exists(),
+        earlier_rules=(root.parent / EARLIER_RULES).exists(),
     )
     builder, tasks = EvidenceBuilder(), create_tasks(configuration)
     context = steps.with_attestation_sources(context, tasks)

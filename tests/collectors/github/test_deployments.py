@@ -285,7 +285,7 @@ def test_a_skipped_build_is_a_deployment_in_the_replay_of_an_earlier_release(app
     evidence = auditing.collect(tmp_path, responses=ResponseStore(tmp_path / replay.ANSWERS))
     (tmp_path / replay.EVIDENCE).write_bytes(documents.encode(evidence))
     assert replay.replay(tmp_path).examples == []
-    (tmp_path / replay.EARLIER_APPROVALS).touch()
+    (tmp_path / replay.EARLIER_RULES).touch()
     assert f"deployment my-org/app#deployments/{made.id}: only in the responses" in replay.replay(tmp_path).examples
 
 

@@ -110,7 +110,7 @@ def read(repository: GithubRepository, environment: str, period: Period, *, with
     )
     oldest_complete = moment(period.end, days_before=RETENTION_DAYS)
     context = repository.api.context
-    keeps_success = None if context.earlier_approvals else moment(context.as_of, days_before=RETENTION_DAYS)
+    keeps_success = None if context.earlier_rules else moment(context.as_of, days_before=RETENTION_DAYS)
     records = Records()
     by_number: dict[int, DeploymentRecord] = {}
     earlier: list[DeploymentRecord] = []
