@@ -167,6 +167,8 @@ class _Session:
             if draft.entry.question not in self._offered:
                 self._offered.add(draft.entry.question)
                 pending.append((name, draft, self._complete(draft)))  # checks each date before the first prompt
+        if pending:  # and the layout of the file
+            self._edit([*self._accepted, *((self.confirmations.spell(it.question), it) for _, _, it in pending)])
         added = [
             entry
             for name, draft, entry in pending
@@ -205,19 +207,25 @@ class _Session:
 
     def finish(self, notes: list[str], *, write: bool) -> Confirmed:
         """Write the accepted entries. The file is read again, because it can have changed during the prompts."""
+        outcome, data = self._edit(self._accepted)
+        if write and self._accepted:
+            config.load_text(outcome.path, decode(data))
+            write_file(outcome.path, [data])
+        return outcome._replace(notes=notes)
+
+    def _edit(self, entries: Iterable[tuple[set[str], ConfirmationSpec]]) -> tuple[Confirmed, bytes]:
+        """Return the changes and the content of the file with these entries. Raises ConfigurationError if its layout
+        does not allow them."""
         path, data = read_configuration(self._project.configuration)
-        outcome = Confirmed(path, [], [], notes)
-        for names, entry in self._accepted:
+        outcome = Confirmed(path, [], [], [])
+        for names, entry in entries:
             existing = config.load_text(path, decode(data)).resolved.confirmations or ()
             indexes = [index for index, each in enumerate(existing) if each.question in names]
             text = "".join(f"{line}\n" for line in format_confirmation(entry))
             in_place = indexes and replace_entries(data, _KEY, dict.fromkeys(indexes, "") | {indexes[0]: text}, None)
             data = in_place or extend_list(path, data, _KEY, text, indexes)
             (outcome.renewed if indexes else outcome.added).append(entry.question)
-        if write and self._accepted:
-            config.load_text(path, decode(data))
-            write_file(path, [data])
-        return outcome
+        return outcome, data
 
 
 def _describe_withheld(names: Sequence[str]) -> list[str]:

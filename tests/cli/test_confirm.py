@@ -8,7 +8,7 @@ import pytest
 import yaml
 
 from auditor import api
-from tests.cli.teams import ADMINISTRATORS, open_team
+from tests.cli.teams import ADMINISTRATORS, CONTROLS, open_team
 from tests.compare.check.clones import edit
 from tests.servers.github import rulesets
 
@@ -75,6 +75,16 @@ def test_a_terminal_prompts_for_each_statement(team, monkeypatch):
 
     assert (code, output.count("Is this statement true?") > 1) == (0, True), output
     assert [each["question"] for each in read_entries(team)] == [BYPASS]
+
+
+def test_a_file_that_cannot_be_edited_is_refused_before_the_first_prompt(team, monkeypatch):
+    monkeypatch.setattr("auditor.cli.confirm.is_possible", lambda: True)
+    monkeypatch.setattr("sys.stdin", io.StringIO("y\n" * 6))
+    team.configure("waivers: &none []\nconfirmations: *none")
+
+    code, output = team.run("owner", "confirm", *TERMS)
+
+    assert (code, "without anchors" in join_lines(output), "Is this statement" in output) == (2, True, False), output
 
 
 def test_a_lapsed_entry_is_renewed_at_its_place(team):
@@ -151,3 +161,13 @@ def test_entries_that_expired_together_get_advice_that_keeps_them(team):
     assert "Expired waivers cannot be renewed" in team.run("owner", "waive", "--renew", *PEOPLE)[1]
     output = join_lines(team.run("owner", "confirm", *TERMS)[1])
     assert ("Then run this command again" in output, "remove the entry" in output) == (True, False), output
+
+
+@pytest.mark.parametrize("is_postponed", [False, True])
+def test_no_statement_is_offered_for_a_question_that_only_affects_advice(team, is_postponed):
+    advice = ", advise: [branches.no_bypass]" * is_postponed
+    edit(team.root / "auditor.yaml", f"[{CONTROLS}]", f"[branches.no_bypass]{advice}")
+
+    output = team.run("app", "confirm", *TERMS)[1]
+
+    assert ("ada and bo state" in output, "nothing to confirm" in output) == (not is_postponed, is_postponed), output
