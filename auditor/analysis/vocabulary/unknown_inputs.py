@@ -51,6 +51,9 @@ def explain_input(cause: str, *values: object) -> str:
 def identify_reason(source: str) -> str:
     """Return the cause and the values that `explain_input` has received. Any other text is returned unchanged."""
     for cause, reason in _REASONS.items():
-        if match := re.fullmatch("(.*)".join(map(re.escape, reason.split("{}"))), source, re.DOTALL):
+        parts = reason.split("{}")
+        if not source.startswith(parts[0]):  # building the pattern takes much longer
+            continue
+        if match := re.fullmatch("(.*)".join(map(re.escape, parts)), source, re.DOTALL):
             return " ".join([cause, *match.groups()])
     return source
