@@ -145,6 +145,7 @@ def test_an_omitted_workload_is_an_assumption(tmp_path: Path) -> None:
         ({"k/app.yaml": application("recurse: true, include: 'other/*'")}, False),
         ({"k/app.yaml": FLUX}, True),
         ({"deploy.sh": "kubectl apply -f k/web/sub"}, True),
+        ({"deploy.sh": "oc apply -f k/web/sub"}, True),
         ({"deploy.sh": "helm template k/web | kubectl apply -f -"}, False),
         ({"k/web/templates/app.yaml": application(path="k/web/sub")}, True),
     ],

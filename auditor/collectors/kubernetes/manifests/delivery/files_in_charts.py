@@ -10,7 +10,7 @@ from auditor.analysis.kubernetes.applied.sources import AppliedSource
 from auditor.analysis.kubernetes.installation import CHART
 from auditor.analysis.kubernetes.names import is_kustomization
 from auditor.collectors.kubernetes.manifests.delivery.file_selection import read_selection
-from auditor.collectors.kubernetes.manifests.delivery.named_paths import NamedPaths
+from auditor.collectors.kubernetes.manifests.delivery.named_paths import AppliedPaths
 from auditor.readers.folders import is_below, parents_of
 
 
@@ -32,7 +32,7 @@ def find_applied_files(
     by_folder: dict[Path, list[AppliedSource]] = {}
     for source in sources:
         by_folder.setdefault(source.folder.absolute(), []).append(source)
-    named, selection_of = cache(NamedPaths), cache(read_selection)
+    commands, selection_of = cache(AppliedPaths), cache(read_selection)
 
     def may_apply(source: AppliedSource, file: Path, chart: Path) -> bool:
         if is_below(source.folder.absolute(), chart):  # an ordinary folder, whose omissions are reported later
@@ -47,6 +47,6 @@ def find_applied_files(
         if any(may_apply(source, file, chart) for source in around):
             return True
         repository = repository_of(file).absolute()
-        return is_below(file, repository) and named(repository).applies_file(file, below=chart)
+        return is_below(file, repository) and commands(repository).applies_file(file, below=chart)
 
     return {path for path, chart in extra.items() if is_applied(path.absolute(), chart.absolute())}

@@ -20,6 +20,8 @@ _EXPRESSION = compile_lazily(
 )
 _WORD = compile_lazily(r"[\w.*/-]+")
 _APPLIES = compile_lazily(r"\b(?:kubectl|oc)\b.{0,200}\b(?:apply|create|replace)\b")
+_CLIENTS = (b"kubectl", b"oc ", b"oc\\\n")
+"""A file with such a command contains one of these texts."""
 _SETTINGS = frozenset({".yaml", ".yml", ".tf", ".tfvars", ".toml", ".env", ""})
 _TOOLS = (b"ustomiz", b"kubectl", b"argocd", b"argoproj", b"flux", b"overlay")
 """Texts in other files that can deploy a kustomization, such as scripts."""
@@ -34,8 +36,8 @@ _SUBFOLDERS = "(subfolders)"
 """Last part of a path that stands for everything below a folder."""
 
 
-class NamedPaths:
-    """The paths in the files of one repository, outside of its documentation."""
+class AppliedPaths:
+    """The paths in the commands that apply manifests, in one repository outside of its documentation."""
 
     def __init__(self, repository: Path) -> None:
         self._repository, self._names = repository, _Names(repository)
@@ -48,13 +50,13 @@ class NamedPaths:
                 self._is_complete = False
             elif _is_searched(path):
                 try:
-                    self._names.add(path, files.read_listed(path, root=repository, limit=MAX_FILE, is_tracked=False))
+                    self._add(path, files.read_listed(path, root=repository, limit=MAX_FILE, is_tracked=False))
                 except files.Unreadable:
                     self._is_complete = self._is_complete and _is_harmless(path)
 
-    def may_apply(self, folder: Path) -> bool:
-        """Return whether a file names a folder, or has a pattern for it."""
-        return not self._is_complete or self._names.may_apply(self._record_search(folder))
+    def _add(self, path: Path, data: bytes) -> None:
+        if any(client in data for client in _CLIENTS):
+            self._names.add(path, data)
 
     def applies(self, folder: Path) -> bool:
         """Return whether a command that applies manifests names a folder literally."""
@@ -80,6 +82,17 @@ class NamedPaths:
         names = _Names(self._repository)
         names.add(path, data)
         return {folder: (names.may_apply(folder), names.applies(folder)) for folder in self._searched}
+
+
+class NamedPaths(AppliedPaths):
+    """Also the paths outside of commands, which take much longer to find."""
+
+    def _add(self, path: Path, data: bytes) -> None:
+        self._names.add(path, data)
+
+    def may_apply(self, folder: Path) -> bool:
+        """Return whether a file names a folder, or has a pattern for it."""
+        return not self._is_complete or self._names.may_apply(self._record_search(folder))
 
 
 class _Names:
