@@ -146,7 +146,7 @@ def _find_applied_in_charts(
     pending = {path: None for path in configured if path in extra or not _is_below(path, charts)}
     trial = Build(context.separate(), Manifests(objects=list(manifests.objects)), pending)
     trial.build_all()
-    sources = _find_applied_folders(trial).sources
+    sources = _find_applied_folders(trial, is_trial=True).sources
     return sorted(files_in_charts.find_applied_files(extra, sources, lambda path: context.place_of(path).root))
 
 
@@ -157,10 +157,10 @@ def _may_have_objects(path: Path, context: CollectContext) -> bool:
         return True
 
 
-def _find_applied_folders(build: Build) -> AppliedFolders:
+def _find_applied_folders(build: Build, *, is_trial: bool = False) -> AppliedFolders:
     paths = list_possible_deliveries(build)
     if paths or any(obj.kind == CHART for obj in build.found.objects):  # a chart can render Applications
-        return delivered_changes.DeliveredFolders(build, paths)
+        return delivered_changes.DeliveredFolders(build, paths, is_trial=is_trial)
     applied = AppliedFolders(build)
     applied.build_applied_bases()
     return applied

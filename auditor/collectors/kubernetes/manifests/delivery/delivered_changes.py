@@ -63,9 +63,9 @@ from auditor.readers.text.yaml import TextError
 
 class DeliveredFolders(AppliedFolders):
     """The changes that Argo CD and Flux make to the files of a build. `paths`: the manifests that may contain their
-    objects."""
+    objects. `is_trial`: the gaps of the build are not used."""
 
-    def __init__(self, build: Build, paths: list[Path]) -> None:
+    def __init__(self, build: Build, paths: list[Path], *, is_trial: bool = False) -> None:
         super().__init__(build)
         self._root = build.context.root.absolute()
         self._of: dict[Path, list[AppliedSource]] = {}
@@ -109,7 +109,8 @@ class DeliveredFolders(AppliedFolders):
             for delivery in folder_deliveries
         )
         self.build_applied_bases()
-        self._add_unread_policies()
+        if not is_trial:
+            self._add_unread_policies()
 
     def _add_unread_policies(self) -> None:
         """Add a gap for each applied folder with policies that are not configured."""
