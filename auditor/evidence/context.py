@@ -50,6 +50,8 @@ class RepositoryRoot(Struct, frozen=True):
     """Why its remote, and therefore its name, is unknown."""
     git_hint: str = ""
     """How to make its Git data readable, if permissions are not the cause."""
+    has_alias: bool = False
+    """Whether the host in `remote` is an SSH alias whose server is unknown."""
 
 
 class ChartDeployment(Struct, frozen=True):
@@ -256,7 +258,7 @@ class CollectContext(Struct, frozen=True):
     progress: Callable[[str], None] = _no_progress
     ledger: SourceLedger = field(default_factory=SourceLedger)
     """Records what is read."""
-    earlier_approvals: bool = False
+    earlier_rules: bool = False
     """Whether to verify a run of release 1.0 or earlier. These read approvals on GitHub without agents and `scope.people`,
     and count each inactive deployment record as successful."""
     _by_folder: dict[str, RepositoryRoot] = {}
