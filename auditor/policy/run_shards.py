@@ -61,7 +61,9 @@ class _ShardOutput:
         self._by_container: dict[str, ControlOutput] | None = None
         try:
             self._output = _control_output(answers[control.id])
-        except (TypeError, KeyError, ValueError, msgspec.ValidationError) as error:
+        except KeyError as error:
+            self._error = f"The policy returned an invalid failure: it lacks the key `{error.args[0]}`."
+        except (TypeError, ValueError, msgspec.ValidationError) as error:
             self._error = f"The policy returned an invalid failure: {error}."
         except _EngineFailure as error:
             self._error = str(error)
