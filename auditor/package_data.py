@@ -16,6 +16,8 @@ _PACKAGE = Path(__file__).resolve().parent
 HASHED_SUFFIXES = frozenset({".css", ".j2", ".js", ".json", ".py", ".rego", ".yaml"})
 BUILD_HASH_FILE = "_build_hash.txt"
 """File with the build hash in `verify.html`, which contains only a part of the source files."""
+OPA_ENTRY_POINT = "policies/main.rego"
+"""The module that only plain OPA loads. In an audit, a module with this path belongs to the user."""
 
 
 def data_folder(name: str) -> Path:
@@ -24,6 +26,12 @@ def data_folder(name: str) -> Path:
     if inside.is_dir():
         return inside
     return _PACKAGE.parent / ("fixtures/demo" if name == "demo" else name)
+
+
+def is_built_in_policy(path: str) -> bool:
+    """Return whether an audit loads a module, such as `policies/lib/stages.rego`, from this build."""
+    label, _, rest = path.partition("/")
+    return label == "policies" and path != OPA_ENTRY_POINT and (data_folder("policies") / rest).is_file()
 
 
 @functools.cache

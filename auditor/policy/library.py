@@ -27,8 +27,6 @@ if TYPE_CHECKING:
 
 MAX_MODULES = 2_000
 MAX_MODULE_BYTES = 256 * 1024
-ENTRY_POINT = "policies/main.rego"
-"""The module that only plain OPA loads."""
 TRAPS = "traps.json"
 """File with the misconfigurations that each control detects, generated from fixtures/traps."""
 
@@ -83,7 +81,7 @@ def load(folders: Iterable[Path] = ()) -> Library:
         built_in = folder == package_data.data_folder("policies")
         label = "policies" if built_in else folder.name
         for path, file in _files(folder, label):
-            if built_in and path == ENTRY_POINT:
+            if built_in and path == package_data.OPA_ENTRY_POINT:
                 continue
             if path in modules or path in tests:
                 raise PolicyError(path, 0, 0, "policies", "there are two files with this name. Rename their folder")

@@ -7,12 +7,12 @@ import posixpath
 import re
 from collections.abc import Collection, Iterator
 
-from auditor import package_data
 from auditor.compare.causes.checkouts import content_hash
 from auditor.compare.causes.context import Audits, Policies, RuleChange, format_names
 from auditor.compare.edits import find_edits
 from auditor.compare.policy_logic import has_same_logic
 from auditor.model.cause import Cause
+from auditor.package_data import is_built_in_policy
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import plural
 
@@ -76,15 +76,9 @@ def describe_build(audits: Audits) -> Cause:
     return Cause(kind="policy" if weakens else "build", text=text, weakens=weakens, controls=controls, upgrade="only")
 
 
-def is_built_in(path: str) -> bool:
-    """Return whether this build has a policy, such as `policies/lib/stages.rego`."""
-    label, _, rest = path.partition("/")
-    return label == "policies" and (package_data.data_folder("policies") / rest).is_file()
-
-
 def _own_file(audits: Audits, path: str) -> str:
     """Return the file of a policy of the user, "" for a built-in policy."""
-    if is_built_in(path):
+    if is_built_in_policy(path):
         return ""
     label, _, rest = path.partition("/")
     documents = (audits.changes.new, audits.changes.old) if audits.changes is not None else ()

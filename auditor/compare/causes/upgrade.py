@@ -13,8 +13,8 @@ from auditor.compare.causes.attribution import UNKNOWN, Attribution, Case, Expla
 from auditor.compare.causes.changed_inputs import ChangedInputs
 from auditor.compare.causes.checked_commits import CheckedCommits
 from auditor.compare.causes.origins import Origin
-from auditor.compare.causes.policies import is_built_in
 from auditor.model.cause import RULE_KINDS, Cause, UpgradeRole
+from auditor.package_data import is_built_in_policy
 
 
 class Upgrade(Struct, frozen=True):
@@ -85,4 +85,4 @@ class Upgrade(Struct, frozen=True):
         audits = self.attribution.audits
         control = (audits.new.controls | audits.old.controls)[case.difference.control]
         is_unknown = audits.policies is None and audits.old.policies_sha256 != audits.new.policies_sha256
-        return is_unknown and not is_built_in(control.file)
+        return is_unknown and not is_built_in_policy(control.file)

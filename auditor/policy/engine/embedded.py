@@ -330,9 +330,7 @@ class _DocumentSession:
 
 def _guard_custom_modules(modules: Mapping[str, str], built_in: Collection[str]) -> dict[str, str]:
     """Return the text to load for each module that is not part of `auditor`. Built-in rules have no undefined heads."""
-    root = package_data.data_folder("policies").parent
-    if custom := modules.keys() - set(built_in):
-        custom -= {path.relative_to(root).as_posix() for path in root.glob("policies/**/*.rego")}
+    custom = [path for path in modules.keys() - set(built_in) if not package_data.is_built_in_policy(path)]
     if not custom:
         return {}
     from auditor.policy.engine.rule_heads import guard_heads

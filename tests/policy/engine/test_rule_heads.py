@@ -39,6 +39,12 @@ def test_only_the_undefined_entry_is_omitted(name, jobs, monkeypatch):
     assert {rule: outcome.value[f"r{number}"].get("r") for number, rule in enumerate(RULES)} == RULES
 
 
+def test_a_custom_module_can_have_the_path_of_the_entry_point_for_opa():
+    module = "package main\nr contains job.name if some job in input.jobs\n"
+    with open_engine("embedded").load({"policies/main.rego": module}) as policies:
+        assert policies.evaluate("data.main.r", b'{"jobs": [{"name": "a"}, {}]}', timeout=30) == QueryValue(["a"])
+
+
 def test_a_syntax_error_has_its_original_column():
     with pytest.raises(CompileError) as caught:
         open_engine("embedded").load({"t/a.rego": "package t\nr contains x if { x := ? }\n"})
