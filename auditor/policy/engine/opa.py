@@ -37,6 +37,7 @@ BASE_MEMORY = 2048 * 1024 * 1024
 MEMORY_PER_BYTE = 140  # OPA needs 35 to 70 bytes for a byte of input
 _HINT = "Install OPA from https://www.openpolicyagent.org/docs/#running-opa and add it to the PATH, or use --engine embedded."
 _VERSION = compile_lazily(r"^Version: v?(\d+)\.(\d+)\.(\d+)", re.MULTILINE)
+_MODULE = compile_lazily(r"\bm[0-9]+\.rego\b")
 _ENTRY = f"""package {PACKAGE}
 
 answers := value if {{
@@ -145,7 +146,8 @@ class OpaPolicies(Policies):
         query = functools.partial(self.query, document=document, timeout=timeout)
         together = functools.partial(self._query_together, document=document, timeout=timeout)
         answers: Answers = {}
-        for group in group_by(controls, self._linker.contains).values():  # an error in a custom control stays cheap
+        # Custom controls form their own group, so that an error in one does not repeat the built-in controls.
+        for group in group_by(controls, self._linker.contains).values():
             answers |= self._queries.ask(group, query, together)
         return {control: answers[control] for control in controls}
 
@@ -218,7 +220,8 @@ class OpaPolicies(Policies):
         location = error.get("location") or {}
         path = self._paths.get(str(location.get("file", "")), "")
         line, column = (int(location.get("row", 0)), int(location.get("col", 0))) if path else (0, 0)
-        return EvaluationError(path, line, column, code, message.removeprefix(f"{code}: "))
+        message = _MODULE.sub(lambda name: self._paths.get(name[0], name[0]), message.removeprefix(f"{code}: "))
+        return EvaluationError(path, line, column, code, message)
 
     def _register(self, server: Server) -> None:
         """Let `close` end a running OPA. Raises EngineError after `close`."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import http.client
 import json
+import os
 import socket
 import threading
 import time
@@ -15,6 +16,9 @@ from auditor.policy.engine import NoValue, QueryValue
 _OPTIONS = ("--server", "--skip-version-check", "--log-level=error", "--unix-socket-perm=700")
 _LIFELINE = ("/bin/sh", "-c", 'exec 3<&0; (read -r _ <&3; kill -9 0) & exec "$@"', "opa")
 """Runs a command, and ends it when its input closes. Otherwise, the server would outlive a killed `auditor`."""
+_MAX_SOCKET_PATH = 100
+"""Maximum length in bytes of an address that Linux and macOS accept for a Unix socket, rounded down."""
+_DESCRIPTORS = Path("/proc/self/fd")
 
 
 class OpaServer:
@@ -26,11 +30,14 @@ class OpaServer:
 
     def __init__(self, executable: Path, folder: Path, home: Path, start_timeout: float) -> None:
         self._socket, self._folder, self._start_timeout = home / "socket", folder, start_timeout
-        self._command = [*_LIFELINE, str(executable), "run", *_OPTIONS, f"--addr=unix://{self._socket}", "."]
+        # OPA parses the address as a URL. A relative path omits TMPDIR, which can contain `#` or `%`.
+        address = f"unix://{os.path.relpath(self._socket, folder)}"
+        self._command = [*_LIFELINE, str(executable), "run", *_OPTIONS, f"--addr={address}", "."]
+        self._has_long_path = len(os.fsencode(self._socket)) > _MAX_SOCKET_PATH
         self._process: programs.Server | None = None
         self._lock = threading.Lock()
         self._memory = 0
-        self._is_usable = hasattr(socket, "AF_UNIX")
+        self._is_usable = hasattr(socket, "AF_UNIX") and (not self._has_long_path or _DESCRIPTORS.is_dir())
 
     def start(self, memory: int) -> programs.Server | None:
         """Return the running process, which may use at least `memory` bytes. None if it cannot start."""
@@ -93,11 +100,17 @@ class OpaServer:
         return False
 
     def _connect(self, timeout: float) -> socket.socket:
+        """Connect to the server. On Linux, an open descriptor of the socket's folder shortens a long path."""
+        home = os.open(self._socket.parent, os.O_RDONLY)
         connection = socket.socket(socket.AF_UNIX)
         try:
             connection.settimeout(timeout)
-            connection.connect(str(self._socket))
+            connection.connect(
+                str(_DESCRIPTORS / str(home) / self._socket.name if self._has_long_path else self._socket)
+            )
         except OSError:
             connection.close()
             raise
+        finally:
+            os.close(home)
         return connection

@@ -167,6 +167,15 @@ def test_builtin_errors_are_errors(monkeypatch) -> None:
 
 
 @pytest.mark.opa
+def test_an_error_names_no_generated_file(monkeypatch) -> None:
+    module = control("x", "_value := n if some n in [1, 2]\nfailures contains _value")
+    with engine("opa", monkeypatch).load({"t/x.rego": module}) as policies:
+        error = str(policies.ask(["t.x"], TWO, timeout=10)["t.x"].error)
+    assert "t/x.rego" in error
+    assert "m0.rego" not in error
+
+
+@pytest.mark.opa
 @pytest.mark.slow
 def test_memory_is_bounded(monkeypatch) -> None:
     """A policy that wants all memory is an EngineError."""
@@ -226,6 +235,20 @@ def test_the_policies_are_compiled_once_for_all_documents(monkeypatch, tmp_path:
             got = policies.ask_many(["t.named"], [("a", TWO), ("b", TWO)], timeout=30, jobs=2)
             assert [answers["t.named"].subjects for _, answers in got] == [["a", "b"]] * 2
     assert log.read_text().split() == ["version", "capabilities", *compilations]
+
+
+@pytest.mark.opa
+@pytest.mark.parametrize("name", ["keep#12", "feature%2Fx", "a b,c?d", "long" * 40])
+def test_the_server_runs_in_any_temporary_folder(monkeypatch, tmp_path: Path, name: str) -> None:
+    """OPA deletes the file at its address, which it parses as a URL."""
+    log = logged(tmp_path, monkeypatch)
+    (tmp_path / "keep").write_text("kept")
+    (tmp_path / name).mkdir()
+    monkeypatch.setattr("tempfile.tempdir", str(tmp_path / name))
+    with open_opa().load({"t/n.rego": NAMED}, built_in=["t/n.rego"]) as policies:
+        assert policies.ask(["t.named"], TWO, timeout=30)["t.named"].subjects == ["a", "b"]
+    assert log.read_text().split()[2:] == ["run"]
+    assert (tmp_path / "keep").read_text() == "kept"
 
 
 @pytest.mark.opa
