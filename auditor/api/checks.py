@@ -69,7 +69,7 @@ def check(
         comparison = replace(report.comparison, whole=everything)
         report = replace(report, comparison=comparison)
         on_report(report)
-        publication.publish(report, publish, 0 if exit_zero else comparison.exit_code, run)
+        publication.publish(report, publish, 0 if exit_zero else comparison.exit_code, folder_to_audit(folder), run)
         return report
 
 

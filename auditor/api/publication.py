@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from pathlib import Path
 
 from auditor.api.runtime import Runtime
 from auditor.errors import UsageError
@@ -20,15 +21,15 @@ def check(destinations: Sequence[Destination], runtime: Runtime) -> None:
         )
 
 
-def publish(report: Report, destinations: Sequence[Destination], code: int, runtime: Runtime) -> None:
-    """Publish the report and report the outcome. A failure does not change the exit code."""
+def publish(report: Report, destinations: Sequence[Destination], code: int, folder: Path, runtime: Runtime) -> None:
+    """Publish the report of a folder, and report the outcome. A failure does not change the exit code."""
     if not destinations:
         return
     from auditor.api import publish as publishing
     from auditor.reports.common.changes import without_previous_run
 
     selected = [destination for destination in DESTINATIONS if destination in destinations]
-    for sent in publishing.publish(without_previous_run(report), selected, code):
+    for sent in publishing.publish(without_previous_run(report), selected, code, folder):
         if sent.done:
             runtime.note(sent.text)
         else:

@@ -141,6 +141,9 @@ def test_results_are_published_to_github_com_only_for_an_ssh_alias(clone, monkey
     monkeypatch.setenv("GITHUB_REPOSITORY", "my-org/pay")
     report = minimal.make([], checkout=find_checkout(folder))
     assert find_target(report).api_url == "https://api.github.com"
+    with monkeypatch.context() as outside:
+        outside.chdir(folder.parent)
+        assert find_target(report, folder).api_url == "https://api.github.com"
     subprocess.run(["git", "remote", "set-url", "origin", "https://github-internal/my-org/pay"], check=True)
     with pytest.raises(UsageError, match="the GitHub server github-internal"):
         find_target(report)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from pathlib import Path
 
 from auditor.api.publish import checks, comments, uploads
 from auditor.api.publish.destination import Target, find_target
@@ -25,12 +26,14 @@ class PublicationOutcome(Record, frozen=True, kw_only=True):
     hint: str = ""
 
 
-def publish(report: Report, destinations: list[Destination], code: int) -> Iterator[PublicationOutcome]:
-    """Publish the report and yield the outcome for each destination. `code` is the exit code of the run.
+def publish(
+    report: Report, destinations: list[Destination], code: int, folder: Path = Path()
+) -> Iterator[PublicationOutcome]:
+    """Publish the report of a folder, and yield the outcome for each destination. `code` is the exit code of the run.
 
     Raises UsageError if the commit or the credentials are missing.
     """
-    target = find_target(report)
+    target = find_target(report, folder)
     try:
         server = github.sender(target.api_url, target.owner)
     except TransportError as error:

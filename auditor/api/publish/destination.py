@@ -70,9 +70,9 @@ class _Event(msgspec.Struct):
     pull_request: _Pull | None = None
 
 
-def find_target(report: Report) -> Target:
-    """Return the commit and pull request of this run. Raises UsageError if they are unknown."""
-    target = _from_github_actions() or _from_gocdnext(report) or _from_checkout(report)
+def find_target(report: Report, folder: Path = Path()) -> Target:
+    """Return the commit and pull request of the run that audited `folder`. Raises UsageError if they are unknown."""
+    target = _from_github_actions(folder) or _from_gocdnext(report, folder) or _from_checkout(report, folder)
     if not _REPOSITORY.fullmatch(target.repository):
         raise UsageError("Cannot determine the GitHub repository.", "Set GITHUB_REPOSITORY to OWNER/NAME.")
     if not _COMMIT.fullmatch(target.commit) or not _COMMIT.fullmatch(target.analysed):
@@ -87,12 +87,12 @@ def _variable(name: str) -> str:
     return os.environ.get(name, "").strip()
 
 
-def _api_url(page: str = "") -> str:
+def _api_url(folder: Path, page: str = "") -> str:
     """Return the URL of the API, which gets the credentials. Raises UsageError if GITHUB_API_URL is not set, and
     GH_HOST or `page` names another server than github.com."""
     if configured := _variable("GITHUB_API_URL"):
         return configured.rstrip("/")
-    if other := find_other_server({_split_url(page)[0]} - {_find_alias()}):
+    if other := find_other_server({_split_url(page)[0]} - {_find_alias(folder)}):
         raise UsageError(
             f"Cannot determine the API of the GitHub server {other.host}, which {other.named_by} names.",
             f"Set GITHUB_API_URL to {other.api_url}. That server then gets the token. For github.com, use {PUBLIC_API}.",
@@ -100,9 +100,9 @@ def _api_url(page: str = "") -> str:
     return PUBLIC_API
 
 
-def _find_alias() -> str:
-    """Return the SSH alias in the remote of the current folder, or "". A report stores each remote as an HTTPS URL."""
-    info = git_info(top) if (top := git_root(Path.cwd())) else None
+def _find_alias(folder: Path) -> str:
+    """Return the SSH alias in the remote of a folder, or "". A report stores each remote as an HTTPS URL."""
+    info = git_info(top) if (top := git_root(folder.resolve())) else None
     return info.remote.partition("/")[0] if info and info.remote and info.has_alias else ""
 
 
@@ -113,7 +113,7 @@ def _find_repository(page: str) -> str:
     return _variable("GITHUB_REPOSITORY") or (path.partition("/pull/")[0] if is_on_server else "")
 
 
-def _from_github_actions() -> Target | None:
+def _from_github_actions(folder: Path) -> Target | None:
     """Return the target in GitHub Actions, which evaluates a merge commit. GitHub shows the head commit of the pull
     request."""
     if _variable("GITHUB_ACTIONS") != "true":
@@ -124,7 +124,7 @@ def _from_github_actions() -> Target | None:
         _variable("GITHUB_SHA"),
     )
     return Target(
-        api_url=_api_url(),
+        api_url=_api_url(folder),
         repository=_variable("GITHUB_REPOSITORY"),
         commit=pull.head.sha or sha,
         number=pull.number,
@@ -133,7 +133,7 @@ def _from_github_actions() -> Target | None:
     )
 
 
-def _from_gocdnext(report: Report) -> Target | None:
+def _from_gocdnext(report: Report, folder: Path) -> Target | None:
     # upstream: klinux/gocdnext server/internal/scheduler/civars.go, up to 0.93
     if _variable("GOCDNEXT") != "true":
         return None
@@ -143,7 +143,7 @@ def _from_gocdnext(report: Report) -> Target | None:
     commit = _variable("CI_COMMIT_SHA")
     ref = f"refs/pull/{pull}/head" if pull else f"refs/heads/{_variable('CI_BRANCH')}"
     return Target(
-        api_url=_api_url(page),
+        api_url=_api_url(folder, page),
         repository=_find_repository(page),
         commit=commit,
         number=pull,
@@ -152,13 +152,13 @@ def _from_gocdnext(report: Report) -> Target | None:
     )
 
 
-def _from_checkout(report: Report) -> Target:
+def _from_checkout(report: Report, folder: Path) -> Target:
     """Return the target from environment variables, or from the git repository."""
     checkout = report.checkout
     commit = _variable("GITHUB_SHA") or (checkout.revision if checkout else "")
     branch, page = (checkout.branch, checkout.uri) if checkout else ("", "")
     return Target(
-        api_url=_api_url(page),
+        api_url=_api_url(folder, page),
         repository=_find_repository(page),
         commit=commit,
         number=0,
