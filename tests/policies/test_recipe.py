@@ -95,6 +95,8 @@ UNREAD_POLICY = {
     ],
     "attestations.builder_pinned": ["default"],
 }
+# The cosign plugin at `v1` writes bundles. The readable part of the policy accepts only the legacy format.
+UNREAD_FORMAT = {**UNREAD_POLICY, "signatures.release_signs_digest": ["my-org#release"]}
 WRONG_UNDER_093 = {
     **WRONG_ANYWHERE,
     "attestations.sbom_attested": ["my-org#release"],  # neither syft nor cosign gets a digest
@@ -203,7 +205,7 @@ def ordered(expected: dict[str, list[str]]) -> dict[str, list[str]]:
 
 @pytest.mark.parametrize(
     ("version", "wrong", "unknown"),
-    [("documented", WRONG_ANYWHERE, UNREAD_POLICY), ("0.93", WRONG_UNDER_093, NOT_IN_FORCE)],
+    [("documented", WRONG_ANYWHERE, UNREAD_FORMAT), ("0.93", WRONG_UNDER_093, NOT_IN_FORCE)],
 )
 def test_the_recipe_as_it_is_written(version, wrong, unknown):
     """Only what is really wrong with it fails, only what its broken policy hides, or what is not in force, is unknown,

@@ -8,6 +8,7 @@ from auditor.collectors.gocdnext import scalars
 from auditor.collectors.gocdnext.build import build_material, build_service, non_null, non_null_items, read_texts
 from auditor.collectors.gocdnext.graph import JobOrder
 from auditor.collectors.gocdnext.pipeline import Pipeline, text_of
+from auditor.collectors.gocdnext.plugins import NOTIFICATION_STAGE
 from auditor.model.place import At
 from auditor.readers.text.located import Diagnostic, Text, position_of
 from auditor.readers.text.regex import compile_lazily
@@ -47,7 +48,7 @@ def _check_names(pipeline: Pipeline) -> Iterator[Diagnostic]:
     yield from (
         _invalid_value(stage, "is a reserved stage name", "reserved-name")
         for stage in pipeline.stages
-        if stage.text == "_notifications"
+        if stage.text == NOTIFICATION_STAGE
     )
 
 

@@ -68,6 +68,11 @@ def test_continue_on_error_counts_with_each_server(does, version, name):
     assert does(KUBECTL % f"{name}: true", version).touches[0].why
 
 
+@pytest.mark.parametrize(("tag", "can_fail"), [(":0.113.0", True), (":0.114.0", False), ("@sha256:" + "a" * 64, False)])
+def test_continue_on_error_depends_on_the_release_of_the_plugin(does, tag, can_fail):
+    assert (not does(KUBECTL.replace("@v1", tag) % "continue_on_error: true", NEW).touches[0].why) == can_fail
+
+
 @pytest.mark.parametrize(("secrets", "expected"), [("[HOOK]", []), ("[]", ["secret-not-listed"])])
 def test_references_of_notifications_are_checked(job, codes, secrets, expected):
     inputs = "{webhook: '${{ secrets.HOOK }}', channel: '${{ vars.NS }}'}"
@@ -79,7 +84,9 @@ def test_references_of_notifications_are_checked(job, codes, secrets, expected):
 @pytest.mark.parametrize(
     ("version", "reference", "expected"),
     [
-        ("0.93", "@v1", "legacy"),
+        ("0.93", "@v1", "bundle"),
+        ("0.93", ":0.131.0", "bundle"),
+        ("0.93", "@sha256:" + "a" * 64, "legacy"),
         (NEW, "@v1", "bundle"),
         (NEW, ":0.126.0", "legacy"),
         (NEW, "@sha256:" + "a" * 64, "unknown"),

@@ -28,10 +28,11 @@ def helm(step: Step) -> None:
 
 
 def kubectl(step: Step) -> None:
-    """Run kubectl. `continue_on_error` counts with each version of the server, because `v1` is the latest plugin."""
+    """Run kubectl. `continue_on_error` counts unless the tag of the plugin names a release without this input."""
     command = step.split_command(*_cluster_options(step))
     # upstream: klinux/gocdnext plugins/kubectl/entrypoint.sh, since 0.114
-    for name in (name for name in step.plugin.inputs if variable_name(name) == "PLUGIN_CONTINUE_ON_ERROR"):
+    inputs = () if step.is_since(114) is False else step.plugin.inputs
+    for name in (name for name in inputs if variable_name(name) == "PLUGIN_CONTINUE_ON_ERROR"):
         if "$" in step.value(name):
             command.fails, command.why = False, f"`{name}` is set by a value that the file does not contain"
         elif step.is_enabled(name, "true", "1", "yes", "on"):

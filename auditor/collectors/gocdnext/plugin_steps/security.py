@@ -22,11 +22,9 @@ from auditor.collectors.gocdnext import NEWEST
 from auditor.collectors.gocdnext.plugin_steps.step import Step
 from auditor.model.facts.actions import ScanCause, SignatureFormat
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 _KMS = ("awskms://", "gcpkms://", "azurekms://", "hashivault://", "k8s://", "pkcs11:")
-_RELEASE = compile_lazily(r"v?0\.([0-9]{1,4})(?:\.[0-9]+)?")
 _TRIVY_SUBJECTS = {"image": "image", "repo": "repository", "config": "configuration"}
 
 
@@ -44,14 +42,12 @@ def cosign(step: Step) -> None:
 
 
 def _signature_format(step: Step) -> SignatureFormat:
-    """Return the format that the plugin writes. It contains cosign 3 since 0.127, and `v1` is its latest release."""
+    """Return the format that the plugin writes. It contains cosign 3 since 0.127. If its reference does not show the
+    release, a declared older server stands for the plugin."""
     # upstream: klinux/gocdnext CHANGELOG.md, since 0.127
-    identity = step.plugin.identity
-    if step.pipeline_context.version != NEWEST:
-        return "legacy"
-    if release := _RELEASE.fullmatch(identity.tag):
-        return "bundle" if int(release[1]) >= 127 else "legacy"
-    return "bundle" if identity.tag in {"", "v1", "latest"} and not identity.digest else "unknown"
+    if (has_cosign_3 := step.is_since(127)) is None and step.pipeline_context.version == NEWEST:
+        return "unknown"
+    return "bundle" if has_cosign_3 else "legacy"
 
 
 def _signing_key(step: Step) -> tuple[str, str]:

@@ -14,6 +14,9 @@ from auditor.readers.shell.expand import create_field
 from auditor.readers.shell.state import Command
 from auditor.readers.text.located import Text
 from auditor.readers.text.references import split_words
+from auditor.readers.text.regex import compile_lazily
+
+_RELEASE = compile_lazily(r"v?0\.([0-9]{1,4})(?:\.[0-9]+)?")
 
 
 class Step(Struct):
@@ -28,6 +31,14 @@ class Step(Struct):
     @property
     def at(self) -> At:
         return self.pipeline_context.locate(self.plugin.reference.at)
+
+    def is_since(self, minor: int) -> bool | None:
+        """Return whether the plugin has release 0.MINOR or a later one. None if its reference does not show the release.
+        `v1` is the latest release, whatever the version of the server."""
+        identity = self.plugin.identity
+        if release := _RELEASE.fullmatch(identity.tag):
+            return int(release[1]) >= minor
+        return True if identity.tag in {"", "v1", "latest"} and not identity.digest else None
 
     def value(self, name: str) -> str:
         """Return an input or its default, with known variables resolved."""
