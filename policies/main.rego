@@ -18,6 +18,12 @@ failures contains {
 	_belongs_to(id, failure.subject, container)
 }
 
+# Otherwise, a report or an empty file would give an empty list.
+failures contains {"error": "The input is not a complete evidence document. Create it with `auditor collect`."} if {
+	some key in ["containers", "configuration", "readable"]
+	not input[key]
+}
+
 _evaluate(controls, document) := found if {
 	parameters := object.union(data.parameters, input.configuration.controls.parameters)
 	found := {[id, aspect, failure] |

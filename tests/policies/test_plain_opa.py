@@ -56,6 +56,17 @@ def test_opa_eval_lists_the_failures_of_the_demo(tmp_path):
 
 
 @pytest.mark.parametrize(
+    "text",
+    ["", "{}", (auditing.ROOT / "reports/demo/report.json").read_text(encoding="utf-8")],
+    ids=["empty file", "empty object", "report"],
+)
+def test_opa_eval_gives_no_empty_list_for_other_input(tmp_path, text):
+    (tmp_path / "evidence.json").write_text(text, encoding="utf-8")
+    [entry] = json.loads(run_documented("eval", evidence=tmp_path / "evidence.json"))
+    assert "auditor collect" in entry["error"]
+
+
+@pytest.mark.parametrize(
     ("process", "ignore", "fails"), [("gated", [], True), ("reviewed", [], False), ("gated", ["duties.gate_*"], False)]
 )
 def test_opa_eval_applies_the_configuration(tmp_path, process, ignore, fails):
