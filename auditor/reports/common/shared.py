@@ -370,7 +370,7 @@ def explain_verdict(report: Report) -> str:
 
 
 def explain_errors(report: Report) -> str:
-    """Return how many enforced controls had an error in a run that does not fail. Empty for other runs."""
+    """Return a sentence that counts the enforced controls with an error in a run that does not fail. Empty otherwise."""
     results = report.results if report.exit_code in (0, 3) else ()
     controls = {result.control for result in results if result.status == "error" and result.enforced}
     return f"{plural(len(controls), 'control')} had an error, which does not fail the run." if controls else ""

@@ -345,7 +345,10 @@ def verdict(report: Report) -> tuple[str, str]:
             capitalize(_explain_unknown(report)) if report.exit_code == 0 else "",
         ]
     else:
-        texts = [f"No new finding in {evaluated}"] + [
+        completed = shared.count_evaluated(report)[0] - counts["error"]
+        texts = [
+            f"No new finding in {plural(completed, 'evaluated control')}" if completed else "No control was evaluated"
+        ] + [
             f"{plural(counts[status], 'control')} {inflect(counts[status], 'has', 'have')} {label}"
             for status, label in (
                 (KNOWN, "only existing findings"),

@@ -370,3 +370,10 @@ def test_a_passed_run_names_its_errors_beside_the_answer(has_service: bool, has_
     assert answer.startswith("✓ ")
     assert answer.count("1 control had an error, which does not fail the run.") == 1
     assert "could not be evaluated" not in answer
+
+
+def test_a_control_with_an_error_does_not_count_as_evaluated() -> None:
+    results = [minimal.result("digests.b", "error", "a", reasons=[Reason(text="It is too slow.")])]
+    controls = {"digests.b": minimal.control("digests.b", "low")}
+    page = screen(minimal.changed(people.report({}), results=results, controls=controls, exit_code=0))
+    assert "No control was evaluated. 1 control had an error" in flat(page)
