@@ -1,5 +1,6 @@
 from __future__ import annotations
 
+import re
 import tomllib
 from pathlib import Path
 
@@ -39,6 +40,16 @@ def test_lock_names_the_public_index_only() -> None:
         file["url"].startswith("https://files.pythonhosted.org/") and file["hash"].startswith("sha256:")
         for file in files
     )
+
+
+def test_the_image_has_all_extras_and_the_tested_helm() -> None:
+    """The program `helm` replaces the extra of this name."""
+    image = (ROOT / "Containerfile").read_text(encoding="utf-8")
+    assert {*re.findall(r"--extra=(\w+)", image), "helm", "all", "dev"} == set(
+        PACKAGES["auditor"]["optional-dependencies"]
+    )
+    [version] = re.findall(r"cmd/helm@(\S+)", image)
+    assert f" {version} /cmd/helm" in (ROOT / ".ci/tools").read_text(encoding="utf-8")
 
 
 def test_engine_is_pinned_exactly() -> None:
