@@ -52,12 +52,12 @@ To evaluate the current folder, run `auditor audit`. To see an example, run `aud
 Exit codes:
   0  No finding and no unknown result with severity high or critical
   1  At least one finding with severity high or critical
-  2  The audit could not run, or a control with this severity has an error
-  3  No such finding, but at least one unknown result with this severity
+  2  The audit could not run, or a high or critical control has an error
+  3  No such finding, but a high or critical control has an unknown result
   4  Nothing to evaluate, or no production environment found
 
-To change the severity, use `--fail-on`, or `fail_on` in auditor.yaml. Below this severity, the error of a control is
-reported, but does not affect the exit code.
+To change the lowest severity that counts, use `--fail-on`, or `fail_on` in auditor.yaml. If a control with a lower
+severity has an error, the report names the error, but the exit code does not change.
 """
 
 

@@ -27,8 +27,9 @@ def command() -> None:
 def check() -> int:
     """Check the source code of your policies.
 
-    The exit code is 1 if there is an error: a policy or test does not load, or can give a wrong result. Lines with
-    `advice:`, such as those about style, do not affect the exit code.
+    The exit code is 1 if there is an error: a policy or test does not load, or can give a wrong result. It is 2 if the
+    METADATA of a control is missing or invalid. Lines with `advice:`, such as those about style, do not affect the exit
+    code.
 
     If you have no policies of your own, the command checks the built-in policies, where style problems are errors.
     """

@@ -115,7 +115,7 @@ def _unused_files(library: Library) -> Iterable[PolicyError]:
             package, line = package_of(path, library.modules[path])
         except AnnotationError:  # `lint` reports the syntax
             continue
-        if f"data.{package}" not in used:
+        if not re.search(rf"data\.{re.escape(package)}\b", used):
             message = (
                 "audits ignore this file, because it is not a control and no control uses it. "
                 "To create a control, run `auditor policy new FAMILY.NAME`"
@@ -177,4 +177,4 @@ def _tests(control: Control, library: Library) -> Iterable[PolicyError]:
     names = _TESTS.findall(source)
     for prefix in REQUIRED_TESTS:
         if not any(name.startswith(prefix) for name in names):
-            yield LintError(path, 1, 0, "tests", f"the tests contain no rule {prefix}...")
+            yield LintError(path, 1, 0, "tests", f"add a test whose name starts with `{prefix}`")

@@ -78,13 +78,20 @@ def test_a_style_problem_does_not_hide_a_problem_that_stops_the_audit(tmp_path, 
 
 
 def test_a_file_that_no_control_uses_gets_advice(tmp_path):
-    create(tmp_path, "images", 'image.digest == ""', "image.digest == data.helpers.none")
-    (tmp_path / "helpers.rego").write_text('package helpers\n\nnone := ""\n')
+    create(tmp_path, "images", 'image.digest == ""', "image.digest == data.maintenance.none")
+    (tmp_path / "maintenance.rego").write_text('package maintenance\n\nnone := ""\n')
     (tmp_path / "main.rego").write_text("package main\n\ndeny contains id if some id, _ in input.job\n")
     (tmp_path / "broken.rego").write_text("deny contains 1\n")
     errors, advice = errors_and_advice(load([tmp_path]), only_users=True)
     assert {error.path for error in errors} == {f"{tmp_path.name}/broken.rego"}
     assert [(note.path, note.code) for note in advice] == [(f"{tmp_path.name}/main.rego", "unused")]
+
+
+def test_a_test_in_the_package_of_its_control_gets_the_right_package(tmp_path):
+    create(tmp_path, "images", "", "")
+    (tmp_path / "team/images_test.rego").write_text("package controls.team.images\n\ntest_pass_empty if true\n")
+    errors, _ = errors_and_advice(load([tmp_path]), only_users=True)
+    assert [error.message.rpartition(". ")[2] for error in errors] == ["Write `package controls.team.images_test`"]
 
 
 def test_a_built_in_control_needs_the_style_and_its_first_version(tmp_path):

@@ -58,7 +58,7 @@ def write_first_policy(folder):
     """Write the files of the guide's example, and return the page and the policy."""
     page = read("custom-policies.md")
     names = (".github/workflows/ci.yml", "auditor.yaml", "policies/team/registry.rego")
-    for name, text in zip(names, blocks(page, "yaml") + blocks(page, "rego"), strict=True):
+    for name, text in zip(names, blocks(page, "yaml") + blocks(page, "rego")[:1], strict=True):
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / name).write_text(text)
     return page, folder / names[-1]
@@ -77,6 +77,14 @@ def test_the_first_custom_policy_gives_the_output_of_the_guide(tmp_path):
     policy.write_text(policy.read_text().replace("(image.reference", "(image.referense"))
     checked = shell("auditor policy check", tmp_path)
     assert (checked.returncode, checked.stdout + checked.stderr) == (1, mistake)
+
+
+@pytest.mark.slow
+def test_the_example_test_for_the_first_custom_policy_passes(tmp_path):
+    page, policy = write_first_policy(tmp_path)
+    policy.with_name("registry_test.rego").write_text(blocks(page, "rego")[1])
+    tested = shell("auditor policy check && auditor policy test", tmp_path)
+    assert (tested.returncode, tested.stderr.splitlines()[-1]) == (0, "1 passed, 0 failed")
 
 
 @pytest.mark.slow

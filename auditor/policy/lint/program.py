@@ -105,11 +105,10 @@ def check_packages(module: Module, built_in_packages: set[Path], *, ours: bool) 
         or (package[0] == "controls" and len(package) != 3)
         or package == ("lib",)
     ):
-        yield module.finding(
-            start,
-            "S17",
-            f"the package {name} does not match the path {module.path}. The package controls.FAMILY.NAME must be in FAMILY/NAME.rego",
-        )
+        is_test = parts[-1] == f"{package[-1]}_test"
+        rule = "The package controls.FAMILY.NAME must be in FAMILY/NAME.rego"
+        advice = f"Write `package {name}_test`" if is_test else rule
+        yield module.finding(start, "S17", f"the package {name} does not match the path {module.path}. {advice}")
     if not ours:
         families = {path[:2] for path in built_in_packages if path[0] == "controls"}
         if (

@@ -40,7 +40,7 @@ def _check_not_import(module: Module) -> Iterator[LintError]:
         yield module.finding(
             first["span"]["start"],
             "S1",
-            f"add `import {NOT_IMPORT}` below the package. Without it, `not` differs between the two engines",
+            f"add `import {NOT_IMPORT}` below the package. Without it, OPA can miss a failure if a value is undefined",
         )
 
 

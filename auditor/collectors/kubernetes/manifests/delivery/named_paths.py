@@ -21,7 +21,7 @@ _EXPRESSION = compile_lazily(
 _WORD = compile_lazily(r"[\w.*/-]+")
 _APPLIES = compile_lazily(r"\b(?:kubectl|oc)\b.{0,200}\b(?:apply|create|replace)\b")
 _CLIENTS = (b"kubectl", b"oc ", b"oc\\\n")
-"""A file with such a command contains one of these texts."""
+"""A file with such a command contains one of these texts. Add a new client here and in `_find_paths`."""
 _SETTINGS = frozenset({".yaml", ".yml", ".tf", ".tfvars", ".toml", ".env", ""})
 _TOOLS = (b"ustomiz", b"kubectl", b"argocd", b"argoproj", b"flux", b"overlay")
 """Texts in other files that can deploy a kustomization, such as scripts."""
