@@ -91,5 +91,5 @@ class Terminal:
 
     def _hide_server(self, text: str) -> str:
         url = self.github.url
-        text = re.sub(rf"{re.escape(url)}/(?=(?:repos|orgs|users)/)", "", text)
+        text = re.sub(rf"{re.escape(url)}/(?=(?:repos|orgs|users|apps)/)", "", text)
         return text.replace(url, "https://github.com").replace(f"--repo {url.removeprefix('http://')}/", "--repo ")
