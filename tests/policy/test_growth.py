@@ -49,6 +49,7 @@ def test_no_expression_is_evaluated_for_each_pair_of_deployments(tmp_path, monke
     modules = auditing.library().modules
     paths = {f"m{number}.rego": path for number, path in enumerate(modules)}
     evidence = {size: collect(tmp_path, shape, size) for size in (8, 16)}
+    monkeypatch.setattr(opa.OpaServer, "start", lambda *_: None)  # only `opa eval` has a profiler
     policies = engine("opa", monkeypatch).load(modules, auditing.data(evidence[8]), built_in=auditing.library().ours)
     request.addfinalizer(policies.close)
     run, counts = opa._run, {}

@@ -40,21 +40,22 @@ _VERSION = compile_lazily(r"^Version: v?(\d+)\.(\d+)\.(\d+)", re.MULTILINE)
 _MODULE = compile_lazily(r"\bm[0-9]+\.rego\b")
 _ENTRY = f"""package {PACKAGE}
 
-answers := value if {{
+answers := values[0] if {{
 	request := input
-	[_, value] := [
-		[_count(reference) | some reference in request.indexes],
-		{{id: {{"subjects": data.controls[family][name].subjects, "failures": data.controls[family][name].failures}} |
+	values := [value |
+		_ = [_count(reference) | some reference in request.indexes]
+		value := {{id: {{"subjects": data.controls[family][name].subjects, "failures": data.controls[family][name].failures}} |
 			some id in request.controls
 			[family, name] := split(id, ".")
-		}},
+		}}
 	] with input as request.document
 }}
 
 _count("") := 0
 """
 """The module of `ANSWERS`. It evaluates the indexes first, because OPA would otherwise evaluate a rule `name[key]` again
-for each key, which takes quadratic time. `_count` gets one more definition for each index."""
+for each key, which takes quadratic time. Both steps are in one comprehension, because each expression with `with` has
+its own cache. `_count` gets one more definition for each index."""
 
 
 class Opa:
