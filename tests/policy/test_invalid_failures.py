@@ -5,13 +5,13 @@ import pytest
 from auditor.policy.engine import Value
 from auditor.policy.fold import EvidenceIndex
 from auditor.policy.run_shards import _ShardOutput
-from tests.policy.test_shards import control
+from tests import auditing
 
 VALID = {"subject": "shop", "message": "It pushes a tag.", "at": {"source": "s"}}
 
 
 def evaluate(failure):
-    asked = control(None, "repository")
+    asked = auditing.library().controls["duties.gate_quorum"]
     answers = {asked.id: Value(subjects=["shop"], failures=[failure])}
     return _ShardOutput(asked, answers, EvidenceIndex({"shop": "repository"}, [], [])).for_container("shop")
 
