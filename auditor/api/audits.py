@@ -12,7 +12,7 @@ from auditor.api.alerts import Alerts
 from auditor.api.collection import collect_project
 from auditor.api.documents import read_imports
 from auditor.api.evaluation import run_policies
-from auditor.api.projects import folder_to_audit, load_project
+from auditor.api.projects import load_project
 from auditor.api.runtime import Runtime, as_list, current_folder
 from auditor.api.store import open_history
 from auditor.model.notification import Destination
@@ -66,6 +66,6 @@ def audit(
         report = replace(report, imported=imported)  # the saved run contains only the results of the audit
         on_report(report)
         history.announce()
-        publication.publish(report, publish, 0 if exit_zero else report.exit_code, folder_to_audit(folder), run)
+        publication.publish(report, publish, 0 if exit_zero else report.exit_code, root, run)
         history.finish()
         return report

@@ -345,10 +345,9 @@ def verdict(report: Report) -> tuple[str, str]:
             capitalize(_explain_unknown(report)) if report.exit_code == 0 else "",
         ]
     else:
-        completed = shared.count_evaluated(report)[0] - counts["error"]
-        texts = [
-            f"No new finding in {plural(completed, 'evaluated control')}" if completed else "No control was evaluated"
-        ] + [
+        others = shared.count_evaluated(report)[0] - counts["error"]
+        checked = f"{plural(others, 'control')} without an error" if counts["error"] else evaluated
+        texts = [f"No new finding in {checked}" if others else ""] + [
             f"{plural(counts[status], 'control')} {inflect(counts[status], 'has', 'have')} {label}"
             for status, label in (
                 (KNOWN, "only existing findings"),

@@ -372,8 +372,12 @@ def test_a_passed_run_names_its_errors_beside_the_answer(has_service: bool, has_
     assert "could not be evaluated" not in answer
 
 
-def test_a_control_with_an_error_does_not_count_as_evaluated() -> None:
+@pytest.mark.parametrize(("others", "text"), [(0, "Passed"), (1, "No new finding in 1 control without an error.")])
+def test_a_control_with_an_error_does_not_count_as_free_of_findings(others: int, text: str) -> None:
     results = [minimal.result("digests.b", "error", "a", reasons=[Reason(text="It is too slow.")])]
-    controls = {"digests.b": minimal.control("digests.b", "low")}
-    page = screen(minimal.changed(people.report({}), results=results, controls=controls, exit_code=0))
-    assert "No control was evaluated. 1 control had an error" in flat(page)
+    results += [minimal.result("digests.a", "pass", "a")] * others
+    controls = {result.control: minimal.control(result.control, "low") for result in results}
+    page = flat(screen(minimal.changed(people.report({}), results=results, controls=controls, exit_code=0)))
+    assert text in page
+    assert "1 control had an error" in page
+    assert page.count("No new finding") == others

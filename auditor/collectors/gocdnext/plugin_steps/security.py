@@ -42,8 +42,8 @@ def cosign(step: Step) -> None:
 
 
 def _signature_format(step: Step) -> SignatureFormat:
-    """Return the format that the plugin writes. It contains cosign 3 since 0.127. If its reference does not show the
-    release, a declared older server stands for the plugin."""
+    """Return the format that the plugin writes. It contains cosign 3 since 0.127. A plugin without a known release
+    counts as old if `version` names an older server."""
     # upstream: klinux/gocdnext CHANGELOG.md, since 0.127
     if (has_cosign_3 := step.is_since(127)) is None and step.pipeline_context.version == NEWEST:
         return "unknown"
