@@ -27,8 +27,7 @@ from auditor.policy.evaluation import LoadedPolicies
 from auditor.policy.library import Library
 from auditor.policy.other_namespaces import controls_of_production
 from auditor.policy.parameters import resolve
-from auditor.policy.run_controls import Evaluation
-from auditor.policy.run_controls import evaluate as ask
+from auditor.policy.run_controls import ControlRun, Evaluation
 from auditor.readers import git_example
 from auditor.readers.http.response_store import ResponseStore, default_folder
 from auditor.readers.text import memo
@@ -120,7 +119,7 @@ def evaluation(
     asked = {name: known[name] for name in _controls_naming(kind, folders) if name not in without}
     in_production = controls_of_production(asked.values(), library(*folders).rules)
     policies = policies or loaded(evidence, engine, folders)
-    return ask(evidence, asked, policies, parameters, in_production=in_production, jobs=1)
+    return ControlRun(evidence, asked, policies, parameters, in_production=in_production, jobs=1).conclude()
 
 
 class _SharedPolicies(LoadedPolicies):

@@ -21,7 +21,17 @@ from auditor.collect import runner
 from auditor.model import Report
 from auditor.policy import catalogue, evaluation
 from auditor.reports import text as terminal
-from tests import answering, auditing, command_table, fact_table, key_table, moved_pages, role_table, trap_table
+from tests import (
+    answering,
+    auditing,
+    command_table,
+    fact_table,
+    key_table,
+    moved_pages,
+    prerequisite_table,
+    role_table,
+    trap_table,
+)
 from tests.analysis.production import table as production_table
 from tests.cluster import demo as demo_cluster
 from tests.policies import opa_data
@@ -141,6 +151,7 @@ def files(what: str) -> dict[Path, str]:
             **trap_table.files(),
             opa_data.FILE: opa_data.text(),
             ROOT / "README.md": readme(),
+            prerequisite_table.PAGE: prerequisite_table.page(),
             **moved_pages.files(),
             role_table.PAGE: role_table.page(role_table.PAGE),
             production_table.PAGE: production_table.page(),

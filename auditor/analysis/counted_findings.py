@@ -13,7 +13,7 @@ from msgspec import UnsetType
 
 from auditor.analysis.extents import PART, Extent, Measured, accepted_by, has_fields, is_listed, measure
 from auditor.model.configuration import KnownFailure
-from auditor.model.control import FAMILIES, PEOPLE_CONTROL
+from auditor.model.control import PEOPLE_CONTROL, is_built_in
 from auditor.model.report import Result
 
 _NEVER_COUNTED = frozenset(
@@ -46,8 +46,7 @@ class _Unnamed(NamedTuple):
 
 def is_countable(control: str, item: str) -> bool:
     """Return whether a `count` accepts a finding with this item. It never does for a custom control."""
-    is_built_in = control.partition(".")[0] in FAMILIES
-    return is_built_in and control not in _NEVER_COUNTED and item.startswith(_PARTLY_COUNTED.get(control, ""))
+    return is_built_in(control) and control not in _NEVER_COUNTED and item.startswith(_PARTLY_COUNTED.get(control, ""))
 
 
 def hide_counted_items(control: str, accepted: Extent, findings: Sequence[Measured]) -> list[Measured]:

@@ -15,7 +15,9 @@ def list_types(gaps: Iterable[Gap]) -> set[str]:
 
 
 def reads_any(control: AskedControl, types: set[str]) -> bool:
-    """Return whether a control is evaluated, and reads one of these fact types."""
+    """Return whether a control is evaluated, and reads one of these fact types. The table of services rests on all."""
+    if control.reads_table and control.population.count:
+        return bool(types)
     return bool(control.assessed) and any(
         name.partition(".")[0] in types for names in control.reads.values() for name in names
     )

@@ -130,9 +130,10 @@ def override_settings(resolved: Resolved, library: Library, runtime: Runtime) ->
         for pattern in patterns:
             selection.check_pattern(pattern, library.controls, option)
     only = list(runtime.controls)
+    select = selection.add_needed(only, library.controls, resolved.controls.parameters)
     return replace(
         resolved,
-        controls=replace(resolved.controls, select=only) if only else resolved.controls,
+        controls=replace(resolved.controls, select=select) if only else resolved.controls,
         only=[] if "*" in only else only or resolved.only,
         fail_on=runtime.fail_on or resolved.fail_on,
         allow_unknown=[

@@ -22,7 +22,7 @@ from auditor.model.evidence import KINDS, SCHEMA_VERSION, Evidence, Facts
 from auditor.model.place import Source
 from auditor.model.record import Fact
 
-OPTIONAL = ("baseline_version", "known", "unread_environments", "world")
+OPTIONAL = ("baseline_version", "known", "readiness", "unread_environments", "world")
 """Written only where there is something in them."""
 PACKED: dict[str, type[Any]] = {"sources": Source, **KINDS}
 """Fields that can contain many records, with the type of the records. They are compressed in memory."""

@@ -33,7 +33,7 @@ from auditor.readers.text.regex import compile_lazily
 HEAD = ("as_of", "checkout", "evidence_sha256", "period")
 """Fields that differ in each run. They are stored in its record."""
 _OPTIONAL = ("fail_for", "regressions")
-"""Fields that are not stored if they are empty, so that release 1.1.0 can read the run."""
+"""Fields that are not stored if they are empty, so that release 1.1.0 can list the run in its history."""
 AS_OF = "as_of"
 SMALL = 4096
 """Fields with fewer bytes are stored together."""
@@ -78,7 +78,7 @@ def divide(document: Evidence | Report, keep: Callable[[bytes], str]) -> tuple[s
     content and returns its hash."""
     fields = documents.members(document) if isinstance(document, Evidence) else msgspec.structs.asdict(document)
     head = {name: msgspec.json.decode(encode(fields.pop(name))) for name in HEAD if name in fields}
-    maps = {name: fields.pop(name) for name in KINDS if name in fields}
+    maps = {name: fields.pop(name) for name in KINDS if name in fields and isinstance(document, Evidence)}
     if live := fields.pop("live", None):
         maps |= {f"live.{kind}": facts for kind in KINDS if (facts := getattr(live, kind))}
     lists = {name: fields.pop(name) for name in _LISTS if name in fields}

@@ -6,6 +6,7 @@ from typing import Any, Literal
 
 import msgspec
 
+from auditor.model.facts import readiness
 from auditor.model.record import Record
 
 Aspect = Literal["design", "implementation", "operation"]
@@ -34,6 +35,8 @@ BYPASS_CONTROL = "duties.bypasses_explained"
 """The control whose waiver explains the use of a bypass, in audits and in the register."""
 PEOPLE_CONTROL = "duties.two_people_at_least"
 """The control that counts the people who must act on a change. It summarizes other controls."""
+READINESS_CONTROL = "readiness.required"
+"""The control that requires the marks of the table of services."""
 
 FAMILIES: dict[str, str] = {
     "signatures": "Image signatures",
@@ -41,6 +44,7 @@ FAMILIES: dict[str, str] = {
     "migrations": "Database migrations",
     "rollouts": "Progressive delivery",
     "attestations": "SBOM and provenance",
+    "readiness": "Readiness for production",
     "duties": "Separation of duties",
     "branches": "Branch protection",
     "pipelines": "Pipelines",
@@ -49,6 +53,9 @@ FAMILIES: dict[str, str] = {
     "audit": "Audit integrity",
 }
 """Control family -> title, in the order in which they are shown. The first five are the prerequisites 1 to 5."""
+
+SHARED_FAMILY = "readiness"
+"""The built-in family in which users can also have controls, because they could before it was built in."""
 
 PREREQUISITES: dict[int, str] = dict(enumerate(list(FAMILIES.values())[:5], 1))
 PREREQUISITE_FAMILIES: dict[int, str] = dict(enumerate(list(FAMILIES)[:5], 1))
@@ -78,6 +85,17 @@ PARTS: dict[Part, int] = {
     "attestations_required": 5,
 }
 """Essential part -> number of its prerequisite. A service needs evidence for each part."""
+
+
+def is_built_in(control: str) -> bool:
+    """Return whether the ID of a control is reserved for a built-in one."""
+    family = control.partition(".")[0]
+    return control == READINESS_CONTROL or (family in FAMILIES and family != SHARED_FAMILY)
+
+
+def reads_table(names: Iterable[str]) -> bool:
+    """Return whether fact types and fields include the table of services."""
+    return any(name.partition(".")[0] == readiness.KIND for name in names)
 
 
 def family_order(family: str) -> tuple[int, str]:
@@ -185,6 +203,9 @@ class Metadata(Record, frozen=True, kw_only=True):
     essential: list[Part] | msgspec.UnsetType = msgspec.UNSET
     """Essential parts of this prerequisite that a passed result proves for its resource. A result for a repository proves
     the parts for the whole service. Missing if the control proves none."""
+    replaces: list[str] | msgspec.UnsetType = msgspec.UNSET
+    """IDs of the built-in controls that are not evaluated, because this control checks their requirements. It takes over
+    their prerequisite and essential parts. Missing if it replaces none."""
     fix_after: list[str] | msgspec.UnsetType = msgspec.UNSET
     """IDs of the controls whose fixes must be made first, if they belong to the same problem."""
     step: int = 2
@@ -233,6 +254,8 @@ class Control(Metadata, frozen=True, kw_only=True):
     """Path of the policy."""
     line: int = 0
     """Line of the METADATA."""
+    replaced_by: str | msgspec.UnsetType = msgspec.UNSET
+    """ID of your control that names this one in `replaces`. Missing if there is none."""
 
     @property
     def family(self) -> str:
@@ -247,6 +270,11 @@ class Control(Metadata, frozen=True, kw_only=True):
     def is_limited(self) -> bool:
         """Return whether there is a process that the control does not apply to."""
         return any(process not in self.processes for process in PROCESSES)
+
+    @property
+    def reads_table(self) -> bool:
+        """Return whether the control reads the table of services, and therefore runs after the other controls."""
+        return reads_table(self.kinds())
 
     def sees_all(self) -> bool:
         """Return whether the control evaluates configuration files and live systems together. Otherwise, each aspect

@@ -31,6 +31,7 @@ from auditor.model.facts import (
 )
 from auditor.model.facts import ci_server as servers
 from auditor.model.facts import repository as repositories
+from auditor.model.facts.readiness import ServiceMark
 from auditor.model.gap import Gap
 from auditor.model.place import Source
 from auditor.model.question import Topic
@@ -205,6 +206,7 @@ class Facts(Record, frozen=True, kw_only=True):
     access_review: Mapping[str, reviews.AccessReview] = {}
     access_removal: Mapping[str, reviews.AccessRemoval] = {}
     leaver: Mapping[str, reviews.Leaver] = {}
+    readiness: Mapping[str, ServiceMark] = {}
     signer: Mapping[str, organization.Signer] = {}
     waiver: Mapping[str, organization.Waiver] = {}
     schedule: Mapping[str, organization.Schedule] = {}

@@ -46,6 +46,8 @@ class ReadinessCell(Record, frozen=True, kw_only=True):
     on a waiver, the baseline or a confirmation."""
     proven_by: list[Proof] = []
     """For `pass`, the types of evidence."""
+    custom_controls: list[str] | UnsetType = UNSET
+    """For `pass`, the IDs of your own controls whose results prove it. Missing if only built-in controls do."""
     assumed: bool = False
     """Whether a `pass` depends on a job that is assumed to deploy production."""
     results: list[int] = []

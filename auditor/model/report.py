@@ -21,6 +21,7 @@ from auditor.model.control import (
     Severity,
     Status,
     Trap,
+    reads_table,
     with_example,
     with_named_examples,
 )
@@ -242,6 +243,10 @@ class AskedControl(Record, frozen=True, kw_only=True):
     """IDs of the controls whose fixes must be made first, if they belong to the same problem."""
     essential: list[Part] | UnsetType = UNSET
     """Essential parts of this prerequisite that the control proves. Missing if there are none."""
+    replaces: list[str] | UnsetType = UNSET
+    """IDs of the built-in controls that this control replaces. Missing if there are none."""
+    replaced_by: str | UnsetType = UNSET
+    """ID of your control that is evaluated instead of this one. Missing if there is none."""
     step: int = 2
     """When a new user should work on findings. 1: dangerous and quick to fix; 2: next; 3: refinement."""
     per: str
@@ -279,8 +284,9 @@ class AskedControl(Record, frozen=True, kw_only=True):
     """Aspect -> reason why it was not evaluated."""
     missing: dict[str, list[str]] | UnsetType = UNSET
     """Aspect -> sources or options of which it requires one, such as `sources.github`. Missing if no aspect lacks one."""
-    excluded_by: Literal["select", "ignore"] | UnsetType = UNSET
-    """Key under `controls` in auditor.yaml that excludes the control. Missing if none does."""
+    excluded_by: Literal["select", "ignore", "replaces"] | UnsetType = UNSET
+    """Key that excludes the control: one under `controls` in auditor.yaml, or `replaces` in the METADATA of another
+    control. Missing if none does."""
     population: Population
     """Number of evaluated resources."""
     enforced: bool = True
@@ -300,6 +306,11 @@ class AskedControl(Record, frozen=True, kw_only=True):
     def fix(self) -> str:
         """Return the remediation with its examples."""
         return with_named_examples(self.remediation, self.remediation_examples)
+
+    @property
+    def reads_table(self) -> bool:
+        """Return whether the control reads the table of services, so that other controls decide its results."""
+        return reads_table(name for names in self.reads.values() for name in names)
 
     @property
     def of_the_audit(self) -> bool:

@@ -4,6 +4,8 @@
 2. `engine` returns the resources and failures of each control.
 3. `fold` combines them with the gaps into statuses, and `assemble` adds the quoted lines.
 4. The controls about confirmations run in a second pass, because the questions depend on the other results.
+5. So do the controls that read the table of services. They belong to no prerequisite, so they cannot change the table.
+   The report is then built again, so that waivers, questions and the baseline apply to their results too.
 
 `evaluation` runs these steps, applies the confirmations and the baseline, and adds the table of services. This package
 imports no collector: `auditor.sources` provides their names and fact types.

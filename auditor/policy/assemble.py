@@ -11,6 +11,7 @@ from typing import Any
 import msgspec
 
 from auditor import evidence as documents
+from auditor.analysis.custom_proofs import describe_proof
 from auditor.analysis.plan_limits import find_limit
 from auditor.analysis.questions import build_questions
 from auditor.analysis.scope.services import describe_assumption
@@ -18,7 +19,7 @@ from auditor.evidence.compressed import encode
 from auditor.evidence.ledger import CONTEXT
 from auditor.model.access import AccessRecord
 from auditor.model.configuration import WaiverSpec
-from auditor.model.control import APPROVAL_CONTROL, FAMILIES, PEOPLE_CONTROL, SEVERITIES, STATUSES, Aspect, Control
+from auditor.model.control import APPROVAL_CONTROL, PEOPLE_CONTROL, SEVERITIES, STATUSES, Aspect, Control, is_built_in
 from auditor.model.evidence import Evidence
 from auditor.model.facts.reviews import REVIEWS
 from auditor.model.facts.services import Service
@@ -102,6 +103,7 @@ def report(
     results = [_with_reviewers(result, evidence) for result in results] if evidence.access_review else results
     if any(service.job_reviews for service in services.values()):
         results = [_with_review(result, services) for result in results]
+    results = _with_custom_proofs(results, reported_controls)
     results = sort_results(
         [with_steps(_with_standard_changes(_with_number(result, services), evidence), evidence) for result in results],
         reported_controls,
@@ -219,6 +221,19 @@ def _with_standard_changes(result: Result, evidence: Evidence) -> Result:
     return msgspec.structs.replace(result, about=" ".join(["Standard changes:", *texts])) if texts else result
 
 
+def _with_custom_proofs(results: list[Result], controls: Mapping[str, AskedControl]) -> list[Result]:
+    """Return the results. Those that pass in place of a built-in control name the user's control."""
+    texts = {name: text for name, control in controls.items() if (text := describe_proof(name, control))}
+    if not texts:
+        return results
+    return [
+        msgspec.structs.replace(each, about=f"{each.about} {texts[each.control]}".strip())
+        if each.status == "pass" and each.control in texts
+        else each
+        for each in results
+    ]
+
+
 def _with_reviewers(result: Result, evidence: Evidence) -> Result:
     """Return the result of the access reviews with the unknown reviewers of the latest complete review."""
     if (result.control, result.subject) != ("access.reviewed", REVIEWS):
@@ -267,6 +282,8 @@ def _reported_control(
         prerequisite=control.prerequisite,
         safeguard=control.safeguard,
         essential=control.essential,
+        replaces=control.replaces,
+        replaced_by=control.replaced_by,
         fix_after=control.fix_after,
         step=control.step,
         per=control.per,
@@ -312,7 +329,7 @@ def _results(evidence: Evidence, evaluation: Evaluation, controls: Mapping[str, 
     for identity, skipped in evaluation.skipped.items():
         if not selection.is_required(identity, skipped.values(), evidence.configuration.controls):
             continue
-        if all(entry.control.id != identity for entry in evaluation.results):
+        if all(entry.control.id != (controls[identity].replaced_by or identity) for entry in evaluation.results):
             results += [_required_result(identity, aspect, skip) for aspect, skip in skipped.items()]
     return results
 
@@ -372,7 +389,7 @@ def _result(
     image = next((facts[row.subject] for facts in (evidence.live.image, evidence.image) if row.subject in facts), None)
 
     def describe(failure: Failure) -> Finding:
-        finding = commands.add_to(_finding(failure, sources, object_ids, controls[entry.control.id]), row.container)
+        finding = commands.add_to(_finding(failure, sources, object_ids, entry.control.id, controls), row.container)
         return plan_text.limit_finding(finding, find_limit(hosted, failure.needs))
 
     return Result(
@@ -460,14 +477,17 @@ def _name_related(at: At | None, sources: Mapping[str, Source]) -> str:
 
 
 def _finding(
-    failure: Failure, sources: Mapping[str, Source], object_ids: Mapping[objects.Entry, str], control: AskedControl
+    failure: Failure,
+    sources: Mapping[str, Source],
+    object_ids: Mapping[objects.Entry, str],
+    name: str,
+    controls: Mapping[str, AskedControl],
 ) -> Finding:
     """Return the finding of a failure. That of a built-in control always has `items`, so its message decides nothing."""
-    is_built_in = control.family in FAMILIES
     lines, start = excerpt(failure.at, sources)
     fix, example = failure.fix, failure.example
     if not fix:
-        fix, example = ci_examples.fix_for_source(control, sources.get(failure.at.source))
+        fix, example = ci_examples.fix_for_source(controls[name], sources.get(failure.at.source))
     entry = objects.entry(failure.at)
     return Finding(
         message=failure.message + _name_related(failure.related, sources),
@@ -476,7 +496,7 @@ def _finding(
         fix=fix,
         example=example,
         edit=failure.edit or msgspec.UNSET,
-        items=list(failure.items or ()) if is_built_in or failure.items is not msgspec.UNSET else msgspec.UNSET,
+        items=list(failure.items or ()) if is_built_in(name) or failure.items is not msgspec.UNSET else msgspec.UNSET,
         amount=failure.amount,
         safeguard=failure.safeguard,
         fix_at=failure.fix_at if failure.fix_at and failure.fix_at != failure.at else msgspec.UNSET,

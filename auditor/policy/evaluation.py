@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from functools import partial
-from typing import TYPE_CHECKING, Self
+from typing import TYPE_CHECKING, Any, Self
 
 import msgspec
 
@@ -12,7 +12,7 @@ from auditor.evidence.reuse import RunCache
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.policy.library import Library
-from auditor.policy.overview import overview_of
+from auditor.policy.overview import Overview, overview_of
 from auditor.policy.parameters import resolve
 from auditor.workers import Workers
 
@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from auditor.policy.confirmations import Confirmations
     from auditor.policy.engine import Engine, Policies
     from auditor.policy.reused_answers import ReusingPolicies
+    from auditor.policy.run_controls import ControlRun
 
 Progress = Callable[[str], None]
 
@@ -107,14 +108,10 @@ def evaluate(
     workers = workers or Workers()
     overview = workers.start(partial(overview_of, evidence), len(evidence.containers))  # before the engine's threads
     loaded.start(engine)  # the engine starts during these imports
-    from auditor.analysis.questions.accepted_bypasses import mark_results
-    from auditor.analysis.readiness import TableOfServices
-    from auditor.policy import assemble, missing_production
-    from auditor.policy.confirmations import Confirmations
-    from auditor.policy.former_subjects import FormerSubjects
+    from auditor.analysis.readiness import readiness_of
+    from auditor.analysis.readiness.facts import list_facts
     from auditor.policy.other_namespaces import controls_of_production
-    from auditor.policy.run_controls import evaluate as ask
-    from auditor.policy.run_controls import evaluate_confirmations
+    from auditor.policy.run_controls import ControlRun
 
     data = msgspec.json.encode({"parameters": parameters}, order="sorted")
     rego, policies = loaded.load(engine, library, data)
@@ -124,7 +121,7 @@ def evaluate(
 
         policies = RemotePolicies(policies, rego, library.modules, data, workers, built_in=library.ours)
     reusing = None if cache is None else _with_earlier_answers(policies, cache, loaded.identity(engine), library, data)
-    evaluation = ask(
+    run = ControlRun(
         evidence,
         library.controls,
         reusing or policies,
@@ -137,36 +134,60 @@ def evaluate(
         jobs=jobs,
         progress=progress,
     )
+    finish = partial(_build_report, evidence, library, run, parameters, loaded.identity(engine), overview())
+    report, confirmations = finish()
+    if run.needs_table:
+        run.evaluate_table(*list_facts(report, readiness_of(report), evidence))
+        report, confirmations = finish()
     if reusing is not None:
         reusing.save()
+    on_confirmations(confirmations)
+    return report
+
+
+def _build_report(
+    evidence: Evidence,
+    library: Library,
+    run: ControlRun,
+    parameters: Mapping[str, Mapping[str, Any]],
+    engine: dict[str, str],
+    overview: Overview,
+) -> tuple[Report, Confirmations]:
+    """Return the report of the results so far, with the waivers, confirmations, baseline and table of services."""
+    from auditor.analysis.questions.accepted_bypasses import mark_results
+    from auditor.analysis.readiness import TableOfServices
+    from auditor.policy import assemble, missing_production
+    from auditor.policy.confirmations import Confirmations
+    from auditor.policy.former_subjects import FormerSubjects
+
+    evaluation = run.conclude()
     missing = None if "missing_production" in library.lacks else missing_production.find(evidence)
     if missing is not None:
         evaluation, missing = missing_production.without_guesses(evaluation, missing, library.rules)
-    build_report = partial(
+    assemble_report = partial(
         assemble.report,
         evidence,
         controls=library.controls,
         parameters=parameters,
-        engine=loaded.identity(engine),
+        engine=engine,
         policies_sha256=library.sha256,
         no_production=missing,
-        overview=overview(),
+        overview=overview,
     )
-    report, declared = build_report(evaluation), evidence.configuration.confirmations or []
+    report, declared = assemble_report(evaluation), evidence.configuration.confirmations or []
     table = TableOfServices(report, evidence, library.lacks)
     report = table.add_questions(report)
     spell = FormerSubjects(evidence, library.lacks).spell_question if declared else list
     confirmations = Confirmations(declared, report, spell, evidence, library.lacks)
     if declared:
-        evaluation = evaluate_confirmations(evidence, evaluation, confirmations.list_facts(), policies, timeout)
-        report = table.add_questions(build_report(evaluation))
+        evaluation = run.evaluate_confirmations(evaluation, confirmations.list_facts())
+        report = table.add_questions(assemble_report(evaluation))
     report = mark_results(confirmations.apply(report))
-    on_confirmations(confirmations)
     if evidence.known:
         from auditor.policy.baseline import with_baseline, with_current_ids
 
         report = with_baseline(report, with_current_ids(evidence.known, evidence, library), library.lacks)
-    return table.add_table(report, assemble.list_variant_results(evidence, evaluation, report))
+    return table.add_table(report, assemble.list_variant_results(evidence, evaluation, report)), confirmations
 
 
 def _with_earlier_answers(

@@ -59,7 +59,7 @@ soc2-tsc-2017-2022:
     CC8.1:
       text: changes are authorized, designed, documented, tested, approved and implemented
       supports: [digests, migrations, rollouts, attestations, duties, branches, pipelines]
-      evidence_for: [signatures, audit]
+      evidence_for: [signatures, readiness, audit]
     A1.2:
       text: if availability is in scope, protection and recovery of the service are implemented, operated and monitored
       partially_supports: [migrations, rollouts]

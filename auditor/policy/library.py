@@ -13,11 +13,12 @@ from msgspec import Struct
 
 from auditor import package_data, sources
 from auditor.errors import AnnotationError, PolicyError
-from auditor.model.control import FAMILIES, Control, Trap
+from auditor.model.control import Control, Trap, is_built_in
 from auditor.policy.dependencies import Rules
 from auditor.policy.metadata.annotations import package_of
 from auditor.policy.metadata.metadata_cache import MetadataCache, control_of
 from auditor.policy.metadata.shared_examples import SharedExamples
+from auditor.policy.replacements import apply_replacements
 from auditor.readers.folders import walk_names
 from auditor.readers.text import files
 from auditor.readers.text.yaml import TextError, decode
@@ -111,13 +112,13 @@ def load_stored(modules: Mapping[str, str], version: str = "") -> Library:
 
 
 def _complete(controls: Mapping[str, Control], modules: Mapping[str, str]) -> dict[str, Control]:
-    """Return the controls with their misconfigurations, sources and shared examples."""
+    """Return the controls with their misconfigurations, sources, shared examples and replacements."""
     traps, readers, examples = _traps(), sources.readers(), SharedExamples(modules)
     return {
         identity: msgspec.structs.replace(
             examples.resolve(control), traps=traps.get(identity, []), sources=_sources(control, readers)
         )
-        for identity, control in sorted(controls.items())
+        for identity, control in sorted(apply_replacements(controls).items())
     }
 
 
@@ -172,7 +173,7 @@ def _add_control(control: Control, built_in: bool, controls: dict[str, Control])
         problem = f"the package controls.{control.id} must be in a file {expected}"
     elif existing is not None:
         problem = f"the control {control.id} already exists in {existing.path}"
-    elif not built_in and control.family in FAMILIES:
+    elif not built_in and is_built_in(control.id):
         problem = f"the control family `{control.family}` is built in. Use another name"
     else:
         controls[control.id] = control

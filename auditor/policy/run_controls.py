@@ -1,36 +1,37 @@
-"""Evaluate controls: run the policies, determine the status of each resource, and apply waivers."""
+"""Evaluate controls: select them, run them in the order in which they depend on each other, and apply waivers."""
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Mapping
 from datetime import date
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
-import msgspec
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.change_waivers import FOR_THE_REGISTER, is_for_register
-from auditor.evidence.views import concerns_origin, evidence_for_origin
 from auditor.model.configuration import WaiverSpec
-from auditor.model.control import PEOPLE_CONTROL, Aspect, Control
-from auditor.model.evidence import AUDIT_KINDS, Evidence
+from auditor.model.control import PEOPLE_CONTROL, Aspect, Control, reads_table
+from auditor.model.evidence import Evidence
+from auditor.model.facts import readiness
 from auditor.model.facts.organization import Waiver
+from auditor.model.facts.readiness import ServiceMark
 from auditor.model.gap import Gap
 from auditor.model.place import At
-from auditor.model.record import group_by
+from auditor.model.record import ORGANIZATION
 from auditor.model.variants import resource_id
 from auditor.policy import selection
 from auditor.policy import waivers as waive
 from auditor.policy.engine import Policies
-from auditor.policy.fold import ControlOutput, EvidenceIndex, SubjectResult, fold
+from auditor.policy.fold import SubjectResult
 from auditor.policy.former_subjects import FormerSubjects
 from auditor.policy.items.repeated import number_items
 from auditor.policy.library import aliases
 from auditor.policy.other_namespaces import without_subjects, workloads_elsewhere
 from auditor.policy.processes import ServiceProcesses
-from auditor.policy.run_shards import run_shards
-from auditor.policy.shards import Shards, origin_for, reads_clusters
+from auditor.policy.run_groups import Results, run_groups
 from auditor.policy.variant_results import combine_variants, list_variants
 
 if TYPE_CHECKING:
@@ -66,92 +67,143 @@ class Evaluation(Struct, frozen=True):
     """Additional gaps. Their numbers follow those of the evidence."""
 
 
-def evaluate(
-    evidence: Evidence,
-    controls: Mapping[str, Control],
-    policies: Policies,
-    parameters: Mapping[str, Mapping[str, Any]],
-    *,
-    in_production: Collection[str] = (),
-    lacks: Collection[Step] = (),
-    timeout: float = TIMEOUT,
-    jobs: int = 0,
-    progress: Callable[[str], None] = lambda _: None,
-) -> Evaluation:
-    """Evaluate all selected controls. Raises EngineError only if no engine is available. An error in a policy is a
-    result with the status `error`.
+class ControlRun:
+    """The evaluation of all selected controls. Raises EngineError only if no engine is available. An error in a policy
+    is a result with the status `error`.
 
-    `in_production`: IDs of the controls that evaluate only workloads in production namespaces. `lacks`: the steps to
-    skip.
+    The controls that read only evidence run at once. The others depend on their results, and run in `evaluate_table`,
+    `conclude` and `evaluate_confirmations`. `in_production`: IDs of the controls that evaluate only workloads in
+    production namespaces. `lacks`: the steps to skip.
     """
-    chosen: list[tuple[Control, Aspect]] = []
-    skipped: dict[str, dict[Aspect, selection.Skip]] = defaultdict(dict)
-    processes = ServiceProcesses(evidence)
-    excluded: list[ControlResults] = []
-    for control in controls.values():
-        for aspect in control.aspects:
-            skip = selection.find_skip(
-                control, aspect, evidence.configuration.controls, evidence.assessable, evidence.readable
-            )
-            if skip and not skip.excluded_by and (result := processes.find_exclusion(control)):
-                excluded.append(ControlResults(control, aspect, [(result, None)], 0))  # no source would change this
-            elif skip:
-                skipped[control.id][aspect] = skip
-            else:
-                chosen.append((control, aspect))
-    by_waivers = group_by(chosen, lambda pair: _reads_waivers(pair[0]))
-    first, last = by_waivers.get(False, []), by_waivers.get(True, [])
-    rows = _run_controls(evidence, first, processes, policies, timeout, jobs, progress)
-    for control, aspect in first:
-        skip = selection.find_unread_ci(control, aspect, evidence.assessable)
-        if skip and processes.find_exclusion(control):
-            continue
-        if skip and all(result.status == "not_applicable" for result in rows[control.id, aspect][0]):
-            skipped[control.id][aspect] = skip
-            chosen.remove((control, aspect))
-            del rows[control.id, aspect]
-    elsewhere = workloads_elsewhere(evidence)
-    for (identity, aspect), (results, population) in rows.items() if elsewhere else ():
-        if identity in in_production:
-            rows[identity, aspect] = without_subjects(results, elsewhere), population
-    for (identity, aspect), (results, population) in rows.items():
-        if identity == PEOPLE_CONTROL and "acceptances" not in lacks:
-            minimum = int(parameters[identity]["minimum"])
-            rows[identity, aspect] = [_with_paths(result, evidence, minimum) for result in results], population
-    accounts = _list_change_accounts(evidence)
-    former = FormerSubjects(evidence, lacks)
-    waivers = _waiver_states(evidence, controls, rows, parameters, accounts, former, lacks)
-    with_waivers = _with_waivers(evidence, waivers)
-    rows.update(_run_controls(with_waivers, last, processes, policies, timeout, jobs, progress))
-    charts = {resource_id(each) for each in evidence.chart if resource_id(each) != each}
-    all_results = []
-    for control, aspect in chosen:
-        results, population = rows[control.id, aspect]
-        waived = _with_waivers_applied(control, results, waivers, accounts, former)
-        combined = waived if "variants" in lacks else combine_variants(waived)
-        if combined is not waived:
-            combined = [(number_items(control.id, result), waiver) for result, waiver in combined]
-        variants = list_variants(waived, charts) if control.prerequisite else []
-        all_results.append(ControlResults(control, aspect, combined, population, variants))
-    return Evaluation([*all_results, *excluded], dict(skipped), waivers, with_waivers.gaps[len(evidence.gaps) :])
+
+    def __init__(
+        self,
+        evidence: Evidence,
+        controls: Mapping[str, Control],
+        policies: Policies,
+        parameters: Mapping[str, Mapping[str, Any]],
+        *,
+        in_production: Collection[str] = (),
+        lacks: Collection[Step] = (),
+        timeout: float = TIMEOUT,
+        jobs: int = 0,
+        progress: Callable[[str], None] = lambda _: None,
+    ) -> None:
+        self._evidence, self._controls, self._parameters, self._lacks = evidence, controls, parameters, lacks
+        self._processes = ServiceProcesses(evidence)
+        self._run = partial(
+            run_groups, processes=self._processes, policies=policies, timeout=timeout, jobs=jobs, progress=progress
+        )
+        self._chosen: list[tuple[Control, Aspect]] = []
+        self._skipped: dict[str, dict[Aspect, selection.Skip]] = defaultdict(dict)
+        self._excluded: list[ControlResults] = []
+        self._table_gaps: list[Gap] = []
+        self._select()
+        first = [pair for pair in self._chosen if not (_reads_waivers(pair[0]) or pair[0].reads_table)]
+        self._rows = self._run(evidence, first)
+        self._skip_unread_ci(first)
+        self._complete_rows(in_production)
+        nothing = SubjectResult("*", ORGANIZATION, "not_applicable")
+        self._rows |= {(each.id, aspect): ([nothing], 0) for each, aspect in self._chosen if each.reads_table}
+        self._of_table = [pair for pair in self._chosen if selection.needs_table(pair[0], parameters)]
+
+    def _select(self) -> None:
+        evidence = self._evidence
+        for control in self._controls.values():
+            for aspect in control.aspects:
+                skip = selection.find_skip(
+                    control, aspect, evidence.configuration.controls, evidence.assessable, evidence.readable
+                )
+                if skip and not skip.excluded_by and (result := self._processes.find_exclusion(control)):
+                    # No source would change this.
+                    self._excluded.append(ControlResults(control, aspect, [(result, None)], 0))
+                elif skip:
+                    self._skipped[control.id][aspect] = skip
+                else:
+                    self._chosen.append((control, aspect))
+
+    def _skip_unread_ci(self, evaluated: list[tuple[Control, Aspect]]) -> None:
+        for control, aspect in evaluated:
+            skip = selection.find_unread_ci(control, aspect, self._evidence.assessable)
+            if skip and self._processes.find_exclusion(control):
+                continue
+            if skip and all(result.status == "not_applicable" for result in self._rows[control.id, aspect][0]):
+                self._skipped[control.id][aspect] = skip
+                self._chosen.remove((control, aspect))
+                del self._rows[control.id, aspect]
+
+    def _complete_rows(self, in_production: Collection[str]) -> None:
+        """Remove the workloads outside of production, and add the paths to the numbers of people."""
+        rows, evidence = self._rows, self._evidence
+        elsewhere = workloads_elsewhere(evidence)
+        for (identity, aspect), (results, population) in rows.items() if elsewhere else ():
+            if identity in in_production:
+                rows[identity, aspect] = without_subjects(results, elsewhere), population
+        for (identity, aspect), (results, population) in rows.items():
+            if identity == PEOPLE_CONTROL and "acceptances" not in self._lacks:
+                minimum = int(self._parameters[identity]["minimum"])
+                rows[identity, aspect] = [_with_paths(result, evidence, minimum) for result in results], population
+
+    @property
+    def needs_table(self) -> bool:
+        """Return whether a control waits for the table of services. Until then, it is not applicable."""
+        return bool(self._of_table)
+
+    def evaluate_table(self, facts: Mapping[str, ServiceMark], gaps: list[Gap]) -> None:
+        """Run the controls that read the table of services. `gaps`: one for each missing mark."""
+        evidence = self._evidence
+        with_table = replace(
+            evidence, readiness=facts, readable=[*evidence.readable, readiness.KIND], gaps=[*evidence.gaps, *gaps]
+        )
+        rows = self._run(with_table, [(_reading_marks(control), aspect) for control, aspect in self._of_table])
+        start = len(evidence.gaps)
+        used = sorted({n for results, _ in rows.values() for each in results for n in each.gaps if n >= start})
+        numbers = {number: position for position, number in enumerate(used, start)}
+        self._table_gaps = [with_table.gaps[number] for number in used]
+        for key, (results, population) in rows.items():
+            moved = [replace(each, gaps=tuple(numbers.get(n, n) for n in each.gaps)) for each in results]
+            self._rows[key] = moved, population
+
+    def conclude(self) -> Evaluation:
+        """Return the results so far, with their waivers, and those of the controls that evaluate waivers."""
+        evidence, lacks = self._evidence, self._lacks
+        accounts, former = _list_change_accounts(evidence), FormerSubjects(evidence, lacks)
+        waivers = _waiver_states(evidence, self._controls, self._rows, self._parameters, accounts, former, lacks)
+        with_waivers = _with_waivers(evidence, waivers, self._table_gaps)
+        rows = self._rows | self._run(with_waivers, [pair for pair in self._chosen if _reads_waivers(pair[0])])
+        charts = {resource_id(each) for each in evidence.chart if resource_id(each) != each}
+        all_results = []
+        for control, aspect in self._chosen:
+            results, population = rows[control.id, aspect]
+            waived = _with_waivers_applied(control, results, waivers, accounts, former)
+            combined = waived if "variants" in lacks else combine_variants(waived)
+            if combined is not waived:
+                combined = [(number_items(control.id, result), waiver) for result, waiver in combined]
+            variants = list_variants(waived, charts) if control.prerequisite else []
+            all_results.append(ControlResults(control, aspect, combined, population, variants))
+        gaps = with_waivers.gaps[len(evidence.gaps) :]
+        return Evaluation([*all_results, *self._excluded], dict(self._skipped), waivers, gaps)
+
+    def evaluate_confirmations(self, evaluation: Evaluation, facts: Mapping[str, Waiver]) -> Evaluation:
+        """Return the evaluation in which the controls for waivers also evaluate these confirmations. The state of a
+        confirmation depends on the questions, and thus on the results of all other controls."""
+        chosen = [(entry.control, entry.aspect) for entry in evaluation.results if _reads_waivers(entry.control)]
+        evidence = _with_waivers(self._evidence, evaluation.waivers, self._table_gaps)
+        evidence = replace(evidence, waiver={**evidence.waiver, **facts})
+        rows = self._run(evidence, chosen, jobs=1, progress=lambda _: None)
+        results = [
+            ControlResults(entry.control, entry.aspect, [(row, None) for row in found[0]], found[1])
+            if (found := rows.get((entry.control.id, entry.aspect)))
+            else entry
+            for entry in evaluation.results
+        ]
+        return replace(evaluation, results=results)
 
 
-def evaluate_confirmations(
-    evidence: Evidence, evaluation: Evaluation, facts: Mapping[str, Waiver], policies: Policies, timeout: float
-) -> Evaluation:
-    """Return the evaluation in which the controls for waivers also evaluate these confirmations. The state of a
-    confirmation depends on the questions, and thus on the results of all other controls."""
-    chosen = [(entry.control, entry.aspect) for entry in evaluation.results if _reads_waivers(entry.control)]
-    evidence = _with_waivers(evidence, evaluation.waivers)
-    evidence = msgspec.structs.replace(evidence, waiver={**evidence.waiver, **facts})
-    rows = _run_controls(evidence, chosen, ServiceProcesses(evidence), policies, timeout, 1, lambda _: None)
-    results = [
-        ControlResults(entry.control, entry.aspect, [(row, None) for row in found[0]], found[1])
-        if (found := rows.get((entry.control.id, entry.aspect)))
-        else entry
-        for entry in evaluation.results
-    ]
-    return msgspec.structs.replace(evaluation, results=results)
+def _reading_marks(control: Control) -> Control:
+    """Return a control for which a missing mark makes exactly its own resource unknown, whatever METADATA lists."""
+    subjects = [f"{readiness.KIND}.service" if reads_table([name]) else name for name in control.subjects]
+    return replace(control, subjects=subjects, reads=[*control.reads, readiness.MISSING_MARK])
 
 
 def _with_paths(result: SubjectResult, evidence: Evidence, minimum: int) -> SubjectResult:
@@ -161,124 +213,12 @@ def _with_paths(result: SubjectResult, evidence: Evidence, minimum: int) -> Subj
     from auditor.analysis.path_items import name_paths
 
     items = tuple(name_paths(result.subject, evidence, minimum))
-    failures = tuple(msgspec.structs.replace(failure, items=items) for failure in result.failures)
-    return msgspec.structs.replace(result, failures=failures)
+    failures = tuple(replace(failure, items=items) for failure in result.failures)
+    return replace(result, failures=failures)
 
 
 def _reads_waivers(control: Control) -> bool:
     return any(kind.partition(".")[0] == "waiver" for kind in control.kinds())
-
-
-_Results = dict[tuple[str, Aspect], tuple[list[SubjectResult], int]]
-_Groups = dict[tuple[str, str, bool], list[tuple[Control, Aspect]]]
-"""Container type, origin, and whether `follows` is missing -> the controls that share their documents."""
-
-
-def _run_controls(
-    evidence: Evidence,
-    chosen: list[tuple[Control, Aspect]],
-    processes: ServiceProcesses,
-    policies: Policies,
-    timeout: float,
-    jobs: int,
-    progress: Callable[[str], None],
-) -> _Results:
-    """Return the results and the number of resources for each control and aspect. Controls that need the same evidence
-    run together."""
-    outputs: dict[tuple[str, Aspect], ControlOutput] = {
-        (control.id, aspect): ControlOutput() for control, aspect in chosen
-    }
-    uniform = all(
-        AUDIT_KINDS.issuperset(evidence.assessable.get(aspect, ())) for aspect in ("implementation", "operation")
-    )  # then all facts are from files, except those about the audit itself
-    groups: _Groups = defaultdict(list)
-    for control, aspect in chosen:
-        origin = origin_for(control, aspect)
-        shard_origin = "" if uniform and origin in {"", "file"} else origin
-        groups[control.per, shard_origin, control.follows is None].append((control, aspect))
-    indexes = {origin: _evidence_index(evidence, origin) for origin in {"", *(origin_for(*pair) for pair in chosen)}}
-    views = {origin: evidence_for_origin(evidence, origin) for _, origin, _ in groups}
-    _join_groups(groups, views, indexes[""])
-    for (per, origin, _), pairs in groups.items():
-        group = [control for control, _ in pairs]
-
-        def run(
-            without: Collection[str], per: str = per, origin: str = origin, group: list[Control] = group
-        ) -> Iterator[tuple[str, list[ControlOutput]]]:
-            for container_type in ("repository", "cluster") if per == "either" else (per,):
-                shards = Shards(views[origin], group, container_type, origin, indexes[""], without)
-                yield from run_shards(shards, group, policies, indexes[""], timeout=timeout, jobs=jobs)
-
-        unapplied = indexes[origin].unapplied
-        passing = (
-            {
-                container: [output.passing_resources() for output in shard_outputs]
-                for container, shard_outputs in run(unapplied)
-            }
-            if unapplied
-            else {}
-        )
-        for container, shard_outputs in run(()):
-            progress(container)
-            for number, (control, aspect) in enumerate(pairs):
-                outputs[control.id, aspect].add(
-                    shard_outputs[number], passing[container][number] if container in passing else None
-                )
-    rows: _Results = {}
-    for control, aspect in chosen:
-        output = outputs.pop((control.id, aspect))
-        origin = origin_for(control, aspect)
-        unrelated = _gaps_of_other_products(evidence, control)
-        index = _evidence_index(evidence, origin, unrelated) if unrelated else indexes[origin]
-        results = [number_items(control.id, result) for result in fold(control, output, index)]
-        rows[control.id, aspect] = processes.apply(control, results, output.subjects)
-    return rows
-
-
-def _join_groups(groups: _Groups, views: Mapping[str, Evidence], index: EvidenceIndex) -> None:
-    """Evaluate the controls for repositories together if `follows` excludes no facts."""
-    for origin, view in views.items():
-        following, others = ("repository", origin, False), ("repository", origin, True)
-        controls = [control for control, _ in groups.get(following, ())]
-        if controls and others in groups and not reads_clusters(view, controls, index):
-            groups[others] += groups.pop(following)
-
-
-def _gaps_of_other_products(evidence: Evidence, control: Control) -> set[int]:
-    """Return the gaps in the deployments of other servers, if a control evaluates only those of gocdnext. A gap without
-    a response can be about any server."""
-    if "deployment.product" not in control.subjects or set(control.sources) != {"gocdnext"}:
-        return set()
-    return {
-        number
-        for number, gap in enumerate(evidence.gaps)
-        if gap.kind.partition(".")[0] == "deployment"
-        and (source := evidence.sources.get(gap.source)) is not None
-        and source.kind == "live"
-        and source.collector not in control.sources
-    }
-
-
-def _evidence_index(evidence: Evidence, origin: str, without: Collection[int] = ()) -> EvidenceIndex:
-    """Return the containers, and the gaps that affect evidence of this origin. `without`: numbers of gaps to omit."""
-    gaps = [
-        (number, gap)
-        for number, gap in enumerate(evidence.gaps)
-        if number not in without and concerns_origin(gap, evidence, origin)
-    ]
-    is_limited = any(gap.controlled_namespaces is not msgspec.UNSET for _, gap in gaps)
-    deployments = _list_deployments(evidence) if is_limited else None
-    return EvidenceIndex(evidence.containers, gaps, evidence.readable, evidence.job, deployments)
-
-
-def _list_deployments(evidence: Evidence) -> dict[str, str]:
-    """Return the namespace of each first-party Deployment in manifests and charts."""
-    return {identity: each.namespace for identity, each in evidence.workload.items() if each.rolled_out} | {
-        f"{identity}#{each.kind}/{each.name}": chart.namespace
-        for identity, chart in evidence.chart.items()
-        for each in chart.objects or ()
-        if each.rolled_out
-    }
 
 
 def _list_change_accounts(evidence: Evidence) -> waive.Accounts:
@@ -296,7 +236,7 @@ def _list_change_accounts(evidence: Evidence) -> waive.Accounts:
 def _waiver_states(
     evidence: Evidence,
     controls: Mapping[str, Control],
-    rows: _Results,
+    rows: Results,
     parameters: Mapping[str, Mapping[str, Any]],
     accounts: waive.Accounts,
     former: FormerSubjects,
@@ -322,8 +262,8 @@ def _waiver_states(
     return states
 
 
-def _with_waivers(evidence: Evidence, waivers: list[tuple[WaiverSpec, str, list[str]]]) -> Evidence:
-    """Return the evidence with the waivers as facts, for the controls that evaluate waivers."""
+def _with_waivers(evidence: Evidence, waivers: list[tuple[WaiverSpec, str, list[str]]], gaps: list[Gap]) -> Evidence:
+    """Return the evidence with further gaps, and with the waivers as facts, for the controls that evaluate waivers."""
     facts = {
         f"organization/waiver/{waive.name(waiver)}": Waiver(
             at=waiver.at or At(source=""),
@@ -350,8 +290,8 @@ def _with_waivers(evidence: Evidence, waivers: list[tuple[WaiverSpec, str, list[
         for identity, fact in facts.items()
         if fact.matched is None
     ]
-    return msgspec.structs.replace(
-        evidence, waiver=facts, readable=[*evidence.readable, "waiver"], gaps=[*evidence.gaps, *unjudged]
+    return replace(
+        evidence, waiver=facts, readable=[*evidence.readable, "waiver"], gaps=[*evidence.gaps, *gaps, *unjudged]
     )
 
 

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
 from fnmatch import fnmatchcase
-from typing import Literal
+from typing import Any, Literal
 
 from msgspec import Struct
 
 from auditor import sources
 from auditor.errors import SettingError
 from auditor.model.configuration import Selection
-from auditor.model.control import Aspect, Control
+from auditor.model.control import READINESS_CONTROL, Aspect, Control
 from auditor.model.facts.services import DERIVED_KINDS
 from auditor.readers.text.decode import did_you_mean
 
@@ -22,8 +22,8 @@ class Skip(Struct, frozen=True):
     reason: str
     missing: tuple[str, ...] = ()
     """The sources or options of which one is required, such as `sources.kubernetes`."""
-    excluded_by: Literal["select", "ignore"] | None = None
-    """The key under `controls` that excludes the control."""
+    excluded_by: Literal["select", "ignore", "replaces"] | None = None
+    """The key that excludes the control: one under `controls`, or `replaces` in the METADATA of another control."""
 
     def without(self, names: Collection[str]) -> Skip | None:
         """Return it without the alternatives that are one of these sources or its `url`; None if no other remains. An
@@ -43,6 +43,25 @@ def _requires(*missing: str) -> Skip:
 def matches_any(identity: str, patterns: Iterable[str]) -> bool:
     """Return whether a control ID matches one of the patterns."""
     return any(fnmatchcase(identity, pattern) for pattern in patterns)
+
+
+def needs_table(control: Control, parameters: Mapping[str, Mapping[str, Any]]) -> bool:
+    """Return whether a control can have results for the table of services. The built-in one has none without `services`."""
+    return (
+        bool(parameters.get(control.id, {}).get("services")) if control.id == READINESS_CONTROL else control.reads_table
+    )
+
+
+def add_needed(
+    patterns: list[str], controls: Mapping[str, Control], parameters: Mapping[str, Mapping[str, Any]]
+) -> list[str]:
+    """Return the globs of `--control`, followed by the controls that their results need: the replacement of a control,
+    and the controls of the prerequisites for one that reads their marks."""
+    chosen = [each for each in controls.values() if matches_any(each.id, patterns)]
+    chosen += [controls[each.replaced_by] for each in chosen if each.replaced_by]
+    if any(needs_table(each, parameters) for each in chosen):
+        chosen += [each for each in controls.values() if each.prerequisite]
+    return [*patterns, *sorted({each.id for each in chosen if not matches_any(each.id, patterns)})]
 
 
 def check(selection: Selection, controls: Mapping[str, Control]) -> None:
@@ -73,6 +92,8 @@ def find_skip(
 ) -> Skip | None:
     """Return why an aspect is not evaluated, or None if it is. `readable`: the fact types that the sources read, None
     for all that they support."""
+    if control.replaced_by:
+        return Skip(f"replaced by your control `{control.replaced_by}`", excluded_by="replaces")
     if not matches_any(control.id, selection.select):
         return Skip("not selected (controls.select)", excluded_by="select")
     if matches_any(control.id, selection.ignore):

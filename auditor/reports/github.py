@@ -27,6 +27,7 @@ from auditor.reports.common import assumptions, no_production, questions, unappl
 from auditor.reports.common.annotations import ORDER, Annotation, annotate
 from auditor.reports.common.fallback_locations import FileLocation, FileLocator
 from auditor.reports.common.problems import Problem, list_due_problems
+from auditor.reports.common.readiness import describe_custom_controls
 from auditor.reports.common.shared import (
     LEVELS,
     evidence_location,
@@ -115,7 +116,7 @@ def _audit_commands(report: Report, shown: Counter[str]) -> str:
         f" {plural(left_out, 'more annotation')} not shown here: see the job summary or the report." if left_out else ""
     )
     text = f"{summary_line(report)} Evaluated as of {format_time(report.as_of)}.{hint}"
-    text = sentences([text, assumptions.describe_systems(report.services.values())])
+    text = sentences([text, assumptions.describe_systems(report.services.values()), describe_custom_controls(report)])
     commands.append(_command("notice", "auditor", text, None))
     return "\n".join([*_no_production(report), *commands, ""])
 

@@ -18,6 +18,7 @@ from itertools import chain
 from typing import Any
 from urllib.parse import quote
 
+from auditor.analysis.custom_proofs import describe_proof
 from auditor.analysis.questions import accepted_bypasses
 from auditor.model.control import PEOPLE_CONTROL, Aspect
 from auditor.model.facts.services import Service
@@ -254,6 +255,8 @@ class _Document:
                     assumptions.describe_systems(self.report.services.values()),
                 ]
             )
+        if not failed and (proof := describe_proof(control, definition)):
+            description = sentences([description, proof])
         if guessed := sum(bool(result.assumed_jobs) for result in results):
             note = f"For {plural(guessed, 'resource')}, this depends on jobs that are assumed to deploy production"
             description = sentences([description, note])

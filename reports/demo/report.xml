@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="auditor my-org: Failed: 102 failed, 34 unknown, 1 waived, 519 passed, 14 not applicable. 103 of 114 controls evaluated." tests="682" failures="102" errors="34">
+<testsuites name="auditor my-org: Failed: 102 failed, 34 unknown, 1 waived, 519 passed, 15 not applicable. 104 of 115 controls evaluated." tests="683" failures="102" errors="34">
   <testsuite name="Image signatures" tests="58" failures="9" errors="0" skipped="1" timestamp="2026-11-24T14:30:00">
     <testcase classname="signatures.admission_policy" name="production/prod|ghcr.io/my-org/* (implementation)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod` without a valid signature, for example `ghcr.io/my-org/a:a`." type="critical">Unsigned images can be deployed to production
 kubectl get clusterpolicy require-cosign-signature: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod`.
@@ -1345,6 +1345,9 @@ How to fix it: Build and attest the image in another repository's reusable workf
     <testcase classname="attestations.isolated_builder" name="my-org/orders#release.yml/provenance (design)"/>
     <testcase classname="attestations.isolated_builder" name="my-org/pay#release/attest-slsa (design)"/>
     <testcase classname="attestations.isolated_builder" name="my-org/shop#release/attest-slsa (design)"/>
+  </testsuite>
+  <testsuite name="Readiness for production" tests="1" failures="0" errors="0" skipped="1" timestamp="2026-11-24T14:30:00">
+    <testcase classname="readiness.required" name="* (design)"><skipped message="not applicable">not applicable</skipped></testcase>
   </testsuite>
   <testsuite name="Separation of duties" tests="132" failures="19" errors="15" skipped="6" timestamp="2026-11-24T14:30:00">
     <testcase classname="duties.gate_quorum" name="my-org/shop#prod/deploy-prod (design)"><failure message="Too few people are needed to approve changes to production. Each approval gate requires 1 approval, not 2: `approve-release-manager` and `approve-sre`." type="critical">Too few people are needed to approve changes to production

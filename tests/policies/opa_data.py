@@ -22,6 +22,7 @@ def text() -> str:
             "processes": control.processes,
         }
         for control in controls.values()
+        if not control.reads_table
     }
     parameters = {
         name: values for name, values in json.loads(testing.data_for(controls))["parameters"].items() if values

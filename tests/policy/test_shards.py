@@ -13,7 +13,7 @@ from auditor.model.facts.rollouts import Analysis, AnalysisTemplate, Rollout
 from auditor.policy.engine import QueryFailure, Value, open_engine
 from auditor.policy.engine.document import MAX_DEPTH, EncodedFacts
 from auditor.policy.fold import EvidenceIndex
-from auditor.policy.run_controls import _join_groups
+from auditor.policy.run_groups import _join_groups
 from auditor.policy.run_shards import run_shards
 from auditor.policy.shards import Shards, reads_clusters
 from tests import auditing, bench_cluster

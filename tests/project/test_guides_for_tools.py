@@ -68,7 +68,7 @@ def write_first_policy(folder):
 def test_the_first_custom_policy_gives_the_output_of_the_guide(tmp_path):
     """The policy has no `added_in` and no tests, and imports `rego.v1`."""
     page, policy = write_first_policy(tmp_path)
-    finding, mistake = blocks(page, "text")
+    finding, mistake = blocks(page, "text")[:2]
     evaluated = shell(blocks(page, "sh")[0], tmp_path)
     assert evaluated.returncode == 1, evaluated.stderr
     assert finding in evaluated.stdout
@@ -82,7 +82,7 @@ def test_the_first_custom_policy_gives_the_output_of_the_guide(tmp_path):
 @pytest.mark.slow
 def test_the_example_test_for_the_first_custom_policy_passes(tmp_path):
     page, policy = write_first_policy(tmp_path)
-    policy.with_name("registry_test.rego").write_text(blocks(page, "rego")[1])
+    policy.with_name("registry_test.rego").write_text(blocks(page, "rego")[-1])
     tested = shell("auditor policy check && auditor policy test", tmp_path)
     assert (tested.returncode, tested.stderr.splitlines()[-1]) == (0, "1 passed, 0 failed")
 

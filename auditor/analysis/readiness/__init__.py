@@ -4,7 +4,8 @@
 images that run into services, `attribution` finds the services of each job, and `services` gives each service its own
 footprint. `owners` assigns the results to the rows. `requirements` lists what must have passed for each essential part,
 `cells` decides the marks, and `rows` adds the people. `controllers` names what a ✓ assumes to be installed, and
-`unlisted` what has no row. `shared_charts` separates the services of one chart.
+`unlisted` what has no row. `shared_charts` separates the services of one chart. `facts` gives the table to
+the controls that read it.
 
 The table is built as the last step of an evaluation, and the report stores it. Formats and `auditor check` read it with
 `readiness_of`. Each prerequisite gets the worst mark of its results and requirements. In METADATA, `essential` names
@@ -21,6 +22,7 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.questions.doubts import Doubt, combine
+from auditor.analysis.readiness import facts
 from auditor.analysis.readiness.cells import Cells
 from auditor.analysis.readiness.controllers import Controllers
 from auditor.analysis.readiness.footprint import Footprint
@@ -83,7 +85,9 @@ class TableOfServices:
         controllers = Controllers(self._evidence, report.controls)
         table = table.with_cells(lambda cell: _name_assumptions(cell, report, controllers))
         assumed = [question for question in controllers.list_questions() if question not in report.questions]
-        return replace(report, readiness=table, questions=[*report.questions, *assumed])
+        report = replace(report, readiness=table, questions=[*report.questions, *assumed])
+        footprints = self._services.footprints if self._has_services else {}
+        return facts.join_questions(report, table, {name for name, each in footprints.items() if each.unread_images})
 
     def _build_services(self, report: Report, variants: Collection[Result]) -> Readiness:
         services, owners = self._services, ServiceOwners(self._services, self._evidence, report.controls)

@@ -12,7 +12,7 @@ from msgspec import UNSET
 from auditor.analysis.postponed import list_postponed_prerequisites
 from auditor.analysis.readiness.reasons import PROVEN, describe_minor, describe_result, is_safeguard
 from auditor.analysis.readiness.requirements import Requirement, Requirements
-from auditor.model.control import PARTS, PREREQUISITE_FAMILIES, SEVERITIES, Part
+from auditor.model.control import PARTS, PREREQUISITE_FAMILIES, SEVERITIES, Part, is_built_in
 from auditor.model.readiness import MARKS, PART_STATES, Mark, PartState, Proof, ReadinessCell
 from auditor.model.record import ORGANIZATION, group_by
 from auditor.model.report import Report, Result
@@ -43,6 +43,8 @@ class Cells:
             part: {name: each for name, each in report.controls.items() if part in (each.essential or ())}
             for part in PARTS
         }
+        self.replacing: list[int] = []
+        """The passed results of the controls that replace built-in ones."""
         self._essential: dict[Part, dict[str, list[int]]] = defaultdict(dict)
         """Part -> resource -> its results."""
         self.not_passed: dict[int, Mark] = {}
@@ -59,6 +61,8 @@ class Cells:
                 self.not_passed[index] = self._limit(result)
                 if is_safeguard(report, result) or is_minor_doubt(result):
                     self._safeguards.add(index)
+            elif control.replaces:
+                self.replacing.append(index)
 
     def is_accepted(self, result: Result) -> bool:
         """Return whether a waiver, the baseline or a confirmation covers a result."""
@@ -71,7 +75,8 @@ class Cells:
     def build(
         self, name: str, owned: list[int], requirements: Requirements, counts: _Counts
     ) -> dict[str, ReadinessCell]:
-        """Return the cells of a row, in the order of the stored file. `owned`: its results that did not pass.
+        """Return the cells of a row, in the order of the stored file. `owned`: its results that did not pass,
+        and those in `replacing`.
         `counts`: whether the result with an index can meet one of its requirements."""
         results, controls = self._report.results, self._report.controls
         by_number = group_by(owned, lambda index: controls[results[index].control].prerequisite)
@@ -108,6 +113,9 @@ class Cells:
             for part in PARTS
             if PARTS[part] == number
         }
+        for part, found in by_part.items():
+            if any(cause.mark == "pass" for cause in found):
+                found.extend(self._require_replacements(name, part, indexes))
         causes = [cause for found in by_part.values() for cause in found]
         others = sorted((index for index in indexes if index in self.not_passed), key=self._rank)
         passed = sorted(indexes.difference(others))
@@ -124,6 +132,7 @@ class Cells:
             note=describe_minor([results[index] for index in others if self.not_passed[index] == "pass"]),
             parts=dict(sorted(parts.items())),
             proven_by=sorted(set(map(_find_proof, proofs)) or {"files"}) if mark == "pass" else [],
+            custom_controls=sorted({each.control for each in proofs if not is_built_in(each.control)}) or UNSET,
             assumed=any(result.assumed_jobs for result in proofs),
             results=[*others, *passed],
         )
@@ -150,7 +159,9 @@ class Cells:
         if all(control.excluded_by for control in self._members.get(PARTS[part], ())):
             yield _Cause("not_evaluated", "excluded", "The controls are not selected.")
             return
-        excluded = next((each for each, control in controls.items() if control.excluded_by), "")
+        excluded = next(
+            (each for each, control in controls.items() if control.excluded_by and not control.replaced_by), ""
+        )
         results = self._essential[part]
         for resources, state, reason, next_step in requirements:
             found = [index for resource in (name, *resources) for index in results.get(resource, ()) if counts(index)]
@@ -165,6 +176,15 @@ class Cells:
                 yield _Cause("unknown", "unread", text, "To see which source is missing, run `auditor doctor`.")
             else:
                 yield _Cause(_MARKS[state], "unavailable" if state == "not_evaluated" else state, reason, next_step)
+
+    def _require_replacements(self, name: str, part: Part, indexes: set[int]) -> Iterator[_Cause]:
+        """Yield a cause for each replaced control of a part whose replacement has no result for the row. Otherwise, a
+        control without results would hide the findings of the built-in one."""
+        for replaced, control in self._controls[part].items():
+            own = control.replaced_by
+            if own and all(self._report.results[index].control != own for index in indexes):
+                text = f"Your control `{own}` replaces `{replaced}`, but has no result for this service."
+                yield _Cause("unknown", "unread", text, f"Add `{name}` to the `subjects` of `{own}`.")
 
     def _find_state(self, part: Part, causes: list[_Cause], others: list[int]) -> PartState:
         states = [cause.state for cause in causes]

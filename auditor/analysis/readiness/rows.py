@@ -37,9 +37,13 @@ class Rows:
         for index in self.cells.not_passed:
             for name in self._shared.narrow(index, find_owners(self._report.results[index])):
                 owned[name].append(index)
+        with_shortfalls = set(owned)
+        for index in self.cells.replacing:
+            for name in self._shared.narrow(index, find_owners(self._report.results[index])):
+                owned[name].append(index)
         rows = []
         for name, footprint in footprints.items():
-            if name in owned or footprint.is_listed:
+            if name in with_shortfalls or footprint.is_listed:
                 counts = partial(self._shared.counts_for, name)
                 cells = self.cells.build(footprint.home, owned.get(name, []), find_requirements(footprint), counts)
                 cells = {family: self._shared.link(cell, self.cells.not_passed) for family, cell in cells.items()}
@@ -110,6 +114,10 @@ def _join_cells(cells: list[ReadinessCell]) -> ReadinessCell:
     return replace(
         worst,
         parts={part: min((cell.parts[part] for cell in cells), key=PART_STATES.index) for part in worst.parts},
+        custom_controls=(
+            worst.mark == "pass" and sorted({name for cell in cells for name in cell.custom_controls or ()})
+        )
+        or UNSET,
         assumed=worst.mark == "pass" and any(cell.assumed for cell in cells),
         results=list(dict.fromkeys(index for cell in (worst, *cells) for index in cell.results)),
     )

@@ -18,7 +18,7 @@ from auditor.compare.causes.context import (
 from auditor.compare.facts import rename_id
 from auditor.config import baseline
 from auditor.model.cause import Cause
-from auditor.model.control import FAMILIES, SCHEDULE_CONTROL, SEVERITIES, Key
+from auditor.model.control import SCHEDULE_CONTROL, SEVERITIES, Key, is_built_in
 from auditor.model.report import AskedControl, Report
 from auditor.model.variants import resource_id
 from auditor.policy.finding_changes import is_widened
@@ -26,7 +26,20 @@ from auditor.policy.selection import matches_any
 from auditor.readers.text.durations import parse_duration
 from auditor.words import plural
 
-_STRICTER_IF_MORE = frozenset({"minimum", "releases", "webhooks", "required", "older", "severities", "paths", "labels"})
+_STRICTER_IF_MORE = frozenset(
+    {
+        "minimum",
+        "releases",
+        "webhooks",
+        "required",
+        "older",
+        "severities",
+        "paths",
+        "labels",
+        "services",
+        "prerequisites",
+    }
+)
 _STRICTER_IF_LESS = frozenset({"days", "maximum_days", "first_weight", "limit", "lines", "strategies"})
 """Parameters of built-in controls, by their direction. Any change of another parameter may weaken the rules."""
 _EFFECTS = {
@@ -59,7 +72,7 @@ def parameter_changes(audits: Audits) -> Iterator[RuleChange]:
                 for control in (old, new)
             )
             text += ", as its default" if is_default else ""
-            weakens = new.family not in FAMILIES or not _is_stricter(key, before, after)
+            weakens = not is_stricter(name, key, before, after)
             setting = ("controls", "parameters", name, key)
             cause = audits.setting_cause("parameter", text, setting, weakens=weakens, controls=[name])
             if is_default and not weakens and audits.policies is not None:
@@ -68,8 +81,10 @@ def parameter_changes(audits: Audits) -> Iterator[RuleChange]:
             yield RuleChange(cause, evaluates=[] if is_default else [name], collects=collects)
 
 
-def _is_stricter(key: str, before: Any, after: Any) -> bool:
-    """Return whether a built-in control certainly accepts nothing more with the new value."""
+def is_stricter(control: str, key: str, before: Any, after: Any) -> bool:
+    """Return whether a control certainly accepts nothing more with the new value. This is unknown for a custom one."""
+    if not is_built_in(control):
+        return False
     if key == "confirm_assumptions":
         return bool(after)
     if key == "unfixed":

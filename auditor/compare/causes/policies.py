@@ -12,6 +12,7 @@ from auditor.compare.causes.context import Audits, Policies, RuleChange, format_
 from auditor.compare.edits import find_edits
 from auditor.compare.policy_logic import has_same_logic
 from auditor.model.cause import Cause
+from auditor.model.report import Report
 from auditor.package_data import is_built_in_policy
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import plural
@@ -94,10 +95,17 @@ def _own_policy(audits: Audits, policies: Policies, path: str, file: str) -> Rul
     verb = "changed" if before and after else "was added" if after else "was removed"
     selects = set(controls) & (audits.old.controls.keys() ^ audits.new.controls.keys())
     is_new_control = not before and bool(controls) and selects == set(controls)
-    cause = Cause(kind="policy", text=f"{name} {verb}", weakens=not is_new_control, controls=controls)
+    was, now = (_list_replaced(report, controls) for report in (audits.old, audits.new))
+    text = f"{name} {verb}" + f", and replaces {format_names(sorted(now - was))}" * bool(now - was)
+    selects |= was ^ now
+    cause = Cause(kind="policy", text=text, weakens=not is_new_control or bool(now - was), controls=controls)
     line = next(iter(find_edits(before, after).lines), 0) if before and after else 0
     commit = audits.checkouts.find(file, content_hash, content_hash(before.encode()), content_hash(after.encode()))
     return RuleChange(audits.checkouts.locate(cause, file, line, commit), evaluates=controls, selects=selects)
+
+
+def _list_replaced(report: Report, controls: Collection[str]) -> set[str]:
+    return {name for name, control in report.controls.items() if control.replaced_by in controls}
 
 
 def _controls_of(audits: Audits, policies: Policies, paths: Collection[str]) -> list[str]:

@@ -12,7 +12,7 @@ from msgspec.structs import replace
 from auditor.analysis.extents import accepted_by
 from auditor.compare import declarations
 from auditor.compare.causes.confirmations import list_new_confirmations
-from auditor.compare.causes.controls import changed_parameters, raises_fail_on
+from auditor.compare.causes.controls import changed_parameters, is_stricter, raises_fail_on
 from auditor.compare.causes.leavers import CONTROL, find_dropped_leavers
 from auditor.compare.check.acceptances import describe_acceptances, list_wider_waivers
 from auditor.config import NAMES, Configuration
@@ -165,13 +165,16 @@ def _disabled_controls(old_report: Report, new_report: Report, listed: Container
     """Yield the controls and results that the new rules would no longer evaluate or enforce, except `listed` results."""
     for name, control in old_report.controls.items():
         new_control = new_report.controls.get(name)
-        if control.assessed and (new_control is None or not set(control.assessed) <= set(new_control.assessed)):
+        if new_control is not None and new_control.replaced_by and new_control.replaced_by != control.replaced_by:
+            yield f"{name}: replaced by your control `{new_control.replaced_by}`"
+        elif control.assessed and (new_control is None or not set(control.assessed) <= set(new_control.assessed)):
             yield f"{name}: no longer evaluated"
         elif new_control is not None and control.enforced and not new_control.enforced:
             yield f"{name}: no longer affects the exit code"
         elif new_control is not None:
             for key, before, after in changed_parameters(control, new_control):
-                yield f"{name}: `{key}` changes from {json.dumps(before)} to {json.dumps(after)}"
+                if not is_stricter(name, key, before, after):
+                    yield f"{name}: `{key}` changes from {json.dumps(before)} to {json.dumps(after)}"
     yield from _list_added_to_baseline(old_report, new_report)
     yield from list_new_confirmations(old_report, new_report)
     yield from list_wider_waivers(old_report, new_report)

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 
 from auditor.errors import LintError
+from auditor.model.control import SHARED_FAMILY
 from auditor.policy.engine.builtins import TAKEN
 from auditor.policy.lint.scopes import NOT_IMPORT, import_name
 from auditor.policy.lint.tree import Module, Rule, literal_part, uses, walk
@@ -110,7 +111,7 @@ def check_packages(module: Module, built_in_packages: set[Path], *, ours: bool) 
         advice = f"Write `package {name}_test`" if is_test else rule
         yield module.finding(start, "S17", f"the package {name} does not match the path {module.path}. {advice}")
     if not ours:
-        families = {path[:2] for path in built_in_packages if path[0] == "controls"}
+        families = {path[:2] for path in built_in_packages if path[0] == "controls"} - {("controls", SHARED_FAMILY)}
         if (
             package[0] == "lib"
             or package[:2] in families

@@ -12,7 +12,7 @@ from typing import Any, Literal
 import msgspec
 
 from auditor.errors import AnnotationError
-from auditor.model.control import ABSENT, PARTS, Control, Link, Metadata
+from auditor.model.control import ABSENT, PARTS, Control, Link, Metadata, reads_table
 from auditor.model.evidence import KINDS, fields
 from auditor.model.record import Record
 from auditor.policy.metadata.metadata_aliases import with_current_keys
@@ -122,6 +122,11 @@ def _check(path: str, line: int, package: str, data: _Block) -> None:
             raise metadata_error(f"Unknown fact type `{kind}`{form if ' ' in kind else suggestion(kind, KINDS)}")
         if kind in KINDS and field and field not in fields(kind):
             raise metadata_error(f"The fact type `{kind}` has no field `{field}`{suggestion(field, fields(kind))}")
+    if reads_table(names := [*custom.subjects, *marked]):
+        if custom.prerequisite:
+            raise metadata_error("A control that reads `readiness` runs after the marks. Remove `prerequisite`.")
+        if any(name.partition(".")[0] == "waiver" for name in names):
+            raise metadata_error("A control cannot read both `readiness` and `waiver`. Write one control for each.")
     if not custom.subjects:
         raise metadata_error("`subjects` must list the fact types that determine the resources.")
 

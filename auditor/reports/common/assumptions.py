@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from auditor.analysis.custom_proofs import describe_proof
 from auditor.analysis.scope.services import describe_assumption
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.services import Service
@@ -63,7 +64,10 @@ def describe_systems(services: Iterable[Service]) -> str:
 
 
 def describe_result(report: Report, result: Result) -> str:
-    """Return what a result assumes about another system. Empty for other controls than the number of people."""
+    """Return what a result rests on besides the evidence: an assumption about another system for the number of people,
+    or a custom control in place of a built-in one. Empty for other results."""
+    if result.status == "pass" and (proof := describe_proof(result.control, report.controls[result.control])):
+        return proof
     service = report.services.get(result.subject) if result.control == PEOPLE_CONTROL else None
     return describe_systems([service]) if service is not None else ""
 

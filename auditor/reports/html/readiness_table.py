@@ -54,6 +54,7 @@ class ReadinessTable:
         self.legend = readiness_layout.list_legend(self.lines)
         self.assumptions = questions.count_basis(report, [row.name for row in rows if row.is_met])[0]
         self.postponed = readiness.describe_postponed(table)
+        self.custom_controls = readiness.describe_custom_controls(report)
         self.unlisted = readiness.describe_unlisted(table, 3)
 
     def count_marks(self) -> Iterator[list[tuple[Mark, int]]]:

@@ -22,13 +22,15 @@ def summary(report: Report, rows: list[services.Row]) -> list[list[str]]:
     found = readiness.readiness_of(report)
     lines = list_lines(found, count_people(rows))
     if not lines:
-        return [[prose(readiness.describe_unlisted(found, 1))]] if found.unlisted else []
+        texts = readiness.describe_custom_controls(report), readiness.describe_unlisted(found, 1)
+        return [[prose(each)] for each in texts if each]
     shown, more = lines[:_MOST_VISIBLE], len(lines) - _MOST_VISIBLE
     result = readiness.summarize(found)
     notes = [
         f"**{prose(result)}**" if result else "",
         f"The table omits {plural(more, 'more row')}." if more > 0 else "",
         readiness.describe_postponed(found),
+        prose(readiness.describe_custom_controls(report)),
         prose(readiness.describe_unlisted(found, 1)),
         _legend(shown),
     ]

@@ -109,6 +109,8 @@ def _list_findings(report: Report) -> Iterator[tuple[Result, Finding]]:
     for result in report.results:
         if result.status != "fail" or not result.enforced or result.control == PEOPLE_CONTROL:
             continue
+        if report.controls[result.control].reads_table:  # the findings behind the mark have the edits
+            continue
         for finding in result.findings if result.aspect != "operation" else ():
             source = report.sources.get(_locate(finding).source)
             is_file = source is not None and source.kind != "live" and not finding.settings

@@ -43,7 +43,7 @@ def lines(report: Report, width: int, explain: str) -> Iterator[Line]:
     if not readiness.has_table(report, table):
         line = list(readiness.line_parts(table, explain))
         parts += line[:1] if report.no_production else line  # the missing scope is the cause of each `?`
-    yield from complete(parts)
+    yield from complete([*parts, readiness.custom_controls(report)])
     yield from (
         Line(Text(f"Not listed: `{one_line(each.name)}`. {one_line(each.reason)}", "yellow"), 0, 2)
         for each in table.unlisted or ()

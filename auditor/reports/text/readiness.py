@@ -131,6 +131,12 @@ def unlisted(table: Readiness) -> Part:
     return [(Need.DETAIL if number else Need.ANSWER, each) for number, each in enumerate(lines)]
 
 
+def custom_controls(report: Report) -> Part:
+    """Return which marks rest on the user's controls, and which built-in controls these replace."""
+    text = readiness.describe_custom_controls(report)
+    return always(Line(Text(text), 2, 2, keeps_code=True)) if text else []
+
+
 def next_step(report: Report, table: Readiness, problems: Sequence[Problem], width: int, explain: str) -> Part:
     """Return the fix that improves the marks of the most services."""
     found = find_next_step(report, table, problems)

@@ -38,11 +38,12 @@ def lines(report: Report, width: int, explain: str, used_rows: int = 0) -> Itera
     parts = [
         *_opening(report, _regressions(report, problems, explain), width),
         *(readiness.table_parts(report, table, width, explain, is_whole=False) if has_table else ()),
-        readiness.unlisted(table) if has_table else [],
+        *([readiness.custom_controls(report), readiness.unlisted(table)] if has_table else ()),
         *questions.parts(report, width, explain),
         _no_production(report),
         *next_fixes.parts(report, [each for each in problems if each.enforced], width, explain),
         *(line or [readiness.MARGIN]),
+        [] if has_table else readiness.custom_controls(report),
         readiness.next_step(report, table, problems, width, explain),
         [] if has_table else readiness.unlisted(table),
         *limits.parts(report),

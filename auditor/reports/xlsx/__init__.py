@@ -20,6 +20,7 @@ from auditor.model.record import Record
 from auditor.model.report import Report, Result
 from auditor.readers.text.text_cache import cache_separately
 from auditor.reports.common import assumptions, no_production, question_list, questions, unapplied, view
+from auditor.reports.common.readiness import describe_custom_controls
 from auditor.reports.common.shared import (
     FAILED,
     control_headline,
@@ -126,6 +127,8 @@ def _summary(report: Report) -> Iterator[Sequence[str | int]]:
     yield "Exit code", report.exit_code
     if assumed := assumptions.describe_systems(report.services.values()):
         yield "Other systems", assumed
+    if custom := describe_custom_controls(report):
+        yield "Custom controls", custom
     yield from (
         (STATUS_NAMES[status].capitalize(), count) for status, count in view.count_statuses(report.results).items()
     )

@@ -51,7 +51,9 @@ def _without_texts(report: Report) -> dict[str, Any]:
         "controls": {name: _control_without_texts(control) for name, control in report.controls.items()},
         "prerequisites": {number: replace(entry, title="") for number, entry in report.prerequisites.items()},
         "readiness": report.readiness
-        and report.readiness.with_cells(lambda cell: replace(cell, reason="", next_step="", note="")),
+        and report.readiness.with_cells(
+            lambda cell: replace(cell, reason="", next_step="", note="", custom_controls=[])
+        ),
         "results": {", ".join(result.key): _result_without_texts(result) for result in report.results},
     }
 

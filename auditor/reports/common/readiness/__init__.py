@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable
 
+from auditor.analysis.custom_proofs import describe_replacement, name_controls
 from auditor.analysis.readiness import readiness_of
 from auditor.model.control import Status
 from auditor.model.readiness import Mark, Proof, Readiness, ReadinessCell, ReadinessRow
@@ -125,9 +126,26 @@ def summarize(table: Readiness) -> str:
 def describe_cell(cell: ReadinessCell) -> str:
     """Return the reason for a mark, with the evidence of a ✓ and its notes."""
     proofs = [text for proof, text in _PROOFS.items() if proof in cell.proven_by]
-    texts = [cell.reason, f"Proven by {join_words(proofs)}." if proofs else ""]
+    own = f"{name_controls(cell.custom_controls)}, with evidence from " if cell.custom_controls else ""
+    texts = [cell.reason, f"Proven by {own}{join_words(proofs)}." if proofs else ""]
     texts += ["This depends on a job that is assumed to deploy production." * cell.assumed]
     return one_line(" ".join(filter(None, [*texts, cell.note * (cell.mark in ("pass", "not_applicable"))])))
+
+
+def describe_custom_proofs(table: Readiness) -> str:
+    """Return "Proven by your control `team.verifier`: signatures." for each ✓ that rests on custom controls."""
+    titles: dict[str, dict[str, None]] = {}
+    for family, title in list_columns(table).items():
+        for name in (name for row in table.shown for name in row.prerequisites[family].custom_controls or ()):
+            titles.setdefault(name, {})[title] = None
+    return " ".join(f"Proven by {name_controls([name])}: {join_words(list(own))}." for name, own in titles.items())
+
+
+def describe_custom_controls(report: Report) -> str:
+    """Return which marks rest on the user's controls, and which built-in controls these replace. Empty if none do."""
+    texts = [describe_custom_proofs(report.readiness)] if report.readiness is not None else []
+    texts += [describe_replacement(name, control) for name, control in report.controls.items()]
+    return " ".join(filter(None, texts))
 
 
 def describe_unevaluated(row: ReadinessRow) -> str:

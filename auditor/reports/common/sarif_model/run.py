@@ -14,6 +14,7 @@ from auditor.analysis.questions import list_questions
 from auditor.model.place import At
 from auditor.model.question import Question
 from auditor.model.report import Report, Result
+from auditor.reports.common.readiness import describe_custom_controls
 from auditor.reports.common.sarif_model import locations, taxonomies, upload_check
 from auditor.reports.common.sarif_model.messages import plain_text
 from auditor.reports.common.sarif_model.rules import rule_indices, rules
@@ -230,4 +231,5 @@ def _properties(report: Report) -> dict[str, Any]:
         "policiesDigest": f"sha256:{report.policies_sha256}",
         "configurationDigest": f"sha256:{report.configuration_sha256}",
         "summary": dict(report.summary),
+        **({"customControls": text} if (text := describe_custom_controls(report)) else {}),
     }

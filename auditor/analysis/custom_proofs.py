@@ -1,0 +1,32 @@
+"""The sentences for results and marks that rest on a custom control instead of a built-in one."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from auditor.model.control import is_built_in
+from auditor.model.report import AskedControl
+from auditor.words import inflect, join_words
+
+
+def name_controls(names: Sequence[str]) -> str:
+    """Return "your control `team.verifier`"."""
+    return f"your {inflect(len(names), 'control')} {_quote(names)}"
+
+
+def describe_proof(name: str, control: AskedControl) -> str:
+    """Return what a passed result of a control states. Empty unless it replaces a control or proves an essential part."""
+    if is_built_in(name) or not (control.replaces or control.essential):
+        return ""
+    return f"Proven by {name_controls([name])}" + (
+        f", which replaces {_quote(control.replaces)}." if control.replaces else "."
+    )
+
+
+def describe_replacement(name: str, control: AskedControl) -> str:
+    """Return which built-in controls a control replaces, "" if it replaces none."""
+    return f"`{name}` replaces the built-in {_quote(control.replaces)}." if control.replaces else ""
+
+
+def _quote(names: Sequence[str]) -> str:
+    return join_words([f"`{name}`" for name in names])

@@ -1,0 +1,38 @@
+"""The table of services. These facts exist only while the controls that read them run, which is after the controls of
+the five prerequisites. `auditor collect` does not write them."""
+
+from typing import Literal
+
+from auditor.model.record import Fact
+
+KIND = "readiness"
+MISSING_MARK = f"{KIND}.mark"
+"""Kind of the gap for a prerequisite whose evidence is missing."""
+KnownMark = Literal["pass", "fail", "partial", "not_applicable"]
+
+
+class ServiceMark(Fact, frozen=True, kw_only=True):
+    """The mark of one service for one prerequisite. Something that the report names under `Not listed` also has these
+    facts, without marks, because it may be a service.
+
+    ID: `REPOSITORY#readiness/PREREQUISITE`. If the repository has several services, the ID is
+    `REPOSITORY#readiness/IMAGE/PREREQUISITE`, with the last part of the image's name.
+    """
+
+    service: str
+    """Full name of the service, such as `my-org/shop` or `my-org/mono:api`."""
+    repository: str
+    """The repository that builds the service. If none was read, the one with its manifests. Empty if it is unknown."""
+    names: list[str]
+    """All names of the service: `service` and `repository`, both also without their owner, and the images with the last
+    part of their names."""
+    prerequisite: str
+    """`signatures`, `digests`, `migrations`, `rollouts` or `attestations`, which is the column `SBOM`."""
+    mark: KnownMark | None
+    """`pass` for ✓, `fail` for ✕, `partial` for !, and `not_applicable` if there is nothing to evaluate. `null` if
+    evidence is missing, or if the prerequisite was not evaluated."""
+    reason: str
+    """Why the service has this mark, as sentences."""
+    causes: list[str] = []
+    """What prevents a ✓: the IDs of the controls that fail or rest on a confirmation, and the essential parts that the
+    platform does not offer. Use them as the `items` of a failure."""

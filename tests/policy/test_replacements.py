@@ -1,0 +1,184 @@
+"""A custom control replaces a built-in one, and each output says so."""
+
+import html
+import io
+import json
+import re
+import shutil
+import zipfile
+
+import pytest
+
+from auditor.cli import run
+from auditor.errors import AuditorError
+from tests.analysis.readiness.teams import BASE, service_signs
+from tests.auditing import AS_OF
+from tests.policy.guide_policies import CLUSTER, GUIDE, ReadyTeam, read_policy, statuses
+from tests.repositories import git
+
+SHOP, OWN, BUILT_IN = "my-org/shop", "team.verifier", "signatures.admission_policy"
+POLICY, NAMESPACES = "policies/team/verifier.rego", f"{CLUSTER}/namespaces.yaml"
+PROVEN = "Proven by your control team.verifier"
+FORMATS = (
+    "text",
+    "markdown",
+    "html",
+    "json",
+    "sarif",
+    "sarif-github",
+    "junit",
+    "csv",
+    "github",
+    "oscal",
+    "ocsf",
+    "xlsx",
+)
+
+
+@pytest.fixture
+def team(tmp_path, monkeypatch):
+    """Return a team whose cluster verifies signatures with a program that `auditor` does not know."""
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.delenv("GITHUB_BASE_REF", raising=False)
+    found = ReadyTeam(tmp_path)
+    found.edit(NAMESPACES, "  labels:\n", "  labels:\n    verifier: enforce\n")
+    found.remove(f"{CLUSTER}/signed.yaml")
+    return found
+
+
+def command(name, *arguments):
+    return run([name, "--offline", "--as-of", AS_OF, *arguments])
+
+
+def signatures(report):
+    return next(row for row in report.readiness.services if row.name == SHOP).prerequisites["signatures"]
+
+
+def plain(data):
+    """Return a report without markup and line breaks."""
+    if zipfile.is_zipfile(io.BytesIO(data)):
+        with zipfile.ZipFile(io.BytesIO(data)) as archive:
+            data = b" ".join(map(archive.read, archive.namelist()))
+    text = re.sub(r"</?(?:code|wbr)>|[`\\]", "", html.unescape(data.decode()))
+    return " ".join(text.split())
+
+
+def test_the_policy_of_the_guide_gives_the_mark_that_ignoring_does_not(team):
+    assert signatures(team.audit()).mark == "fail"
+    team.edit("auditor.yaml", "ignore: [", f"ignore: [{BUILT_IN}, ")
+    assert signatures(team.audit()).mark == "unknown"
+    team.add_policy("verifier")
+    team.require()
+    report = team.audit()
+    assert (service_signs(report), signatures(report).custom_controls, report.exit_code) == ({SHOP: "✓✓✓✓✓"}, [OWN], 0)
+    assert (statuses(report, BUILT_IN), report.controls[BUILT_IN].replaced_by) == ({}, OWN)
+    assert report.controls[OWN].frameworks == report.controls[BUILT_IN].frameworks != {}
+
+
+def test_a_failed_replacement_gives_no_pass(team):
+    team.add_policy("verifier")
+    team.edit(NAMESPACES, "verifier: enforce", "verifier: warn")
+    report = team.audit()
+    assert (signatures(report).mark, report.exit_code) == ("fail", 1)
+
+
+@pytest.mark.parametrize("replaced", [BUILT_IN, "digests.deploy_by_digest", "migrations.expand_contract"])
+def test_a_replacement_without_results_gives_no_pass(team, replaced):
+    shutil.copy(BASE / "cluster/signed.yaml", CLUSTER)
+    policy = read_policy("verifier").replace(BUILT_IN, replaced)
+    team.add_policy(
+        "verifier", policy.replace("namespace.name in input.scope.production.namespaces", 'namespace.name == "x"')
+    )
+    [row] = team.audit().readiness.services
+    assert row.prerequisites[replaced.partition(".")[0]].mark == "unknown"
+
+
+def test_an_ignored_replacement_gives_no_pass(team):
+    team.add_policy("verifier")
+    team.edit("auditor.yaml", "ignore: [", f"ignore: [{OWN}, ")
+    assert signatures(team.audit()).mark == "unknown"
+
+
+def test_a_replacement_of_a_control_that_is_not_essential_is_named(team):
+    shutil.copy(BASE / "cluster/signed.yaml", CLUSTER)
+    team.add_policy("verifier", read_policy("verifier").replace(BUILT_IN, "signatures.fail_closed"))
+    assert signatures(team.audit()).custom_controls == [OWN]
+
+
+def test_selecting_or_requiring_a_replaced_control_means_its_replacement(team):
+    team.add_policy("verifier")
+    team.edit("auditor.yaml", "controls:\n", f"controls:\n  require: [{BUILT_IN}]\n")
+    report = team.audit(controls=[BUILT_IN])
+    assert (set(statuses(report, OWN).values()), statuses(report, BUILT_IN), report.exit_code) == ({"pass"}, {}, 0)
+    team.edit("auditor.yaml", "ignore: [", f"ignore: [{OWN}, ")
+    assert statuses(team.audit(), BUILT_IN) == {"*": "unknown"}
+
+
+@pytest.mark.parametrize("services", [["shop"], ["shop", "pay"]], ids=["one", "several"])
+def test_each_output_names_the_control(team, services, capfd):
+    team.add_policy("verifier")
+    for name in services[1:]:
+        team.add_service(name)
+    assert command("audit", *(f"--format={name}=out.{name}" for name in FORMATS)) == 0
+    assert [name for name in FORMATS if PROVEN not in plain((team.folder / f"out.{name}").read_bytes())] == []
+    [example] = re.findall(r"(?m)^Proven by your control .*", GUIDE)
+    for arguments, expected in (("audit",), example), (("audit", "-v"), example), (("explain", "shop"), PROVEN):
+        capfd.readouterr()
+        command(*arguments)
+        assert plain(expected.encode()) in plain(capfd.readouterr().out.encode())
+
+
+def test_the_bundle_names_the_control_and_can_be_verified(team):
+    team.add_policy("verifier")
+    team.require()
+    assert command("audit", "--store", "runs") == 0
+    assert run(["export", "--store", "runs", "--output", "evidence.zip"]) == 0
+    with zipfile.ZipFile("evidence.zip") as archive:
+        files = {name.rpartition("/")[2]: archive.read(name) for name in archive.namelist()}
+    assert f"{PROVEN}: signatures." in plain(files["index.html"])
+    assert PROVEN in plain(files["readiness.csv"])
+    assert run(["verify", "evidence.zip"]) == 0
+
+
+@pytest.mark.parametrize("is_ignored", [False, True])
+def test_check_treats_a_new_replacement_as_a_weakening(team, capfd, is_ignored):
+    team.add_policy("verifier", read_policy("verifier").replace(f"#   replaces: [{BUILT_IN}]\n", ""))
+    if is_ignored:
+        team.edit("auditor.yaml", "ignore: [", f"ignore: [{BUILT_IN}, ")
+    git(team.folder, "init", "-q", "-b", "main")
+    git(team.folder, "add", "-A")
+    git(team.folder, "commit", "-q", "-m", "Begin")
+    team.add_policy("verifier")
+    assert command("check", "-v") == 1
+    assert f"{BUILT_IN}: replaced by your control {OWN}" in plain(capfd.readouterr().out.encode())
+
+
+def test_the_history_treats_a_new_control_with_replaces_as_a_weakening(team):
+    team.add_policy("canary")
+    command("audit", "--store", "runs")
+    team.add_policy("verifier")
+    run(["audit", "--offline", "--store", "runs", "--as-of", "2026-11-25T14:30:00Z", "--format=json=report.json"])
+    causes = json.loads((team.folder / "report.json").read_text())["comparison"]["causes"]
+    assert [each["weakens"] for each in causes if f"replaces `{BUILT_IN}`" in each["text"]] == [True]
+
+
+@pytest.mark.parametrize(
+    ("value", "message"),
+    [
+        ("[signatures.admision_policy]", f"no built-in control .Did you mean `{BUILT_IN}`"),
+        (f"[{OWN}]", "no built-in control"),
+        ("[duties.two_people_at_least]", "cannot be replaced"),
+        (f"[{BUILT_IN}, attestations.admission_requires]", "Write one control for each"),
+    ],
+)
+def test_an_invalid_replacement_names_its_file(team, value, message):
+    team.add_policy("verifier", read_policy("verifier").replace(f"[{BUILT_IN}]", value))
+    with pytest.raises(AuditorError, match=rf"{POLICY}:\d+: .*{message}"):
+        team.audit()
+
+
+def test_two_controls_cannot_replace_the_same_one(team):
+    team.add_policy("verifier")
+    team.add_policy("other", read_policy("verifier").replace("controls.team.verifier", "controls.team.other"))
+    with pytest.raises(AuditorError, match="already replaces"):
+        team.audit()
