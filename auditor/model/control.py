@@ -276,6 +276,15 @@ class Control(Metadata, frozen=True, kw_only=True):
         """Return whether the control reads the table of services, and therefore runs after the other controls."""
         return reads_table(self.kinds())
 
+    @property
+    def reads_waivers(self) -> bool:
+        """Return whether the control evaluates waivers and confirmations, and therefore runs last."""
+        return any(kind.partition(".")[0] == "waiver" for kind in self.kinds())
+
+    @property
+    def depends_on_results(self) -> bool:
+        return self.reads_table or self.reads_waivers
+
     def sees_all(self) -> bool:
         """Return whether the control evaluates configuration files and live systems together. Otherwise, each aspect
         has its own facts."""

@@ -445,7 +445,13 @@ def _uncertain_reason(failure: Failure, find_steps: Callable[[], Mapping[At, Top
     if has_gap:
         return Reason(text=text)
     step = find_steps().get(failure.at, msgspec.UNSET) if "unread waiting" in failure.absent else msgspec.UNSET
-    return Reason(text=text, at=failure.at, hint=hint, known=_list_values(failure), step=step)
+    return Reason(
+        text=text,
+        at=failure.at if failure.at.source else msgspec.UNSET,
+        hint=hint,
+        known=_list_values(failure),
+        step=step,
+    )
 
 
 def _list_values(failure: Failure) -> str | msgspec.UnsetType:

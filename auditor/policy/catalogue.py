@@ -110,6 +110,10 @@ def explain(control: Control) -> str:
     lines = [control.title, f"{control.id} · {control.severity} · {evidence}{prerequisite}", ""]
     if control.is_limited:
         lines += [_name_processes(control, _ONLY_FOR), ""]
+    if control.replaced_by:
+        lines += [f"Your control `{control.replaced_by}` replaces this control.", ""]
+    if control.replaces:
+        lines += [*_wrap_paragraphs(f"This control replaces the built-in {join_quoted(control.replaces)}."), ""]
     if control.risk:
         lines += [*_wrap_paragraphs(f"If this fails: {control.risk}."), ""]
     detail = control.description
@@ -125,7 +129,7 @@ def explain(control: Control) -> str:
         lines += ["", "Fails", *_indent_lines(control.examples.fails)]
     lines += ["", "How to fix it", *_wrap_paragraphs(control.fix, "  "), *_misconfigurations(control)]
     if control.parameters:
-        lines += ["", "Parameters (set them under controls.parameters in auditor.yaml)"]
+        lines += ["", "Parameters and their defaults (set them under controls.parameters in auditor.yaml)"]
         for name, parameter in control.parameters.items():
             description = f"   {parameter.description}" if parameter.description else ""
             lines.append(f"  {name}: {json_module.dumps(parameter.default)}{description}")

@@ -32,7 +32,7 @@ from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.question import UNREAD_CODE, Answer, Question
 from auditor.model.record import ORGANIZATION, container_of
-from auditor.model.report import ConfirmationLine, ConfirmationState, Reason, Report, Result
+from auditor.model.report import AskedControl, ConfirmationLine, ConfirmationState, Reason, Report, Result
 from auditor.policy import assemble, verdict, waivers
 from auditor.policy.rule_questions import RuleQuestions
 from auditor.policy.run_controls import WAIVER_CONTROL
@@ -425,9 +425,13 @@ def _find_unconfirmable(report: Report) -> Iterator[str]:
         yield from (topics[number].id for number in faults)
     for question in report.questions:
         results = (report.results[index] for index in question.results)
-        is_about_audit = all(each.subject == "*" or report.controls[each.control].of_the_audit for each in results)
+        is_about_audit = all(each.subject == "*" or _is_about_audit(report.controls[each.control]) for each in results)
         if question.state == "open" and question.results and is_about_audit and not question.services:
             yield question.id
+
+
+def _is_about_audit(control: AskedControl) -> bool:
+    return control.of_the_audit or control.reads_table
 
 
 def _is_fault_of_audit(gap: Gap, report: Report) -> bool:

@@ -17,6 +17,7 @@ from auditor.policy.parameters import resolve
 from auditor.workers import Workers
 
 if TYPE_CHECKING:
+    from auditor.analysis.readiness import TableOfServices
     from auditor.policy.confirmations import Confirmations
     from auditor.policy.engine import Engine, Policies
     from auditor.policy.reused_answers import ReusingPolicies
@@ -108,8 +109,7 @@ def evaluate(
     workers = workers or Workers()
     overview = workers.start(partial(overview_of, evidence), len(evidence.containers))  # before the engine's threads
     loaded.start(engine)  # the engine starts during these imports
-    from auditor.analysis.readiness import readiness_of
-    from auditor.analysis.readiness.facts import list_facts
+    from auditor.analysis.questions.missing_marks import join_questions
     from auditor.policy.other_namespaces import controls_of_production
     from auditor.policy.run_controls import ControlRun
 
@@ -135,10 +135,12 @@ def evaluate(
         progress=progress,
     )
     finish = partial(_build_report, evidence, library, run, parameters, loaded.identity(engine), overview())
-    report, confirmations = finish()
+    report, confirmations, table = finish()
     if run.needs_table:
-        run.evaluate_table(*list_facts(report, readiness_of(report), evidence))
-        report, confirmations = finish()
+        marks = table.list_facts(report)
+        run.evaluate_table(marks.facts, marks.gaps)
+        report, confirmations, _ = finish()
+        report = join_questions(report, marks.questions)
     if reusing is not None:
         reusing.save()
     on_confirmations(confirmations)
@@ -152,7 +154,7 @@ def _build_report(
     parameters: Mapping[str, Mapping[str, Any]],
     engine: dict[str, str],
     overview: Overview,
-) -> tuple[Report, Confirmations]:
+) -> tuple[Report, Confirmations, TableOfServices]:
     """Return the report of the results so far, with the waivers, confirmations, baseline and table of services."""
     from auditor.analysis.questions.accepted_bypasses import mark_results
     from auditor.analysis.readiness import TableOfServices
@@ -187,7 +189,7 @@ def _build_report(
         from auditor.policy.baseline import with_baseline, with_current_ids
 
         report = with_baseline(report, with_current_ids(evidence.known, evidence, library), library.lacks)
-    return table.add_table(report, assemble.list_variant_results(evidence, evaluation, report)), confirmations
+    return table.add_table(report, assemble.list_variant_results(evidence, evaluation, report)), confirmations, table
 
 
 def _with_earlier_answers(

@@ -30,6 +30,8 @@ def _find_replaced(control: Control, name: str, controls: Mapping[str, Control])
         raise _error(control, f"`replaces` names `{name}`, which is no built-in control{suggestion(name, built_in)}")
     if other.id == PEOPLE_CONTROL:
         raise _error(control, f"`{name}` cannot be replaced, because reports take the number of people from it.")
+    if other.depends_on_results:
+        raise _error(control, f"`{name}` cannot be replaced, because it evaluates the results of other controls.")
     if other.replaced_by:
         raise _error(control, f"`{other.replaced_by}` already replaces `{name}`. Remove it from one of the controls.")
     return other
@@ -41,8 +43,8 @@ def _inherit(control: Control, replaced: list[Control]) -> Control:
     if len(numbers) > 1:
         names = " and ".join(f"`{PREREQUISITE_FAMILIES[number]}`" for number in sorted(numbers))
         raise _error(control, f"A control belongs to one prerequisite, not to {names}. Write one control for each.")
-    if numbers and control.reads_table:
-        raise _error(control, "A control that reads `readiness` cannot replace a control of a prerequisite.")
+    if control.depends_on_results:
+        raise _error(control, "A control that reads `readiness` or `waiver` cannot replace another one.")
     parts = list(dict.fromkeys(part for each in (control, *replaced) for part in each.essential or ()))
     if parts and control.safeguard:
         raise _error(control, "A control that replaces an essential control is no safeguard. Remove `safeguard`.")

@@ -8,11 +8,11 @@ from datetime import date
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from msgspec import Struct
+from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor.analysis.change_waivers import FOR_THE_REGISTER, is_for_register
-from auditor.model.configuration import WaiverSpec
+from auditor.model.configuration import Selection, WaiverSpec
 from auditor.model.control import PEOPLE_CONTROL, Aspect, Control, reads_table
 from auditor.model.evidence import Evidence
 from auditor.model.facts import readiness
@@ -20,7 +20,7 @@ from auditor.model.facts.organization import Waiver
 from auditor.model.facts.readiness import ServiceMark
 from auditor.model.gap import Gap
 from auditor.model.place import At
-from auditor.model.record import ORGANIZATION
+from auditor.model.record import ORGANIZATION, group_by
 from auditor.model.variants import resource_id
 from auditor.policy import selection
 from auditor.policy import waivers as waive
@@ -99,10 +99,13 @@ class ControlRun:
         self._excluded: list[ControlResults] = []
         self._table_gaps: list[Gap] = []
         self._select()
-        first = [pair for pair in self._chosen if not (_reads_waivers(pair[0]) or pair[0].reads_table)]
-        self._rows = self._run(evidence, first)
+        replaced = self._select_replaced()
+        first = [pair for pair in self._chosen if not pair[0].depends_on_results]
+        self._rows = self._run(evidence, [*first, *replaced])
         self._skip_unread_ci(first)
         self._complete_rows(in_production)
+        if replaced:
+            self._add_uncovered(replaced)
         nothing = SubjectResult("*", ORGANIZATION, "not_applicable")
         self._rows |= {(each.id, aspect): ([nothing], 0) for each, aspect in self._chosen if each.reads_table}
         self._of_table = [pair for pair in self._chosen if selection.needs_table(pair[0], parameters)]
@@ -121,6 +124,36 @@ class ControlRun:
                     self._skipped[control.id][aspect] = skip
                 else:
                     self._chosen.append((control, aspect))
+
+    def _select_replaced(self) -> list[tuple[Control, Aspect]]:
+        """Return the replaced controls whose resources a selected replacement must cover, even if it lacks a source."""
+        evidence, found = self._evidence, list[tuple[Control, Aspect]]()
+        for control in (each for each in self._controls.values() if each.replaced_by):
+            own = self._controls[control.replaced_by or ""]
+            if any(skip.excluded_by for skip in self._skipped.get(own.id, {}).values()):
+                continue
+            original, settings = replace(control, replaced_by=UNSET), (evidence.assessable, evidence.readable)
+            pairs = [
+                (control, it) for it in control.aspects if not selection.find_skip(original, it, Selection(), *settings)
+            ]
+            if pairs and own.aspects[0] in self._skipped.get(own.id, ()):
+                del self._skipped[own.id][own.aspects[0]]
+                self._chosen.append((own, own.aspects[0]))
+            found += pairs
+        return found
+
+    def _add_uncovered(self, replaced: list[tuple[Control, Aspect]]) -> None:
+        """Remove the results of the replaced controls. Those that their replacement does not cover become unknown."""
+        from auditor.policy.replaced_results import Coverage
+
+        coverage = Coverage(self._evidence, self._controls)
+        for name, pairs in group_by(replaced, lambda pair: pair[0].replaced_by).items():
+            former = [(each, row) for each, aspect in pairs for row in self._rows.pop((each.id, aspect))[0]]
+            keys = [key for key in self._rows if key[0] == name]
+            uncovered = coverage.find_uncovered([row for key in keys for row in self._rows[key][0]], former)
+            if uncovered and keys:
+                results, population = self._rows[keys[0]]
+                self._rows[keys[0]] = [*(row for row in results if row.subject != "*"), *uncovered], population
 
     def _skip_unread_ci(self, evaluated: list[tuple[Control, Aspect]]) -> None:
         for control, aspect in evaluated:
@@ -170,7 +203,7 @@ class ControlRun:
         accounts, former = _list_change_accounts(evidence), FormerSubjects(evidence, lacks)
         waivers = _waiver_states(evidence, self._controls, self._rows, self._parameters, accounts, former, lacks)
         with_waivers = _with_waivers(evidence, waivers, self._table_gaps)
-        rows = self._rows | self._run(with_waivers, [pair for pair in self._chosen if _reads_waivers(pair[0])])
+        rows = self._rows | self._run(with_waivers, [pair for pair in self._chosen if pair[0].reads_waivers])
         charts = {resource_id(each) for each in evidence.chart if resource_id(each) != each}
         all_results = []
         for control, aspect in self._chosen:
@@ -182,12 +215,14 @@ class ControlRun:
             variants = list_variants(waived, charts) if control.prerequisite else []
             all_results.append(ControlResults(control, aspect, combined, population, variants))
         gaps = with_waivers.gaps[len(evidence.gaps) :]
-        return Evaluation([*all_results, *self._excluded], dict(self._skipped), waivers, gaps)
+        return Evaluation(
+            [*all_results, *self._excluded], {name: each for name, each in self._skipped.items() if each}, waivers, gaps
+        )
 
     def evaluate_confirmations(self, evaluation: Evaluation, facts: Mapping[str, Waiver]) -> Evaluation:
         """Return the evaluation in which the controls for waivers also evaluate these confirmations. The state of a
         confirmation depends on the questions, and thus on the results of all other controls."""
-        chosen = [(entry.control, entry.aspect) for entry in evaluation.results if _reads_waivers(entry.control)]
+        chosen = [(entry.control, entry.aspect) for entry in evaluation.results if entry.control.reads_waivers]
         evidence = _with_waivers(self._evidence, evaluation.waivers, self._table_gaps)
         evidence = replace(evidence, waiver={**evidence.waiver, **facts})
         rows = self._run(evidence, chosen, jobs=1, progress=lambda _: None)
@@ -201,7 +236,10 @@ class ControlRun:
 
 
 def _reading_marks(control: Control) -> Control:
-    """Return a control for which a missing mark makes exactly its own resource unknown, whatever METADATA lists."""
+    """Return a control for which a missing mark makes its own resource unknown, whatever METADATA lists. If the
+    resources are no marks, it makes all of them unknown."""
+    if not reads_table(control.subjects):
+        return replace(control, looks_up=[*control.looks_up, readiness.MISSING_MARK])
     subjects = [f"{readiness.KIND}.service" if reads_table([name]) else name for name in control.subjects]
     return replace(control, subjects=subjects, reads=[*control.reads, readiness.MISSING_MARK])
 
@@ -215,10 +253,6 @@ def _with_paths(result: SubjectResult, evidence: Evidence, minimum: int) -> Subj
     items = tuple(name_paths(result.subject, evidence, minimum))
     failures = tuple(replace(failure, items=items) for failure in result.failures)
     return replace(result, failures=failures)
-
-
-def _reads_waivers(control: Control) -> bool:
-    return any(kind.partition(".")[0] == "waiver" for kind in control.kinds())
 
 
 def _list_change_accounts(evidence: Evidence) -> waive.Accounts:
@@ -250,7 +284,8 @@ def _waiver_states(
     for waiver in evidence.configuration.waivers:
         identity = current_ids.get(waiver.control, waiver.control)
         aspects = [subject_results for (control, _), (subject_results, _) in rows.items() if control == identity]
-        control_results = [result for results in aspects for result in results] if aspects else None
+        is_replaced = identity in controls and controls[identity].replaced_by
+        control_results = [result for results in aspects for result in results] if aspects or is_replaced else None
         subjects = [result.subject for result in control_results or ()]
         translated = former.update_for_results(waiver, control_results or ())
         state = waive.state(translated, control_results, as_of, days, accounts, lacks=lacks)

@@ -52,16 +52,17 @@ def needs_table(control: Control, parameters: Mapping[str, Mapping[str, Any]]) -
     )
 
 
+def _is_selected(control: Control, patterns: Collection[str]) -> bool:
+    return any(matches_any(name, patterns) for name in (control.id, *(control.replaces or ())))
+
+
 def add_needed(
     patterns: list[str], controls: Mapping[str, Control], parameters: Mapping[str, Mapping[str, Any]]
 ) -> list[str]:
-    """Return the globs of `--control`, followed by the controls that their results need: the replacement of a control,
-    and the controls of the prerequisites for one that reads their marks."""
-    chosen = [each for each in controls.values() if matches_any(each.id, patterns)]
-    chosen += [controls[each.replaced_by] for each in chosen if each.replaced_by]
-    if any(needs_table(each, parameters) for each in chosen):
-        chosen += [each for each in controls.values() if each.prerequisite]
-    return [*patterns, *sorted({each.id for each in chosen if not matches_any(each.id, patterns)})]
+    """Return the globs of `--control`, and the controls of the prerequisites if a selected control reads their marks."""
+    if not any(needs_table(each, parameters) and _is_selected(each, patterns) for each in controls.values()):
+        return patterns
+    return [*patterns, *(each.id for each in controls.values() if each.prerequisite)]
 
 
 def check(selection: Selection, controls: Mapping[str, Control]) -> None:
@@ -93,8 +94,8 @@ def find_skip(
     """Return why an aspect is not evaluated, or None if it is. `readable`: the fact types that the sources read, None
     for all that they support."""
     if control.replaced_by:
-        return Skip(f"replaced by your control `{control.replaced_by}`", excluded_by="replaces")
-    if not matches_any(control.id, selection.select):
+        return Skip(f"your control `{control.replaced_by}` replaces it", excluded_by="replaces")
+    if not _is_selected(control, selection.select):
         return Skip("not selected (controls.select)", excluded_by="select")
     if matches_any(control.id, selection.ignore):
         return Skip("ignored (controls.ignore)", excluded_by="ignore")

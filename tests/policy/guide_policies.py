@@ -5,6 +5,7 @@ import re
 from auditor import api
 from tests.analysis.readiness.teams import Team
 from tests.auditing import AS_OF, ROOT
+from tests.repositories import git
 
 GUIDE = (ROOT / "docs/guides/custom-policies.md").read_text(encoding="utf-8")
 CLUSTER = "my-org/gitops/cluster"
@@ -35,6 +36,11 @@ class ReadyTeam(Team):
 
     def remove(self, path):
         (self.folder / path).unlink()
+
+    def commit(self):
+        git(self.folder, "init", "-q", "-b", "main")
+        git(self.folder, "add", "-A")
+        git(self.folder, "commit", "-q", "-m", "Begin")
 
     def audit(self, **options):
         with api.Runtime(offline=True, as_of=AS_OF, **options) as runtime:

@@ -14,7 +14,6 @@ from auditor.errors import AuditorError
 from tests.analysis.readiness.teams import BASE, service_signs
 from tests.auditing import AS_OF
 from tests.policy.guide_policies import CLUSTER, GUIDE, ReadyTeam, read_policy, statuses
-from tests.repositories import git
 
 SHOP, OWN, BUILT_IN = "my-org/shop", "team.verifier", "signatures.admission_policy"
 POLICY, NAMESPACES = "policies/team/verifier.rego", f"{CLUSTER}/namespaces.yaml"
@@ -82,15 +81,75 @@ def test_a_failed_replacement_gives_no_pass(team):
     assert (signatures(report).mark, report.exit_code) == ("fail", 1)
 
 
-@pytest.mark.parametrize("replaced", [BUILT_IN, "digests.deploy_by_digest", "migrations.expand_contract"])
-def test_a_replacement_without_results_gives_no_pass(team, replaced):
+def replace_with(team, replaced, kind, condition="true", severity="critical", fails="false"):
+    """Add a replacement whose resources are the facts of one type that meet a condition."""
+    head = read_policy("verifier").partition("import future")[0].replace(BUILT_IN, replaced)
+    head = head.replace("[namespace]", f"[{kind}]").replace("#   reads: [namespace.labels]\n", "")
+    head = head.replace("critical", severity).replace("per: cluster", "per: either")
+    rules = f"subjects contains id if {{\n\tsome id, _ in input.{kind}\n\t{condition}\n}}\n\n"
+    rules += f'failures contains {{"subject": id, "message": "It is off.", "at": input.{kind}[id].at}} if {{\n'
+    team.add_policy("verifier", f"{head}{rules}\tsome id in subjects\n\t{fails}\n}}\n")
+
+
+def fail_open(team):
     shutil.copy(BASE / "cluster/signed.yaml", CLUSTER)
-    policy = read_policy("verifier").replace(BUILT_IN, replaced)
-    team.add_policy(
-        "verifier", policy.replace("namespace.name in input.scope.production.namespaces", 'namespace.name == "x"')
-    )
-    [row] = team.audit().readiness.services
-    assert row.prerequisites[replaced.partition(".")[0]].mark == "unknown"
+    team.edit(f"{CLUSTER}/signed.yaml", "failurePolicy: Fail", "failurePolicy: Ignore")
+
+
+@pytest.mark.parametrize("replaced", [BUILT_IN, "signatures.fail_closed", "digests.deploy_by_digest"])
+@pytest.mark.parametrize(
+    ("kind", "condition"), [("namespace", 'id == "none"'), ("image", "true")], ids=["none", "unread"]
+)
+def test_a_replacement_without_results_gives_no_pass(team, replaced, kind, condition):
+    shutil.copy(BASE / "cluster/signed.yaml", CLUSTER)
+    replace_with(team, replaced, kind, condition)
+    report = team.audit()
+    cell = report.readiness.services[0].prerequisites[replaced.partition(".")[0]]
+    assert (cell.mark, report.exit_code) == ("unknown", 3)
+    assert cell.reason.startswith(f"Your control `{OWN}` replaces `{replaced}`, but has no result for")
+
+
+def test_a_replacement_hides_no_resource_that_it_does_not_evaluate(team):
+    path = f"{SHOP}/.github/workflows/release.yml"
+    job = "  hotfix:\n    runs-on: ubuntu-24.04\n    steps:\n      - run: kubectl argo rollouts set image shop app=ghcr.io/my-org/shop:latest -n prod\n"
+    team.write(path, (team.folder / path).read_text() + job)
+    replace_with(team, "digests.deploy_by_digest", "job", 'endswith(id, "/deploy")')
+    report = team.audit()
+    assert statuses(report, OWN) == {f"{SHOP}#release.yml/deploy": "pass", f"{SHOP}#release.yml/hotfix": "unknown"}
+    assert service_signs(report)[SHOP][1] == "?"
+
+
+def test_a_result_for_a_repository_covers_only_its_services_in_the_cluster(team):
+    team.add_service("pay")
+    replace_with(team, BUILT_IN, "repository", 'id != "my-org/gitops"')
+    assert [signs[0] for signs in service_signs(team.audit()).values()] == ["✓", "✓"]
+    replace_with(team, BUILT_IN, "repository", f'id == "{SHOP}"')
+    assert service_signs(team.audit())["my-org/pay"][0] == "?"
+
+
+def test_a_replacement_needs_no_result_for_a_service_without_such_resources(team):
+    replace_with(team, "digests.chart_renders_digest", "chart")
+    assert service_signs(team.audit())[SHOP][1] == "✓"
+
+
+def test_a_lower_severity_does_not_improve_the_mark(team):
+    fail_open(team)
+    replace_with(team, "signatures.fail_closed", "repository", severity="low", fails="true")
+    assert signatures(team.audit()).mark == "fail"
+
+
+def test_selecting_a_replaced_control_selects_its_replacement(team):
+    fail_open(team)
+    replace_with(team, "signatures.fail_closed", "repository", fails="true")
+    team.edit("auditor.yaml", '"team.*", ', "")
+    assert team.audit().exit_code == 1
+
+
+def test_a_waiver_of_a_replaced_control_matches_nothing(team):
+    team.add_policy("verifier")
+    names = "requested_by: ana, approved_by: ben, expires: 2027-03-01"
+    team.configure(f'waivers: [{{control: {BUILT_IN}, subjects: ["*"], reason: Later., {names}}}]')
+    assert [each.state for each in team.audit().waivers] == ["matches nothing"]
 
 
 def test_an_ignored_replacement_gives_no_pass(team):
@@ -100,8 +159,8 @@ def test_an_ignored_replacement_gives_no_pass(team):
 
 
 def test_a_replacement_of_a_control_that_is_not_essential_is_named(team):
-    shutil.copy(BASE / "cluster/signed.yaml", CLUSTER)
-    team.add_policy("verifier", read_policy("verifier").replace(BUILT_IN, "signatures.fail_closed"))
+    fail_open(team)
+    replace_with(team, "signatures.fail_closed", "repository")
     assert signatures(team.audit()).custom_controls == [OWN]
 
 
@@ -136,6 +195,7 @@ def test_the_bundle_names_the_control_and_can_be_verified(team):
     with zipfile.ZipFile("evidence.zip") as archive:
         files = {name.rpartition("/")[2]: archive.read(name) for name in archive.namelist()}
     assert f"{PROVEN}: signatures." in plain(files["index.html"])
+    assert f"Your control {OWN} replaces it" in plain(files["index.html"])
     assert PROVEN in plain(files["readiness.csv"])
     assert run(["verify", "evidence.zip"]) == 0
 
@@ -145,12 +205,21 @@ def test_check_treats_a_new_replacement_as_a_weakening(team, capfd, is_ignored):
     team.add_policy("verifier", read_policy("verifier").replace(f"#   replaces: [{BUILT_IN}]\n", ""))
     if is_ignored:
         team.edit("auditor.yaml", "ignore: [", f"ignore: [{BUILT_IN}, ")
-    git(team.folder, "init", "-q", "-b", "main")
-    git(team.folder, "add", "-A")
-    git(team.folder, "commit", "-q", "-m", "Begin")
+    team.commit()
     team.add_policy("verifier")
     assert command("check", "-v") == 1
     assert f"{BUILT_IN}: replaced by your control {OWN}" in plain(capfd.readouterr().out.encode())
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "code"),
+    [("severity: critical", "severity: low", 1), ('== "enforce"', '!= "off"', 1), ("title: Our", "title: The", 0)],
+)
+def test_check_treats_an_edit_of_a_replacement_as_a_weakening(team, old, new, code):
+    team.add_policy("verifier")
+    team.commit()
+    team.edit(POLICY, old, new)
+    assert command("check") == code
 
 
 def test_the_history_treats_a_new_control_with_replaces_as_a_weakening(team):
@@ -168,6 +237,7 @@ def test_the_history_treats_a_new_control_with_replaces_as_a_weakening(team):
         ("[signatures.admision_policy]", f"no built-in control .Did you mean `{BUILT_IN}`"),
         (f"[{OWN}]", "no built-in control"),
         ("[duties.two_people_at_least]", "cannot be replaced"),
+        ("[readiness.required]", "cannot be replaced"),
         (f"[{BUILT_IN}, attestations.admission_requires]", "Write one control for each"),
     ],
 )

@@ -10,12 +10,12 @@ from auditor.cli import run
 from auditor.errors import AuditorError
 from auditor.model.gap import Gap
 from auditor.reports import sarif, sarif_github
+from auditor.reports.common.problems import list_problems
 from auditor.reports.text.edits import list_edits
 from tests.analysis.readiness.teams import BASE, service_signs
 from tests.auditing import AS_OF, collect, judge
 from tests.policy import engines
 from tests.policy.guide_policies import CLUSTER, ReadyTeam, read_policy, statuses
-from tests.repositories import git
 
 CONTROL, SHOP = "readiness.required", "my-org/shop"
 ROLLOUTS = f"{SHOP}#readiness/rollouts"
@@ -63,7 +63,7 @@ def test_missing_evidence_exits_with_3_only_for_a_required_service(team):
 
 def test_marks_with_one_cause_share_a_question_that_cannot_be_confirmed(team):
     team.edit("auditor.yaml", KUBERNETES, "")
-    team.require('{services: ["*"], prerequisites: [signatures, attestations]}')
+    team.require('{services: ["*"], prerequisites: [signatures, SBOM]}')
     report = team.audit()
     [question] = [each for each in report.questions if CONTROL in {report.results[n].control for n in each.results}]
     assert (question.text, len(question.results)) == ("No admission policy was read for the namespace `prod`.", 2)
@@ -114,7 +114,7 @@ def test_a_prerequisite_that_is_not_fully_met_fails(team, sign, amount):
     assert [
         each["level"] for each in json.loads(sarif.render(report))["runs"][0]["results"] if each["ruleId"] == CONTROL
     ] == ["error"]
-    assert not any("behind the mark" in str(edit) for edit in list_edits(report))
+    assert not any("cause of the mark" in str(edit) for edit in list_edits(report))
 
 
 @pytest.mark.parametrize("name", ["shop", "my-org/shop", "MY-ORG/s*", "ghcr.io/my-org/shop"])
@@ -128,6 +128,7 @@ def test_a_name_without_a_service_is_unknown(team):
     team.require("{services: [shop, paymnets]}")
     report = team.audit()
     assert (not_passed(report), report.exit_code) == ({"organization/readiness/paymnets": "unknown"}, 3)
+    assert [(each.fingerprint, each.at) for each in report.questions if "paymnets" in each.id] == [("", None)]
 
 
 def test_a_repository_whose_workflow_is_rejected_is_unknown(team):
@@ -135,7 +136,7 @@ def test_a_repository_whose_workflow_is_rejected_is_unknown(team):
     team.require('{services: ["*"], prerequisites: [digests]}')
     report = team.audit()
     assert [each.name for each in report.readiness.unlisted] == ["my-org/mail"]
-    assert not_passed(report)["my-org/mail#readiness/digests"] == "unknown"
+    assert not_passed(report)["my-org/mail#readiness/_unlisted/digests"] == "unknown"
 
 
 def test_a_prerequisite_that_is_not_evaluated_is_unknown(team):
@@ -159,10 +160,10 @@ def test_an_accepted_finding_does_not_accept_a_further_cause(team, accept):
     assert command(*accept) == 0
     report = team.audit()
     assert (report.exit_code, {each.state for each in report.waivers} - {"in force"}) == (0, set())
-    team.edit("auditor.yaml", "advise: [", "advise: [rollouts.analysis_can_fail, ")
+    team.edit("auditor.yaml", "advise: [", "advise: [rollouts.analysis_can_fail, ")  # the mark stays a `!`
     team.edit(f"{CLUSTER}/error-rate.yaml", "  metrics:", "  dryRun: [{metricName: .*}]\n  metrics:")
     report = team.audit()
-    assert (not_passed(report)[ROLLOUTS], report.exit_code) == ("fail", 1)
+    assert (service_signs(report)[SHOP][3], not_passed(report)[ROLLOUTS], report.exit_code) == ("!", "fail", 1)
 
 
 def test_a_waiver_for_another_service_matches_nothing(team):
@@ -187,21 +188,65 @@ def test_an_outage_does_not_fix_an_existing_finding(team):
     assert [each.state for known in found for each in known if each.control == CONTROL] == ["mended", "open"]
 
 
-def test_check_blocks_a_worse_mark_and_fewer_services_but_not_more(team, capfd):
+def test_check_blocks_a_worse_mark(team, capfd):
     team.edit("auditor.yaml", "controls:\n", "controls:\n  advise: [rollouts.deployments_forbidden]\n")
-    team.require("{services: [shop]}")
-    git(team.folder, "init", "-q", "-b", "main")
-    git(team.folder, "add", "-A")
-    git(team.folder, "commit", "-q", "-m", "Begin")
-    team.edit("auditor.yaml", "[shop]", '[shop, "*"]')
-    assert command("check") == 0
-    team.edit("auditor.yaml", '[shop, "*"]', "[]")
-    assert command("check") == 1
-    git(team.folder, "restore", ".")
+    team.require()
+    team.commit()
     team.remove(f"{CLUSTER}/rollouts.yaml")
-    capfd.readouterr()
     assert command("check", "-v") == 1
     assert CONTROL in capfd.readouterr().out
+
+
+def test_check_names_a_finding_and_its_mark_as_one_cause(team, capfd):
+    team.require()
+    team.commit()
+    team.edit(f"{CLUSTER}/error-rate.yaml", "  metrics:", "  dryRun: [{metricName: .*}]\n  metrics:")
+    assert command("check") == 1
+    assert [line[:3] for line in capfd.readouterr().out.splitlines() if line[1:3] == " ✕"] == ["1 ✕"]
+
+
+@pytest.mark.parametrize(
+    ("control", "before", "after", "code"),
+    [
+        (CONTROL, "{}", "{services: [shop], prerequisites: [digests]}", 0),
+        (CONTROL, "{services: [shop]}", '{services: ["*"]}', 0),
+        (CONTROL, '{services: ["*"]}', "{services: [shop]}", 1),
+        (CONTROL, '{services: ["sho*"]}', '{services: ["sho?"]}', 1),
+        (CONTROL, "{services: [shop]}", "{services: [shop], prerequisites: [digests]}", 1),
+        ("migrations.destructive_gate", "{minimum: 3}", "{minimum: 4}", 0),
+        ("migrations.destructive_gate", "{}", '{labels: ["*destructive*", "*"]}', 1),
+    ],
+)
+def test_check_blocks_only_a_weaker_parameter(team, control, before, after, code):
+    team.edit("auditor.yaml", "controls:\n", f"controls:\n  parameters: {{{control}: {before}}}\n")
+    team.commit()
+    team.edit("auditor.yaml", f"{control}: {before}", f"{control}: {after}")
+    assert command("check") == code
+
+
+def test_a_finding_and_its_mark_are_one_problem_that_one_command_waives(team):
+    team.add_service("pay")
+    team.remove(f"{CLUSTER}/rollouts.yaml")
+    team.require()
+    [problem] = [each for each in list_problems(team.audit()) if CONTROL in each.controls]
+    assert (problem.result.control, len(problem.results)) == ("rollouts.deployments_forbidden", 3)
+    assert (command("waive", problem.id, *APPROVAL), team.audit().exit_code) == (0, 0)
+
+
+@pytest.mark.parametrize("path", ["Jenkinsfile", ".github/workflows/deploy.yml"])
+def test_a_repository_that_may_deploy_is_unknown(team, path):
+    team.write(f"my-org/mail/{path}", "")
+    (team.folder / "my-org/mail" / path).write_bytes(b"\xff\xfe\x00" if path.endswith("yml") else b"pipeline {}")
+    team.require()
+    assert not_passed(team.audit())["my-org/mail#readiness/_unlisted/digests"] == "unknown"
+
+
+def test_a_control_with_other_resources_is_unknown_if_a_mark_is_missing(team):
+    team.edit("auditor.yaml", KUBERNETES, "")
+    policy = read_policy("canary").replace("subjects: [readiness]", "subjects: [job]\n#   reads: [readiness]")
+    start, end = policy.index("subjects contains"), policy.index("failures contains")
+    team.add_policy("canary", f"{policy[:start]}subjects contains id if some id, _ in input.job\n\n{policy[end:]}")
+    assert set(statuses(team.audit(), "team.canary").values()) == {"unknown"}
 
 
 @pytest.mark.parametrize("engine", engines.BOTH)

@@ -22,7 +22,6 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.questions.doubts import Doubt, combine
-from auditor.analysis.readiness import facts
 from auditor.analysis.readiness.cells import Cells
 from auditor.analysis.readiness.controllers import Controllers
 from auditor.analysis.readiness.footprint import Footprint
@@ -41,6 +40,7 @@ from auditor.model.report import Report, Result
 from auditor.words import inflect, shorten_list
 
 if TYPE_CHECKING:
+    from auditor.analysis.readiness.facts import TableFacts
     from auditor.releases import Step
 
 
@@ -85,9 +85,14 @@ class TableOfServices:
         controllers = Controllers(self._evidence, report.controls)
         table = table.with_cells(lambda cell: _name_assumptions(cell, report, controllers))
         assumed = [question for question in controllers.list_questions() if question not in report.questions]
-        report = replace(report, readiness=table, questions=[*report.questions, *assumed])
-        footprints = self._services.footprints if self._has_services else {}
-        return facts.join_questions(report, table, {name for name, each in footprints.items() if each.unread_images})
+        return replace(report, readiness=table, questions=[*report.questions, *assumed])
+
+    def list_facts(self, report: Report) -> TableFacts:
+        """Return the input of the controls that read the table of a finished report."""
+        from auditor.analysis.readiness.facts import TableFacts
+
+        unread_code = {name for name, each in self._services.footprints.items() if each.unread_images}
+        return TableFacts(report, readiness_of(report), self._evidence, unread_code)
 
     def _build_services(self, report: Report, variants: Collection[Result]) -> Readiness:
         services, owners = self._services, ServiceOwners(self._services, self._evidence, report.controls)

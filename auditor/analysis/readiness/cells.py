@@ -87,14 +87,16 @@ class Cells:
 
     def _limit(self, result: Result) -> Mark:
         control = self._report.controls[result.control]
-        is_severe = control.severity in ("critical", "high")
+        severities = (self._report.controls[name].severity for name in (result.control, *(control.replaces or ())))
+        severity = max(severities, key=SEVERITIES.index)
+        is_severe = severity in ("critical", "high")
         if self._lacks_only_approvals(result):
             return "pass"
         if result.status in ("unknown", "error") or result.confirmed_by or result.doubt:
             return "pass" if not (is_severe or control.essential) else "partial" if result.confirmed_by else "unknown"
         if is_severe and result.enforced and not self.is_accepted(result):
             return "partial" if is_safeguard(self._report, result) else "fail"
-        return "pass" if control.severity == "low" and not control.essential else "partial"
+        return "pass" if severity == "low" and not control.essential else "partial"
 
     def _lacks_only_approvals(self, result: Result) -> bool:
         """Return whether a result is unknown only because GitHub is no source, so that its approval gates were not read.
@@ -113,9 +115,6 @@ class Cells:
             for part in PARTS
             if PARTS[part] == number
         }
-        for part, found in by_part.items():
-            if any(cause.mark == "pass" for cause in found):
-                found.extend(self._require_replacements(name, part, indexes))
         causes = [cause for found in by_part.values() for cause in found]
         others = sorted((index for index in indexes if index in self.not_passed), key=self._rank)
         passed = sorted(indexes.difference(others))
@@ -176,15 +175,6 @@ class Cells:
                 yield _Cause("unknown", "unread", text, "To see which source is missing, run `auditor doctor`.")
             else:
                 yield _Cause(_MARKS[state], "unavailable" if state == "not_evaluated" else state, reason, next_step)
-
-    def _require_replacements(self, name: str, part: Part, indexes: set[int]) -> Iterator[_Cause]:
-        """Yield a cause for each replaced control of a part whose replacement has no result for the row. Otherwise, a
-        control without results would hide the findings of the built-in one."""
-        for replaced, control in self._controls[part].items():
-            own = control.replaced_by
-            if own and all(self._report.results[index].control != own for index in indexes):
-                text = f"Your control `{own}` replaces `{replaced}`, but has no result for this service."
-                yield _Cause("unknown", "unread", text, f"Add `{name}` to the `subjects` of `{own}`.")
 
     def _find_state(self, part: Part, causes: list[_Cause], others: list[int]) -> PartState:
         states = [cause.state for cause in causes]

@@ -10,7 +10,7 @@ from auditor.analysis.readiness.attribution import unite
 from auditor.analysis.readiness.footprint import Footprint
 from auditor.analysis.readiness.inventory import Inventory
 from auditor.analysis.readiness.services import Services
-from auditor.model.control import PARTS
+from auditor.model.control import PARTS, Control
 from auditor.model.evidence import Evidence, Facts
 from auditor.model.facts.kubernetes import updated_image_id
 from auditor.model.record import ORGANIZATION, container_of, group_by, prefixes
@@ -30,7 +30,7 @@ class Owners:
         self,
         inventory: Inventory,
         evidence: Evidence,
-        controls: Mapping[str, AskedControl],
+        controls: Mapping[str, AskedControl | Control],
         footprints: Mapping[str, Footprint],
     ) -> None:
         self._inventory, self._controls, self._footprints = inventory, controls, footprints
@@ -110,7 +110,7 @@ class ServiceOwners(Owners):
     """The owners in a table whose services are images. A result of a repository belongs to the services whose image,
     workload or deployment it concerns, or else to all services of the repository."""
 
-    def __init__(self, services: Services, evidence: Evidence, controls: Mapping[str, AskedControl]) -> None:
+    def __init__(self, services: Services, evidence: Evidence, controls: Mapping[str, AskedControl | Control]) -> None:
         self._services = services
         super().__init__(services.inventory, evidence, controls, services.footprints)
         self._known = {resource_id(name): set[str]() for name in evidence.chart}

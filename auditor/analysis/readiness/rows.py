@@ -34,16 +34,12 @@ class Rows:
     ) -> list[ReadinessRow]:
         """Return a row for each footprint that is listed, or that has a result which did not pass."""
         owned: dict[str, list[int]] = defaultdict(list)
-        for index in self.cells.not_passed:
-            for name in self._shared.narrow(index, find_owners(self._report.results[index])):
-                owned[name].append(index)
-        with_shortfalls = set(owned)
-        for index in self.cells.replacing:
+        for index in (*self.cells.not_passed, *self.cells.replacing):
             for name in self._shared.narrow(index, find_owners(self._report.results[index])):
                 owned[name].append(index)
         rows = []
         for name, footprint in footprints.items():
-            if name in with_shortfalls or footprint.is_listed:
+            if footprint.is_listed or any(index in self.cells.not_passed for index in owned.get(name, ())):
                 counts = partial(self._shared.counts_for, name)
                 cells = self.cells.build(footprint.home, owned.get(name, []), find_requirements(footprint), counts)
                 cells = {family: self._shared.link(cell, self.cells.not_passed) for family, cell in cells.items()}

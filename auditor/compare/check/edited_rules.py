@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from msgspec import Struct
@@ -16,10 +16,12 @@ from auditor.compare.check.evaluation import (
     load_deciding_policies,
 )
 from auditor.compare.check.rules import Rules, Side
+from auditor.compare.policy_logic import has_same_logic
 from auditor.config import NAMES
 from auditor.model.comparison import SettingChange
 from auditor.model.report import Report
 from auditor.policy.library import Library
+from auditor.words import join_words
 
 
 class BothRules(Struct, frozen=True):
@@ -35,6 +37,8 @@ class BothRules(Struct, frozen=True):
     """Why the older rules are invalid, so that the newer ones decide. Empty if they are valid."""
     copy: Path
     """Folder that keeps the newer rules, if the change edits any."""
+    replacements: dict[Path, str]
+    """Edited policy of a control with `replaces` -> how this may relax the audit."""
 
     @property
     def main_files(self) -> list[Path]:
@@ -60,11 +64,27 @@ def apply_deciding_rules(sides: CheckedSides, evaluator: Evaluator) -> tuple[Bot
     edited = rules.changed_files(paths, old.top, new.top)
     note, library = load_deciding_policies(before, after, evaluator)
     copy = old.top.parent / "rules"
+    replacements = dict(_find_edited_replacements(edited, library, sides))
     if edited:
         rules.copy_paths(paths, new.top, copy)
         source, target = (new, old) if note else (old, new)
         rules.copy_paths(paths, source.top, target.top)
-    return BothRules(before, after, paths, edited, note, copy), library
+    return BothRules(before, after, paths, edited, note, copy, replacements), library
+
+
+def _find_edited_replacements(
+    edited: Mapping[Path, str], library: Library, sides: CheckedSides
+) -> Iterator[tuple[Path, str]]:
+    """Yield the policies that stand in for built-in controls, and whose logic changes. Its direction is unknown."""
+    for control in (each for each in library.controls.values() if each.replaces):
+        for path in (
+            each
+            for each, change in edited.items()
+            if change == "changed" and f"/{each.as_posix()}".endswith(f"/{control.path.partition('/')[2]}")
+        ):
+            before, after = ((side.top / path).read_text("utf-8-sig", "replace") for side in (sides.old, sides.new))
+            if not has_same_logic(before, after):
+                yield path, f"the previous policy of {control.id}, which replaces {join_words(control.replaces or ())}"
 
 
 def evaluate_edits(
@@ -96,5 +116,6 @@ def describe_edits(
         {*before.baselines, *after.baselines},
         only_services=rules.differ_only_in_services(before.configuration, after.configuration, edited),
     )
+    relaxations |= {path: [text, *relaxations.get(path, ())] for path, text in both.replacements.items()}
     relaxations = unlisted_jobs.add_exclusions(relaxations, both.main_files, excluded)
     return settings.describe_changes(edited, owners, relaxations, report, edits.reports[-1][1], both.note)

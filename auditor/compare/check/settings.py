@@ -173,7 +173,7 @@ def _disabled_controls(old_report: Report, new_report: Report, listed: Container
             yield f"{name}: no longer affects the exit code"
         elif new_control is not None:
             for key, before, after in changed_parameters(control, new_control):
-                if not is_stricter(name, key, before, after):
+                if not is_stricter(name, control, key, after):
                     yield f"{name}: `{key}` changes from {json.dumps(before)} to {json.dumps(after)}"
     yield from _list_added_to_baseline(old_report, new_report)
     yield from list_new_confirmations(old_report, new_report)
@@ -196,6 +196,11 @@ def _disabled_controls(old_report: Report, new_report: Report, listed: Container
     known_controls = {
         result.control for result in old_report.results if result.status not in {"unknown", "not_applicable"}
     }
+    if any(
+        each.replaced_by != old_report.controls.get(name, each).replaced_by
+        for name, each in new_report.controls.items()
+    ):
+        evaluated -= {name for name, control in new_report.controls.items() if control.reads_table}  # the same cause
     for result in old_report.results:
         is_listed = result.key in listed or result.subject in dropped or result.subject.startswith(CONFIRMATIONS)
         if result.control in evaluated and result.status != "not_applicable" and not is_listed:

@@ -125,6 +125,8 @@ def _check(path: str, line: int, package: str, data: _Block) -> None:
     if reads_table(names := [*custom.subjects, *marked]):
         if custom.prerequisite:
             raise metadata_error("A control that reads `readiness` runs after the marks. Remove `prerequisite`.")
+        if custom.per != "organization":
+            raise metadata_error("A control that reads `readiness` needs `per: organization`, to get all services.")
         if any(name.partition(".")[0] == "waiver" for name in names):
             raise metadata_error("A control cannot read both `readiness` and `waiver`. Write one control for each.")
     if not custom.subjects:

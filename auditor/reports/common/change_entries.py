@@ -15,7 +15,7 @@ from auditor.model.facts.services import ProductionPath, Service
 from auditor.model.place import At
 from auditor.model.question import append_answers
 from auditor.model.report import Report, Result
-from auditor.reports.common import causes, change_answer, changes, services, shared
+from auditor.reports.common import causes, change_answer, changes, same_fix, services, shared
 from auditor.reports.common.priorities import rank
 from auditor.reports.common.problems import Problem
 from auditor.reports.common.readiness import change_marks
@@ -146,10 +146,14 @@ def _group(
     known = {key: n for n, one in enumerate(explained) if one.cause.kind != "unknown" for key in one.cause.results}
     in_files = {key: cause for cause in comparison.causes if cause.kind == "file" for key in cause.results}
     homes: dict[str, Hashable] = {}
-    for difference in regressions:
+    findings = [results[one.key] for one in regressions if one.change in FAILING and one.key in results]
+    behind, keys = same_fix.find_behind_marks(report, findings), dict[Key, Hashable]()
+    for difference in sorted(regressions, key=lambda one: one.key in behind):
         key: Hashable
         cause = None
-        if difference.key in known:
+        if difference.key in behind:
+            key = keys[behind[difference.key]]
+        elif difference.key in known:
             key, cause = known[difference.key], explained[known[difference.key]]
         elif difference.at is not None:
             key = _edit_key(difference.at, difference.edit)
@@ -162,6 +166,7 @@ def _group(
             key = difference.why or (result and tuple(shared.short_reasons(report, result)))
         entries.setdefault(key, Entry(cause)).differences.append(difference)
         homes.setdefault(difference.subject, key)
+        keys[difference.key] = key
     for change in comparison.services:
         service = report.services.get(change.service)
         for opened in change.opened if service is not None else ():

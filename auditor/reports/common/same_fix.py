@@ -12,7 +12,7 @@ from collections.abc import Iterable
 from msgspec import Struct
 
 from auditor.analysis.plan_limits import is_missing
-from auditor.model.control import PEOPLE_CONTROL, Key
+from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, Key
 from auditor.model.facts.services import ProvenFix
 from auditor.model.place import At
 from auditor.model.record import group_by
@@ -80,7 +80,11 @@ def group(report: Report, results: list[Result]) -> list[Group]:
     """Return failed results by cause. Enforced and advised ones are never in one group."""
     causes = _Causes(report)
     groups: dict[object, Group] = {}
-    by_cause = group_by(results, lambda result: (causes.service_of(result), result.enforced, causes.of(result)))
+    behind = find_behind_marks(report, results)
+    by_cause = group_by(
+        (each for each in results if each.key not in behind),
+        lambda result: (causes.service_of(result), result.enforced, causes.of(result)),
+    )
     for (container, enforced, cause), same in sorted(by_cause.items(), key=lambda item: item[0][0]):
         text = f"{container}\n{enforced}\n{cause.kind}\n{cause.name}"
         identity = "P-" + hashlib.sha256(text.encode("utf-8", "replace")).hexdigest()[:10]
@@ -95,7 +99,32 @@ def group(report: Report, results: list[Result]) -> list[Group]:
                 found.resolved.setdefault(jobs[names[0]].key, []).append(result)
             else:
                 found.results.append(result)
+    if behind:
+        fixes = {
+            it.key: (found, each.key)
+            for found in groups.values()
+            for each in found.results
+            for it in (each, *found.resolved.get(each.key, ()))
+        }
+        for result in (each for each in results if each.key in behind):
+            found, key = fixes[behind[result.key]]
+            found.resolved.setdefault(key, []).append(result)
     return list(groups.values())
+
+
+def find_behind_marks(report: Report, results: list[Result]) -> dict[Key, Key]:
+    """Return for each finding about a mark the finding that causes it, if this one fails the audit too."""
+    of_marks = [each for each in results if each.enforced and report.controls[each.control].reads_table]
+    limit = SEVERITIES.index(report.fail_on)
+    causes = {
+        (each.control, finding.at): each.key
+        for each in (results if of_marks else ())
+        for control in [report.controls[each.control]]
+        if each.enforced and control.prerequisite and SEVERITIES.index(control.severity) >= limit
+        for finding in each.findings
+    }
+    places = ((each.key, (item, it.at)) for each in of_marks for it in each.findings for item in it.items or ())
+    return {key: causes[place] for key, place in places if place in causes}
 
 
 def _find_source_lines(report: Report, results: list[Result]) -> frozenset[At]:

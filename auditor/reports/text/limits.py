@@ -65,9 +65,11 @@ def _not_evaluated(report: Report) -> Iterator[tuple[str, str]]:
     if skipped and (report.only or not report.services):
         no_production = skipped.keys() & set((report.no_production or MissingProduction()).controls)
         excluded = {name for name, control in skipped.items() if control.excluded_by or report.only} - no_production
+        replaced = {name for name, control in skipped.items() if control.replaced_by}
         groups = (
             (len(no_production), "without production"),
-            (len(excluded), "not selected"),
+            (len(excluded - replaced), "not selected"),
+            (len(excluded & replaced), "replaced"),
             (len(skipped) - len(no_production) - len(excluded), "without a data source (`auditor doctor`)"),
         )
         named = "; ".join(f"{plural(number, 'control')} {reason}" for number, reason in groups if number)

@@ -248,7 +248,7 @@ class _EvidenceBuilder:
                 result,
                 why_not=control.reason.get(aspect, "requires another source"),
                 missing=control.missing_for(aspect) if aspect in control.reason else ["another source"],
-                is_excluded=bool(control.excluded_by),
+                is_excluded=bool(control.excluded_by) and not control.replaced_by,
             )
         responses = find_responses(name, result.deviations, result.items, self.responses)
         deviations = [

@@ -3,7 +3,7 @@
 # description: |
 #   - This control reads the table of services. It applies only to the services that the parameter `services`
 #     names, and by default to none.
-#   - A ✕ or a ! fails. If you waive the finding behind a ✕, the mark becomes !, and this control still fails.
+#   - A ✕ or a ! fails. A waiver for the finding behind a ✕ gives a !, and so does a confirmation for a ?.
 #   - A ? gives an unknown result. So does a prerequisite that was not evaluated, for example because Vercel
 #     deploys the service. A prerequisite that does not apply has no result.
 #   - An entry of `services` that matches no service gives an unknown result, because the service may not have
@@ -32,12 +32,12 @@
 #       schema:
 #         type: array
 #         minItems: 1
-#         items: {enum: [signatures, digests, migrations, rollouts, attestations]}
-#       description: Prerequisites that these services must meet. `attestations` is the column `SBOM`.
+#         items: {enum: [signatures, digests, migrations, rollouts, attestations, SBOM, sbom]}
+#       description: Prerequisites that these services must meet. `SBOM` is the same as `attestations`.
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC8.1]
 #   remediation: >-
-#     Fix the findings behind the mark. To list them, run `auditor explain SERVICE`.
+#     Run `auditor explain SERVICE`, and remove the cause of the mark.
 #   examples:
 #     passes: |
 #       #      2 people  signatures  digests  migrations  rollouts  SBOM
@@ -50,14 +50,11 @@
 #   added_in: "1.2.0"
 package controls.readiness.required
 
-import future.keywords.not
-
 subjects contains id if {
-	some id, cell in input.readiness
-	cell.prerequisite in data.parameters["readiness.required"].prerequisites
-	cell.mark != "not_applicable"
-	some pattern in _patterns
-	_matches(pattern, cell)
+	some names in _matched
+	some name in names
+	some id in _cells[name]
+	input.readiness[id].mark != "not_applicable"
 }
 
 subjects contains id if some id, _ in _unmatched
@@ -69,8 +66,9 @@ failures contains {
 	some id in subjects
 	cell := input.readiness[id]
 	state := _states[cell.mark]
-	message := sprintf("`%v` %v `%v`. %v", [cell.service, state.text, cell.prerequisite, cell.reason])
-	fix := sprintf("Fix the findings behind the mark. To list them, run `auditor explain %v`.", [cell.service])
+	column := object.get({"attestations": "SBOM"}, cell.prerequisite, cell.prerequisite)
+	message := sprintf("`%v` %v the prerequisite %v. %v", [cell.service, state.text, column, cell.reason])
+	fix := sprintf("Run `auditor explain %v`, and remove the cause of the mark for %v.", [cell.service, column])
 }
 
 failures contains {
@@ -88,20 +86,29 @@ _states := {
 	"partial": {"amount": 1, "text": "does not fully meet"},
 }
 
-_patterns := data.parameters["readiness.required"].services
+_prerequisites contains replace(lower(name), "sbom", "attestations") if {
+	some name in data.parameters["readiness.required"].prerequisites
+}
+
+# Name in lower case -> the IDs of its facts for the required prerequisites.
+_cells[key] contains id if {
+	some id, cell in input.readiness
+	cell.prerequisite in _prerequisites
+	some name in cell.names
+	key := lower(name)
+}
+
+# Entry of `services` -> the names that it matches.
+_matched[pattern] := _find_names(lower(pattern)) if {
+	some pattern in data.parameters["readiness.required"].services
+}
+
+_find_names(pattern) := {name | some name, _ in _cells; glob.match(pattern, null, name)} if {
+	regex.match(`[*?]`, pattern)
+} else := {pattern | _cells[pattern]}
 
 _unmatched[id] := pattern if {
-	some pattern in _patterns
-	not _has_service(pattern)
+	some pattern, names in _matched
+	count(names) == 0
 	id := concat("/", ["organization/readiness", pattern])
-}
-
-_has_service(pattern) if {
-	some cell in input.readiness
-	_matches(pattern, cell)
-}
-
-_matches(pattern, cell) if {
-	some name in cell.names
-	glob.match(lower(pattern), null, lower(name))
 }

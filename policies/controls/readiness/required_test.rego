@@ -16,13 +16,15 @@ test_pass_met if _evaluate("pass", ["O/p*"], ["rollouts"]) == [{_id}, set()]
 
 test_pass_no_services_by_default if _evaluate("fail", [], ["rollouts"]) == [set(), set()]
 
-test_pass_other_prerequisite if _evaluate("fail", ["pay"], ["digests"]) == [set(), set()]
+test_unknown_only_other_prerequisites if {
+	_evaluate("fail", ["pay"], ["digests"])[0] == {"organization/readiness/pay"}
+}
 
 test_pass_not_applicable if _evaluate("not_applicable", ["*"], ["rollouts"]) == [set(), set()]
 
 test_fail_not_met if {
 	some failure in _evaluate("fail", ["pay"], ["rollouts"])[1]
-	failure.message == "`o/pay` does not meet `rollouts`. No policy forbids Deployments."
+	failure.message == "`o/pay` does not meet the prerequisite rollouts. No policy forbids Deployments."
 	[failure.items, failure.amount] == [["rollouts.deployments_refused"], 2]
 }
 
