@@ -1,12 +1,21 @@
-"""The sentences for results and marks that rest on a custom control instead of a built-in one."""
+"""Results and marks that rest on a custom control instead of a built-in one: what they cover, and their sentences."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from auditor.model.control import is_built_in
+from auditor.model.record import ORGANIZATION, prefixes
 from auditor.model.report import AskedControl
 from auditor.words import inflect, join_words
+
+
+def list_covering(resource: str) -> Iterator[str]:
+    """Yield the IDs for which a result of a replacement covers a resource: its own, and those of what contains it."""
+    for path in prefixes(resource):
+        cluster, _, namespace = path.rpartition("/")
+        yield from (path, f"{cluster}/Namespace/{namespace}")
+    yield ORGANIZATION
 
 
 def name_controls(names: Sequence[str]) -> str:

@@ -55,7 +55,7 @@ FAMILIES: dict[str, str] = {
 """Control family -> title, in the order in which they are shown. The first five are the prerequisites 1 to 5."""
 
 SHARED_FAMILY = "readiness"
-"""The built-in family in which users can also have controls, because they could before it was built in."""
+"""The built-in family in which custom controls are also allowed."""
 
 PREREQUISITES: dict[int, str] = dict(enumerate(list(FAMILIES.values())[:5], 1))
 PREREQUISITE_FAMILIES: dict[int, str] = dict(enumerate(list(FAMILIES)[:5], 1))
@@ -204,7 +204,7 @@ class Metadata(Record, frozen=True, kw_only=True):
     """Essential parts of this prerequisite that a passed result proves for its resource. A result for a repository proves
     the parts for the whole service. Missing if the control proves none."""
     replaces: list[str] | msgspec.UnsetType = msgspec.UNSET
-    """IDs of the built-in controls that are not evaluated, because this control checks their requirements. It takes over
+    """IDs of the built-in controls that have no results, because this control checks their requirements. It takes over
     their prerequisite and essential parts. Missing if it replaces none."""
     fix_after: list[str] | msgspec.UnsetType = msgspec.UNSET
     """IDs of the controls whose fixes must be made first, if they belong to the same problem."""
@@ -283,6 +283,7 @@ class Control(Metadata, frozen=True, kw_only=True):
 
     @property
     def depends_on_results(self) -> bool:
+        """Return whether the input of the control comes from the results of other controls."""
         return self.reads_table or self.reads_waivers
 
     def sees_all(self) -> bool:

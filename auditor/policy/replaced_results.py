@@ -6,13 +6,13 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import cached_property
 
+from auditor.analysis.custom_proofs import list_covering
 from auditor.analysis.readiness.inventory import Inventory
 from auditor.analysis.readiness.owners import ServiceOwners
 from auditor.analysis.readiness.services import Services
 from auditor.model.control import Control
 from auditor.model.evidence import KINDS, Evidence
 from auditor.model.place import At
-from auditor.model.record import ORGANIZATION, prefixes
 from auditor.model.report import Result
 from auditor.model.variants import resource_id
 from auditor.policy.fold import Failure, SubjectResult
@@ -30,14 +30,11 @@ class Coverage:
     ) -> list[SubjectResult]:
         """Return an unknown result for each result of the replaced controls that no result in `own` covers."""
         subjects = {resource_id(each.subject) for each in own if each.status != "not_applicable"}
-        if ORGANIZATION in subjects:
-            return []
-        subjects |= {each.replace("/Namespace/", "/", 1) for each in subjects}  # the start of the IDs in a namespace
         has_repositories = any(self._evidence.containers.get(each) == "repository" for each in subjects)
         found: dict[str, SubjectResult] = {}
         for control, result in replaced:
             subject = resource_id(result.subject)
-            if subject in found or result.status == "not_applicable" or not subjects.isdisjoint(prefixes(subject)):
+            if subject in found or result.status == "not_applicable" or not subjects.isdisjoint(list_covering(subject)):
                 continue
             if not (has_repositories and self._covers_services(subjects, control, subject, result.container)):
                 found[subject] = self._doubt(control, subject, result)

@@ -127,6 +127,11 @@ def test_a_result_for_a_repository_covers_only_its_services_in_the_cluster(team)
     assert service_signs(team.audit())["my-org/pay"][0] == "?"
 
 
+def test_a_result_for_a_cluster_proves_its_namespaces(team):
+    replace_with(team, BUILT_IN, "cluster")
+    assert (signatures(team.audit()).mark, team.audit().exit_code) == ("pass", 0)
+
+
 def test_a_replacement_needs_no_result_for_a_service_without_such_resources(team):
     replace_with(team, "digests.chart_renders_digest", "chart")
     assert service_signs(team.audit())[SHOP][1] == "✓"

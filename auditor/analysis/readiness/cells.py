@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator
 from sys import intern
 from typing import NamedTuple
 
 from msgspec import UNSET
 
+from auditor.analysis.custom_proofs import list_covering
 from auditor.analysis.postponed import list_postponed_prerequisites
 from auditor.analysis.readiness.reasons import PROVEN, describe_minor, describe_result, is_safeguard
 from auditor.analysis.readiness.requirements import Requirement, Requirements
@@ -75,9 +76,8 @@ class Cells:
     def build(
         self, name: str, owned: list[int], requirements: Requirements, counts: _Counts
     ) -> dict[str, ReadinessCell]:
-        """Return the cells of a row, in the order of the stored file. `owned`: its results that did not pass,
-        and those in `replacing`.
-        `counts`: whether the result with an index can meet one of its requirements."""
+        """Return the cells of a row, in the order of the stored file. `owned`: its results that did not pass, and
+        those in `replacing`. `counts`: whether the result with an index can meet one of its requirements."""
         results, controls = self._report.results, self._report.controls
         by_number = group_by(owned, lambda index: controls[results[index].control].prerequisite)
         return {
@@ -164,6 +164,7 @@ class Cells:
         results = self._essential[part]
         for resources, state, reason, next_step in requirements:
             found = [index for resource in (name, *resources) for index in results.get(resource, ()) if counts(index)]
+            found += self._find_replacing(part, resources) if self.replacing else ()
             indexes.update(found)
             if excluded and (found or state not in ("not_applicable", "not_evaluated")):
                 text = f"The essential control `{excluded}` is ignored or not selected."
@@ -175,6 +176,12 @@ class Cells:
                 yield _Cause("unknown", "unread", text, "To see which source is missing, run `auditor doctor`.")
             else:
                 yield _Cause(_MARKS[state], "unavailable" if state == "not_evaluated" else state, reason, next_step)
+
+    def _find_replacing(self, part: Part, resources: Collection[str]) -> list[int]:
+        """Return the results of replacements for what contains these resources, such as their cluster."""
+        report, results = self._report, self._essential[part]
+        indexes = (index for each in resources for path in list_covering(each) for index in results.get(path, ()))
+        return [index for index in indexes if report.controls[report.results[index].control].replaces]
 
     def _find_state(self, part: Part, causes: list[_Cause], others: list[int]) -> PartState:
         states = [cause.state for cause in causes]
