@@ -144,7 +144,7 @@ class ControlRun:
 
     def _add_uncovered(self, replaced: list[tuple[Control, Aspect]]) -> None:
         """Remove the results of the replaced controls. Those that their replacement does not cover become unknown."""
-        from auditor.policy.replaced_results import Coverage
+        from auditor.policy.replacements.coverage import Coverage
 
         coverage = Coverage(self._evidence, self._controls)
         for name, pairs in group_by(replaced, lambda pair: pair[0].replaced_by).items():

@@ -31,6 +31,8 @@ WITHOUT_CHECK = {
     ("audit.check_required", "implementation", "*"): "not_applicable",
 }
 """Results of later controls that apply only if a pipeline runs `auditor check`."""
+NOT_REQUIRED = {("readiness.required", "design", "*"): "not_applicable"}
+"""The result of a later control that applies to no service by default."""
 WITHOUT_FACTS = {
     ("credentials.least_privilege", "design", "*"): "not_applicable",
     ("rollouts.error_limit", "design", "*"): "not_applicable",
@@ -49,7 +51,7 @@ def test_stored_evidence_gives_the_statuses_of_its_report(auditor, release):
     stored = unpack(release, "report.json")
     outcome = auditor("evaluate", "evidence.json", "--format", "json")
     assert outcome.code == stored["exit_code"], outcome.err
-    expected = statuses(stored) | WITHOUT_CHECK | WITHOUT_FACTS
+    expected = statuses(stored) | WITHOUT_CHECK | WITHOUT_FACTS | NOT_REQUIRED
     if release == "670273b7":
         expected |= CORRECTED | UNCONFIGURED
         del expected[UNGATED]

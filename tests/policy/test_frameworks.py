@@ -13,6 +13,7 @@ FAMILIES = {
     "migrations",
     "rollouts",
     "attestations",
+    "readiness",
     "duties",
     "branches",
     "pipelines",

@@ -161,6 +161,7 @@ class BaselineEvidence:
             local = local_scope(configuration)
             wide = any(
                 control.per == ORGANIZATION
+                and not control.reads_table
                 and not ORGANIZATION_KINDS.issuperset(kind.partition(".")[0] for kind in control.subjects)
                 for control in library.controls.values()
             )

@@ -26,7 +26,7 @@ actor administrators_bypass admitted analyses anonymous any_branch approvals app
 automatic_runs base build_type builder builds bypass bypass_details changed checks code_owners commit commits complete
 containers created creator declared default_branch defects differences digest digest_checks disabled_timeouts dry_run
 earlier_uses early_approvals entries environment exposure exposures failure_policy first_weight fixes freezes gates groups
-ignored image images in_force inherited inputs keys label last_push_approvals matched merged_by metrics missed missing name
+ignored image images in_force inherited inputs keys label last_push_approvals mark matched merged_by metrics missed missing name
 not_counted not_in_force notifications number on other_reviews paths people pipeline platforms predicate problems product
 production_credentials pull_request_definitions pull_requests quorum release_tags released releases remaining renewed_by
 replicas required reviews scans schedules secrets signer size source started_by state steps strategy tag_creations tagged

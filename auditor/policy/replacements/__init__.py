@@ -1,4 +1,8 @@
-"""Connect the controls that have `replaces` in their METADATA with the built-in controls that they replace."""
+"""Connect the controls that have `replaces` in their METADATA with the built-in controls that they replace.
+
+A replaced control still runs, but only to list its resources. `coverage` makes those unknown that its replacement does
+not evaluate.
+"""
 
 from __future__ import annotations
 
