@@ -12,7 +12,7 @@ from auditor.errors import EngineError
 from auditor.policy import evaluation
 from auditor.policy.engine import QueryFailure, Value
 from auditor.policy.reused_answers import CACHE_NAME, ReusingPolicies
-from auditor.policy.time_dependence import controls_reading_time
+from auditor.policy.reused_answers.time_dependence import controls_reading_time
 from auditor.reports import json
 from tests import auditing, bench_organization
 

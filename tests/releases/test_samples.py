@@ -85,7 +85,7 @@ def test_a_stored_waiver_and_baseline_accept_only_their_items(auditor, release):
     shutil.unpack_archive(STORED / release / "adoption-project.zip")
     accepted = list_accepted()
     for path, item in ((Path("auditor.yaml"), "PROD_KUBECONFIG"), (Path("auditor-baseline.yaml"), "app release-bot")):
-        path.write_text(path.read_text().replace(f'- "{item}"', '- "another"'))
+        path.write_text(path.read_text().replace(f'"{item}"', '"another"'))
     assert accepted - list_accepted() == {samples.WAIVED, "branches.tags_restricted"}
 
 

@@ -18,7 +18,7 @@ from msgspec import Struct
 from auditor.evidence.reuse import RunCache
 from auditor.policy.engine import Answers, Outcome, Policies, Value
 from auditor.policy.library import Library
-from auditor.policy.time_dependence import TIME_FIELDS, controls_reading_time
+from auditor.policy.reused_answers.time_dependence import TIME_FIELDS, controls_reading_time
 from auditor.readers import deflate
 
 CACHE_NAME = "answers"
