@@ -18,7 +18,7 @@ ROOT = Path(__file__).resolve().parents[2]
 RECORDED = ROOT / "tests/durations.txt"
 HEADER = "# Written by `make durations`: FILE SETUP_MS, then HASH:MS for each test, or HASH!MS if it is never quick.\n"
 
-QUICK_BUDGET = 97.0
+QUICK_BUDGET = 60.0
 """Seconds for the quick tests that are selected by duration. The misconfiguration for each control is in addition."""
 LONGEST_QUICK_SETUP = 2.0
 NEW_TESTS_BUDGET = 0.5
