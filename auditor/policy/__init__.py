@@ -7,6 +7,6 @@
 5. So do the controls that read the table of services. They belong to no prerequisite, so they cannot change the table.
    The report is then built again, so that waivers, questions and the baseline apply to their results too.
 
-`evaluation` runs these steps, applies the confirmations and the baseline, and adds the table of services. This package
-imports no collector: `auditor.sources` provides their names and fact types.
+`evaluation` runs these steps. `build_report` applies the confirmations and the baseline, and adds the table of
+services. This package imports no collector: `auditor.sources` provides their names and fact types.
 """

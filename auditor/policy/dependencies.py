@@ -46,6 +46,11 @@ class Rules:
 
         return set(prepare(__file__, (self._sha256, control), find) if self._sha256 else find())
 
+    def is_used(self, source: str, control: str) -> bool:
+        """Return whether a control uses the package of a module, directly or through other rules."""
+        package = _PACKAGE.search(f"\n{source}")
+        return package is not None and any(name.rpartition(".")[0] == package[1] for name in self._names_of(control))
+
     def texts_at(self, paths: Iterable[str]) -> list[str]:
         """Return the source text of the rules at, below or around paths such as `lib.ci`, and of all rules to which
         they refer. "" stands for all rules."""
@@ -53,7 +58,8 @@ class Rules:
         around = {path[:end] for path in below for end, letter in enumerate(path) if letter == "."}
         packages = (package for package in self._sources if package in around or package.startswith(below))
         names = (f"{package}.{rule}" for package in packages for rule in self._rules_of(package))
-        return self._texts_from([name for name in names if name in around or name.startswith(below)])
+        reached = self._names_from([name for name in names if name in around or name.startswith(below)])
+        return [text for name in reached if (text := self._text(name))]
 
     def _rules_of(self, package: str) -> dict[str, str]:
         """Return the source text of the rules in a package, by their name. A package is split on first use."""
@@ -74,16 +80,19 @@ class Rules:
 
     def _texts_of(self, control: str) -> list[str]:
         """Return the source text of `subjects` and `failures` of a control, and of all rules to which they refer."""
-        return self._texts_from([f"controls.{control}.subjects", f"controls.{control}.failures"])
+        return [text for name in self._names_of(control) if (text := self._text(name))]
 
-    def _texts_from(self, pending: list[str]) -> list[str]:
+    def _names_of(self, control: str) -> list[str]:
+        return self._names_from([f"controls.{control}.subjects", f"controls.{control}.failures"])
+
+    def _names_from(self, pending: list[str]) -> list[str]:
         visited = set[str]()
         while pending:
             name = pending.pop()
             if name not in visited:
                 visited.add(name)
                 pending += self._references(name)
-        return [text for name in sorted(visited) if (text := self._text(name))]
+        return sorted(visited)
 
     def _referenced_rules(self, rule: str) -> Iterator[str]:
         """Yield the rules to which a rule refers, by full path or by name in the same package."""

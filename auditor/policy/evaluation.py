@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from functools import partial
-from typing import TYPE_CHECKING, Any, Self
+from typing import TYPE_CHECKING, Self
 
 import msgspec
 
@@ -12,16 +12,14 @@ from auditor.evidence.reuse import RunCache
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.policy.library import Library
-from auditor.policy.overview import Overview, overview_of
+from auditor.policy.overview import overview_of
 from auditor.policy.parameters import resolve
 from auditor.workers import Workers
 
 if TYPE_CHECKING:
-    from auditor.analysis.readiness import TableOfServices
     from auditor.policy.confirmations import Confirmations
     from auditor.policy.engine import Engine, Policies
     from auditor.policy.reused_answers import ReusingPolicies
-    from auditor.policy.run_controls import ControlRun
 
 Progress = Callable[[str], None]
 
@@ -109,7 +107,7 @@ def evaluate(
     workers = workers or Workers()
     overview = workers.start(partial(overview_of, evidence), len(evidence.containers))  # before the engine's threads
     loaded.start(engine)  # the engine starts during these imports
-    from auditor.analysis.questions.missing_marks import join_questions
+    from auditor.policy.build_report import build_report
     from auditor.policy.other_namespaces import controls_of_production
     from auditor.policy.run_controls import ControlRun
 
@@ -134,9 +132,11 @@ def evaluate(
         jobs=jobs,
         progress=progress,
     )
-    finish = partial(_build_report, evidence, library, run, parameters, loaded.identity(engine), overview())
+    finish = partial(build_report, evidence, library, run, parameters, loaded.identity(engine), overview())
     report, confirmations, table = finish()
     if run.needs_table:
+        from auditor.analysis.questions.missing_marks import join_questions
+
         marks = table.list_facts(report)
         run.evaluate_table(marks.facts, marks.gaps)
         report, confirmations, _ = finish()
@@ -145,51 +145,6 @@ def evaluate(
         reusing.save()
     on_confirmations(confirmations)
     return report
-
-
-def _build_report(
-    evidence: Evidence,
-    library: Library,
-    run: ControlRun,
-    parameters: Mapping[str, Mapping[str, Any]],
-    engine: dict[str, str],
-    overview: Overview,
-) -> tuple[Report, Confirmations, TableOfServices]:
-    """Return the report of the results so far, with the waivers, confirmations, baseline and table of services."""
-    from auditor.analysis.questions.accepted_bypasses import mark_results
-    from auditor.analysis.readiness import TableOfServices
-    from auditor.policy import assemble, missing_production
-    from auditor.policy.confirmations import Confirmations
-    from auditor.policy.former_subjects import FormerSubjects
-
-    evaluation = run.conclude()
-    missing = None if "missing_production" in library.lacks else missing_production.find(evidence)
-    if missing is not None:
-        evaluation, missing = missing_production.without_guesses(evaluation, missing, library.rules)
-    assemble_report = partial(
-        assemble.report,
-        evidence,
-        controls=library.controls,
-        parameters=parameters,
-        engine=engine,
-        policies_sha256=library.sha256,
-        no_production=missing,
-        overview=overview,
-    )
-    report, declared = assemble_report(evaluation), evidence.configuration.confirmations or []
-    table = TableOfServices(report, evidence, library.lacks)
-    report = table.add_questions(report)
-    spell = FormerSubjects(evidence, library.lacks).spell_question if declared else list
-    confirmations = Confirmations(declared, report, spell, evidence, library.lacks)
-    if declared:
-        evaluation = run.evaluate_confirmations(evaluation, confirmations.list_facts())
-        report = table.add_questions(assemble_report(evaluation))
-    report = mark_results(confirmations.apply(report))
-    if evidence.known:
-        from auditor.policy.baseline import with_baseline, with_current_ids
-
-        report = with_baseline(report, with_current_ids(evidence.known, evidence, library), library.lacks)
-    return table.add_table(report, assemble.list_variant_results(evidence, evaluation, report)), confirmations, table
 
 
 def _with_earlier_answers(

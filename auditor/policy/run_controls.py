@@ -102,10 +102,10 @@ class ControlRun:
         replaced = self._select_replaced()
         first = [pair for pair in self._chosen if not pair[0].depends_on_results]
         self._rows = self._run(evidence, [*first, *replaced])
-        self._skip_unread_ci(first)
         self._complete_rows(in_production)
         if replaced:
             self._add_uncovered(replaced)
+        self._skip_unread_ci(first)
         nothing = SubjectResult("*", ORGANIZATION, "not_applicable")
         self._rows |= {(each.id, aspect): ([nothing], 0) for each, aspect in self._chosen if each.reads_table}
         self._of_table = [pair for pair in self._chosen if selection.needs_table(pair[0], parameters)]
@@ -117,8 +117,9 @@ class ControlRun:
                 skip = selection.find_skip(
                     control, aspect, evidence.configuration.controls, evidence.assessable, evidence.readable
                 )
-                if skip and not skip.excluded_by and (result := self._processes.find_exclusion(control)):
-                    # No source would change this.
+                lacks_source = skip and not skip.excluded_by
+                if lacks_source and not control.replaces and (result := self._processes.find_exclusion(control)):
+                    # No source would change this. A replacement must still answer for the controls that it replaces.
                     self._excluded.append(ControlResults(control, aspect, [(result, None)], 0))
                 elif skip:
                     self._skipped[control.id][aspect] = skip
@@ -151,7 +152,7 @@ class ControlRun:
             former = [(each, row) for each, aspect in pairs for row in self._rows.pop((each.id, aspect))[0]]
             keys = [key for key in self._rows if key[0] == name]
             uncovered = coverage.find_uncovered([row for key in keys for row in self._rows[key][0]], former)
-            if uncovered and keys:
+            if uncovered:
                 results, population = self._rows[keys[0]]
                 self._rows[keys[0]] = [*(row for row in results if row.subject != "*"), *uncovered], population
 
@@ -236,8 +237,8 @@ class ControlRun:
 
 
 def _reading_marks(control: Control) -> Control:
-    """Return a control for which a missing mark makes its own resource unknown, whatever METADATA lists. If the
-    resources are no marks, it makes all of them unknown."""
+    """Return the control with `readiness.mark` among the fields that it reads. A missing mark then makes the result for
+    this mark unknown. If the control evaluates other resources, such as repositories, all its results are unknown."""
     if not reads_table(control.subjects):
         return replace(control, looks_up=[*control.looks_up, readiness.MISSING_MARK])
     subjects = [f"{readiness.KIND}.service" if reads_table([name]) else name for name in control.subjects]

@@ -3,6 +3,7 @@
 import re
 
 from auditor import api
+from auditor.cli import run
 from tests.analysis.readiness.teams import Team
 from tests.auditing import AS_OF, ROOT
 from tests.repositories import git
@@ -45,6 +46,10 @@ class ReadyTeam(Team):
     def audit(self, **options):
         with api.Runtime(offline=True, as_of=AS_OF, **options) as runtime:
             return api.audit(self.folder, runtime)
+
+
+def command(name, *arguments):
+    return run([name, "--offline", "--as-of", AS_OF, *arguments])
 
 
 def statuses(report, control):

@@ -11,27 +11,13 @@ import pytest
 
 from auditor.cli import run
 from auditor.errors import AuditorError
+from auditor.reports import formats
 from tests.analysis.readiness.teams import BASE, service_signs
-from tests.auditing import AS_OF
-from tests.policy.guide_policies import CLUSTER, GUIDE, ReadyTeam, read_policy, statuses
+from tests.policy.guide_policies import CLUSTER, GUIDE, ReadyTeam, command, read_policy, statuses
 
 SHOP, OWN, BUILT_IN = "my-org/shop", "team.verifier", "signatures.admission_policy"
 POLICY, NAMESPACES = "policies/team/verifier.rego", f"{CLUSTER}/namespaces.yaml"
 PROVEN = "Proven by your control team.verifier"
-FORMATS = (
-    "text",
-    "markdown",
-    "html",
-    "json",
-    "sarif",
-    "sarif-github",
-    "junit",
-    "csv",
-    "github",
-    "oscal",
-    "ocsf",
-    "xlsx",
-)
 
 
 @pytest.fixture
@@ -43,10 +29,6 @@ def team(tmp_path, monkeypatch):
     found.edit(NAMESPACES, "  labels:\n", "  labels:\n    verifier: enforce\n")
     found.remove(f"{CLUSTER}/signed.yaml")
     return found
-
-
-def command(name, *arguments):
-    return run([name, "--offline", "--as-of", AS_OF, *arguments])
 
 
 def signatures(report):
@@ -107,6 +89,22 @@ def test_a_replacement_without_results_gives_no_pass(team, replaced, kind, condi
     cell = report.readiness.services[0].prerequisites[replaced.partition(".")[0]]
     assert (cell.mark, report.exit_code) == ("unknown", 3)
     assert cell.reason.startswith(f"Your control `{OWN}` replaces `{replaced}`, but has no result for")
+
+
+@pytest.mark.parametrize("kind", ["repository", "image"], ids=["read", "unread"])
+def test_a_replacement_for_another_process_gives_no_pass(team, kind):
+    fail_open(team)
+    replace_with(team, "signatures.fail_closed", kind)
+    team.edit(POLICY, "#   aspects:", "#   processes: [reviewed]\n#   aspects:")
+    report = team.audit()
+    assert (signatures(report).mark, report.exit_code) == ("unknown", 3)
+
+
+def test_a_replacement_that_needs_the_runs_of_pipelines_gives_no_pass(team):
+    fail_open(team)
+    replace_with(team, "signatures.fail_closed", "repository", 'id == "none"')
+    team.edit(POLICY, "aspects: [design]", "aspects: [operation]\n#   sources: [github, github_actions]")
+    assert signatures(team.audit()).mark == "unknown"
 
 
 def test_a_replacement_hides_no_resource_that_it_does_not_evaluate(team):
@@ -183,8 +181,8 @@ def test_each_output_names_the_control(team, services, capfd):
     team.add_policy("verifier")
     for name in services[1:]:
         team.add_service(name)
-    assert command("audit", *(f"--format={name}=out.{name}" for name in FORMATS)) == 0
-    assert [name for name in FORMATS if PROVEN not in plain((team.folder / f"out.{name}").read_bytes())] == []
+    assert command("audit", *(f"--format={name}=out.{name}" for name in formats())) == 0
+    assert [name for name in formats() if PROVEN not in plain((team.folder / f"out.{name}").read_bytes())] == []
     [example] = re.findall(r"(?m)^Proven by your control .*", GUIDE)
     for arguments, expected in (("audit",), example), (("audit", "-v"), example), (("explain", "shop"), PROVEN):
         capfd.readouterr()
@@ -227,6 +225,22 @@ def test_check_treats_an_edit_of_a_replacement_as_a_weakening(team, old, new, co
     assert command("check") == code
 
 
+@pytest.mark.parametrize(("name", "code"), [("labels", 1), ("modes", 1), ("unused", 0)])
+def test_check_treats_an_edit_of_a_library_of_a_replacement_as_a_weakening(team, capfd, name, code):
+    condition = 'namespace.labels.verifier == "enforce"'
+    team.add_policy("verifier", read_policy("verifier").replace(condition, "data.labels.is_on(namespace.labels)"))
+    rules = {
+        "labels": 'is_on(found) if found.verifier in (data.modes.safe | {"strict"})',
+        "modes": 'safe := {"enforce", "strict"}',
+        "unused": 'mode := "strict"',
+    }
+    for package, rule in rules.items():
+        team.write(f"policies/{package}.rego", f"package {package}\n\n{rule}\n")
+    team.commit()
+    team.edit(f"policies/{name}.rego", '"strict"', '"warn"')
+    assert (command("check"), "can no longer be loaded" in capfd.readouterr().out) == (code, False)
+
+
 def test_the_history_treats_a_new_control_with_replaces_as_a_weakening(team):
     team.add_policy("canary")
     command("audit", "--store", "runs")
@@ -239,8 +253,8 @@ def test_the_history_treats_a_new_control_with_replaces_as_a_weakening(team):
 @pytest.mark.parametrize(
     ("value", "message"),
     [
-        ("[signatures.admision_policy]", f"no built-in control .Did you mean `{BUILT_IN}`"),
-        (f"[{OWN}]", "no built-in control"),
+        ("[signatures.admision_policy]", f"not a built-in control .Did you mean `{BUILT_IN}`"),
+        (f"[{OWN}]", "not a built-in control"),
         ("[duties.two_people_at_least]", "cannot be replaced"),
         ("[readiness.required]", "cannot be replaced"),
         (f"[{BUILT_IN}, attestations.admission_requires]", "Write one control for each"),

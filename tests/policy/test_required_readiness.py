@@ -13,9 +13,9 @@ from auditor.reports import sarif, sarif_github
 from auditor.reports.common.problems import list_problems
 from auditor.reports.text.edits import list_edits
 from tests.analysis.readiness.teams import BASE, service_signs
-from tests.auditing import AS_OF, collect, judge
+from tests.auditing import collect, judge
 from tests.policy import engines
-from tests.policy.guide_policies import CLUSTER, ReadyTeam, read_policy, statuses
+from tests.policy.guide_policies import CLUSTER, ReadyTeam, command, read_policy, statuses
 
 CONTROL, SHOP = "readiness.required", "my-org/shop"
 ROLLOUTS = f"{SHOP}#readiness/rollouts"
@@ -28,10 +28,6 @@ def team(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     monkeypatch.delenv("GITHUB_BASE_REF", raising=False)
     return ReadyTeam(tmp_path)
-
-
-def command(name, *arguments):
-    return run([name, "--offline", "--as-of", AS_OF, *arguments])
 
 
 def not_passed(report, control=CONTROL):
@@ -270,6 +266,12 @@ def test_the_policy_of_the_guide_requires_a_canary_only_for_payment_services(tea
 def test_a_control_cannot_depend_on_its_own_results(team, line, message):
     team.add_policy("canary", read_policy("canary").replace("#   per:", f"#   {line}\n#   per:"))
     with pytest.raises(AuditorError, match=message):
+        team.audit()
+
+
+def test_a_control_that_reads_the_table_must_get_all_services(team):
+    team.add_policy("canary", read_policy("canary").replace("per: organization", "per: repository"))
+    with pytest.raises(AuditorError, match=r"canary.rego:\d+: .*needs `per: organization`"):
         team.audit()
 
 

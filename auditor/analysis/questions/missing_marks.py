@@ -1,4 +1,4 @@
-"""Give a result that is unknown because of a missing mark the questions that cause this mark."""
+"""Ask each question once. If a mark is a ? because of an open question, the result for this mark joins that question."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ from auditor.model.report import Report
 
 
 def join_questions(report: Report, causes: Mapping[str, Sequence[str]]) -> Report:
-    """Return the report in which such a result keeps its own question only if there is no other. `causes`: path of the
-    gap for a mark -> the IDs of the open questions behind it. Their fingerprints do not change."""
+    """Move the results for missing marks to the questions that cause them. Their fingerprints do not change. `causes`:
+    path of the gap for a mark -> the IDs of these questions. A result without such a cause keeps its own question."""
     own = {gap.topic.id for gap in report.gaps if gap.kind == MISSING_MARK and gap.topic}
     results = {each.id: set(each.results) for each in report.questions}
     for question in (each for each in report.questions if each.id in own):

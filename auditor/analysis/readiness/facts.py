@@ -20,7 +20,7 @@ from auditor.words import sentence
 
 _KNOWN: dict[str, KnownMark] = {each: each for each in get_args(KnownMark)}
 _NO_SERVICE = "_unlisted"
-"""Stands for the image in the ID of what may be a service. No image has this name."""
+"""Stands for the image in the ID of a possible service. No image has this name."""
 _SELECT = "Select the controls of the prerequisite, and remove them from `controls.ignore`."
 _LIST = "Remove this cause, so that the table of services lists the service."
 _EXCLUDE = Answer(

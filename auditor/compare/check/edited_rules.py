@@ -38,7 +38,7 @@ class BothRules(Struct, frozen=True):
     copy: Path
     """Folder that keeps the newer rules, if the change edits any."""
     replacements: dict[Path, str]
-    """Edited policy of a control with `replaces` -> how this may relax the audit."""
+    """Edited file that a control with `replaces` uses -> how this may relax the audit."""
 
     @property
     def main_files(self) -> list[Path]:
@@ -75,16 +75,17 @@ def apply_deciding_rules(sides: CheckedSides, evaluator: Evaluator) -> tuple[Bot
 def _find_edited_replacements(
     edited: Mapping[Path, str], library: Library, sides: CheckedSides
 ) -> Iterator[tuple[Path, str]]:
-    """Yield the policies that stand in for built-in controls, and whose logic changes. Its direction is unknown."""
-    for control in (each for each in library.controls.values() if each.replaces):
-        for path in (
-            each
-            for each, change in edited.items()
-            if change == "changed" and f"/{each.as_posix()}".endswith(f"/{control.path.partition('/')[2]}")
-        ):
-            before, after = ((side.top / path).read_text("utf-8-sig", "replace") for side in (sides.old, sides.new))
-            if not has_same_logic(before, after):
-                yield path, f"the previous policy of {control.id}, which replaces {join_words(control.replaces or ())}"
+    """Yield each edited policy or library that a control with `replaces` uses. Any change of its logic may weaken it."""
+    controls = [each for each in library.controls.values() if each.replaces]
+    for path in (each for each in edited if controls and each.suffix == ".rego" and not each.stem.endswith("_test")):
+        before, after = (_read_module(side.top / path) for side in (sides.old, sides.new))
+        control = next((each for each in controls if library.rules.is_used(before or after, each.id)), None)
+        if control and not has_same_logic(before, after):
+            yield path, f"the previous policy of {control.id}, which replaces {join_words(control.replaces or ())}"
+
+
+def _read_module(file: Path) -> str:
+    return file.read_text("utf-8-sig", "replace") if file.is_file() else ""
 
 
 def evaluate_edits(

@@ -12,12 +12,13 @@ KnownMark = Literal["pass", "fail", "partial", "not_applicable"]
 
 
 class ServiceMark(Fact, frozen=True, kw_only=True):
-    """The mark of one service for one prerequisite. What may be a service also has these facts, but without marks: a `?`
-    in another row of the table, an entry of `Not listed`, or a repository whose deployments were not read.
+    """The mark of one service for one prerequisite. A possible service also has these facts, but without marks. A
+    possible service is another row of the table with a `?`, an entry of `Not listed`, or a repository whose deployments
+    were not read.
 
     ID: `REPOSITORY#readiness/PREREQUISITE`. If the repository has several services, the ID is
     `REPOSITORY#readiness/IMAGE/PREREQUISITE`, with the last part of the image's name, unless this is the name of the
-    repository. For what may be a service, IMAGE is `_unlisted`.
+    repository. For a possible service, IMAGE is `_unlisted`.
     """
 
     service: str

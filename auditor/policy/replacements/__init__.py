@@ -1,7 +1,7 @@
 """Connect the controls that have `replaces` in their METADATA with the built-in controls that they replace.
 
-A replaced control still runs, but only to list its resources. `coverage` makes those unknown that its replacement does
-not evaluate.
+A replaced control still runs, but only to list its resources. If the replacement does not evaluate one of them,
+`coverage` gives it an unknown result.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ def _find_replaced(control: Control, name: str, controls: Mapping[str, Control])
     built_in = {key: each for each in controls.values() if is_built_in(each.id) for key in (each.id, *each.aliases)}
     other = built_in.get(name)
     if other is None:
-        raise _error(control, f"`replaces` names `{name}`, which is no built-in control{suggestion(name, built_in)}")
+        raise _error(control, f"`replaces` names `{name}`, which is not a built-in control{suggestion(name, built_in)}")
     if other.id == PEOPLE_CONTROL:
         raise _error(control, f"`{name}` cannot be replaced, because reports take the number of people from it.")
     if other.depends_on_results:
@@ -51,7 +51,7 @@ def _inherit(control: Control, replaced: list[Control]) -> Control:
         raise _error(control, "A control that reads `readiness` or `waiver` cannot replace another one.")
     parts = list(dict.fromkeys(part for each in (control, *replaced) for part in each.essential or ()))
     if parts and control.safeguard:
-        raise _error(control, "A control that replaces an essential control is no safeguard. Remove `safeguard`.")
+        raise _error(control, "A control that replaces an essential control cannot be a safeguard. Remove `safeguard`.")
     clauses: dict[str, list[str]] = {}
     for name, own in (entry for each in replaced for entry in each.frameworks.items()):
         clauses[name] = list(dict.fromkeys([*clauses.get(name, ()), *own]))
