@@ -6,7 +6,6 @@ from __future__ import annotations
 import contextlib
 import gzip
 import json
-import os
 import re
 import shutil
 import subprocess
@@ -15,10 +14,12 @@ import tempfile
 from functools import partial
 from pathlib import Path
 
+from auditor import package_data
 from tests import answering, real
 from tests.auditing import ROOT
 from tests.cluster import flux, recording, server
-from tests.releases import approvals, confirmations
+from tests.releases import approvals, confirmations, gocdnext, nightly
+from tests.releases.commands import run_auditor
 from tests.releases.interfaces import LISTS
 from tests.servers.github import compliant, deployments
 from tests.servers.github.environments import Environment
@@ -30,6 +31,8 @@ PERIOD = "2026-10-27..2026-11-22"
 DOCUMENTS = ("evidence.json", "report.json", "register.json", "access.json")
 BUNDLES = ("evidence", "approvals", "adoption")
 CLUSTER_FILES = ("cluster-project.zip", "cluster.zip", "cluster.pub")
+DEMO = "demo-project.tar.xz"
+_SINCE_1_3 = (nightly.ARCHIVE, gocdnext.ARCHIVE, DEMO)
 WAIVED = "credentials.workload_identity"
 """The control whose findings `auditor waive` accepts in `adoption-project.zip`."""
 TOLERATED = "rollouts.production_uses_rollouts"
@@ -40,16 +43,18 @@ FILES = (
     *(f"{name}.{suffix}" for name in BUNDLES for suffix in ("zip", "pub")),
     *(f"{name}.gz" for name in DOCUMENTS),
     *CLUSTER_FILES,
+    *_SINCE_1_3,
     *LISTS,
     confirmations.ARCHIVE,
     confirmations.STATES,
 )
 """The samples of one release."""
 _ADDED_AFTER = {
-    "1.0.0": ("adoption-project.zip", "adoption.zip", "adoption.pub", *CLUSTER_FILES),
-    "1.1.0": CLUSTER_FILES,
+    "1.0.0": ("adoption-project.zip", "adoption.zip", "adoption.pub", *CLUSTER_FILES, *_SINCE_1_3),
+    "1.1.0": (*CLUSTER_FILES, *_SINCE_1_3),
+    "1.2.0": _SINCE_1_3,
 }
-"""Release -> the FILES that only later releases can write."""
+"""Release -> the FILES that only later releases have."""
 
 _CONFIGURATION = """\
 organization: my-org
@@ -113,6 +118,9 @@ def write_samples(target: Path, cases: str = "*") -> None:
         _write_approvals(output)
         _write_adoption(output)
         write_cluster(output)
+        nightly.write_nightly(output)
+        gocdnext.write_gocdnext(output)
+        _write_demo(output)
         _write_confirmations(output, cases)
         shutil.make_archive(str(output / "project"), "zip", project)
         for name, list_lines in LISTS.items():
@@ -221,6 +229,12 @@ def write_cluster(output: Path) -> None:
         shutil.make_archive(str(output / "cluster-project"), "zip", project)
 
 
+def _write_demo(output: Path) -> None:
+    """Write the example organization, which is the only sample with recorded responses of a registry."""
+    with package_data.unpacked_demo() as folder:
+        shutil.make_archive(str(output / DEMO.removesuffix(".tar.xz")), "xztar", folder, owner="root", group="root")
+
+
 def _write_confirmations(output: Path, cases: str) -> None:
     """Write the confirmations in a separate process, without the variables of the person who prepares the release."""
     with tempfile.TemporaryDirectory() as home:
@@ -239,10 +253,5 @@ def _write_bundle(path: Path, *options: str) -> None:
 
 
 def _run(*arguments: str, **variables: str) -> None:
-    """Run `auditor` without the variables, the name and the cache of the person who prepares the release."""
-    with tempfile.TemporaryDirectory() as home:
-        variables |= {"PATH": os.defpath, "HOME": home, "LOGNAME": "ada", "GITHUB_TOKEN": compliant.ADMINISTRATOR}
-        command = [sys.executable, "-m", "auditor", *arguments]
-        done = subprocess.run(command, env=variables, capture_output=True, text=True, check=False)
-    if done.returncode not in {0, 1, 3} or "Traceback" in done.stderr:
-        raise RuntimeError(f"`auditor {' '.join(arguments)}` exited with {done.returncode}: {done.stderr}")
+    """Run `auditor` with the token of an administrator of the simulated GitHub."""
+    run_auditor(*arguments, GITHUB_TOKEN=compliant.ADMINISTRATOR, **variables)

@@ -23,6 +23,7 @@ WITH_LISTS = sorted(path.parent.name for path in STORED.glob("*/fields.txt"))
 BUNDLES = [(each, name) for each in PREPARED for name in samples.BUNDLES if f"{name}.zip" in samples.list_files(each)]
 ADOPTED = [release for release, name in BUNDLES if name == "adoption"]
 WITH_CLUSTER = [release for release in PREPARED if "cluster.zip" in samples.list_files(release)]
+WITH_DEMO = [release for release in PREPARED if samples.DEMO in samples.list_files(release)]
 NEXT_AUDIT = ("audit", "--replay", "answers", "--as-of", "2026-11-25T14:30:00Z", "--format", "json")
 
 
@@ -174,6 +175,17 @@ def test_the_results_of_a_stored_bundle_of_a_cluster_are_proven(auditor, release
     states = {check["what"]: check["state"] for check in json.loads(outcome.out)["checks"]}
     assert outcome.code == 0, outcome.out
     assert [states[name] for name in ("signature", "runs", "judgement")] == ["proven"] * 3
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("release", WITH_DEMO)
+def test_a_recorded_registry_gives_the_same_signatures_and_attestations(auditor, release):
+    shutil.unpack_archive(STORED / release / samples.DEMO, filter="data")
+    stored = unpack(release, "evidence.json")
+    again = json.loads(auditor("collect", "--replay", "answers", "--as-of", stored["as_of"]).out)
+    for kind in ("image_signature", "image_attestation"):
+        assert stored[kind]
+        assert list_values(stored[kind]) - list_values(again[kind]) == set()
 
 
 def test_only_earlier_releases_are_verified_with_the_earlier_rules_for_approvals():

@@ -20,7 +20,7 @@ from auditor.runs.store.timestamps import read_time, timestamp_path
 from auditor.runs.store.verifying import verify as verify_store
 from tests import real
 from tests.runs.bundle import making
-from tests.runs.bundle.stamping import folder  # noqa: F401 (fixtures)
+from tests.runs.bundle.stamping import answer_query, folder  # noqa: F401 (fixtures)
 from tests.runs.store.dated import add_run, describe
 from tests.servers.github.wire import listen
 
@@ -32,15 +32,7 @@ pytest.importorskip("rfc3161_client")
 @pytest.fixture
 def authority(folder):
     """Start the server and return its URL."""
-
-    def answer(request):
-        (folder / "query").write_bytes(request.rfile.read(int(request.headers["Content-Length"])))
-        assert request.headers["Content-Type"] == "application/timestamp-query"
-        command = [real.tool("openssl"), "ts", "-reply", "-config", "settings", "-queryfile", "query"]
-        result = subprocess.run(command, cwd=folder, check=True, capture_output=True)
-        return Answer(status=200, headers={"Content-Type": "application/timestamp-reply"}, body=result.stdout, drip=0)
-
-    yield from serve(answer)
+    yield from serve(lambda request: answer_query(folder, request))
 
 
 def serve(answer):
