@@ -2,6 +2,6 @@
 
 from auditor import renamed
 
-__version__ = "1.3.0"
+__version__ = "2.0.0.dev0"
 
 renamed.install()
