@@ -9,7 +9,6 @@ from collections import Counter
 from pathlib import Path
 from urllib.parse import unquote
 
-import cmarkgfm
 import pytest
 
 from auditor import __version__, config
@@ -43,7 +42,7 @@ PRINTED = [
 
 @functools.cache
 def render(path: Path) -> str:
-    return cmarkgfm.github_flavored_markdown_to_html(path.read_text(encoding="utf-8"))
+    return pytest.importorskip("cmarkgfm").github_flavored_markdown_to_html(path.read_text(encoding="utf-8"))
 
 
 @functools.cache

@@ -11,11 +11,9 @@ from html.parser import HTMLParser
 from posixpath import normpath
 from urllib.parse import unquote
 
-import cmarkgfm
 import junitparser
 import openpyxl
 import pytest
-from cmarkgfm.cmark import Options
 from openpyxl.utils.escape import unescape
 
 from auditor.reports import csv, formats, github, junit, markdown, ocsf, sarif, sarif_github, text, xlsx
@@ -79,7 +77,8 @@ class Page(HTMLParser):
         self.code: list[str] = []
         self.text: list[str] = []
         self._inside = 0
-        self.feed(cmarkgfm.github_flavored_markdown_to_html(page, Options.CMARK_OPT_UNSAFE))
+        cmark = pytest.importorskip("cmarkgfm.cmark")
+        self.feed(cmark.github_flavored_markdown_to_html(page, cmark.Options.CMARK_OPT_UNSAFE))
 
     def handle_starttag(self, tag: str, attrs: object) -> None:
         self.tags.add(tag)
