@@ -50,7 +50,7 @@ def pytest_configure(config: pytest.Config) -> None:
     hypothesis.settings.load_profile("steady")
     for name in ("GITHUB_TOKEN", "GH_TOKEN"):  # with a token, audits of clones would send requests to GitHub
         os.environ.pop(name, None)
-    for name in ("CI", "GH_HOST", "GITHUB_ACTIONS", "GITHUB_API_URL", "KUBERNETES_SERVICE_HOST"):
+    for name in ("CI", "GH_HOST", "GITHUB_ACTIONS", "GITHUB_API_URL", "AUDITOR_API_URL", "KUBERNETES_SERVICE_HOST"):
         os.environ.pop(name, None)
     os.environ["AUDITOR_NO_PROGRESS"] = "1"  # otherwise, stderr depends on the speed of the machine
     os.environ["PATH"] = real.search_path()  # the product looks there too

@@ -8,6 +8,7 @@ from pathlib import Path
 from auditor import config
 from auditor.api.projects import folder_to_audit
 from auditor.api.runtime import Runtime
+from auditor.collect.logins import check_logins
 from auditor.collect.runner import Task, create_tasks
 from auditor.errors import UsageError
 from auditor.evidence.context import CollectContext
@@ -27,6 +28,7 @@ def collect_admin_file(folder: Path | None, sources: Sequence[str], runtime: Run
     configuration = config.load(path)
     task = _find_admin_task(create_tasks(configuration, sources), path, as_of)
     assert task.collector.collect_admin_file is not None
+    check_logins([task], configuration, runtime.responses)
     context = CollectContext(configuration.root, as_of, configuration.scope, answers=runtime.responses)
     return task.name, task.collector.collect_admin_file(task.options, context)
 

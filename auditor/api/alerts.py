@@ -11,6 +11,7 @@ from auditor import config
 from auditor.api.runtime import Runtime
 from auditor.errors import AuditorError, StoreError, Terminated
 from auditor.model.record import ORGANIZATION
+from auditor.readers.ci_environment import find_provenance
 from auditor.readers.text.times import now
 
 if TYPE_CHECKING:
@@ -26,7 +27,7 @@ class Alerts:
     """A context for an audit. It sends a notification if the audit ends with an error."""
 
     def __init__(self, folder: str | Path | None, runtime: Runtime, *, store: str | Path | None, save: bool) -> None:
-        """The arguments are those of `audit`. Errors of audits that a person has started are not sent."""
+        """The arguments are those of `audit`. Only an audit that may save its run sends its errors."""
         self._folder, self._runtime, self._place = folder, runtime, str(store or "")
         self._enabled = save and not (runtime.demo or runtime.controls)
         self.runs: Runs | None = None
@@ -100,7 +101,7 @@ class Alerts:
         from auditor.api.notify import delivery
         from auditor.api.notify.summary import AuditEvent, announce
 
-        if not notify.is_configured():
+        if not notify.is_configured() or not self._may_notify():
             return
         organization, place = self._read_settings()
         headline = "the audit could not run"
@@ -120,6 +121,24 @@ class Alerts:
         if self._delivery is not None:
             self._delivery.send_new()
 
+    def _may_notify(self) -> bool:
+        """Return whether this audit may change its store. If the store is not open yet, only an official run may."""
+        from auditor.runs.store.origin import find_origin
+
+        if self.runs is not None:
+            return self.runs.objection is None
+        path = self._find_config()
+        root = path.parent if path is not None else Path(self._folder or "")
+        try:
+            return find_origin(root.absolute(), filter(None, [path]))[1] is None
+        except OSError:  # the current folder no longer exists
+            return bool(find_provenance().system)
+
+    def _find_config(self) -> Path | None:
+        with contextlib.suppress(AuditorError, OSError):
+            return self._runtime.find_config(Path(self._folder) if self._folder else None)
+        return None
+
     def _read_settings(self) -> tuple[str, str]:
         """Return the organization and the location of the store, even if auditor.yaml has an error elsewhere."""
         from auditor.api.store.raw_settings import read_setting, read_store_place
@@ -127,8 +146,7 @@ class Alerts:
         if self.runs is not None:
             return self.runs.store.organization, self.runs.settings.place
         with contextlib.suppress(AuditorError, OSError):
-            path = self._runtime.find_config(Path(self._folder) if self._folder else None)
-            if path is not None:
+            if (path := self._find_config()) is not None:
                 data = path.read_bytes()
                 place = self._place or read_store_place(data, path.parent)
                 return read_setting(data, "organization") or ORGANIZATION, place

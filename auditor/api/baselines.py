@@ -31,7 +31,7 @@ from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.policy.baseline import as_entry, measure_like, record_findings, with_current_ids, without_fixed_messages
 from auditor.readers.git.history import History
-from auditor.readers.git.uncommitted import has_uncommitted_files
+from auditor.readers.git.uncommitted import list_uncommitted
 from auditor.readers.text.files import Unreadable, git_root
 from auditor.reports.common.words import one_line, sentences
 from auditor.version import full_version
@@ -198,9 +198,8 @@ def describe_origin(configuration: Configuration, evidence: Evidence) -> Origin:
             if head := clone.resolve("HEAD"):
                 commits["." if top == own else Path(os.path.relpath(top, root)).as_posix()] = head
             if top == git_root(file.parent):
-                deleted = (name for name in clone.files(head) if not os.path.lexists(top / name)) if head else ()
-                uncommitted = not head or any(top / name != file for name in deleted)
-                uncommitted |= bool(head) and has_uncommitted_files(top, head, paths)
+                differing = (each.path for each in list_uncommitted(top, paths) if each.path != file)
+                uncommitted = not head or any(git_root(path.parent) == top for path in differing)
     return Origin(version=full_version(), commits=commits, uncommitted=uncommitted)
 
 

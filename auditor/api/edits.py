@@ -23,7 +23,7 @@ class EditedFile(NamedTuple):
 
     def write(self, data: bytes) -> EditedFile:
         """Replace the content, and return the new state. Raises AuditorError if the file has changed meanwhile."""
-        write_file(self.path, [data], guard=self._while_unchanged())
+        write_file(self.path, [data], is_shared=True, guard=self._while_unchanged())
         return EditedFile(self.path, data)
 
     def remove(self) -> None:

@@ -17,12 +17,13 @@ def write_file(
     path: Path,
     pieces: Iterable[bytes],
     *,
-    private: bool = False,
+    is_shared: bool = False,
     guard: contextlib.AbstractContextManager[None] | None = None,
 ) -> None:
     """Write a file completely or not at all. The content is written to a temporary file next to it, which then replaces
-    it. The target of a symbolic link is replaced, not the link. `private`: only the owner can read the file. `guard`:
-    the context in which the file is replaced. Raises AuditorError."""
+    it. The target of a symbolic link is replaced, not the link. Only the owner can read the file, because outputs
+    contain what the token could read. `is_shared`: the file belongs in a repository, and gets the usual mode. `guard`: the
+    context in which the file is replaced. Raises AuditorError."""
     import tempfile
 
     temporary: str | None = None
@@ -38,7 +39,7 @@ def write_file(
             file.writelines(pieces)
             file.flush()
             os.fsync(file.fileno())
-        if not private:  # a temporary file is private
+        if is_shared:  # a temporary file is private
             os.chmod(temporary, path.stat().st_mode & 0o7777 if path.exists() else 0o666 & ~_umask())
         with guard or contextlib.nullcontext():
             os.replace(temporary, path)

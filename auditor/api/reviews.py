@@ -73,7 +73,8 @@ def start_review(runtime: Runtime, *, store: str | None = None, run: str = "late
         path.parent.mkdir(exist_ok=True)
     except OSError as error:
         raise AuditorError(f"{path.parent}: cannot create the folder: {error.strerror}") from None
-    write_file(path, [f"{line}\n".encode(errors="replace") for line in _render(report, report.access, stored.number)])
+    lines = _render(report, report.access, stored.number)
+    write_file(path, [f"{line}\n".encode(errors="replace") for line in lines], is_shared=True)
     if reason := explain_missing_writers(report.access):
         runtime.warn(f"The list of run {stored.number} can lack people, so this review cannot pass. {reason}")
     if (days := count_days(stored.as_of, runtime.time())) > FRESH_DAYS:

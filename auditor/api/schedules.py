@@ -14,11 +14,12 @@ from typing import Any, NamedTuple
 
 from auditor.api.runtime import Runtime
 from auditor.collect.runner import create_tasks
+from auditor.collectors import gocdnext
 from auditor.config import Configuration, schedules
 from auditor.errors import UsageError
 from auditor.model.configuration import StoreSettings
 from auditor.readers.git.repository import git_info, git_root
-from auditor.readers.github_servers import PUBLIC_API, build_site
+from auditor.readers.github_servers import PUBLIC_API, PUBLIC_HOST, build_site, is_enterprise
 from auditor.readers.text.durations import parse_duration
 from auditor.readers.text.flow_style import flow_style
 from auditor.runs.store import objects
@@ -165,6 +166,10 @@ def _setup(configuration: Configuration, top: Path, image: str, wheel: Path | No
     remote = git_info(top).remote if (top / ".git").exists() else ""
     github = _github_options(configuration)
     has_server = any(options.api_url.rstrip("/").endswith("/api/v3") for options in github)
+    api_url = next((_check_url(each.api_url, configuration) for each in github), "") or PUBLIC_API
+    host = (remote or "").partition("/")[0]
+    is_other_server = bool(github) and (is_enterprise(host) if api_url == PUBLIC_API else host == PUBLIC_HOST)
+    servers = _gocdnext_servers(configuration)
     return schedules.Setup(
         organization=configuration.scope.organization,
         place=" ".join(store.place.split()),
@@ -175,11 +180,15 @@ def _setup(configuration: Configuration, top: Path, image: str, wheel: Path | No
         action=_find_action(),
         wheel=f"{_WHEEL_FOLDER}/{wheel.name}" if wheel else "",
         github=any(entry.collector == "github" for entry in configuration.sources),
-        reads_only_itself=_list_repositories(github) == {(remote or "").partition("/")[2].lower()},
-        site=build_site(next((each.api_url.rstrip("/") for each in github), "") or PUBLIC_API),
+        reads_only_itself=not is_other_server
+        and _list_repositories(github) == {(remote or "").partition("/")[2].lower()},
+        site=build_site(api_url),
+        is_other_server=is_other_server,
+        api_url="" if api_url == PUBLIC_API else api_url,
         enterprise_server=has_server and not (remote or "").startswith("github.com/"),
         wait=sum(options.max_wait_seconds for options in github),
-        gocdnext_tokens=_gocdnext_tokens(configuration),
+        gocdnext_tokens=tuple(servers),
+        gocdnext_servers={gocdnext.SERVER_VARIABLES[token]: url for token, url in servers.items()},
         in_cluster=any(cluster.get("in_cluster") for cluster in _clusters(configuration)),
     )
 
@@ -206,12 +215,22 @@ def _github_options(configuration: Configuration) -> list[Any]:
     return [task.options for task in create_tasks(configuration) if task.name == "github"]
 
 
-def _gocdnext_tokens(configuration: Configuration) -> tuple[str, ...]:
-    """Return the variables with the tokens that the gocdnext sources in auditor.yaml need."""
-    entries = [entry.options.plain() for entry in configuration.sources if entry.collector == "gocdnext"]
-    keys = {key for entry in entries if isinstance(entry, dict) for key, value in entry.items() if value}
-    variables = {"url": "GOCDNEXT_TOKEN", "admin_url": "GOCDNEXT_ADMIN_TOKEN"}
-    return tuple(name for key, name in variables.items() if key in keys)
+def _gocdnext_servers(configuration: Configuration) -> dict[str, str]:
+    """Return the variable of each token that the gocdnext sources need -> its server. Raises UsageError."""
+    entries = [entry.options for entry in configuration.sources if entry.collector == "gocdnext"]
+    return {
+        token: _check_url(url, configuration)
+        for key, token in gocdnext.TOKEN_VARIABLES.items()
+        for options in entries
+        if (url := options.text_at(key))
+    }
+
+
+def _check_url(url: str, configuration: Configuration) -> str:
+    """Return a URL for a job file. Raises UsageError if a CI system could expand a part of it."""
+    if "$" in url:
+        raise UsageError(f"{configuration.path}: a job file cannot contain the `$` in {url}", "Write it as `%24`.")
+    return url.rstrip("/")
 
 
 def _clusters(configuration: Configuration) -> list[dict[str, Any]]:

@@ -30,8 +30,12 @@ from auditor.model.report import Report
     type=click.Path(path_type=Path),
     help="SARIF file of another tool, such as zizmor, whose findings the report also shows; can be repeated.",
 )
-@common.option("--store", metavar="PLACE", help="Folder or bucket for the run (default: `store` in auditor.yaml).")
-@common.option("--no-store", is_flag=True, help="Do not save this run.")
+@common.option(
+    "--store",
+    metavar="PLACE",
+    help="Folder or bucket for the run (default: `store` in auditor.yaml, where only a job on the default branch saves).",
+)
+@common.option("--no-store", is_flag=True, help="Neither read nor change the run store.")
 @common.option("--no-reuse", is_flag=True, help="Read and evaluate all repositories, also those that did not change.")
 @options.publish
 @options.all_findings

@@ -93,7 +93,7 @@ def _write_admin_file(folder: Path | None, file: Path | None, sources: tuple[str
     if file is None or str(file) == "-":
         common.print_document([data])
     else:
-        write_file(file, [data], private=True)
+        write_file(file, [data])
         common.print_note(
             f"Wrote {file} with the users, groups and audit log. It contains personal data, so keep it out of Git. To "
             f"use it, set `sources.{source}.admin_file`."

@@ -21,6 +21,7 @@ from auditor.api.store.lookup import has_place
 from auditor.cli import common, options, terminal
 from auditor.collect import archives, runner, settings
 from auditor.collect.defaults import detect_source_lines, with_detected_sources
+from auditor.collect.logins import check_logins
 from auditor.collect.repositories import find_repositories, repository_at
 from auditor.collect.runner import Task
 from auditor.collectors import Access, Notice
@@ -306,6 +307,7 @@ def _access(task: Task, configuration: Configuration, library: Library, runtime:
     if note := task.collector.without_credentials():
         yield "·", note
     try:
+        check_logins([task], configuration, answers)
         for access in task.collector.access(task.options, _create_context(task, configuration, runtime)):
             if isinstance(access, Notice):
                 controls = f" {_list_controls(access.kinds, library)}" if access.kinds else ""

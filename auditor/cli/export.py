@@ -69,8 +69,8 @@ def command(
     The ZIP file contains the runs and the register of changes in the run store, and a report for the assessor. To
     verify it, run `auditor verify`.
 
-    The bundle uses the auditor.yaml of the latest run, in any folder. Your working copy of this file replaces it, and so
-    does a file that you select with -c.
+    The bundle uses the auditor.yaml of the last official run, in any folder, unless you select another file with -c. For a
+    personal store, it uses your working copy.
 
     EVIDENCE is a file that `auditor collect` wrote. If you specify EVIDENCE, the bundle contains the results for this
     file instead of the stored runs. With --context, it contains a new audit of this cluster.

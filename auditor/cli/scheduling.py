@@ -57,12 +57,12 @@ def write(
             )
     for path, text in texts.items():
         path.parent.mkdir(parents=True, exist_ok=True)
-        write_file(path, [text.encode()])
+        write_file(path, [text.encode()], is_shared=True)
         lines = schedules.lines_to_complete(text)
         where = f"{inflect(len(lines), 'line')} {', '.join(map(str, lines))}"
         common.print_note(f"Wrote {path}." + (f" Complete the values marked `TODO` in {where}." if lines else ""))
     if copy:
-        write_file(copy[0], [copy[1]])
+        write_file(copy[0], [copy[1]], is_shared=True)
         common.print_note(f"Wrote {copy[0]}. Commit it with the workflows.")
         for note in describe_other_wheels(copy[0]):
             common.print_note(note)

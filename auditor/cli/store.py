@@ -28,6 +28,7 @@ from auditor.runs.provenance import describe_all
 from auditor.runs.register.storing import load_records
 from auditor.runs.register.verifying import add_readings
 from auditor.runs.store import Store, pruning, secret_search, verifying
+from auditor.runs.store.origin import select_official
 from auditor.words import inflect, plural
 
 VERDICTS = ("controlled", "failed", "could not judge", "unknown", "nothing in scope")
@@ -56,17 +57,27 @@ def command() -> None:
 @options.store
 @as_json
 def listing(store: str | None, form: str) -> int:
-    """List the runs, with the latest at the end."""
+    """List the runs, with the latest at the end.
+
+    A run is official if a job audited the committed files of the default branch. In a store that has such runs, the
+    others are marked `not official`.
+    """
     opened = lookup.open_store(store, common.open_runtime())
     stored, pruned = opened.runs(), set(opened.pruned_months())
     origins = describe_all(opened, stored)
+    official = {run.number for run in select_official(stored)}
     if form == "json":
-        common.print_json([_run_as_json(run, origin, pruned) for run, origin in zip(stored, origins, strict=True)])
+        pairs = zip(stored, origins, strict=True)
+        common.print_json(
+            [_run_as_json(run, origin, pruned) | {"official": run.number in official} for run, origin in pairs]
+        )
         return 0
     rows: list[tuple[str, ...]] = [("run", "time", "result", "changes", "size", "written by")]
     for run, origin in zip(stored, origins, strict=True):
         size = "pruned" if run.month in pruned else _size(run.size)
         note = origin.warning or ("timestamped" if origin.timestamp else "")
+        if official and run.number not in official:
+            note = f"not official, {note}" if note else "not official"
         writer = one_line(origin.written_by + (f" ({note})" if note else ""))
         time, result = format_time(run.as_of), shared.VERDICTS[shared.select_verdict(run.exit_code, run.summary)]
         result = NO_REGRESSION if run.regressions and not run.exit_code else result
@@ -227,7 +238,11 @@ def _read_value() -> str:
 @command.command("prune")
 @common.with_globals("config")
 @options.store
-@common.option("--keep", metavar="TIME", help="Maximum age of the evidence to keep (default: `store.keep` or 400d).")
+@common.option(
+    "--keep",
+    metavar="TIME",
+    help="Maximum age of the evidence to keep (default: `store.keep` of the last official run, or 400d).",
+)
 @common.option("--dry-run", is_flag=True, help="List the files to delete, but keep them.")
 def prune(store: str | None, keep: str | None, dry_run: bool) -> int:
     """Delete the evidence and reports of old runs.
@@ -236,9 +251,9 @@ def prune(store: str | None, keep: str | None, dry_run: bool) -> int:
     changes is never deleted.
     """
     runtime = common.open_runtime()
-    written = keep or lookup.settings(store, runtime).keep
-    duration = _duration("--keep", written)
     opened = lookup.open_store(store, runtime)
+    written = keep or lookup.find_keep(opened, store, runtime)
+    duration = _duration("--keep", written)
     months = pruning.prune(opened, duration, dry_run=dry_run)
     for month in months:
         click.echo(f"{month.month}: {plural(month.files, 'file')}")

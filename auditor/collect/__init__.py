@@ -21,6 +21,7 @@ from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor.collect import document, renames, resolve, settings, steps
+from auditor.collect.logins import check_logins
 from auditor.collect.moved_sources import explain_missing_paths
 from auditor.collect.outages import FindPermitted
 from auditor.collect.plan import Plan
@@ -128,7 +129,9 @@ def _read_sources(request: _Request, configuration: Configuration, assumed: Sequ
         configuration = follow_renames(configuration, earlier_renames)
     plan = reader.plan(configuration, request.library, request.only, probe=request.probe)
     settings.check_controls(plan.configuration, request.library)
-    context, gathered = reader.read(plan, _create_context(request, plan, redirected={}))
+    context = _create_context(request, plan, redirected={})
+    check_logins(plan.tasks, plan.configuration, context.answers)
+    context, gathered = reader.read(plan, context)
     return _Collection(configuration, plan, context, gathered, assumed)
 
 
@@ -260,6 +263,7 @@ def _create_context(request: _Request, plan: Plan, redirected: Mapping[str, str]
         older=bool(settings.parameter(settings.OLDER_PARAMETER, configuration.resolved, library)),
         required_people=settings.parameter(settings.PEOPLE_PARAMETER, configuration.resolved, library) or 2,
         merge_waivers=settings.list_merge_waivers(configuration.resolved, library, as_of),
+        registries=configuration.registries,
         progress=request.progress,
         render_chart=chart_renderer(),
         post_render=post_renderer(),

@@ -9,6 +9,7 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.scope.services import find_declared_process, is_non_production
+from auditor.collect.logins import check_logins
 from auditor.collect.plan import without_inherited
 from auditor.collect.repositories import find_repositories, repository_at
 from auditor.collect.runner import create_tasks, find_label_reader
@@ -36,6 +37,7 @@ class ChangeSources:
         self, wanted: Wanted, as_of: str, answers: ResponseStore, progress: Callable[[str], None]
     ) -> Iterator[Reading | Interruption]:
         """Yield the readings of all servers. Raises UsageError if a server rejects the credentials."""
+        check_logins(self.tasks, self._configuration, answers)
         root, scope = self._configuration.root.absolute(), self._configuration.scope
         of_files = [(task.collector, task.options) for task in self._all if "design" in task.aspects]
         context = CollectContext(

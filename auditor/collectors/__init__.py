@@ -28,6 +28,7 @@ from auditor.model.control import Aspect
 from auditor.model.gap import Gap
 from auditor.model.installation import Installation
 from auditor.model.record import Fact, Record
+from auditor.readers.http.authentication import Credentials
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.document import Document
 from auditor.readers.text.yaml import Node
@@ -78,6 +79,15 @@ class Notice(Struct, frozen=True):
     """Types or fields of facts. The controls that read them are listed after the text."""
     is_urgent: bool = False
     """Whether `auditor doctor` prints it before everything else."""
+
+
+class Login(Struct, frozen=True):
+    """Credentials from the environment, and the server in the options that would receive them."""
+
+    key: str
+    """The option that contains `url`."""
+    url: str
+    credentials: Credentials
 
 
 class Program(Struct, frozen=True):
@@ -179,6 +189,9 @@ class Collector(Struct, frozen=True):
     """Whether it reads files from a `file_server`. It then runs in the main process, which limits the requests."""
 
     # Sources that read a server
+    list_logins: Callable[[Any], Iterable[Login]] = _no_items
+    """Yields the credentials that the options send to a server. If they belong to another server, the command ends
+    before its first request. Without this function, it ends at the first request to this server."""
     without_credentials: Callable[[], str] = lambda: ""
     """Returns a message if there are no credentials for the server, otherwise ""."""
     for_checkouts: Callable[[Collection[str], ResponseStore, str], Mapping[str, Any] | None] = _do_nothing

@@ -159,6 +159,8 @@ class Configuration(Struct, frozen=True):
     """Version of `auditor` in the baseline. Empty if there is no such file."""
     baseline_sha256: str = ""
     """SHA-256 of the baseline. Empty if there is no such file."""
+    registries: list[str] | None = None
+    """In a check, patterns for the only registries that may be read. None in an audit."""
 
     @property
     def detects_servers(self) -> bool:
@@ -227,6 +229,18 @@ def load(path: Path, *, alone: bool = False) -> Configuration:
     with baseline.located_errors(path, "Check the path."):
         data = files.read(path, limit=_MAX_FILE_SIZE)
         return _create_configuration(path, data, _parse_document(path, data), alone=alone)
+
+
+def list_rule_files(configuration: Configuration) -> Iterator[Path]:
+    """Yield the files and folders with rules."""
+    root = configuration.root
+    if configuration.path is not None:
+        yield root / configuration.path.name
+    yield Path(os.path.normpath(configuration.baseline.absolute()))
+    yield from (Path(os.path.normpath(folder)) for folder in configuration.policies)
+    yield from (root / file.name for file in configuration.tools if file.source is not None)
+    keys = (signer.public_key for signer in configuration.scope.signers)
+    yield from (Path(os.path.normpath(root / key)) for key in keys if key)
 
 
 def load_text(path: Path, text: str) -> Configuration:

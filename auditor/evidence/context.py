@@ -216,6 +216,8 @@ class CollectContext(Struct, frozen=True):
     """Number of people that the plan of a service leads to."""
     merge_waivers: Sequence[WaiverSpec] = ()
     """The valid waivers with `approvers`, and those for bypasses."""
+    registries: Sequence[str] | None = None
+    """See `Configuration.registries`."""
     older: bool = False
     """Whether to evaluate migrations that were released before the audit period."""
     collector: str = ""

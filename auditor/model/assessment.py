@@ -562,6 +562,8 @@ class Assessment(Record, frozen=True, kw_only=True):
     """Number of runs of earlier releases, in which each finding of an enforced control is a deviation."""
     bare: list[int] = []
     """Numbers of the runs whose contents the store has removed. Only their records are left."""
+    unofficial: list[int] = []
+    """Numbers of the runs that do not count, because they are not official and follow an official run."""
     covered: list[CoveredPeriod] = []
     """Times in the period for which activity records were read."""
     unobserved: list[Days] = []

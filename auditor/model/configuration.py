@@ -421,8 +421,8 @@ class StoreSettings(Record, frozen=True, kw_only=True):
 
     place: str = ""
     """Folder, relative to `auditor.yaml`, or a bucket: `s3://BUCKET/PATH`, `gs://BUCKET/PATH` or
-    `az://CONTAINER/PATH`. Without it, a run is saved only with `--store` or `AUDITOR_STORE`, which the workflow of
-    `auditor init --github-workflow` sets."""
+    `az://CONTAINER/PATH`. Only a job on the default branch saves its runs there. Without this key, a run is saved only
+    with `--store` or `AUDITOR_STORE`, which the workflow of `auditor init --github-workflow` sets."""
     every: str = ""
     """Interval between scheduled runs, such as `24h`. Empty if the audit has no schedule. It can be 1, 2, 3, 4, 6,
     8, 12 or 24 hours, or `7d`. You cannot make up for a missing run by backdating an audit with `--as-of`."""

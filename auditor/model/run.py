@@ -64,7 +64,10 @@ class Provenance(Record, frozen=True, kw_only=True):
     person: str = ""
     """Account that ran the command or started the job. Empty if unknown."""
     uncommitted: bool = False
-    """Whether a file that the audit read differed from the commit in the report. False if unknown."""
+    """Whether an audited file was changed, added or deleted since the commit of its repository. False if unknown."""
+    official: bool | UnsetType = UNSET
+    """Whether a job audited the committed files of the default branch, outside a pull request. Missing if this was not
+    recorded."""
     credentials: str | UnsetType = UNSET
     """Short hash that is the same for runs with the same credentials for GitHub. Missing if GitHub was not read."""
 

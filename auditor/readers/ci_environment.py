@@ -5,12 +5,12 @@ from __future__ import annotations
 import getpass
 import os
 from pathlib import Path
-from typing import TypeVar
+from typing import NamedTuple, TypeVar
 from urllib.parse import urlsplit
 
 import msgspec
 
-from auditor.model.run import Provenance
+from auditor.model.run import RUNS_ARTIFACT, Provenance
 from auditor.readers.text.regex import compile_lazily
 
 _BASE_VARIABLES = ("GITHUB_BASE_REF", "CI_PULL_REQUEST_BASE")
@@ -25,6 +25,7 @@ _Kind = TypeVar("_Kind", bound=msgspec.Struct)
 
 class _Repository(msgspec.Struct):
     default_branch: str = ""
+    private: bool = True
 
 
 class _MergeGroup(msgspec.Struct):
@@ -34,6 +35,39 @@ class _MergeGroup(msgspec.Struct):
 class _Event(msgspec.Struct):
     merge_group: _MergeGroup = msgspec.field(default_factory=_MergeGroup)
     repository: _Repository = msgspec.field(default_factory=_Repository)
+
+
+class Trigger(NamedTuple):
+    """What a CI system runs a job for. A text is empty if the system does not provide it."""
+
+    is_pull_request: bool = False
+    ref: str = ""
+    """The name of a branch, or the full name of a tag."""
+    default_branch: str = ""
+    commit: str = ""
+
+
+def find_trigger() -> Trigger:
+    """Return the pull request, branch or tag for which this job runs."""
+    if _variable("GITHUB_ACTIONS") == "true":
+        event, ref = _variable("GITHUB_EVENT_NAME"), _variable("GITHUB_REF").removeprefix("refs/heads/")
+        # GitHub starts schedules only on the default branch.
+        default = ref if event == "schedule" else read_github_event(_Event).repository.default_branch
+        return Trigger(event.startswith(("pull_request", "merge_group")), ref, default, _variable("GITHUB_SHA"))
+    if _variable("GOCDNEXT") == "true":
+        return Trigger(bool(_variable("CI_PULL_REQUEST_KEY")), _variable("CI_BRANCH"))
+    if _variable("GITLAB_CI") == "true":
+        ref = f"refs/tags/{tag}" if (tag := _variable("CI_COMMIT_TAG")) else _variable("CI_COMMIT_BRANCH")
+        is_merge_request = bool(_variable("CI_MERGE_REQUEST_IID"))
+        return Trigger(is_merge_request, ref, _variable("CI_DEFAULT_BRANCH"), _variable("CI_COMMIT_SHA"))
+    if _variable("JENKINS_URL"):
+        return Trigger(bool(_variable("CHANGE_ID")), _variable("BRANCH_NAME"))
+    return Trigger()
+
+
+def is_public_workflow() -> bool:
+    """Return whether this is a job of GitHub Actions whose log and artifacts anyone can read."""
+    return _variable("GITHUB_ACTIONS") == "true" and not read_github_event(_Event).repository.private
 
 
 def find_base_branch() -> str:
@@ -68,6 +102,12 @@ def find_temporary_folder() -> Path | None:
     """Return the folder that GitHub Actions deletes after the job. None outside of such a job."""
     folder = os.environ.get("RUNNER_TEMP", "")
     return Path(folder) if folder and _variable("GITHUB_ACTIONS") == "true" else None
+
+
+def is_runs_artifact(place: str) -> bool:
+    """Return whether a run store is the folder that the generated workflow uploads as an artifact."""
+    temporary = find_temporary_folder()
+    return temporary is not None and Path(place) == temporary / RUNS_ARTIFACT
 
 
 def find_provenance() -> Provenance:

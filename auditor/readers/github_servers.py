@@ -1,31 +1,67 @@
-"""Decide whether github.com is the right server where the user has named none.
+"""Find the GitHub server that the environment names, and derive the addresses of a server.
 
-A variable or a remote can prevent requests to github.com. A remote never selects the server that gets a token, because
-anyone can offer a repository to clone.
+A remote never selects the server that gets a token, because anyone can offer a repository to clone.
 """
 
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable
-from typing import NamedTuple
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
 from urllib.parse import urlsplit
 
 from auditor.model.place import SourceLine
 from auditor.readers.git.ssh_aliases import is_alias
+from auditor.readers.http.address import find_origin
+from auditor.readers.http.authentication import Recipient
 
 PUBLIC_HOST = "github.com"
 PUBLIC_API = "https://api.github.com"
+OPTION_VARIABLE = "AUDITOR_API_URL"
+"""The variable of `--api-url`. It comes first, because a workflow cannot change GITHUB_API_URL."""
 _OTHER_PRODUCTS = ("gitlab", "bitbucket", "codeberg", "gitea", "dev.azure.com")
 
 
-class OtherServer(NamedTuple):
-    """A server other than github.com that the environment names."""
+def find_recipient() -> Recipient:
+    """Return the API that gets GitHub's tokens and the keys of Apps, and the variable that can name another one."""
+    is_workflow = os.environ.get("GITHUB_ACTIONS") == "true"
+    variable = OPTION_VARIABLE if is_workflow or os.environ.get(OPTION_VARIABLE, "").strip() else "GITHUB_API_URL"
+    for name in (OPTION_VARIABLE, "GITHUB_API_URL", "GH_HOST"):
+        if value := os.environ.get(name, "").strip():
+            return Recipient(_parse_api_url(value, is_host=name == "GH_HOST"), variable)
+    return Recipient(PUBLIC_API, variable)
 
-    named_by: str
-    """A variable, or `the Git remote`."""
-    host: str
-    api_url: str
+
+@contextmanager
+def trust_server(api_url: str) -> Iterator[None]:
+    """Make the server of `--api-url` the recipient, also in worker processes."""
+    previous = os.environ.get(OPTION_VARIABLE)
+    os.environ[OPTION_VARIABLE] = api_url
+    try:
+        yield
+    finally:
+        del os.environ[OPTION_VARIABLE]
+        os.environ.update({OPTION_VARIABLE: previous} if previous else {})
+
+
+def describe_missing_variable(api_url: str) -> str:
+    """Return the variable to set so that a server gets the credentials, or "" if the environment already names it."""
+    named, variable = find_recipient()
+    if find_origin(named) == find_origin(api_url):
+        return ""
+    return f"to send your credentials to this server, set {variable} to {api_url}."
+
+
+def _parse_api_url(value: str, *, is_host: bool) -> str:
+    """Return the URL of the API in a variable, without a user and password. Return "" if it is invalid."""
+    url = value if "://" in value else f"https://{value}"
+    origin = find_origin(url)
+    host = origin.partition("://")[2]
+    if not host:
+        return ""
+    if _is_public(host):
+        return PUBLIC_API
+    return build_api_url(host) if is_host else origin + urlsplit(url).path.rstrip("/")
 
 
 def may_be_github(host: str) -> bool:
@@ -62,28 +98,12 @@ def format_source(remote: str) -> str:
     return f"github: {{repositories: [{name}]{address}}}"
 
 
-def find_other_server(remote_hosts: Iterable[str]) -> OtherServer | None:
-    """Return the server that a variable names instead of github.com. Otherwise, return that of a remote, unless another
-    remote is on github.com. `remote_hosts` must not contain SSH aliases."""
-    for name in ("GITHUB_API_URL", "GH_HOST"):
-        if value := os.environ.get(name, "").strip():
-            origin, path = _split_address(value)
-            host = origin.partition("://")[2]
-            if not _is_public(host.removesuffix(":443")):
-                return OtherServer(name, host, build_api_url(host) if name == "GH_HOST" else origin + path)
+def find_other_host(remote_hosts: Iterable[str]) -> str:
+    """Return the host of a remote that may be another GitHub server, or "" if a remote is on github.com. `remote_hosts`
+    must not contain SSH aliases."""
     hosts = sorted(remote_hosts)
-    other = "" if any(map(_is_public, hosts)) else next(filter(may_be_github, hosts), "")
-    return OtherServer("the Git remote", other, build_api_url(other)) if other else None
+    return "" if any(map(_is_public, hosts)) else next(filter(may_be_github, hosts), "")
 
 
 def _is_public(host: str) -> bool:
     return f".{host}".endswith(f".{PUBLIC_HOST}")
-
-
-def _split_address(value: str) -> tuple[str, str]:
-    """Return `SCHEME://HOST` and the path of a URL or a host name, without credentials. An invalid host is `HOST`."""
-    try:
-        parts = urlsplit(value if "://" in value else f"https://{value}")
-    except ValueError:
-        return "https://HOST", "/api/v3"
-    return f"{parts.scheme}://{parts.netloc.rpartition('@')[2].lower() or 'HOST'}", parts.path.rstrip("/")

@@ -9,21 +9,21 @@ from msgspec.structs import replace
 from auditor.api.store.starting_point import find_predecessors
 from auditor.model.run import Document, Provenance, Run
 from auditor.readers.ci_environment import find_provenance
-from auditor.runs.store.origin import identify_writer, is_same_reader
+from auditor.runs.store.origin import is_same_reader
 
-NIGHT = Provenance(system="GitHub Actions", job="audit #1")
-BY_HAND = replace(NIGHT, job="audit #2", person="ana")
+NIGHT = Provenance(system="GitHub Actions", job="audit #1", official=True)
 RENAMED = replace(NIGHT, job="nightly audit #1")
-PULL_REQUEST = replace(NIGHT, job="preview #7", person="ana")
-LAPTOP, CRON = Provenance(person="ana"), Provenance(person="auditor")
+BRANCH = replace(NIGHT, person="ana", official=False)
+LAPTOP = Provenance(person="ana")
+UNRECORDED = Provenance(system="gocdnext", job="audit #1")
 _DOCUMENT = Document(sha256="", tree="", head={})
 _create_run = functools.partial(
     Run, previous="", organization="my-org", as_of="", written_at="", tool={}, exit_code=0, summary={}, policies=""
 )
 
 
-def find_continued(writers, writer, incomplete=(), pruned=()):
-    """Return the number of the run that `writer` continues. Each run has a month of its own."""
+def find_continued(writers, incomplete=(), pruned=()):
+    """Return the number of the run that a new run continues. Each run has a month of its own."""
     runs = [
         _create_run(
             number=number,
@@ -35,12 +35,8 @@ def find_continued(writers, writer, incomplete=(), pruned=()):
         )
         for number, provenance in enumerate(writers, 1)
     ]
-    found = next(find_predecessors(runs, writer, [str(number) for number in pruned]), None)
+    found = next(find_predecessors(runs, [str(number) for number in pruned]), None)
     return found and found.continued.number
-
-
-def in_pod(name):
-    return Provenance(system="Kubernetes", job=f"Pod {name}")
 
 
 @pytest.mark.parametrize(
@@ -62,30 +58,25 @@ def test_job_is_identified_without_its_run_number_or_pod_suffix(first, second, o
 
 def test_variable_names_the_job_of_another_scheduler(monkeypatch):
     monkeypatch.setattr(os, "environ", {"AUDITOR_JOB_NAME": "nightly", "LOGNAME": "ana"})
-    assert identify_writer(find_provenance()) == ("another scheduler", "nightly")
+    assert find_provenance() == Provenance(system="another scheduler", job="nightly")
 
 
 @pytest.mark.parametrize(
-    ("writers", "writer", "number"),
+    ("writers", "number"),
     [
-        pytest.param([NIGHT, RENAMED, LAPTOP], NIGHT, 1, id="own run"),
-        pytest.param([NIGHT, BY_HAND, LAPTOP], NIGHT, 2, id="own run that a person started"),
-        pytest.param([NIGHT, BY_HAND, PULL_REQUEST, LAPTOP], RENAMED, 2, id="scheduled job"),
-        pytest.param([in_pod("first-x7k2p"), LAPTOP], in_pod("auditor-29985120-9bq4z"), 1, id="first Job"),
-        pytest.param([LAPTOP, None], NIGHT, 2, id="store"),
-        pytest.param([CRON, LAPTOP], CRON, 1, id="cron"),
-        pytest.param([NIGHT, CRON, LAPTOP], CRON, 2, id="cron after a job"),
-        pytest.param([LAPTOP, NIGHT, CRON], LAPTOP, 2, id="person after a job"),
-        pytest.param([], NIGHT, None, id="empty store"),
+        pytest.param([NIGHT, RENAMED, LAPTOP, BRANCH], 2, id="official run of any job"),
+        pytest.param([NIGHT, UNRECORDED, LAPTOP], 2, id="schedule that did not record it"),
+        pytest.param([LAPTOP, None], 2, id="no official run"),
+        pytest.param([], None, id="empty store"),
     ],
 )
-def test_writer_prefers_its_own_runs_then_scheduled_ones(writers, writer, number):
-    assert find_continued(writers, writer) == number
+def test_run_continues_the_last_official_run(writers, number):
+    assert find_continued(writers) == number
 
 
 @pytest.mark.parametrize(
     ("incomplete", "pruned", "number"),
     [([2], [], 1), ([2], [1], 2), ([1, 2], [], 3), ([], [1, 2], 3), ([], [1, 2, 3], None)],
 )
-def test_incomplete_and_foreign_runs_only_replace_missing_ones(incomplete, pruned, number):
-    assert find_continued([NIGHT, NIGHT, LAPTOP], NIGHT, incomplete, pruned) == number
+def test_incomplete_and_unofficial_runs_only_replace_missing_ones(incomplete, pruned, number):
+    assert find_continued([NIGHT, NIGHT, LAPTOP], incomplete, pruned) == number

@@ -226,38 +226,6 @@ def test_invalid_wheels_are_rejected(options, message, tmp_path, monkeypatch, ca
     assert not (tmp_path / ".github").exists()
 
 
-FAKE_GH = """#!/bin/sh
-for last; do :; done
-case "$1 $2" in
-  "api repos/o/r") echo "$PRIVATE" ;;
-  "run list") echo 9 8 7 ;;
-  "api "*/runs/9/*) echo 0 ;;
-  "api "*) echo 1 ;;
-  "run download") echo "run $3 to $last"; exit "$DOWNLOAD" ;;
-esac
-"""
-
-
-@pytest.mark.parametrize(
-    ("private", "download", "code", "output"),
-    [("true", "0", 0, "run 8 to /t/audit-runs\n"), ("true", "1", 1, "run 8"), ("false", "0", 1, "::error::")],
-)
-def test_workflow_without_bucket_continues_the_latest_runs(
-    private, download, code, output, tmp_path, monkeypatch, capsys
-):
-    """It stops if they cannot be downloaded, or if the repository is public. `auditor init` prints the costs."""
-    monkeypatch.chdir(tmp_path)
-    assert run(["init", "--github-workflow"]) == 0
-    assert "Writers can replace the runs" in capsys.readouterr().err
-    steps = yaml.safe_load(Path(".github/workflows/audit.yml").read_text())["jobs"]["audit"]["steps"]
-    (tmp_path / "gh").write_text(FAKE_GH)
-    (tmp_path / "gh").chmod(0o755)
-    given = {"GITHUB_REPOSITORY": "o/r", "RUNNER_TEMP": "/t", "PRIVATE": private, "DOWNLOAD": download}
-    result = run_in_shell(["bash", "-ec", f"PATH={tmp_path}:$PATH\n{steps[1]['run']}"], tmp_path, **given)
-    assert (result.returncode, result.stdout[: len(output)]) == (code, output)
-    assert "run 7" not in result.stdout
-
-
 @pytest.mark.parametrize(
     ("url", "action"),
     [

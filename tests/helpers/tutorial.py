@@ -29,6 +29,7 @@ import yaml
 from auditor import __version__
 from auditor.cli import run
 from tests import auditing, real
+from tests.releases import runner
 from tests.servers.github import history, settings, shell
 from tests.servers.github.access import add_cli_token, add_workflow_token
 from tests.servers.github.deployments import later
@@ -155,6 +156,9 @@ class Reader:
         variables = {name: re.sub(r"\$\{\{ (.+?) }}", evaluate, value) for name, value in step["env"].items()}
         variables |= {"RUNNER_TEMP": temporary, "GITHUB_STEP_SUMMARY": f"{temporary}/summary.md"}
         variables["XDG_DATA_HOME"] = f"{temporary}/runner"  # without the engineer's register
+        if name == "audit.yml":  # the clone has the merged files, but can still be on the branch of the pull request
+            variables |= runner.start_job(Path.cwd(), Path(temporary), len(self.runs), "workflow_dispatch")
+            variables |= {"GITHUB_REF": "refs/heads/main", "GITHUB_REPOSITORY": "acme/shop"}
         with mock.patch.dict(os.environ, variables):
             return run(shlex.split(os.path.expandvars(step["run"]))[1:])
 
@@ -214,9 +218,10 @@ class Reader:
     def _run_as_owner(self, commands: list[str]) -> None:
         assert commands, self.latest
         for command in commands:
-            as_on_github = re.sub(r"--repo \S+/acme/", "--repo acme/", command.replace(f"{self.github.url}/", ""))
+            relative = command if self.github.ghes else command.replace(f"{self.github.url}/", "")
+            as_on_github = re.sub(r"--repo \S+/acme/", "--repo acme/", relative)
             result = shell.run(textwrap.dedent(as_on_github), self.github, self.administrator)
-            assert result.returncode == 0, result.stderr
+            assert result.returncode == 0, f"{command}\n{result.stderr}"
         assert len(self.shop.rulesets) == 1
 
     def become_the_owner(self) -> None:
@@ -296,6 +301,13 @@ def follow(folder: Path) -> str:
         return _STEP.sub(reader.follow, PAGE.read_text(encoding="utf-8"))
 
 
+def follow_on_enterprise_server(folder: Path) -> list[tuple[str, int]]:
+    """Follow all stages on GitHub Enterprise Server, and return the command and the exit code of each run."""
+    with _start(folder, audits_organization=False, ghes="3.19.1") as reader:
+        _STEP.sub(reader.follow, PAGE.read_text(encoding="utf-8"))
+        return reader.runs
+
+
 def follow_as_organization(folder: Path) -> list[tuple[str, int]]:
     """Follow stage 1 for an organization in an empty folder, and return the command and the exit code of each run."""
     with _start(folder, audits_organization=True) as reader:
@@ -304,14 +316,15 @@ def follow_as_organization(folder: Path) -> list[tuple[str, int]]:
 
 
 @contextlib.contextmanager
-def _start(folder: Path, *, audits_organization: bool) -> Iterator[Reader]:
+def _start(folder: Path, *, audits_organization: bool, ghes: str = "") -> Iterator[Reader]:
     kept = {name: value for name, value in os.environ.items() if not name.startswith(("AUDITOR_", "GITHUB_", "GH_"))}
     kept["AUDITOR_NO_PROGRESS"] = "1"
-    with GitHub(World(), checked=False) as github, contextlib.chdir(folder):
+    with GitHub(World(), ghes=ghes, checked=False) as github, contextlib.chdir(folder):
         variables = {
             **{f"GIT_{role}_{key}": "bo@example.com" for role in ("AUTHOR", "COMMITTER") for key in ("NAME", "EMAIL")},
             **{f"XDG_{name}_HOME": str(folder / name) for name in ("CACHE", "DATA")},
             "GIT_CONFIG_GLOBAL": os.devnull,
+            "GITHUB_API_URL": github.url,
             "WHEEL": str(folder / f"auditor-{__version__}-py3-none-any.whl"),
             "TOOLS": str(real.tools()),
             "AUDITOR_AS_OF": github.world.now,

@@ -111,7 +111,8 @@ class Runner:
             "head": {"sha": pull.head, "repo": {"full_name": self.clone.team.repository}},
             "base": {"sha": self.clone.remote.branches[pull.base], "ref": pull.base},
         }
-        event.write_text(json.dumps({"pull_request": details} if pull else {}))
+        repository = {"default_branch": "main", "private": self.clone.remote.private}
+        event.write_text(json.dumps({"repository": repository} | ({"pull_request": details} if pull else {})))
         return self.variables | {
             "CI": "true",
             "GITHUB_ACTIONS": "true",

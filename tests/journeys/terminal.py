@@ -57,7 +57,7 @@ class Terminal:
         stream = io.TextIOWrapper(io.BytesIO(), encoding="utf-8", write_through=True)
         for_checkouts, url = collector.for_checkouts, self.github.url
         with (
-            mock.patch.dict(os.environ, self.variables, clear=True),
+            mock.patch.dict(os.environ, {"GITHUB_API_URL": url} | self.variables, clear=True),
             mock.patch.object(  # without auditor.yaml, a token adds the source `github`
                 collector, "for_checkouts", lambda *each: (found := for_checkouts(*each)) and found | {"api_url": url}
             ),

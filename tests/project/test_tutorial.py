@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from auditor.runs.store import Store
 from tests.helpers import tutorial
 
 
@@ -28,6 +29,13 @@ def test_first_stage_gives_an_organization_a_bundle_in_six_runs(tmp_path: Path) 
     with zipfile.ZipFile(tmp_path / "evidence.zip") as bundle:
         cover = bundle.read("index.html").decode()
     assert "acme/infra" in cover
+
+
+@pytest.mark.slow
+def test_all_stages_work_on_enterprise_server_with_official_nights(tmp_path: Path) -> None:
+    runs = tutorial.follow_on_enterprise_server(tmp_path)
+    assert [code for name, code in runs if name == "audit.yml"] == [0, 0, 0]
+    assert [run.provenance.official for run in Store(str(tmp_path / "audit-runs")).runs()] == [True, True, True]
 
 
 def test_only_fixes_confirmations_and_waivers_settle_results() -> None:

@@ -2,6 +2,7 @@
 
 import json
 import shutil
+from pathlib import Path
 
 import pytest
 
@@ -64,6 +65,14 @@ def test_the_store_is_verified_listed_and_exported_with_all_runs(auditor, store)
     assert (outcome.code, states["runs"], states["judgement"]) == (0, "proven", "proven"), outcome.out
     shutil.unpack_archive("evidence.zip", "exported")
     assert Store("exported/store").runs() == Store(str(store)).runs()
+    page = Path("exported/index.html").read_text()
+    assert ("Corrected" in page, "run 3, run 4, run 5. No scheduled job" in page) == (False, True)
+
+
+def test_the_list_marks_the_runs_of_the_laptop_and_of_the_branch(auditor, store):
+    listed = json.loads(auditor("store", "list", "--store", store, "--format", "json").out)
+    assert [run["official"] for run in listed] == [True, True, False, False, False]
+    assert auditor("store", "list", "--store", store).out.count("not official") == 3
 
 
 @pytest.mark.slow
@@ -71,7 +80,9 @@ def test_the_next_night_fails_for_the_regression_that_is_still_on_main(audit_nex
     outcome = audit_next_night(tmp_path / "repository.bundle")
     regressions = json.loads(outcome.out)["regressions"]
     assert outcome.code == 1, outcome.err
-    assert REGRESSION in {(each["control"], each["subject"]) for each in regressions["results"]}
+    assert [(each["control"], each["subject"], each["since"]) for each in regressions["results"]] == [
+        (*REGRESSION, "2026-11-23")
+    ]
     assert regressions["start"] == {"as_of": FIRST_NIGHT, "run": 1}
     assert Store(str(store)).run(6).provenance.job == "audit #4"
 

@@ -18,7 +18,7 @@ from auditor.api.projects import Project, load_project
 from auditor.api.runtime import Runtime
 from auditor.collect.repositories import expand_subject, shorten_subject
 from auditor.compare.check import rules
-from auditor.config import Configuration, baseline
+from auditor.config import Configuration, baseline, list_rule_files
 from auditor.errors import ConfigurationError, PolicyError, UsageError
 from auditor.model.configuration import Known
 from auditor.model.report import Report, Result
@@ -139,7 +139,7 @@ def _find_config(
         return None
     if git_root(configuration.root) not in clones:
         anchor = Path(configuration.root.anchor)
-        paths = (path.resolve() for path in rules.list_rule_files(configuration))
+        paths = (path.resolve() for path in list_rule_files(configuration))
         rules.copy_paths(
             (path.relative_to(anchor) for path in paths if git_root(path) not in clones), anchor, workspace
         )

@@ -35,7 +35,7 @@ def publish(
     """
     target = find_target(report, folder)
     try:
-        server = github.sender(target.api_url, target.owner)
+        server = github.sender(target.owner)
     except TransportError as error:
         yield PublicationOutcome(done=False, text=f"The report was not published on GitHub: {error}", hint=error.hint)
         return

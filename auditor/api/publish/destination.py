@@ -16,8 +16,7 @@ from auditor.model.record import Record
 from auditor.model.report import Report
 from auditor.readers import ci_environment
 from auditor.readers.git.repository import git_info, git_root
-from auditor.readers.github_servers import PUBLIC_API, PUBLIC_HOST, find_other_server
-from auditor.readers.http import address
+from auditor.readers.github_servers import PUBLIC_API, PUBLIC_HOST, find_other_host, find_recipient
 
 _REPOSITORY = re.compile(r"[A-Za-z0-9][A-Za-z0-9-]{0,38}/[A-Za-z0-9._-]{1,100}")
 _COMMIT = re.compile(r"[0-9a-f]{40}")
@@ -26,8 +25,6 @@ _COMMIT = re.compile(r"[0-9a-f]{40}")
 class Target(Record, frozen=True, kw_only=True):
     """The commit and the pull request to publish to."""
 
-    api_url: str
-    """URL of the GitHub API."""
     repository: str
     """Repository as OWNER/NAME."""
     commit: str
@@ -72,13 +69,11 @@ class _Event(msgspec.Struct):
 
 def find_target(report: Report, folder: Path = Path()) -> Target:
     """Return the commit and pull request of the run that audited `folder`. Raises UsageError if they are unknown."""
-    target = _from_github_actions(folder) or _from_gocdnext(report, folder) or _from_checkout(report, folder)
+    target = _from_github_actions() or _from_gocdnext(report, folder) or _from_checkout(report, folder)
     if not _REPOSITORY.fullmatch(target.repository):
         raise UsageError("Cannot determine the GitHub repository.", "Set GITHUB_REPOSITORY to OWNER/NAME.")
     if not _COMMIT.fullmatch(target.commit) or not _COMMIT.fullmatch(target.analysed):
         raise UsageError("Cannot determine the commit.", "Set GITHUB_SHA to the full hash of the evaluated commit.")
-    if problem := address.find_url_problem(target.api_url):
-        raise UsageError(f"GITHUB_API_URL: {problem}", "For GitHub Enterprise Server, set it to https://HOST/api/v3.")
     return target
 
 
@@ -87,33 +82,27 @@ def _variable(name: str) -> str:
     return os.environ.get(name, "").strip()
 
 
-def _api_url(folder: Path, page: str = "") -> str:
-    """Return the URL of the API, which gets the credentials. Raises UsageError if GITHUB_API_URL is not set, and
-    GH_HOST or `page` names another server than github.com."""
-    if configured := _variable("GITHUB_API_URL"):
-        return configured.rstrip("/")
-    if other := find_other_server({_split_url(page)[0]} - {_find_alias(folder)}):
-        raise UsageError(
-            f"Cannot determine the API of the GitHub server {other.host}, which {other.named_by} names.",
-            f"Set GITHUB_API_URL to {other.api_url}. That server then gets the token. For github.com, use {PUBLIC_API}.",
-        )
-    return PUBLIC_API
-
-
 def _find_alias(folder: Path) -> str:
     """Return the SSH alias in the remote of a folder, or "". A report stores each remote as an HTTPS URL."""
     info = git_info(top) if (top := git_root(folder.resolve())) else None
     return info.remote.partition("/")[0] if info and info.remote and info.has_alias else ""
 
 
-def _find_repository(page: str) -> str:
-    """Return OWNER/NAME from the variable, or from the URL of a repository or pull request on the selected server."""
+def _find_repository(folder: Path, page: str) -> str:
+    """Return OWNER/NAME from the variable, or from the URL of a repository or pull request. Raises UsageError if this
+    URL is on another server than github.com, and the environment names none."""
     host, path = _split_url(page)
-    is_on_server = host == PUBLIC_HOST or _variable("GITHUB_API_URL")
+    is_public = find_recipient().url == PUBLIC_API and not _variable("GITHUB_API_URL")
+    if is_public and (other := find_other_host({host} - {_find_alias(folder)})):
+        raise UsageError(
+            f"Nothing was sent to github.com, because the Git remote names {other}.",
+            f"If this is your GitHub server, set GH_HOST to {other}. For github.com, set GITHUB_API_URL to {PUBLIC_API}.",
+        )
+    is_on_server = host == PUBLIC_HOST or not is_public
     return _variable("GITHUB_REPOSITORY") or (path.partition("/pull/")[0] if is_on_server else "")
 
 
-def _from_github_actions(folder: Path) -> Target | None:
+def _from_github_actions() -> Target | None:
     """Return the target in GitHub Actions, which evaluates a merge commit. GitHub shows the head commit of the pull
     request."""
     if _variable("GITHUB_ACTIONS") != "true":
@@ -124,7 +113,6 @@ def _from_github_actions(folder: Path) -> Target | None:
         _variable("GITHUB_SHA"),
     )
     return Target(
-        api_url=_api_url(folder),
         repository=_variable("GITHUB_REPOSITORY"),
         commit=pull.head.sha or sha,
         number=pull.number,
@@ -143,8 +131,7 @@ def _from_gocdnext(report: Report, folder: Path) -> Target | None:
     commit = _variable("CI_COMMIT_SHA")
     ref = f"refs/pull/{pull}/head" if pull else f"refs/heads/{_variable('CI_BRANCH')}"
     return Target(
-        api_url=_api_url(folder, page),
-        repository=_find_repository(page),
+        repository=_find_repository(folder, page),
         commit=commit,
         number=pull,
         ref=ref,
@@ -158,8 +145,7 @@ def _from_checkout(report: Report, folder: Path) -> Target:
     commit = _variable("GITHUB_SHA") or (checkout.revision if checkout else "")
     branch, page = (checkout.branch, checkout.uri) if checkout else ("", "")
     return Target(
-        api_url=_api_url(folder, page),
-        repository=_find_repository(page),
+        repository=_find_repository(folder, page),
         commit=commit,
         number=0,
         ref=_variable("GITHUB_REF") or f"refs/heads/{branch}",

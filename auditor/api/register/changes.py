@@ -21,7 +21,7 @@ from auditor.model.assessment import Sample
 from auditor.model.readings import Reading
 from auditor.model.record import ORGANIZATION
 from auditor.model.register import Register
-from auditor.readers.github_servers import format_source, may_be_github
+from auditor.readers.github_servers import format_source, is_enterprise, may_be_github
 from auditor.readers.text.durations import parse_duration
 from auditor.runs.register import build_register, intervals, load_readings, planning, register_settings
 from auditor.runs.store import Store
@@ -192,8 +192,10 @@ def _find_obstacle(configuration: Configuration, sources: ChangeSources, runtime
     host = remote.partition("/")[0]
     if may_be_github(host) and host != "github.com":
         return UsageError(
-            f"This clone is from {host}. Without auditor.yaml, only repositories on github.com are read.",
-            f"If it is on GitHub, create auditor.yaml with `sources: {{{format_source(remote)}}}`.",
+            f"This clone is from {host}, which the environment does not name as your GitHub server.",
+            f"If it is GitHub Enterprise, set GH_HOST to {host}."
+            if is_enterprise(host)
+            else f"If it is on GitHub, create auditor.yaml with `sources: {{{format_source(remote)}}}`.",
         )
     return UsageError(
         "This folder is not a clone of a repository on github.com.",

@@ -43,7 +43,7 @@ def save_readings(root: Path, readings: Sequence[Reading], runtime: Runtime) -> 
             f"{_name(path)} was not written, because it would be larger than {MAX_BYTES >> 20} MiB.",
             "Keep the runs in a bucket, and run `auditor changes --store BUCKET` here, which copies the readings.",
         )
-    write_file(path, lines)
+    write_file(path, lines, is_shared=True)
     repositories = shorten_list(sorted({reading.repository for reading in reduced}), 4)
     runtime.note(f"Wrote {_name(path)}. Commit it, so that the nightly audit imports it.")
     runtime.note(f"Its readers see the branch rules, checks and reviewers of {repositories}.")

@@ -27,7 +27,7 @@ class History:
         return self._project
 
     def prepare(self, evidence: Evidence) -> None:
-        """Start the work that can run during the evaluation."""
+        """Decide whether this run is saved, and start the work that can run during the evaluation."""
 
     def add(self, report: Report, evidence: Evidence, *, with_register: bool) -> Report:
         """Save this run, and return the report with the earlier runs."""

@@ -1,12 +1,13 @@
 """The `auditor.yaml` that an export of stored runs uses.
 
 The register, the renames and the company's statements depend on it, so another folder must not give another bundle.
-The file of the latest run therefore applies. Your working copy of that file replaces it, because you may have added a
-response or a waiver since that run.
+The file of the last official run therefore applies, unless `-c` names another. A personal store has no official runs.
+There, your working copy replaces the file of the latest run if it has the same sources.
 """
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Callable, Mapping
 from pathlib import Path
 
@@ -15,6 +16,7 @@ from msgspec import Struct
 from auditor import config
 from auditor.api.projects import load_policies
 from auditor.api.runtime import Runtime
+from auditor.api.store import lookup
 from auditor.collect.settings import check_company_mapping
 from auditor.compare.causes.context import value_of
 from auditor.errors import ConfigurationError
@@ -43,6 +45,8 @@ class ExportSettings(Struct, frozen=True, kw_only=True):
 def find_settings(store: Store, runtime: Runtime, *, is_store_configured: bool) -> ExportSettings:
     """Return the settings for the runs of a store. `is_store_configured`: whether the `auditor.yaml` of the current
     folder has selected the store. Raises ConfigurationError and StoreError."""
+    if runtime.config is None and (official := lookup.find_last_official_run(store)) is not None:
+        return _from_official_run(store, official, runtime)
     local, run = _load_local(store.organization, runtime), store.latest_run()
     stored = _load_stored(store, run, runtime) if run is not None else None
     if run is None or stored is None:
@@ -59,6 +63,25 @@ def find_settings(store: Store, runtime: Runtime, *, is_store_configured: bool) 
         return _from_run(stored, store, run)
     runtime.note(f"{local.path} differs from the file of run {run.number}. The bundle uses your version.")
     return _from_file(local)
+
+
+def _from_official_run(store: Store, run: Run, runtime: Runtime) -> ExportSettings:
+    """Return the settings that were saved with a run, and report if the current folder has others."""
+    stored, path = _load_stored(store, run, runtime), runtime.find_config()
+    if path is not None and not _is_saved_file(path, store, run):
+        runtime.note(
+            f"The bundle uses the settings of run {run.number}, which differ from {path}. To use your file instead, add "
+            f"`-c {shlex.quote(str(path))}`."
+        )
+    return _from_file(None) if stored is None else _from_run(stored, store, run)
+
+
+def _is_saved_file(path: Path, store: Store, run: Run) -> bool:
+    """Return whether a file is the `auditor.yaml` of a run."""
+    try:
+        return configuration_files(config.load(path)).get(config.NAME) == store.configuration(run).get(config.NAME)
+    except ConfigurationError:
+        return False
 
 
 def _load_local(organization: str, runtime: Runtime) -> config.Configuration | None:

@@ -14,13 +14,13 @@ from auditor.errors import StoreError
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.model.run import READINGS_FILE, Run
-from auditor.runs.store.cache import StoreCache
+from auditor.runs.store.cache import HeldCache, StoreCache
 from auditor.runs.store.contents import REGISTER
 from auditor.runs.store.objects import BUCKETS
 
 
 class StoredHistory(History):
-    """Compares a run with the previous one and saves it. An error of the store does not hide the findings."""
+    """Compares a run with the previous one, and saves it if it may. An error of the store does not hide the findings."""
 
     has_store = True
 
@@ -29,21 +29,32 @@ class StoredHistory(History):
         self._runs, self._alerts = runs, alerts
         self._saved: Run | None = None
         self._error: StoreError | None = None
-        if not runs.runtime.is_replay and has_default_store(project.configuration.root):
-            from auditor.api.register.copies import copy_default_register
-
-            copy_default_register(project.configuration.root, runs.store, runs.store.organization, runs.runtime)
-        self.cache = StoreCache(runs.store) if reuse else None
+        self.cache = self._held = HeldCache(StoreCache(runs.store)) if reuse and runs.objection is None else None
 
     def with_previous_run(self) -> Project:
         return replace(self._project, configuration=self._runs.with_previous_schedule(self._project.configuration))
 
     def prepare(self, evidence: Evidence) -> None:
-        self._runs.prepare_comparison(evidence)
+        configuration = self._project.configuration
+        runs = self._runs = self._alerts.runs = self._runs.with_audited_files(configuration, evidence)
+        self.cache = self._held.release() if self._held is not None and runs.objection is None else None
+        if runs.objection is None and not runs.runtime.is_replay and has_default_store(configuration.root):
+            from auditor.api.register.copies import copy_default_register
+
+            copy_default_register(configuration.root, runs.store, runs.store.organization, runs.runtime)
+        runs.prepare_comparison(evidence)
 
     def add(self, report: Report, evidence: Evidence, *, with_register: bool) -> Report:
         runs, library, configuration = self._runs, self._project.library, self._project.configuration
         report, shown = runs.with_earlier_runs(report, evidence, library)
+        if runs.objection is None:
+            self._save(report, evidence)
+        report = replace(report, comparison=shown)  # the record and the notification are about the store's last run
+        report = add_saved_as(report, self._saved, runs.store)
+        return runs.with_register(report, configuration) if with_register else report
+
+    def _save(self, report: Report, evidence: Evidence) -> None:
+        runs, library, configuration = self._runs, self._project.library, self._project.configuration
 
         def prepare(run: Run | None) -> None:
             self._alerts.prepare(add_saved_as(report, run, runs.store), evidence, configuration, run)
@@ -54,18 +65,23 @@ class StoredHistory(History):
             self._error = StoreError(f"This run was not saved: {error}", error.hint)
             prepare(None)
         self._alerts.release(self._saved)
-        report = replace(report, comparison=shown)  # the record and the notification are about the store's last run
-        report = add_saved_as(report, self._saved, runs.store)
-        return runs.with_register(report, configuration) if with_register else report
 
     def announce(self) -> None:
         self._alerts.report()
         if self._saved is not None:
             self._runtime.note(describe_saved(self._saved, self._runs.store))
+        if objection := self._runs.objection:
+            text = f"This run is not saved in {self._runs.store.objects.name}, because {objection.reason}."
+            if self._runs.provenance.system:  # a job is expected to save its runs
+                self._runtime.warn(text, objection.hint)
+            else:
+                self._runtime.note(f"{text} {objection.hint}")
 
     def finish(self) -> None:
         if self._error is not None:
             raise self._error
+        if self._runs.objection is not None:
+            return
         configuration = self._project.configuration
         if (
             configuration.changes is not None

@@ -14,6 +14,7 @@ from msgspec.structs import replace
 from auditor import config
 from auditor.api.documents import read_evidence, read_report
 from auditor.api.runtime import Runtime
+from auditor.api.store.raw_settings import read_setting
 from auditor.errors import StoreError, UsageError
 from auditor.model.configuration import StoreSettings
 from auditor.model.evidence import Evidence
@@ -22,6 +23,7 @@ from auditor.model.run import Run
 from auditor.readers.text.times import seconds_between
 from auditor.runs.store import Store
 from auditor.runs.store.objects import BUCKETS, SCHEME, open_objects
+from auditor.runs.store.origin import select_official
 
 if TYPE_CHECKING:
     from auditor.model.register import RegisterSettings
@@ -98,6 +100,20 @@ def open_store(store_option: str | None, runtime: Runtime, folder: Path | None =
             f"{store.objects.name}: there is no run store", f"To create it, run `auditor audit --store {place}`."
         )
     return store
+
+
+def find_last_official_run(store: Store) -> Run | None:
+    """Return the last official run that is not pruned, or None. Raises StoreError."""
+    pruned = store.pruned_months()
+    return next((run for run in reversed(select_official(store.runs())) if run.month not in pruned), None)
+
+
+def find_keep(store: Store, store_option: str | None, runtime: Runtime) -> str:
+    """Return `store.keep` of the last official run, or else that of the current folder. Raises StoreError."""
+    if (run := find_last_official_run(store)) is None:
+        return settings(store_option, runtime).keep
+    text = store.configuration(run).get(config.NAME, "")
+    return read_setting(text.encode(), "store", "keep") or StoreSettings(place="").keep
 
 
 class StoredRun(Struct, frozen=True):

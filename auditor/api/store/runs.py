@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -15,14 +15,14 @@ from auditor import evidence as documents
 from auditor import package_data
 from auditor.api.evaluation import run_policies
 from auditor.api.runtime import Runtime
-from auditor.api.store import lookup
+from auditor.api.store import lookup, writers
 from auditor.config import Configuration
 from auditor.errors import BundleError, EvidenceError, StoreError, UsageError
 from auditor.model.comparison import Comparison
 from auditor.model.configuration import StoreSettings
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
-from auditor.model.run import Run
+from auditor.model.run import Provenance, Run
 from auditor.policy.library import Library, aliases
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.durations import parse_duration
@@ -33,7 +33,7 @@ from auditor.runs.store import NewRun, Store
 from auditor.runs.store import configuration as configured
 from auditor.runs.store.divided import Divided
 from auditor.runs.store.objects import BUCKETS
-from auditor.runs.store.origin import find_reader
+from auditor.runs.store.origin import Objection, find_origin
 from auditor.runs.store.previous_run import find_previous_run
 from auditor.runs.store.pruning import prune
 
@@ -50,12 +50,22 @@ class Runs(Struct, frozen=True):
     last: Run | None
     """Previous run. None for the first run."""
     runtime: Runtime
+    provenance: Provenance
+    """Who or what runs this audit."""
+    objection: Objection | None
+    """Why this run only reads the store. None if it may change it."""
     configuration: Mapping[str, str] = {}
     """Path -> text of auditor.yaml and the files that it refers to."""
     root: Path | None = None
     """Folder of auditor.yaml."""
     divided: list[Divided] = []
     """Parts of the evidence and the report of this run. The comparison creates them, and `save` uses them again."""
+
+    def with_audited_files(self, configuration: Configuration, evidence: Evidence) -> Runs:
+        """Return the store for a run that has read these files. An uncommitted one can end its permission to write."""
+        audited = writers.list_audited_files(configuration, evidence)
+        provenance, objection = _find_writer(self.store, configuration, audited, self.runtime)
+        return msgspec.structs.replace(self, provenance=provenance, objection=objection)
 
     def with_previous_schedule(self, configuration: Configuration) -> Configuration:
         """Return the configuration with the previous run, if auditor.yaml contains a schedule."""
@@ -82,8 +92,8 @@ class Runs(Struct, frozen=True):
         """Return the report with the differences from the previous run, and the daily status of each control. If
         earlier runs cannot be read, report a warning and return the report without them.
 
-        The second value is the comparison to show. With `fail_for: regressions`, it skips the runs of other writers, as
-        the exit code does.
+        The second value is the comparison to show. With `fail_for: regressions`, it skips the runs that were not
+        official, as the exit code does.
         """
         compared: dict[int, tuple[Sides, Comparison]] = {}
 
@@ -123,9 +133,10 @@ class Runs(Struct, frozen=True):
             earlier = msgspec.structs.replace(self.store.evidence(run), scope=evidence.scope)
             return run_policies(earlier, library, self.runtime)
 
-        writer = find_reader(self.runtime.responses)
         try:
-            report, followed = add_regressions(report, self.store, writer, compare_with, evaluate_again)
+            report, followed = add_regressions(
+                report, self.store, self.provenance, compare_with, evaluate_again, is_saved=self.objection is None
+            )
         except (EvidenceError, StoreError) as error:
             self.runtime.warn(f"The starting point cannot be read, so each problem fails this run: {error}", error.hint)
             return report, None
@@ -199,7 +210,7 @@ class Runs(Struct, frozen=True):
                 policies=library.modules,
                 configuration=self.configuration,
                 causes=report.comparison.causes if report.comparison is not None else (),
-                root=self.root,
+                provenance=self.provenance,
                 answers=answers,
                 every=parse_duration(self.settings.every),
                 lost=self._count_lost_results(report),
@@ -266,12 +277,13 @@ def describe_saved(run: Run, store: Store) -> str:
 
 
 def open_for_run(configuration: Configuration, runtime: Runtime, place: str, *, save: bool) -> Runs | None:
-    """Open the run store of this run. Returns None if the run is not saved. Raises StoreError and UsageError."""
+    """Open the run store of this run. Returns None if the run does not use it. Raises StoreError and UsageError."""
     if place and not save:
         raise UsageError("--store and --no-store cannot be combined.", "Remove one of the options.")
     settings = lookup.configured_store(configuration, place)
     if not save or settings is None:
         return None
+    writers.refuse_public_workflow()
     if configuration.resolved.only:
         runtime.note("This run is not saved, because it evaluates only some controls (--control).")
         return None
@@ -280,7 +292,11 @@ def open_for_run(configuration: Configuration, runtime: Runtime, place: str, *, 
         return None
     try:
         store = Store(settings.place)
-        store.claim(configuration.scope.organization)
+        provenance, objection = _find_writer(store, configuration, writers.list_audited_files(configuration), runtime)
+        if objection is None:
+            store.claim(configuration.scope.organization)
+        else:
+            store.check_owner(configuration.scope.organization)
         latest = store.latest_run()
     except StoreError as error:
         without_it = "" if place else "To run the audit without the run store, add --no-store"
@@ -288,4 +304,14 @@ def open_for_run(configuration: Configuration, runtime: Runtime, place: str, *, 
         raise StoreError(str(error), " ".join(hints)) from None
     if latest is not None and (wrong := lookup.clock_problem(latest, now())):
         runtime.warn(f"{store.objects.name}: {wrong}")
-    return Runs(store, settings, latest, runtime, configured.configuration_files(configuration), configuration.root)
+    files = configured.configuration_files(configuration)
+    return Runs(store, settings, latest, runtime, provenance, objection, files, configuration.root)
+
+
+def _find_writer(
+    store: Store, configuration: Configuration, audited: Iterable[Path], runtime: Runtime
+) -> tuple[Provenance, Objection | None]:
+    """Return who or what runs this audit, and why it must not change the store. Raises StoreError."""
+    provenance, objection = find_origin(configuration.root, audited, runtime.responses)
+    is_refused = objection is not None and writers.is_team_store(store, configuration)
+    return provenance, objection if is_refused else None

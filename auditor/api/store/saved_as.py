@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 from msgspec.structs import replace
 
 from auditor.model.report import Report
-from auditor.model.run import RUNS_ARTIFACT, Run, SavedAs
+from auditor.model.run import Run, SavedAs
 from auditor.readers import ci_environment
 from auditor.runs.store import Store
 
@@ -16,9 +14,8 @@ def add_saved_as(report: Report, run: Run | None, store: Store) -> Report:
     """Return the report with `saved_as`. It is unchanged if it was not saved, or if a person ran the audit."""
     if run is None or not is_job(run):
         return report
-    place, temporary = store.objects.name, ci_environment.find_temporary_folder()
-    is_artifact = temporary is not None and Path(place) == temporary / RUNS_ARTIFACT  # as in the generated workflow
-    workflow_run = ci_environment.find_workflow_run() if is_artifact else ""
+    place = store.objects.name
+    workflow_run = ci_environment.find_workflow_run() if ci_environment.is_runs_artifact(place) else ""
     return replace(report, saved_as=SavedAs(report=str(run.number), store=place, workflow_run=workflow_run))
 
 

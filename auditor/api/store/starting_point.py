@@ -1,7 +1,6 @@
 """Find the run that a run with `fail_for: regressions` continues, and apply its starting point.
 
-Laptops and several jobs can share a store. They have other tokens and other files, so what one of them tolerates must not
-decide the result of a scheduled job. A job therefore continues only its own runs, as soon as it has any.
+Each run passes the starting point and the open regressions to the next one. In a store with official runs, only they count.
 """
 
 from __future__ import annotations
@@ -10,14 +9,13 @@ from collections.abc import Callable, Collection, Iterator
 from functools import partial
 
 from msgspec import UNSET, Struct
-from msgspec.structs import replace
 
 from auditor.compare import Sides, regressions
 from auditor.model.comparison import Comparison
 from auditor.model.report import Report
 from auditor.model.run import Provenance, Run
 from auditor.runs.store import Store
-from auditor.runs.store.origin import identify_writer, is_same_reader
+from auditor.runs.store.origin import is_same_reader, select_official
 
 CompareWith = Callable[[Run], tuple[Sides, Comparison]]
 
@@ -32,12 +30,19 @@ class Predecessor(Struct, frozen=True):
 
 
 def add_regressions(
-    report: Report, store: Store, writer: Provenance, compare_with: CompareWith, evaluate_again: Callable[[Run], Report]
+    report: Report,
+    store: Store,
+    writer: Provenance,
+    compare_with: CompareWith,
+    evaluate_again: Callable[[Run], Report],
+    *,
+    is_saved: bool,
 ) -> tuple[Report, Run | None]:
     """Return the report with its regressions and their exit code, and the latest run that it follows.
-    `evaluate_again` evaluates the evidence of a run with the current scope. Raises StoreError and EvidenceError."""
+    `evaluate_again` evaluates the evidence of a run with the current scope. `is_saved`: whether this run can become a
+    starting point. Raises StoreError and EvidenceError."""
     runs, pruned = store.runs(), store.pruned_months()
-    for predecessor in find_predecessors(runs, writer, pruned):
+    for predecessor in find_predecessors(runs, pruned):
         earlier = predecessor.continued
         sides, comparison = compare_with(earlier)
         if sides.old.regressions is None or sides.old.regressions.start is None:
@@ -46,16 +51,17 @@ def add_regressions(
         report = regressions.follow(
             sides, comparison, partial(evaluate_again, earlier), has_other_token=has_other_token
         )
-        if report.regressions is not None and _takes_over(earlier, writer, runs):
-            report = replace(report, regressions=replace(report.regressions, taken_from=earlier.number))
         return report, predecessor.latest
+    if not is_saved:
+        return report, None
     lost = [run.number for run in runs if run.regressions == "complete"]
     return regressions.start(report, len(runs) + 1, replaces=max(lost, default=UNSET)), None
 
 
-def find_predecessors(runs: list[Run], writer: Provenance, pruned: Collection[str]) -> Iterator[Predecessor]:
-    """Yield what a new run of this writer can follow, the best first. `pruned`: the months without contents."""
-    for candidates in _list_candidates(runs, writer):
+def find_predecessors(runs: list[Run], pruned: Collection[str]) -> Iterator[Predecessor]:
+    """Yield what a new run can follow, the best first. `pruned`: the months without contents."""
+    # The first official run continues the others, because a new starting point would tolerate their regressions.
+    for candidates in (select_official(runs), runs):
         complete = [run for run in candidates if run.regressions == "complete"]
         if not complete:
             continue
@@ -63,33 +69,6 @@ def find_predecessors(runs: list[Run], writer: Provenance, pruned: Collection[st
         kept = [run for run in candidates if run.number >= complete[-1].number and run.month not in pruned]
         if usable := [run for run in kept if run.regressions]:
             yield Predecessor(continued=usable[0], latest=kept[-1])
-
-
-def _list_candidates(runs: list[Run], writer: Provenance) -> list[list[Run]]:
-    """Return the groups of runs that a writer can continue, in the order of preference."""
-    scheduled_jobs = {identify_writer(run.provenance) for run in runs if _is_scheduled(run)}
-    scheduled = [run for run in runs if identify_writer(run.provenance) in scheduled_jobs]
-    own = [run for run in runs if _is_written_by(run, writer)]
-    if writer.system:
-        return [own, scheduled, runs]
-    # A person gets the regressions of the night. Own runs count too, because cron also runs under a plain account.
-    return [sorted([*own, *scheduled], key=lambda run: run.number), runs]
-
-
-def _takes_over(earlier: Run, writer: Provenance, runs: list[Run]) -> bool:
-    """Return whether it is news that a run continues that of another writer. For a person, it is only at first."""
-    if writer.system:
-        return not _is_written_by(earlier, writer)
-    return not any(run.regressions and _is_written_by(run, writer) for run in runs)
-
-
-def _is_scheduled(run: Run) -> bool:
-    """Return whether a job wrote the run, and no person started it."""
-    return run.provenance is not None and bool(run.provenance.system) and not run.provenance.person
-
-
-def _is_written_by(run: Run, writer: Provenance) -> bool:
-    return identify_writer(run.provenance) == identify_writer(writer)
 
 
 def _has_other_token(earlier: Run, writer: Provenance) -> bool:

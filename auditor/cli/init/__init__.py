@@ -39,6 +39,7 @@ from auditor.config.kept_lists import keep_lists
 from auditor.errors import AuditorError, UsageError
 from auditor.model.control import PROCESSES, Process
 from auditor.model.ids import rsplit_id
+from auditor.readers import github_servers
 from auditor.readers.git.missing import NOT_IN_SPARSE_CHECKOUT, missing_parts
 from auditor.readers.http.address import find_url_problem
 from auditor.readers.text import memo
@@ -181,6 +182,8 @@ def command(
         parse_leavers(chosen["leavers"]),
         [name for name in names if name != schedules.CHECK],
     )
+    if options.api_url:
+        _trust_server(options.api_url)
     if chosen["services"]:
         if names or any(map(_is_given, ("store", "repositories", "force", "prerequisites", "api_url", "leavers"))):
             hint = "Remove the options for files. For an organization, first run `auditor init --github 'OWNER/*'`."
@@ -263,6 +266,13 @@ def _check_api_url(url: str) -> str:
     if problem := url and find_url_problem(url):
         raise UsageError(f"--api-url: {problem}", "Use https://HOST/api/v3, or https://api.NAME.ghe.com.")
     return url.rstrip("/")
+
+
+def _trust_server(api_url: str) -> None:
+    """Let this command send the credentials to the server of `--api-url`, and print how later commands can."""
+    if step := github_servers.describe_missing_variable(api_url):
+        common.print_note(f"Other commands have no --api-url: {step}")
+    click.get_current_context().with_resource(github_servers.trust_server(api_url))
 
 
 def _print_services(options: _Options) -> None:

@@ -39,7 +39,7 @@ def write_keys(proposal: ClusterProposal, folder: Path) -> None:
     for path, key in keys.items():
         with suppress(OSError):  # `write_file` then reports why it cannot write
             path.parent.mkdir(exist_ok=True)
-        write_file(path, [key])
+        write_file(path, [key], is_shared=True)
         common.print_note(f"Wrote {path} with a public key that your admission policies trust.")
 
 

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, Literal
 
 import msgspec
 
-from auditor.collectors import Access, Notice, Template, Yielded
+from auditor.collectors import Access, Login, Notice, Template, Yielded
 from auditor.errors import UsageError
 from auditor.evidence.collected import HostedRepository, Output, SettingsReader
 from auditor.evidence.context import AttestationReader, CollectContext, FileServer, LabelReader, PatchReader
@@ -81,9 +81,8 @@ class Config(Record, frozen=True, kw_only=True):
     out, the checkout is read instead. These files are not saved with a run. With `--replay`, the results that depend on
     them are therefore unknown."""
     api_url: str = ""
-    """`https://HOST/api/v3` for GitHub Enterprise Server, or `https://api.NAME.ghe.com`. The default is
-    `https://api.github.com`, unless `GITHUB_API_URL`, `GH_HOST` or the Git remote names another server. The key is then
-    required."""
+    """`https://HOST/api/v3` for GitHub Enterprise Server, or `https://api.NAME.ghe.com` (default:
+    `https://api.github.com`). This server gets your credentials only if `GITHUB_API_URL` or `GH_HOST` also names it."""
     since: str = "28d"
     """How many days of changes and deployments to read. The maximum is one year."""
     insecure: bool = False
@@ -143,6 +142,14 @@ def check(config: Config, node: Node) -> None:
             f"sources.github.max_wait: `{config.max_wait}` must be a number of minutes or hours, such as 90m or 3h",
             node.get("max_wait") or node,
         )
+
+
+def list_logins(config: Config) -> Iterator[Login]:
+    """Yield the credentials that are sent to `api_url`. Raises UsageError if they are invalid."""
+    from auditor.collectors.github.credentials.auth import read_credentials
+
+    if config.api_url:  # without it, `Api` refuses to read github.com if the environment names another server
+        yield Login("api_url", config.api_url, read_credentials(""))
 
 
 def collect(config: Config, context: CollectContext) -> Iterator[Yielded | Output]:
@@ -319,8 +326,8 @@ def without_credentials() -> str:
     return f"GitHub: no token is set, so only public data can be read. Set {TOKENS[0]}, or {APP} and {KEY}."
 
 
-def sender(api_url: str, owner: str) -> GithubWriter:
-    """Return a client that publishes reports in repositories of `owner`, with the credentials in the environment.
+def sender(owner: str) -> GithubWriter:
+    """Return a client that publishes reports in repositories of `owner`, with the credentials and the server in the environment.
     Raises UsageError without credentials, and TransportError."""
     from auditor.collectors.github.credentials.auth import APP, KEY, TOKENS, read_credentials
     from auditor.collectors.github.writing import GithubWriter
@@ -328,7 +335,10 @@ def sender(api_url: str, owner: str) -> GithubWriter:
     credentials = read_credentials(owner)
     if not (credentials.token or credentials.app):
         raise UsageError("GitHub requires credentials to publish results.", f"Set {TOKENS[0]}, or {APP} and {KEY}.")
-    return GithubWriter(api_url.rstrip("/"), credentials)
+    url, variable = credentials.recipient
+    if problem := address.find_url_problem(url):
+        raise UsageError(f"{variable}: {problem}", "For GitHub Enterprise Server, set it to https://HOST/api/v3.")
+    return GithubWriter(url, credentials)
 
 
 def summarize_requests() -> AbstractContextManager[RequestSummary]:

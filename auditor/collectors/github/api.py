@@ -28,7 +28,7 @@ from auditor.errors import UsageError
 from auditor.evidence.context import CollectContext
 from auditor.model.record import ORGANIZATION
 from auditor.readers.git.repository import git_info, git_root
-from auditor.readers.github_servers import PUBLIC_API, find_other_server
+from auditor.readers.github_servers import PUBLIC_API, build_api_url, find_other_host, find_recipient
 from auditor.readers.http.client import Client, Server, Transport
 from auditor.readers.http.errors import RETRY_HINT, RequestError
 from auditor.readers.http.response_store import Response, StoredResponse
@@ -303,16 +303,23 @@ def _default_url(context: CollectContext) -> str:
     """Return the API for a source without `api_url`. Raises UsageError if requests could go to the wrong server."""
     if context.answers.replay or context.answers.offline:
         return PUBLIC_API
+    if (named := find_recipient().url) != PUBLIC_API:
+        raise UsageError(
+            "Nothing was sent to github.com, because the environment names another GitHub server, and "
+            "`sources.github.api_url` is not set.",
+            f"To read that server, add `api_url: {named or 'URL'}` to `sources.github` in auditor.yaml. To read "
+            f"github.com, set {find_recipient().variable} to {PUBLIC_API}.",
+        )
     top = git_root(context.root.absolute())
     own = git_info(top) if top else None
     remotes = [place.remote for place in context.places if not place.has_alias]
     remotes += [own.remote] if own and own.remote and not own.has_alias else []
-    if other := find_other_server(remote.partition("/")[0] for remote in remotes):
+    if host := find_other_host(remote.partition("/")[0] for remote in remotes):
         raise UsageError(
-            f"Nothing was sent to github.com, because {other.named_by} names {other.host} and `sources.github.api_url` "
-            "is not set.",
-            f"Add `api_url: {other.api_url}` to `sources.github` in auditor.yaml, or create the file with `auditor init "
-            f"--api-url {other.api_url}`. That server then gets the token. For github.com, use `{PUBLIC_API}`.",
+            f"Nothing was sent to github.com, because the Git remote names {host} and `sources.github.api_url` is not "
+            "set.",
+            f"If this is your GitHub server, set GH_HOST to {host}, and add `api_url: {build_api_url(host)}` to "
+            f"`sources.github` in auditor.yaml. For github.com, add `api_url: {PUBLIC_API}`.",
         )
     return PUBLIC_API
 

@@ -42,20 +42,22 @@ _DAYS = 360
 
 
 def select_options(remotes: Collection[str], api_url: str = "") -> dict[str, Any] | None:
-    """Return the options that read the remotes on github.com, or on the server that the user has named. None if there
-    are no such remotes."""
+    """Return the options that read the remotes on github.com, or on the server that `api_url` or the environment
+    names. None if there are no such remotes."""
     by_host = _group_by_host(remotes)
-    if not api_url:
-        names = by_host.get(github_servers.PUBLIC_HOST)
-        return {"repositories": names} if names else None
-    host = (urlsplit(api_url).hostname or "").removeprefix("api.")
-    names = by_host.get(host) or [name for names in by_host.values() for name in names]  # SSH can have its own host
-    return {"repositories": names, "api_url": api_url} if names else None
+    url = api_url or github_servers.find_recipient().url
+    names = by_host.get((urlsplit(url).hostname or "").removeprefix("api."))
+    if api_url and not names:  # SSH can have its own host
+        names = [name for names in by_host.values() for name in names]
+    if names and (api_url or url != github_servers.PUBLIC_API):
+        return {"repositories": names, "api_url": url}
+    names = by_host.get(github_servers.PUBLIC_HOST)
+    return {"repositories": names} if names else None
 
 
 def format_sources(remotes: Collection[str], api_url: str = "") -> Iterator[str]:
-    """Yield the source for remotes on github.com or at `api_url`. For another host, yield it as a comment, because the
-    host would get the token, and its name does not prove that it is GitHub."""
+    """Yield the source for remotes on github.com or at `api_url`. For another host, yield it as a comment, because its
+    name does not prove that it is GitHub."""
     if options := select_options(remotes, api_url):
         yield f"  github: {flow_style(options)}"
         return
@@ -63,7 +65,7 @@ def format_sources(remotes: Collection[str], api_url: str = "") -> Iterator[str]
         options = {"repositories": names}
         if github_servers.is_enterprise(host):
             options["api_url"] = github_servers.build_api_url(host)
-            yield f"  # If {host} is GitHub Enterprise, remove the `#` in the next line. The server then gets {TOKENS[0]}."
+            yield f"  # If {host} is GitHub Enterprise, set GH_HOST to it, and remove the `#` in the next line."
         else:
             yield f"  # If {host} is an SSH alias for github.com, remove the `#` in the next line."
         yield f"  # github: {flow_style(options)}"
@@ -82,6 +84,8 @@ def describe_credentials(config: Config, responses: ResponseStore) -> Iterator[s
     """Yield the links for each owner. The forms of some servers ignore the parameters, so the permissions follow."""
     url = config.api_url.rstrip("/") or github_servers.PUBLIC_API
     site = github_servers.build_site(url)
+    if step := github_servers.describe_missing_variable(url):
+        yield f"GitHub: {step}"
     listed: dict[str, str] = {}
     for owner, _ in group_by_owner(config.repositories):
         is_personal = _is_personal(owner, responses)

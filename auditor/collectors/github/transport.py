@@ -12,6 +12,7 @@ from auditor.collectors.github.credentials.auth import Credentials
 from auditor.collectors.github.diagnostics.summary import RequestSummary
 from auditor.collectors.github.variable_values import without_values
 from auditor.readers.http.address import path_on_server
+from auditor.readers.http.authentication import Recipient
 from auditor.readers.http.errors import TransportError
 from auditor.readers.http.redirects import MAX_REDIRECTS
 from auditor.readers.http.response_store import Response
@@ -48,6 +49,10 @@ class _Login:
     def audience(self) -> str:
         return self.credentials.audience
 
+    @property
+    def recipient(self) -> Recipient:
+        return self.credentials.recipient
+
     def authorization(self, path: str) -> str:
         token = self.credentials.token
         if self.credentials.app and not token:
@@ -67,9 +72,9 @@ class GithubTransport:
         for summary in _summaries:
             summary.add_connection(url, credentials)
         login, address = _Login(url, credentials), urlsplit(url)
-        login.authorization("")  # an App without an installation fails before the first request
         self._url, self._root = url, address.path
         self._http = HttpTransport(f"{address.scheme}://{address.netloc}", login)
+        login.authorization("")  # an App without an installation fails before the first request
 
     def send(self, method: str, path: str, headers: Mapping[str, str], body: Any = None) -> Response:
         """Send a request, and follow the redirects of a renamed repository. Raises TransportError."""

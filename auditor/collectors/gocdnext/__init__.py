@@ -24,14 +24,14 @@ from typing import TYPE_CHECKING, Literal
 
 from msgspec.structs import replace
 
-from auditor.collectors import Notice
+from auditor.collectors import Login, Notice
 from auditor.discovery.base import Discovery, Tree
 from auditor.evidence.context import CollectContext
 from auditor.model.control import Aspect
 from auditor.model.evidence import Assumed, Period
 from auditor.model.gap import Gap
 from auditor.model.record import Fact, Record
-from auditor.readers.http import address
+from auditor.readers.http import address, authentication
 from auditor.readers.text.decode import Mismatch
 from auditor.readers.text.times import format_time, parse_time
 from auditor.readers.text.yaml import Node
@@ -54,6 +54,12 @@ can approve, auditor must read the approver groups from the server. Until you se
 is unknown. The next line keeps this unknown result from failing the audit."""
 }
 
+TOKEN, ADMIN_TOKEN = "GOCDNEXT_TOKEN", "GOCDNEXT_ADMIN_TOKEN"
+SERVER_VARIABLES = {TOKEN: "GOCDNEXT_SERVER_URL", ADMIN_TOKEN: "GOCDNEXT_ADMIN_URL"}
+"""Variable with a token -> variable with the server that may receive it."""
+TOKEN_VARIABLES = {"url": TOKEN, "admin_url": ADMIN_TOKEN}
+"""Option with a server -> variable with its token."""
+
 Version = Literal["0.131", "0.93", "documented"]
 NEWEST: Version = "0.131"
 
@@ -67,7 +73,8 @@ class Config(Record, frozen=True, kw_only=True):
     """Which behavior of gocdnext to assume: `0.131` for this or a later version, `0.93`, or `documented` for the
     behavior that the documentation of 0.93 describes."""
     url: str = ""
-    """The URL of the gocdnext server. Without it, only the files are read. GOCDNEXT_TOKEN contains the token."""
+    """The URL of the gocdnext server. Without it, only the files are read. The server gets `GOCDNEXT_TOKEN` only if
+    `GOCDNEXT_SERVER_URL` also names it."""
     project: str = ""
     """The slug of the project on the server. By default, the project that is bound to the repository. Required if
     several projects read the same files."""
@@ -78,8 +85,8 @@ class Config(Record, frozen=True, kw_only=True):
     """The file with the users, the groups and the audit log, from `auditor collect --source gocdnext --admin-only`.
     Create it with the same `url` and `since` as the audit. `--replay` needs this file and the clone."""
     admin_url: str = ""
-    """The URL of a proxy that provides the users, the groups and the audit log. It receives GOCDNEXT_ADMIN_TOKEN. It
-    never receives GOCDNEXT_TOKEN."""
+    """The URL of a proxy that provides the users, the groups and the audit log. It gets `GOCDNEXT_ADMIN_TOKEN` only
+    if `GOCDNEXT_ADMIN_URL` also names it. It never gets `GOCDNEXT_TOKEN`."""
     insecure: bool = False
     """Whether to allow plain HTTP to another machine."""
 
@@ -186,9 +193,16 @@ def access(config: Config, context: CollectContext) -> Iterator[Notice]:
     return check_access(config, context)
 
 
+def list_logins(config: Config) -> Iterator[Login]:
+    """Yield the token of each configured server. Raises UsageError if a token is invalid."""
+    for key, variable in TOKEN_VARIABLES.items():
+        if url := getattr(config, key):
+            yield Login(key, url, authentication.read_token(variable, SERVER_VARIABLES[variable]))
+
+
 def without_credentials() -> str:
     """Return a note if no token for the server is set, else ""."""
-    from auditor.collectors.gocdnext.server.api import SET_TOKEN, TOKEN
+    from auditor.collectors.gocdnext.server.api import SET_TOKEN
 
     return "" if os.environ.get(TOKEN, "").strip() else f"gocdnext: no token is set. {SET_TOKEN}"
 

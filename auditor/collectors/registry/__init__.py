@@ -8,6 +8,7 @@ import msgspec
 
 from auditor.collectors import Access
 from auditor.evidence.context import CollectContext
+from auditor.model.configuration import Scope
 from auditor.model.facts.images import RUNNING_COMMIT
 from auditor.model.gap import Gap
 from auditor.model.record import Fact, Record
@@ -77,6 +78,25 @@ def check(config: Config, node: Node) -> None:
         place = node.get("hosts", name, "url") or node
         if host.url and (refused := address.find_url_problem(host.url, insecure=host.insecure)):
             raise Mismatch(f"sources.registry.hosts.{name}.url: {refused}", place)
+
+
+def list_registries(config: Config, scope: Scope) -> list[str]:
+    """Return patterns for the registries in the configuration.
+
+    Other registries are not accessed, because an audited manifest or workload could name any host.
+    """
+    declared = scope.production.images if "production.images" in scope.places else ()
+    patterns = [pattern.partition("/")[0] for pattern in declared if "/" in pattern]
+    hosts = [
+        item if "." in item or ":" in item or item == "localhost" else images.HUB for item in patterns if item != "*"
+    ]
+    listed = [images.parse(reference.replace(LATEST, "x")).registry for reference in config.images]
+    return [*listed, *hosts, *config.hosts]
+
+
+def list_signature_registries(config: Config) -> list[str]:
+    """Return the registries that are accessed only for the signatures of other images."""
+    return [images.parse(repository).registry for repository in config.signatures.values()]
 
 
 def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact] | Gap]:

@@ -18,7 +18,7 @@ from msgspec import Struct
 
 from auditor.analysis.scope.declared import matches_any
 from auditor.collectors import Access
-from auditor.collectors.registry import Config, declared
+from auditor.collectors.registry import Config, declared, list_registries
 from auditor.collectors.registry.declared import HINT, ROOT, WantedImage
 from auditor.collectors.registry.github_attestations import GithubAttestations
 from auditor.collectors.registry.releases import Releases, is_release
@@ -30,7 +30,7 @@ from auditor.model.record import Fact
 from auditor.readers.http.errors import RequestError
 from auditor.readers.oci import accounts, tags
 from auditor.readers.oci.attachments import find_image
-from auditor.readers.oci.client import MAX_CONCURRENT, Registry, Repository
+from auditor.readers.oci.client import MAX_CONCURRENT, Registry, Repository, find_url
 from auditor.readers.oci.facts import attachment_facts, verify_attachment
 from auditor.readers.oci.login import Host
 from auditor.readers.oci.models import Attachment, ImageWithAttachments, Manifest
@@ -62,7 +62,7 @@ def collect(config: Config, context: CollectContext) -> Iterator[Item]:
     """Yield facts and gaps for every image that is listed in the configuration or used by production."""
     configured = list(declared.list_configured_images(config, context))
     images_to_read, unknown = declared.select_images(
-        [*configured, *context.images], declared.list_registries(config, configured, context)
+        [*configured, *context.images], list_registries(config, context.scope)
     )
     yield from unknown
     trust = declared.read_trusted_signers(config, context)
@@ -96,7 +96,7 @@ def collect(config: Config, context: CollectContext) -> Iterator[Item]:
 def access(config: Config, context: CollectContext) -> Iterator[Access]:
     """Yield the access to the registry of each listed image."""
     configured = list(declared.list_configured_images(config, context))
-    images_to_read, _ = declared.select_images(configured, declared.list_registries(config, configured, context))
+    images_to_read, _ = declared.select_images(configured, list_registries(config, context.scope))
     reader = _ImageReader(config, context, TrustedSigners())
     for registry in dict.fromkeys(candidate.image.registry for candidate in images_to_read):
         registry_images = [candidate for candidate in images_to_read if candidate.image.registry == registry]
@@ -143,11 +143,17 @@ class _ImageReader:
     def _open_repository(self, image: images.Image) -> Repository:
         answers, configured = self._context.answers, self._config.hosts.get(image.registry)
         is_online = not (answers.replay or answers.offline)
+        if (allowed := self._context.registries) is not None and not matches_any(allowed, image.registry):
+            raise RequestError(
+                f"The target branch does not name the registry {image.registry}, so the check does not read it.",
+                "Merge the change to auditor.yaml first.",
+            )
+        host = Host(configured.url, configured.tokens, configured.insecure) if configured is not None else Host()
+        url = find_url(image.registry, host)
         with self._lock:
-            account = self._accounts.find(image.registry, image.repository) if is_online else accounts.NO_ACCOUNT
+            account = self._accounts.find(url, image.repository) if is_online else accounts.NO_ACCOUNT
             registry = self._registries.get((image.registry, account))
             if registry is None:
-                host = Host(configured.url, configured.tokens, configured.insecure) if configured is not None else None
                 registry = Registry(image.registry, answers, account, host)
                 self._registries[image.registry, account] = registry
         return registry.repository(image.repository)

@@ -14,8 +14,8 @@ from auditor.evidence.context import CollectContext, NamedImage
 from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At, source_id
 from auditor.model.record import ORGANIZATION
-from auditor.readers.oci import accounts, trusted_root
 from auditor.readers.oci import trust as trusted
+from auditor.readers.oci import trusted_root
 from auditor.readers.oci.strict_json import InvalidContent
 from auditor.readers.oci.trust import TrustedSigners
 from auditor.readers.text import files, images
@@ -50,20 +50,6 @@ def list_configured_images(config: Config, context: CollectContext) -> Iterator[
     for text in config.images:
         line = next((number for number, content in enumerate(lines, 1) if text in content), 0)
         yield NamedImage(text, "", At(source=source, line=line))
-
-
-def list_registries(config: Config, configured: Iterable[NamedImage], context: CollectContext) -> list[str]:
-    """Return patterns for the registries in the configuration.
-
-    Other registries are not accessed, because an audited manifest or workload could name any host.
-    """
-    image_registries = [images.parse(item.reference.replace(LATEST, "x")).registry for item in configured]
-    declared = context.scope.production.images if "production.images" in context.scope.places else ()
-    patterns = [pattern.partition("/")[0] for pattern in declared if "/" in pattern]
-    hosts = [
-        item if "." in item or ":" in item or item == "localhost" else accounts.HUB for item in patterns if item != "*"
-    ]
-    return [*image_registries, *hosts, *config.hosts]
 
 
 def select_images(references: Iterable[NamedImage], registries: Iterable[str]) -> tuple[list[WantedImage], list[Gap]]:

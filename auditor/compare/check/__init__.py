@@ -2,7 +2,8 @@
 results.
 
 A pull request can also edit `auditor.yaml`, policies and other files that decide what is evaluated (`rules.py`). Their
-previous versions are therefore restored before the newer side is evaluated.
+previous versions are therefore restored before the newer side is evaluated. Servers always come from the target branch
+(`servers.py`).
 """
 
 from __future__ import annotations
@@ -10,12 +11,15 @@ from __future__ import annotations
 from functools import partial
 from pathlib import Path
 
+from msgspec.structs import replace
+
 from auditor.compare.check import rules
 from auditor.compare.check.change import Change, find
 from auditor.compare.check.differences import weigh
 from auditor.compare.check.evaluation import CheckedSides, Evaluator
 from auditor.compare.check.renames import Moves
 from auditor.compare.check.rules import Side
+from auditor.compare.check.servers import TargetServers
 from auditor.compare.check.sides import compare_sides
 from auditor.config import NAMES
 from auditor.errors import ConfigurationError, PolicyError
@@ -50,14 +54,16 @@ def check(commits: Commits, change: Change, subfolder: Path, workspace: Path, ev
     )
     for side in (sides.old, sides.new):
         side.root.mkdir(parents=True, exist_ok=True)
+    target = sides.old
+    if target_files is not None and _has_new_rules(target_files, sides, base_files):
+        folder = trees.write_commit(commits, change.target, copies[2], old).folder
+        target = Side(folder, folder / subfolder)
+        target.root.mkdir(parents=True, exist_ok=True)
+    evaluator = replace(evaluator, servers=TargetServers(rules.read_rules(target).configuration))
     report = compare_sides(change, sides, evaluator)
-    if target_files is None or not _has_new_rules(target_files, sides, base_files):
+    if target is sides.old:
         return report
-    target = trees.write_commit(commits, change.target, copies[2], old)
-    (target.folder / subfolder).mkdir(parents=True, exist_ok=True)
-    return _stricter(
-        report, _compare_by_target_rules(change, sides, Side(target.folder, target.folder / subfolder), evaluator)
-    )
+    return _stricter(report, _compare_by_target_rules(change, sides, target, evaluator))
 
 
 def _select_shared(new: trees.Tree, target: Files | None, subfolder: Path, old: Files) -> set[str]:

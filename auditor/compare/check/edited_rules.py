@@ -6,8 +6,9 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from msgspec import Struct
+from msgspec.structs import replace
 
-from auditor.compare.check import rules, settings
+from auditor.compare.check import rules, servers, settings
 from auditor.compare.check.evaluation import (
     CheckedSides,
     Evaluation,
@@ -119,7 +120,14 @@ def describe_edits(
         only_services=rules.differ_only_in_services(before.configuration, after.configuration, edited),
     )
     relaxations |= {path: [text, *relaxations.get(path, ())] for path, text in both.replacements.items()}
-    if answered and both.main_files:
+    unfollowed = servers.describe_edits(before.configuration, after.configuration)
+    if (texts := [*unfollowed.relaxations, *answered]) and both.main_files:
         path = both.main_files[0]
-        relaxations[path] = [*answered, *relaxations.get(path, ())]
-    return settings.describe_changes(edited, owners, relaxations, report, edits.reports[-1][1], both.note)
+        relaxations[path] = [*texts, *relaxations.get(path, ())]
+    changes = settings.describe_changes(edited, owners, relaxations, report, edits.reports[-1][1], both.note)
+    return [
+        replace(each, change=f"{each.change.removesuffix('.')}. {unfollowed.note}")
+        if unfollowed.note and Path(each.file) in both.main_files
+        else each
+        for each in changes
+    ]

@@ -14,6 +14,7 @@ from auditor.collect.defaults import assume, keep_admission, with_checkout
 from auditor.compare.check import entries, missing_files, rules
 from auditor.compare.check.renames import Moves
 from auditor.compare.check.rules import Rules, Side
+from auditor.compare.check.servers import TargetServers
 from auditor.config import Configuration, from_sources, merge_production
 from auditor.errors import ConfigurationError, PolicyError
 from auditor.model.configuration import Resolved, Scope
@@ -61,13 +62,15 @@ class Evaluator(Struct, frozen=True):
     """Evaluates the evidence."""
     cache: CollectorCache
     """Cache with the output of collectors for the older side."""
+    servers: TargetServers = TargetServers(None)
+    """The only servers that any evaluation may read."""
 
     def evaluate(self, loaded: LoadedConfiguration, library: Library, other: Evaluation | None = None) -> Evaluation:
         """Evaluate one side. If the evidence is the same as that of the other side, reuse its results.
 
         Both sides must have the same policies.
         """
-        evidence = self.collect(self.override(loaded[0], library), library, loaded[1])
+        evidence = self.collect(self.override(self.servers.apply(loaded[0]), library), library, loaded[1])
         if other is not None:
             digest = documents.sha256(replace(evidence, checkout=other.evidence.checkout))
             if digest == other.report.evidence_sha256:

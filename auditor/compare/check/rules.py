@@ -77,23 +77,13 @@ def read_rules(side: Side) -> Rules:
         folder = path.parent.relative_to(side.top).as_posix()
         text = str(error).replace(f"{path.parent}/", "" if folder == "." else f"{folder}/")
         return Rules(None, [path.relative_to(side.top)], ConfigurationError(text, error.hint))
-    inside = [file.relative_to(side.top) for file in list_rule_files(configuration) if file.is_relative_to(side.top)]
+    inside = [
+        file.relative_to(side.top) for file in config.list_rule_files(configuration) if file.is_relative_to(side.top)
+    ]
     known = Path(os.path.normpath(configuration.baseline.absolute()))
     patterns = (configuration.root / entry.text for entry in list_patterns(configuration.document))
     tools = [os.path.relpath(pattern, side.top) for pattern in patterns]
     return Rules(configuration, inside, baselines=[file for file in inside if side.top / file == known], tools=tools)
-
-
-def list_rule_files(configuration: Configuration) -> Iterator[Path]:
-    """Yield the files and folders with rules."""
-    root = configuration.root
-    if configuration.path is not None:
-        yield root / configuration.path.name
-    yield Path(os.path.normpath(configuration.baseline.absolute()))
-    yield from (Path(os.path.normpath(folder)) for folder in configuration.policies)
-    yield from (root / file.name for file in configuration.tools if file.source is not None)
-    keys = (signer.public_key for signer in configuration.scope.signers)
-    yield from (Path(os.path.normpath(root / key)) for key in keys if key)
 
 
 def find_leavers_file(configuration: Configuration | None, top: Path) -> Iterator[Path]:

@@ -60,8 +60,14 @@ class Setup(Struct, frozen=True, kw_only=True):
     """Whether the workflows run on GitHub Enterprise Server."""
     wait: int = 0
     """Seconds that the audit may wait for GitHub's rate limit. The time limit of the job is that much longer."""
+    is_other_server: bool = False
+    """Whether the workflows run on another GitHub server than the audited one. Their own token is then useless."""
+    api_url: str = ""
+    """The API of the audited GitHub server. Empty for github.com."""
     gocdnext_tokens: tuple[str, ...] = ()
     """Variables with the tokens for a gocdnext server."""
+    gocdnext_servers: dict[str, str] = {}
+    """Variable -> the gocdnext server that gets one of these tokens."""
     in_cluster: bool = False
     """Whether the cluster in which the job runs is a source."""
 
@@ -70,6 +76,11 @@ class Setup(Struct, frozen=True, kw_only=True):
         """Return the type of the run store: `s3`, `gs`, `az` or `folder`."""
         scheme, separator, _ = self.place.partition("://")
         return scheme if separator else "folder"
+
+    @property
+    def server_variables(self) -> dict[str, str]:
+        """Return the variables that name the servers of the credentials, for a job outside of GitHub Actions."""
+        return ({"GITHUB_API_URL": self.api_url} if self.api_url else {}) | self.gocdnext_servers
 
     @property
     def owner(self) -> str:

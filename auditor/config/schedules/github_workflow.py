@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import json
+
 from auditor.config.schedules import CHECKOUT, REGION, ROLE, TODO, Setup, cron_expression
+from auditor.readers.github_servers import OPTION_VARIABLE, PUBLIC_API
 
 PATH = ".github/workflows/audit.yml"
 PLACES = ("s3", "folder")
@@ -21,22 +24,29 @@ _ASSUME_ROLE = f"""\
         with:
           role-to-assume: {ROLE}  {TODO} a role that can read and write the bucket
           aws-region: {REGION}  {TODO} the region of the bucket"""
+_REQUIRE_PRIVATE = """\
+      - name: Stop in a public repository
+        if: github.event.repository.private != true
+        run: |
+          echo "::error::Anyone could read the log and download the reports. Move this workflow to a private repository."
+          exit 1"""
 _DOWNLOAD_RUNS = """\
       - id: runs
         name: Download the earlier runs
         env:
           GH_TOKEN: ${{ github.token }}
+          BRANCH: ${{ github.event.repository.default_branch }}
         run: |
           export GH_HOST="${GITHUB_SERVER_URL#*://}"
-          private=$(gh api "repos/$GITHUB_REPOSITORY" --jq .private)
-          if [ "$private" != true ]; then
-            echo "::error::Anyone could download the evidence. Use a private repository or a bucket."
-            exit 1
-          fi
-          # Other events are excluded, because a pull request could provide its own artifact.
-          runs=$(gh run list --workflow audit.yml --branch "$GITHUB_REF_NAME" --limit 1000 --json databaseId,event \\
-            --jq '.[] | select(.event == "schedule" or .event == "workflow_dispatch") | .databaseId')
-          for run in $runs; do
+          # Other events and branches are excluded, because they could provide their own artifact.
+          runs=$(gh run list --workflow audit.yml --branch "$BRANCH" --limit 1000 --json databaseId,event,headSha \\
+            --jq '.[] | select(.event == "schedule" or .event == "workflow_dispatch") | [.databaseId, .event, .headSha] | join(":")')
+          for entry in $runs; do
+            IFS=: read -r run event commit <<<"$entry"
+            # A tag can have the name of the default branch.
+            if [ "$event" != schedule ] && ! git merge-base --is-ancestor "$commit" "refs/remotes/origin/$BRANCH"; then
+              continue
+            fi
             count=$(gh api "repos/$GITHUB_REPOSITORY/actions/runs/$run/artifacts?name=audit-runs" \\
               --jq '[.artifacts[] | select(.expired | not)] | length')
             if [ "$count" != 0 ]; then
@@ -45,7 +55,9 @@ _DOWNLOAD_RUNS = """\
             fi
           done"""
 _UPLOAD_RUNS = f"""\
-      - if: always() && steps.runs.outcome == 'success'
+      - if: >-
+          always() && steps.runs.outcome == 'success' &&
+          github.ref == format('refs/heads/{{0}}', github.event.repository.default_branch)
         uses: {_UPLOAD}
         with:
           name: audit-runs
@@ -79,6 +91,10 @@ def text(setup: Setup) -> str:
     variables += "".join(
         f"          {name}: ${{{{ secrets.{name} }}}}  {TODO} create this secret\n" for name in setup.gocdnext_tokens
     )
+    servers = {OPTION_VARIABLE: setup.api_url or PUBLIC_API} if setup.is_other_server else {}
+    variables += "".join(
+        f"          {name}: {json.dumps(url)}\n" for name, url in (servers | setup.gocdnext_servers).items()
+    )
     if setup.cloud == "s3":
         place, permission = setup.place, "id-token: write  # to assume the role below without a long-lived credential"
         before, after = _ASSUME_ROLE, ""
@@ -90,12 +106,16 @@ def text(setup: Setup) -> str:
         permission += "\n      actions: read" * (setup.cloud == "s3") + _OWN_TOKEN
     steps = f"{setup.action_step()}\n          command: audit\n{token}        env:\n"
     condition = "always() && steps.auditor.outputs.report != ''"
-    html, json = "${{ steps.auditor.outputs.report }}", "${{ steps.auditor.outputs.json }}"
+    html, report = "${{ steps.auditor.outputs.report }}", "${{ steps.auditor.outputs.json }}"
     if setup.wheel:
         formats = '--format text --format "html=$RUNNER_TEMP/report.html" --format "json=$RUNNER_TEMP/report.json"'
         steps = setup.wheel_steps("audit", formats, "[store,timestamp]")
         steps += "\n" + token.replace("token:", "GITHUB_TOKEN:", 1)
-        condition, html, json = "always()", "${{ runner.temp }}/report.html", "${{ runner.temp }}/report.json"
+        condition, html, report = (
+            "always() && steps.auditor.outcome != 'skipped'",
+            "${{ runner.temp }}/report.html",
+            "${{ runner.temp }}/report.json",
+        )
     workflow = f"""\
 # Audits this repository on a schedule, and saves each run in {place}.
 name: audit
@@ -113,6 +133,7 @@ jobs:
       contents: read
       {permission}
     steps:
+{_REQUIRE_PRIVATE}
 {CHECKOUT}
 {before}
 {steps}{variables}          AUDITOR_NOTIFY_URL: ${{{{ secrets.AUDITOR_NOTIFY_URL }}}}
@@ -122,7 +143,7 @@ jobs:
           name: audit
           path: |
             {html}
-            {json}
+            {report}
 """
     if setup.enterprise_server:
         for original, replacement in _ON_SERVER.items():
@@ -133,10 +154,11 @@ jobs:
 
 
 def advice(setup: Setup) -> str:
-    """Return the limits of runs that are not kept in a bucket."""
+    """Return the limits of the workflow, and of runs that are not kept in a bucket."""
+    private = "The nightly workflow runs only in a private repository, because its log and reports show what its token can read."
     if setup.cloud != "folder":
-        return ""
+        return private
     return (
-        "Without a bucket, the runs are kept in the artifact `audit-runs`, so the repository must be private. Writers can "
-        f"replace the runs, and they expire after {RETENTION_DAYS} days without an audit."
+        f"{private} Without a bucket, the runs are kept in the artifact `audit-runs`. Writers can replace them, and they "
+        f"expire after {RETENTION_DAYS} days without an audit."
     )

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+
 from auditor.config.schedules import REGION, ROLE, TODO, Setup, cron_expression
 
 PATH = ".gocdnext/audit.yaml"
@@ -17,6 +19,7 @@ def text(setup: Setup) -> str:
     # upstream: klinux/gocdnext server/internal/cron/project.go, since 0.93
     names = [*(["GITHUB_TOKEN"] if setup.github else []), *setup.gocdnext_tokens]
     secrets = f"    secrets: [{', '.join(names)}]\n" if names else ""
+    servers = "".join(f"      {name}: {json.dumps(url)}\n" for name, url in setup.server_variables.items())
     folder = f"      - cd {setup.folder}\n" if setup.folder else ""
     report = f"{setup.folder}/report.html" if setup.folder else "report.html"
     return f"""\
@@ -36,7 +39,7 @@ jobs:
       AWS_ROLE_ARN: {ROLE}  {TODO} a role that can read and write the bucket
       AWS_REGION: {REGION}  {TODO} the region of the bucket
       AWS_WEB_IDENTITY_TOKEN_FILE: /tmp/aws-id-token
-    script:
+{servers}    script:
       - printf %s "$AWS_ID_TOKEN" >"$AWS_WEB_IDENTITY_TOKEN_FILE"
       - git fetch --quiet --refetch --no-filter origin
       - git checkout --quiet --detach origin/HEAD  # gocdnext checks out the commit of the last manual run

@@ -119,7 +119,7 @@ def copy_work_tree(commits: Commits, folder: Path) -> Tree:
     """
     files: Files = {}
     created = {""}
-    index, root, copy = _Index(commits), str(commits.root), str(folder)
+    index, root, copy = Index(commits), str(commits.root), str(folder)
     try:
         for path, kind in _list_files(commits, index.tracked):
             if len(files) >= MAX_ENTRIES:
@@ -174,7 +174,7 @@ def remove_contents(folder: str) -> None:
             os.rmdir(path)  # noqa: PTH106 - there are many
 
 
-class _Index:
+class Index:
     """The files in git's index, with their time, size and content at the last update."""
 
     def __init__(self, commits: Commits) -> None:
@@ -330,7 +330,7 @@ def _add_git_folder(commits: Commits, folder: Path, commit: str) -> None:
 
 def _list_files(commits: Commits, tracked: set[str]) -> Iterator[tuple[str, int]]:
     """Yield the tracked files, and the untracked files that are not ignored. A nested repository is a single entry."""
-    ignored = cache(lambda: _read_ignore_rules(commits))  # a checkout in CI has no untracked files
+    ignored = cache(lambda: read_ignore_rules(commits))  # a checkout in CI has no untracked files
     tracked_folders = _parent_folders(tracked)
     pending = [""]
     while pending:
@@ -368,7 +368,7 @@ def _parent_folders(paths: Iterable[str]) -> set[str]:
     return folders
 
 
-def _read_ignore_rules(commits: Commits) -> IgnoreFilterManager:
+def read_ignore_rules(commits: Commits) -> IgnoreFilterManager:
     """Return the rules of `.gitignore`, of the clone and of the user."""
     from dulwich.ignore import IgnoreFilter, IgnoreFilterManager
 

@@ -34,6 +34,19 @@ def find_url_problem(url: str, *, insecure: bool = False, secret: bool = False) 
     return ""
 
 
+def find_origin(url: str) -> str:
+    """Return `SCHEME://HOST` in lowercase, with the port unless it is the default. Return "" for an invalid URL."""
+    try:
+        parts = urlsplit(url)
+        host, port = parts.hostname, parts.port
+    except ValueError:
+        return ""
+    if not host or parts.scheme not in _PORTS:
+        return ""
+    host = f"[{host}]" if ":" in host else host
+    return f"{parts.scheme}://{host}" if port in {None, _PORTS[parts.scheme]} else f"{parts.scheme}://{host}:{port}"
+
+
 def path_on_server(url: str, server: str) -> str:
     """Return the path and query of a URL relative to the URL of a server, or "" if it belongs to another server.
 

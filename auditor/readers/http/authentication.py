@@ -1,13 +1,27 @@
-"""Create the header `Authorization` of requests."""
+"""Create the header `Authorization` of requests, and decide which server may receive it.
+
+Anyone who can offer a branch or a clone can write an address into `auditor.yaml`. A credential therefore has one
+*recipient*, which comes from the same place as the credential: a variable, the kubeconfig or Docker's configuration.
+"""
 
 from __future__ import annotations
 
 import base64
 import os
 from dataclasses import dataclass, field
-from typing import Protocol
+from typing import NamedTuple, Protocol
 
 from auditor.errors import UsageError
+from auditor.readers.http.address import find_origin
+
+
+class Recipient(NamedTuple):
+    """The only server that may receive a credential."""
+
+    url: str = ""
+    """Its URL, of which the scheme, the host and the port count. "" if no server may receive the credential."""
+    variable: str = ""
+    """The environment variable with which users name this server."""
 
 
 class Credentials(Protocol):
@@ -24,6 +38,10 @@ class Credentials(Protocol):
     def audience(self) -> str:
         """Identifies what the credentials can read. A stored response is reused only for the same audience. "" means
         everyone."""
+
+    @property
+    def recipient(self) -> Recipient:
+        """The server to which the credentials belong."""
 
 
 class Authentication(Credentials, Protocol):
@@ -45,6 +63,7 @@ class FixedHeader:
 
     header: str = field(default="", repr=False)
     name: str = ""
+    recipient: Recipient = field(default_factory=Recipient)
 
     @property
     def audience(self) -> str:
@@ -60,14 +79,35 @@ class FixedHeader:
 ANONYMOUS = FixedHeader()
 
 
-def bearer(token: str, name: str = "") -> FixedHeader:
-    """Return the authentication for a token (RFC 6750)."""
-    return FixedHeader(f"Bearer {token}", name)
+def require_recipient(url: str, credentials: Credentials) -> None:
+    """Raise UsageError unless the credentials belong to the server at `url`. Anonymous requests can go to any server."""
+    requested, (own_url, variable) = find_origin(url), credentials.recipient
+    own = find_origin(own_url)
+    if not credentials.audience or (own and own == requested):
+        return
+    reason = f"it belongs to {own}" if own else f"{variable} does not contain the URL of its server"
+    raise UsageError(
+        f"{credentials.name or 'The credential'} was not sent to {requested}, because {reason}.",
+        f"If you trust this server and the credential is for it, set {variable} to {url}." if variable else "",
+    )
 
 
-def basic(user: str, password: str) -> FixedHeader:
-    """Return the authentication for a user name and password (RFC 7617)."""
-    return FixedHeader(f"Basic {base64.b64encode(f'{user}:{password}'.encode()).decode()}")
+def bearer(token: str) -> str:
+    """Return the header for a token (RFC 6750)."""
+    return f"Bearer {token}"
+
+
+def basic(user: str, password: str) -> str:
+    """Return the header for a user name and password (RFC 7617)."""
+    return f"Basic {base64.b64encode(f'{user}:{password}'.encode()).decode()}"
+
+
+def read_token(variable: str, server_variable: str) -> FixedHeader:
+    """Return the authentication with the token in one variable, for the server in another. Without a token, the access
+    is anonymous. Raises UsageError like `read_secret`."""
+    token = read_secret(variable)
+    recipient = Recipient(os.environ.get(server_variable, "").strip(), server_variable)
+    return FixedHeader(bearer(token), variable, recipient) if token else ANONYMOUS
 
 
 def read_secret(name: str) -> str:

@@ -1,7 +1,7 @@
 """Send requests to one server from several threads, with stored responses, rate limits and retries.
 
     server = Server("https://registry.example.com", "the registry", option="sources.registry.url")
-    login = authentication.bearer(token, "REGISTRY_TOKEN")
+    login = authentication.read_token("REGISTRY_TOKEN", "REGISTRY_URL")
     client = Client(server, login, context.answers, lambda: HttpTransport(server.url, login))
     for answer in client.pages("/v2/my-org/app/tags/list?n=100"):
         recorded = context.answered(answer, client.decode(answer), uri=client.address(answer))

@@ -21,7 +21,7 @@ from requests.utils import requote_uri
 
 from auditor import __version__
 from auditor.readers.http import trust
-from auditor.readers.http.authentication import Authentication
+from auditor.readers.http.authentication import Authentication, require_recipient
 from auditor.readers.http.errors import TransportError
 from auditor.readers.http.response_store import Response
 
@@ -120,6 +120,8 @@ class HttpTransport:
     Redirects are not followed, so credentials are sent to this server only. `proxy` is the URL of a proxy. "" means the
     proxy from the environment variables. `headers` are added to each request, and can contain a name several times.
     `connect_seconds` replaces TIMEOUT for opening a connection.
+
+    Raises UsageError if the credentials belong to another server.
     """
 
     def __init__(
@@ -131,6 +133,7 @@ class HttpTransport:
         headers: Sequence[tuple[str, str]] = (),
         connect_seconds: float | None = None,
     ) -> None:
+        require_recipient(url, authentication)
         self._connect_seconds = connect_seconds
         self._authentication, self._added_headers = authentication, headers
         self._session = Session()

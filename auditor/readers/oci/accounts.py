@@ -9,6 +9,9 @@ Nothing is written, and messages contain no secrets. The sources are, in this or
 
 Within a source, the order is that of Docker: `credHelpers`, `credsStore`, `auths`. An entry in `auths` belongs to a
 registry (`quay.io`), to some of its repositories (`quay.io/my-org`) or to a single one.
+
+Credentials belong to the host that is contacted, which can be a mirror of the host in the name of an image. Another
+machine gets them over HTTP only if they are stored for `http://HOST`.
 """
 
 from __future__ import annotations
@@ -25,13 +28,15 @@ from typing import Any
 import msgspec
 
 from auditor import programs
+from auditor.readers.http import address
 from auditor.readers.oci.strict_json import get_text, get_value
 from auditor.readers.text import files
+from auditor.readers.text.images import HUB
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import capitalize
 
-HUB = "docker.io"
 _HUB_HOSTS = frozenset({"index.docker.io", "registry-1.docker.io"})
+_PLAIN = "http://"
 IDENTITY_USER = "<token>"
 """The user name that marks the secret as an identity token instead of a password."""
 HELPER_TIMEOUT = 30.0
@@ -75,14 +80,18 @@ class Accounts:
         self._environment = environment
         self._helper_results: dict[tuple[str, str], Account] = {}
 
-    def find(self, registry: str, repository: str = "") -> Account:
-        """Return the credentials for a repository, such as `my-org/my-app` in `ghcr.io`."""
-        problem = NO_ACCOUNT
+    def find(self, url: str, repository: str = "") -> Account:
+        """Return the credentials for a repository, such as `my-org/my-app`, of the registry at `url`."""
+        registry, problem = name_login(url), NO_ACCOUNT
         for source in self._sources:
             account = Account(problem=source.problem) if source.problem else self._search(source, registry, repository)
             if account.secret:
                 return account
             problem = problem if problem.problem else account
+        if registry.startswith(_PLAIN) and not problem.problem:
+            return Account(
+                problem=f"HTTP is not encrypted. To send a login, store it for `{registry}` in `DOCKER_AUTH_CONFIG`."
+            )
         return problem
 
     @cached_property
@@ -124,6 +133,13 @@ class Accounts:
         return self._helper_results[program, name]
 
 
+def name_login(url: str) -> str:
+    """Return the name under which the credentials for the registry at `url` are stored."""
+    origin = address.find_origin(url)
+    is_exposed = bool(address.find_url_problem(origin))
+    return origin if is_exposed else _normalize_name(origin)
+
+
 def _read_source(name: str, path: Path) -> _Source:
     try:
         return _parse_source(name, files.read(path, limit=_MAX_BYTES))
@@ -140,16 +156,20 @@ def _parse_source(name: str, data: bytes) -> _Source:
 
 def _list_registry_names(registry: str) -> list[str]:
     """Return the names by which credential helpers can know a registry."""
+    if registry.startswith(_PLAIN):
+        return [registry]
     names = [registry, f"https://{registry}", f"https://{registry}/v1/", f"https://{registry}/v2/"]
     return ["https://index.docker.io/v1/", *names, "index.docker.io"] if registry == HUB else names
 
 
 def _find_entry(entries: dict[str, Any], registry: str, repository: str, source: str) -> Account:
     """Return the credentials in the most specific entry for a repository."""
+    if registry.startswith(_PLAIN):
+        entries = {key: entry for key, entry in entries.items() if key.startswith(_PLAIN)}
     entries_by_name: dict[str, Any] = {}
     for key in sorted(entries, key=lambda key: "://" in key):  # a name counts more than a URL
         entries_by_name.setdefault(_normalize_name(key), entries[key])
-    steps = [registry, *filter(None, repository.split("/"))]
+    steps = [registry.removeprefix(_PLAIN), *filter(None, repository.split("/"))]
     for length in range(len(steps), 0, -1):
         account = _read_entry(entries_by_name.get("/".join(steps[:length])), source)
         if account != NO_ACCOUNT:
@@ -163,6 +183,7 @@ def _normalize_name(key: str) -> str:
     if "://" in key:
         name = name.removesuffix("/v1").removesuffix("/v2")
     host, slash, path = name.partition("/")
+    host = host.lower().removesuffix(":443")
     return (HUB if host in _HUB_HOSTS else host) + slash + path
 
 

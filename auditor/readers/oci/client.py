@@ -18,10 +18,11 @@ from auditor.readers.http.authentication import ANONYMOUS, Authentication
 from auditor.readers.http.client import Client, Server, Transport
 from auditor.readers.http.errors import RequestError
 from auditor.readers.http.response_store import ResponseStore, StoredResponse
-from auditor.readers.oci.accounts import HUB, NO_ACCOUNT, Account
+from auditor.readers.oci.accounts import NO_ACCOUNT, Account, name_login
 from auditor.readers.oci.login import Host, Login
 from auditor.readers.oci.models import INDEXES, Manifest
 from auditor.readers.oci.strict_json import InvalidContent, get_list, get_text, is_digest, parse_object
+from auditor.readers.text.images import HUB
 from auditor.readers.text.redact import MARK
 
 MAX_MANIFEST = 4 * 1024 * 1024
@@ -52,7 +53,7 @@ class Registry:
     ) -> None:
         host = host or Host()
         self.name, self._account = name, account
-        url = (host.url or _registry_url(name)).rstrip("/")
+        url = find_url(name, host)
         server = Server(
             url,
             name,
@@ -174,7 +175,7 @@ class Registry:
             hint = self._account.problem or (
                 f"Grant {self._account.user} permission to pull the image."
                 if self._account.secret and not self._account.is_token
-                else f"Run `docker login {self.name}` with an account that can pull the image."
+                else f"Run `docker login {name_login(self._client.server.url)}` with an account that can pull the image."
             )
         return RequestError(reason, hint, status=answer.status)
 
@@ -200,8 +201,10 @@ def _referrers_key(owner: str) -> str:
     return f"/v2/{owner}/*/referrers/*"
 
 
-def _registry_url(name: str) -> str:
-    """Return the URL of a registry. On this machine, it is HTTP, as with Docker."""
+def find_url(name: str, host: Host) -> str:
+    """Return the URL of a registry. On this machine, the default is HTTP, as with Docker."""
+    if host.url:
+        return host.url.rstrip("/")
     if name == HUB:
         return "https://registry-1.docker.io"
     return f"https://{name}" if address.find_url_problem(f"http://{name}") else f"http://{name}"

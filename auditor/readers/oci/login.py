@@ -17,7 +17,7 @@ from urllib.parse import urlencode, urlsplit
 import msgspec
 
 from auditor.readers.http import address, authentication
-from auditor.readers.http.authentication import ANONYMOUS
+from auditor.readers.http.authentication import ANONYMOUS, FixedHeader, Recipient
 from auditor.readers.http.errors import TransportError
 from auditor.readers.oci.accounts import NO_ACCOUNT, Account
 from auditor.readers.oci.strict_json import get_text, get_value
@@ -48,18 +48,19 @@ class Host(msgspec.Struct, frozen=True):
 
 
 class Login:
-    """Authentication for the registry at `url`."""
+    """Authentication for the registry at `url`, with the account that is stored for this URL."""
 
     name = ""
 
     def __init__(self, url: str, account: Account, configured: Host) -> None:
         host = urlsplit(url).hostname or ""
+        self.recipient = Recipient(url)
         self._is_internal = address.is_internal(host)
         self._uses_https = url.startswith("https://")
         self._token_hosts = {host, TOKEN_HOSTS.get(host, host), configured.tokens or host}
         self._allow_http = configured.insecure
         self._account = account
-        self._basic = authentication.basic(account.user, account.secret) if account.secret else ANONYMOUS
+        self._basic = authentication.basic(account.user, account.secret) if account.secret else ""
         self._tokens: dict[str, tuple[str, float]] = {}
         self._rejected_repositories: set[str] = set()
         self._lock = threading.Lock()
@@ -102,7 +103,7 @@ class Login:
         A token is preferred, because it expires, but not an anonymous one. Raises TransportError.
         """
         problem: TransportError | None = None
-        has_password = "basic" in challenges and self._basic.header != "" and not self._account.is_token
+        has_password = "basic" in challenges and self._basic != "" and not self._account.is_token
         if "bearer" in challenges and not (has_password and not self._is_trusted(challenges["bearer"])):
             try:
                 header, lifetime = self._request_token(challenges["bearer"], repository)
@@ -111,7 +112,7 @@ class Login:
             except TransportError as error:
                 problem = error
         if has_password:
-            return self._basic.header, float("inf")
+            return self._basic, float("inf")
         if problem is not None:
             raise problem
         return "", 0.0
@@ -127,7 +128,7 @@ class Login:
 
         realm = challenge.get("realm", "")
         parts = urlsplit(realm)
-        account, login = self._account, self._basic
+        account, login = self._account, FixedHeader(self._basic, recipient=Recipient(realm))
         if not self._is_trusted(challenge):
             if address.is_internal(parts.hostname or "") and not self._is_internal:
                 raise TransportError(f"its token server {clip(str(parts.hostname))} is in an internal network")

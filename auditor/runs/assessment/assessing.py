@@ -42,6 +42,7 @@ from auditor.runs.history import NO_RENAMES, Names, days
 from auditor.runs.history.reading import Reader, RunEntry, StoredResult, load_runs
 from auditor.runs.history.timeline import Timeline, create_timeline, run_reference
 from auditor.runs.store import Store
+from auditor.runs.store.origin import find_stray_runs
 
 
 class Options(Struct, frozen=True, kw_only=True):
@@ -65,9 +66,18 @@ class Options(Struct, frozen=True, kw_only=True):
 
 def assess(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
     """Return the evidence from the runs of the period. Raises StoreError."""
-    assessment = _assess_runs(store, runs, options)
+    all_runs = store.runs()
+    strays = find_stray_runs(all_runs)
+    unofficial = [run.number for run in runs if run.number in strays]
+    runs = [run for run in runs if run.number not in strays]
+    assessment = replace(_assess_runs(store, runs, options), unofficial=unofficial)
     names = list(dict.fromkeys(state.service for state in assessment.services))
-    statements = processes.describe(store.runs(), runs, sorted(names), resolve_renames(options.names.renamed))
+    statements = processes.describe(
+        [run for run in all_runs if run.number not in strays],
+        runs,
+        sorted(names),
+        resolve_renames(options.names.renamed),
+    )
     assessment = replace(assessment, processes=statements)
     if options.register is not None:
         assessment = changes.add_register(assessment, options.register, options.responses)

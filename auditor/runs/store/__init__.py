@@ -23,7 +23,6 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from functools import partial
-from pathlib import Path
 from typing import Any, TypeVar
 
 import msgspec
@@ -74,8 +73,6 @@ class NewRun(Struct, frozen=True, kw_only=True):
     causes: Sequence[Cause] = ()
     provenance: Provenance | None = None
     """None for the job or person that runs this process, unless `written_at` is set."""
-    root: Path | None = None
-    """Folder of the configuration, to compare the evaluated files with their commit. None if they are not on disk."""
     answers: ResponseStore | None = None
     every: int = 0
     lost: int = 0
@@ -216,7 +213,7 @@ class Store:
         moment = new.written_at or now()
         provenance = new.provenance
         if provenance is None and not new.written_at:
-            provenance = origin.find_origin(new.evidence, new.root, new.answers)
+            provenance = origin.find_reader(new.answers)
         writing = contents.ContentWriter(self.objects, self._contents_month(moment))
         documents = []
         for document, digest in ((new.evidence, new.evidence_sha256), (report, new.report_sha256)):

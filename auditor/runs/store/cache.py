@@ -54,5 +54,26 @@ class StoreCache:
         return digest.digest()
 
 
+class HeldCache:
+    """A `RunCache` that changes the store only after `release`, when it is known that the run may do so."""
+
+    def __init__(self, cache: StoreCache) -> None:
+        self._cache, self._held = cache, dict[str, bytes]()
+
+    def load(self, name: str) -> bytes | None:
+        """See RunCache."""
+        return self._held[name] if name in self._held else self._cache.load(name)
+
+    def save(self, name: str, data: bytes) -> None:
+        """See RunCache."""
+        self._held[name] = data
+
+    def release(self) -> StoreCache:
+        """Save what was held, and return the cache for further data."""
+        while self._held:
+            self._cache.save(*self._held.popitem())
+        return self._cache
+
+
 def _path(name: str) -> str:
     return f"{CACHE}/{name}.bin"

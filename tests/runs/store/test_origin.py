@@ -11,7 +11,6 @@ from auditor.model.cause import Cause, Commit
 from auditor.model.run import Provenance
 from auditor.readers.ci_environment import find_provenance
 from auditor.readers.folders import walk
-from auditor.readers.git.uncommitted import has_uncommitted_files
 from auditor.readers.text.times import days_before
 from auditor.reports import json as report_format
 from auditor.runs.assessment.pseudonyms import replace_names
@@ -21,7 +20,6 @@ from auditor.runs.store import Store
 from auditor.runs.store.timestamps import timestamp_path
 from auditor.runs.store.verifying import verify
 from tests import auditing
-from tests.helpers.repositories import git
 from tests.runs.store.dated import add_run, describe, documents
 
 DAY = "2026-11-24T03:00:00Z"
@@ -154,17 +152,3 @@ def test_timestamps_in_an_audited_folder_are_no_sources(store, tmp_path):
     add_run(store, DAY)
     store.objects.create(timestamp_path(1), b"timestamp")
     assert list(walk(tmp_path)) == []
-
-
-def test_uncommitted_files(tmp_path):
-    file, new, nested = tmp_path / "a.yaml", tmp_path / "new.yaml", tmp_path / "other/b.yaml"
-    file.write_text("a\n")
-    for arguments in ("init", "add .", "commit -m first", "init other"):
-        git(tmp_path, *arguments.split())
-    commit = git(tmp_path, "rev-parse", "HEAD").strip()
-    for path in (file, new, nested):
-        path.write_bytes(b"a\r\n")
-    assert not has_uncommitted_files(tmp_path, commit, [file, nested])
-    assert has_uncommitted_files(tmp_path, commit, [new])
-    file.write_text("b\n")
-    assert has_uncommitted_files(tmp_path, commit, [file])

@@ -23,6 +23,7 @@ from types import TracebackType
 from typing import Any, Self
 from urllib.parse import parse_qsl, unquote, urlencode, urlsplit
 
+from tests.servers import naming
 from tests.servers.github import (
     archive,
     changes,
@@ -98,11 +99,13 @@ class GitHub:
     def __enter__(self) -> Self:
         for server in (self._server, self._archives):
             threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.02}, daemon=True).start()
+        naming.add_server("GITHUB_API_URL", self.url)
         return self
 
     def __exit__(
         self, kind: type[BaseException] | None, value: BaseException | None, trace: TracebackType | None
     ) -> None:
+        naming.remove_server("GITHUB_API_URL", self.url)
         for server in (self._server, self._archives):
             server.shutdown()
             server.server_close()

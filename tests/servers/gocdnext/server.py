@@ -22,6 +22,7 @@ from http.server import BaseHTTPRequestHandler
 from typing import Self
 from urllib.parse import parse_qsl, unquote, urlsplit
 
+from tests.servers import naming
 from tests.servers.github.wire import Answer, Request, listen
 from tests.servers.gocdnext.faults import Faults
 from tests.servers.gocdnext.rest import Call
@@ -52,10 +53,12 @@ class Gocdnext(Scheduler):
     def __enter__(self) -> Self:
         self._server = listen(self._answer)
         threading.Thread(target=self._server.serve_forever, kwargs={"poll_interval": 0.02}, daemon=True).start()
+        naming.add_server("GOCDNEXT_SERVER_URL", self.url)
         return self
 
     def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
         """Stop the server, and raise the first exception of the fake itself, which the client got as status 500."""
+        naming.remove_server("GOCDNEXT_SERVER_URL", self.url)
         self._server.shutdown()
         self._server.server_close()
         if self._defects and error is None:

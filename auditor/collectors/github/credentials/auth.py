@@ -8,7 +8,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from auditor.errors import UsageError
-from auditor.readers.http.authentication import read_secret
+from auditor.readers.github_servers import find_recipient
+from auditor.readers.http.authentication import Recipient, read_secret
 from auditor.readers.text import files
 
 TOKENS = ("GITHUB_TOKEN", "GH_TOKEN")
@@ -44,6 +45,11 @@ class Credentials:
         """Return the key under which responses are kept. The tokens of an App change every hour, but their permissions
         do not."""
         return f"app {self.app} on {self.owner}" if self.app else self.token
+
+    @property
+    def recipient(self) -> Recipient:
+        """Return the server that the environment names."""
+        return find_recipient()
 
 
 def read_credentials(owner: str) -> Credentials:

@@ -18,6 +18,7 @@ from github.Requester import HTTPRequestsConnectionClass, HTTPSRequestsConnectio
 from auditor.collectors.github.credentials.auth import Credentials
 from auditor.errors import UsageError
 from auditor.readers.http import transport
+from auditor.readers.http.authentication import require_recipient
 from auditor.readers.http.errors import TransportError
 from auditor.readers.text import redact
 
@@ -71,6 +72,7 @@ _authentication_lock = threading.Lock()
 
 def installation_token(url: str, credentials: Credentials) -> str:
     """Return a valid token of the installation. Raises UsageError for invalid credentials, and TransportError."""
+    require_recipient(url, credentials)  # PyGithub sends these requests itself
     with _authentication_lock:
         try:
             return _authenticate_installation(url, credentials).token

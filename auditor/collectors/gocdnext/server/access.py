@@ -5,9 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from auditor.collectors import Notice
-from auditor.collectors.gocdnext import Config
+from auditor.collectors.gocdnext import TOKEN, Config
 from auditor.collectors.gocdnext.server import records, settings
-from auditor.collectors.gocdnext.server.api import TOKEN
 from auditor.collectors.gocdnext.server.missing import Missing
 from auditor.collectors.gocdnext.server.projects import Server
 from auditor.collectors.gocdnext.server.repository import Repository

@@ -10,6 +10,7 @@ from urllib.parse import quote, urlencode, urlsplit
 
 import msgspec
 
+from auditor.collectors.gocdnext import SERVER_VARIABLES, TOKEN
 from auditor.collectors.gocdnext.server.missing import Missing
 from auditor.collectors.gocdnext.server.records import Entry
 from auditor.evidence.context import CollectContext
@@ -21,9 +22,8 @@ from auditor.readers.text.json_locations import ResponseDocument
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.times import now, parse_time
 
-TOKEN = "GOCDNEXT_TOKEN"  # noqa: S105 - the name of a variable
 ROOT = "/api/v1"
-SET_TOKEN = f"Set {TOKEN} to the token of a service account with the role `viewer`."
+SET_TOKEN = f"Set {TOKEN} to the token of a service account with the role `viewer`, and {SERVER_VARIABLES[TOKEN]} to its server."
 ADMIN_HINT = "Set `sources.gocdnext.admin_file` or `admin_url`, or use a token with the role `admin`."
 MAX_FAILURES = 2
 """Server errors after which requests of the same type are no longer sent, because each is retried for seconds."""
@@ -118,8 +118,9 @@ class Api(Responses):
         self.skew = 0
         """Seconds by which the clock of the server is ahead, according to its last response."""
         uses_network = not (context.answers.replay or context.answers.offline)
-        token = authentication.read_secret(variable) if variable and uses_network else ""
-        self._login = authentication.bearer(token, variable) if token else authentication.ANONYMOUS
+        self._login = authentication.ANONYMOUS
+        if variable and uses_network:
+            self._login = authentication.read_token(variable, SERVER_VARIABLES[variable])
         self._suffix = "" if variable else "#anonymous"
         server = Server(
             self.url,

@@ -6,9 +6,8 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from auditor.collectors import Yielded
-from auditor.collectors.gocdnext import SERVER_KINDS, Config
+from auditor.collectors.gocdnext import SERVER_KINDS, TOKEN, Config
 from auditor.collectors.gocdnext.server import admin_file, approvers, groups, pipelines, settings
-from auditor.collectors.gocdnext.server.api import TOKEN
 from auditor.collectors.gocdnext.server.deployments import Deployments
 from auditor.collectors.gocdnext.server.missing import Missing
 from auditor.collectors.gocdnext.server.projects import Project, Server

@@ -7,10 +7,10 @@ from datetime import datetime, timedelta
 from functools import partial
 from itertools import islice
 
-from auditor.collectors.gocdnext import PIPELINES, Config
+from auditor.collectors.gocdnext import ADMIN_TOKEN, PIPELINES, TOKEN, Config
 from auditor.collectors.gocdnext.server import admin_file, records
 from auditor.collectors.gocdnext.server.admin import Admin, AdminSource, log_start
-from auditor.collectors.gocdnext.server.api import TOKEN, Api, entries_of, path_of
+from auditor.collectors.gocdnext.server.api import Api, entries_of, path_of
 from auditor.collectors.gocdnext.server.definitions import POLICY_PIPELINE, Definition
 from auditor.collectors.gocdnext.server.missing import Missing, Once
 from auditor.collectors.gocdnext.server.people import People
@@ -23,7 +23,6 @@ from auditor.readers.text.json_locations import ResponseDocument
 from auditor.readers.text.times import parse_time
 from auditor.words import sentence
 
-ADMIN_TOKEN = "GOCDNEXT_ADMIN_TOKEN"  # noqa: S105 - the name of a variable
 MAX_WAIT = timedelta(days=7)
 """How long an approval gate waits by default. A run that is this much older than the audit period can deploy in it."""
 _Detail = tuple[records.ProjectDetail, ResponseDocument]

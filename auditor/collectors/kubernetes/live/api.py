@@ -22,7 +22,7 @@ from auditor.collectors.kubernetes.live.projection import select_fields
 from auditor.collectors.kubernetes.live.redact import RedactingTransport
 from auditor.collectors.kubernetes.resources import RESOURCES, Resource
 from auditor.evidence.context import CollectContext
-from auditor.readers.http.authentication import FixedHeader
+from auditor.readers.http.authentication import FixedHeader, Recipient
 from auditor.readers.http.client import Client, Server, Transport
 from auditor.readers.http.errors import RETRY_HINT, RequestError
 from auditor.readers.http.response_store import KEPT_HEADERS, StoredResponse
@@ -270,7 +270,9 @@ def open_connection(cluster: str, kube_context: str, context: CollectContext) ->
         key_prefix=f"kubernetes://{cluster}",
         kept_headers=KEPT_HEADERS | {"date"},
     )
-    identity = ClusterIdentity(credentials.authorization, acts_as=str(credentials.impersonation or ""))
+    identity = ClusterIdentity(
+        credentials.authorization, recipient=Recipient(credentials.server), acts_as=str(credentials.impersonation or "")
+    )
     with tempfile.TemporaryDirectory() as folder:
 
         def connect() -> Transport:

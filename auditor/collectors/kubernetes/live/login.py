@@ -83,8 +83,8 @@ class Login(Struct, frozen=True):
     def authorization(self) -> str:
         """Return the header `Authorization`, "" if there are no credentials for it."""
         if self.user:
-            return basic(self.user, self.password).header
-        return bearer(self.token).header if self.token else ""
+            return basic(self.user, self.password)
+        return bearer(self.token) if self.token else ""
 
 
 def login(context: str) -> Login:

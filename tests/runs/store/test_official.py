@@ -1,0 +1,140 @@
+"""Which runs are official."""
+
+import os
+
+import pytest
+
+from auditor.runs.store.origin import find_origin
+from tests.releases import runner
+
+CRON = {"AUDITOR_JOB_NAME": "nightly"}
+GOCDNEXT = {"GOCDNEXT": "true", "CI_BRANCH": "main"}
+GITLAB = {"GITLAB_CI": "true", "CI_COMMIT_BRANCH": "main", "CI_DEFAULT_BRANCH": "main"}
+JENKINS = {"JENKINS_URL": "https://ci.invalid", "BUILD_NUMBER": "3"}
+
+
+@pytest.fixture
+def clone(tmp_path):
+    """A clone on `main`, whose origin also has the unmerged branch `fix`."""
+    origin, clone = tmp_path / "origin", tmp_path / "clone"
+    origin.mkdir()
+    for name, text in {"a.yaml": "a\n", "README.md": "b\n", ".gitignore": "charts/\n"}.items():
+        (origin / name).write_text(text)
+    for command in (
+        "init -b main",
+        "add .",
+        "commit -m a",
+        "switch -c fix",
+        "commit --allow-empty -m b",
+        "switch main",
+    ):
+        runner.git(origin, *command.split())
+    runner.git(tmp_path, "clone", "origin", "clone")
+    return clone
+
+
+@pytest.fixture
+def find_reason(monkeypatch):
+    """Return a function that returns why an audit of all YAML files in a folder is not official, or ""."""
+
+    def find(folder, variables):
+        with monkeypatch.context() as patch:
+            patch.setattr(os, "environ", variables)
+            provenance, objection = find_origin(folder, folder.rglob("*.yaml"))
+        assert provenance.official == (objection is None)
+        return objection.reason if objection else ""
+
+    return find
+
+
+@pytest.mark.parametrize(
+    ("variables", "reason"),
+    [
+        ({"LOGNAME": "ada"}, "only a scheduled job saves runs there"),
+        (CRON, ""),
+        (GOCDNEXT, ""),
+        (GOCDNEXT | {"CI_PULL_REQUEST_KEY": "9"}, "the job runs for a pull request"),
+        (GOCDNEXT | {"CI_BRANCH": "fix"}, "the job runs for `fix`, and not for the default branch `main`"),
+        (GITLAB, ""),
+        (GITLAB | {"CI_MERGE_REQUEST_IID": "9"}, "the job runs for a pull request"),
+        (
+            GITLAB | {"CI_COMMIT_TAG": "main"},
+            "the job runs for `refs/tags/main`, and not for the default branch `main`",
+        ),
+        (JENKINS, ""),
+        (JENKINS | {"CHANGE_ID": "9"}, "the job runs for a pull request"),
+    ],
+)
+def test_only_a_job_for_the_default_branch_is_official(clone, find_reason, variables, reason):
+    assert find_reason(clone, variables) == reason
+
+
+@pytest.mark.parametrize(
+    ("variables", "is_official"),
+    [
+        ({}, True),
+        ({"GITHUB_EVENT_NAME": "schedule", "GITHUB_EVENT_PATH": ""}, True),
+        ({"GITHUB_EVENT_NAME": "pull_request_target"}, False),
+        ({"GITHUB_EVENT_NAME": "merge_group"}, False),
+        ({"GITHUB_REF": "refs/tags/main"}, False),
+    ],
+)
+def test_events_of_github_actions(clone, find_reason, variables, is_official):
+    job = runner.start_job(clone, clone.parent, 1, "workflow_dispatch")
+    assert (find_reason(clone, job | variables) == "") == is_official
+
+
+def test_job_that_checks_out_another_commit_is_not_official(clone, find_reason):
+    job = runner.start_job(clone, clone.parent, 1, "issue_comment")
+    runner.git(clone, "checkout", "--detach", "origin/fix")
+    for variables in (job, CRON):
+        assert find_reason(clone, variables) == "the checkout is not at the latest commit of the default branch `main`"
+
+
+def test_workflow_stays_official_if_the_default_branch_has_moved_on(clone, find_reason):
+    runner.git(clone, "update-ref", "refs/remotes/origin/main", "origin/fix")
+    assert find_reason(clone, runner.start_job(clone, clone.parent, 1)) == ""
+
+
+def test_clone_of_only_another_branch_is_not_official(clone, find_reason):
+    runner.git(clone.parent, "clone", "--single-branch", "--branch", "fix", "origin", "single")
+    runner.git(clone.parent / "single", "remote", "set-url", "origin", runner.REMOTE)
+    assert find_reason(clone.parent / "single", CRON) == "the default branch is unknown"
+
+
+def test_job_in_a_folder_without_git_is_official(tmp_path, find_reason):
+    assert find_reason(tmp_path, CRON) == ""
+
+
+@pytest.mark.parametrize(
+    ("path", "content", "state"),
+    [
+        ("a.yaml", b"changed\n", "changed"),
+        ("a.yaml", None, "deleted"),
+        ("new.yaml", b"a\n", "added"),
+        ("a.yaml", b"a\r\n", ""),
+        ("README.md", b"not audited\n", ""),
+        ("report.html", b"not audited\n", ""),
+        ("charts/dependency.yaml", b"ignored\n", ""),
+    ],
+)
+@pytest.mark.parametrize("is_below", [False, True], ids=["own clone", "folder of clones"])
+def test_audited_files_must_be_committed(clone, find_reason, path, content, state, is_below):
+    (clone / "charts").mkdir()
+    (clone / "b.yaml").symlink_to("README.md" if content is None else "a.yaml")  # so that a file is still read
+    (clone / path).unlink() if content is None else (clone / path).write_bytes(content)
+    reason = find_reason(clone.parent if is_below else clone, CRON)
+    assert reason.endswith(f"{path}` was {state} without a commit") if state else reason == ""
+
+
+def test_sparse_checkout_and_filters_change_no_file(clone, find_reason):
+    runner.git(clone, "config", "filter.unlock.smudge", "tr a A")
+    runner.git(clone, "config", "filter.unlock.clean", "tr A a")
+    (clone / ".git/info/attributes").write_text("a.yaml filter=unlock\n")
+    (clone / "a.yaml").unlink()
+    runner.git(clone, "checkout", "a.yaml")
+    os.utime(clone / "a.yaml", (1e9, 1e9))  # Git trusts its index only for older files
+    runner.git(clone, "update-index", "--refresh")
+    runner.git(clone, "sparse-checkout", "set", "--no-cone", "/a.yaml")
+    assert ((clone / "a.yaml").read_text(), (clone / "README.md").exists()) == ("A\n", False)
+    assert find_reason(clone, CRON) == ""
