@@ -218,9 +218,9 @@ class Reader:
     def _run_as_owner(self, commands: list[str]) -> None:
         assert commands, self.latest
         for command in commands:
-            relative = command if self.github.ghes else command.replace(f"{self.github.url}/", "")
-            as_on_github = re.sub(r"--repo \S+/acme/", "--repo acme/", relative)
-            result = shell.run(textwrap.dedent(as_on_github), self.github, self.administrator)
+            as_on_github = re.sub(r"--repo \S+/acme/", "--repo acme/", command.replace(f"{self.github.url}/", ""))
+            with mock.patch.object(self.github, "ghes", ""):  # `gh` would require TLS from an Enterprise Server
+                result = shell.run(textwrap.dedent(as_on_github), self.github, self.administrator)
             assert result.returncode == 0, f"{command}\n{result.stderr}"
         assert len(self.shop.rulesets) == 1
 
