@@ -72,7 +72,9 @@ class Alerts:
         if run is not None and run.number == 1:
             from auditor.api.store.first_run import describe_first_run
 
-            self._first = describe_first_run(self.runs.store, settings)
+            self._first = describe_first_run(
+                self.runs.store, settings, is_official=self.runs.provenance.official is True
+            )
         if not delivery.is_wanted:
             return
         from auditor.api.notify.access import find_access_events
@@ -122,15 +124,15 @@ class Alerts:
             self._delivery.send_new()
 
     def _may_notify(self) -> bool:
-        """Return whether this audit may change its store. If the store is not open yet, only an official run may."""
-        from auditor.runs.store.origin import find_origin
+        """Return whether this audit may save its run. Before its store is open, this requires an official run."""
+        from auditor.runs.store.origin import decide_official
 
         if self.runs is not None:
             return self.runs.objection is None
         path = self._find_config()
         root = path.parent if path is not None else Path(self._folder or "")
         try:
-            return find_origin(root.absolute(), filter(None, [path]))[1] is None
+            return decide_official(root.absolute(), filter(None, [path]))[1] is None
         except OSError:  # the current folder no longer exists
             return bool(find_provenance().system)
 

@@ -198,7 +198,11 @@ def describe_origin(configuration: Configuration, evidence: Evidence) -> Origin:
             if head := clone.resolve("HEAD"):
                 commits["." if top == own else Path(os.path.relpath(top, root)).as_posix()] = head
             if top == git_root(file.parent):
-                differing = (each.path for each in list_uncommitted(top, paths) if each.path != file)
+                differing = (
+                    each.path
+                    for each in list_uncommitted(top, paths)
+                    if each.path != file and each.state != "unreadable"
+                )
                 uncommitted = not head or any(git_root(path.parent) == top for path in differing)
     return Origin(version=full_version(), commits=commits, uncommitted=uncommitted)
 

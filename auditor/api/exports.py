@@ -27,7 +27,7 @@ from auditor.evidence.chunks import hash_pieces
 from auditor.model.assessment import Sample
 from auditor.model.bundle import ExportInputs
 from auditor.model.configuration import ManagementResponse
-from auditor.model.run import Run
+from auditor.model.run import SAVE_HINT, Run
 from auditor.policy import frameworks
 from auditor.reports import json
 from auditor.runs.assessment import responses
@@ -38,6 +38,7 @@ from auditor.runs.bundle.signing import public_key, sign_with_command, sign_with
 from auditor.runs.register import has_register, register_settings
 from auditor.runs.store import NewRun, Store
 from auditor.runs.store.configuration import configuration_files
+from auditor.runs.store.origin import find_stray_runs
 from auditor.version import full_version
 from auditor.words import inflect, plural
 
@@ -147,6 +148,9 @@ def _pack(
     summary: list[str] = []
     company = [replace(own, text="") if request.pseudonyms else own for own in settings.company_controls]
     with tempfile.TemporaryDirectory(prefix="auditor-export-") as folder:
+        if request.pseudonyms:  # the copy lacks the earlier runs, which show that a run does not count
+            strays = find_stray_runs(all_runs)
+            complete = [run for run in complete if run.number not in strays]
         if request.pseudonyms and complete:
             files[ORIGINALS] = list_original_records(store, complete)
             store = replace_names(store, complete, folder, lambda step: progress(f"Replacing names: {step}"), people)
@@ -200,7 +204,7 @@ def _report_missing_runs(
 ) -> None:
     """Report why the bundle lacks runs: there are none in the period, or their contents were pruned."""
     if not all_runs:
-        runtime.note("There are no runs in the run store. To save one, run `auditor audit`.")
+        runtime.note(f"There are no runs in the run store. {SAVE_HINT}")
     elif not selected:
         runtime.note(
             f"There are no runs in the period {period}. The run store has runs from {all_runs[0].as_of[:10]} to "

@@ -63,7 +63,7 @@ def start_review(runtime: Runtime, *, store: str | None = None, run: str = "late
     if report.access is None or not report.access.accounts:
         raise UsageError(
             f"Run {stored.number} lists no one who can change production.",
-            "Run `auditor audit` with a token for GitHub. To see what is missing, run `auditor doctor`.",
+            "Save a run with a token for GitHub. To see what is missing, run `auditor doctor`.",
         )
     configuration = runtime.find_config()
     path = (configuration.parent if configuration else Path()) / config.REVIEWS_FOLDER / f"{stored.as_of[:10]}.yaml"
@@ -78,9 +78,7 @@ def start_review(runtime: Runtime, *, store: str | None = None, run: str = "late
     if reason := explain_missing_writers(report.access):
         runtime.warn(f"The list of run {stored.number} can lack people, so this review cannot pass. {reason}")
     if (days := count_days(stored.as_of, runtime.time())) > FRESH_DAYS:
-        runtime.warn(
-            f"Run {stored.number} is {days} days old.", "To review the current access, run `auditor audit` first."
-        )
+        runtime.warn(f"Run {stored.number} is {days} days old.", "To review the current access, first save a new run.")
     return path
 
 

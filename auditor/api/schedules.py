@@ -42,7 +42,7 @@ def store_line(place: str) -> str:
         return "store: {every: 24h}  # the scheduled workflow keeps the runs in its artifact\n"
     if not place.startswith(objects.BUCKETS):
         objects.open_objects(place)
-    return f"store: {flow_style({'place': place, 'every': '24h'})}\n"
+    return f"store: {flow_style({'place': place, 'every': '24h'})}  # only jobs save runs; with cron, set AUDITOR_JOB_NAME\n"
 
 
 class JobFiles(NamedTuple):
@@ -168,7 +168,8 @@ def _setup(configuration: Configuration, top: Path, image: str, wheel: Path | No
     has_server = any(options.api_url.rstrip("/").endswith("/api/v3") for options in github)
     api_url = next((_check_url(each.api_url, configuration) for each in github), "") or PUBLIC_API
     host = (remote or "").partition("/")[0]
-    is_other_server = bool(github) and (is_enterprise(host) if api_url == PUBLIC_API else host == PUBLIC_HOST)
+    is_other_api = bool(github) and (is_enterprise(host) if api_url == PUBLIC_API else host == PUBLIC_HOST)
+    is_other_server = is_other_api and (api_url == PUBLIC_API or api_url.endswith(("/api/v3", ".ghe.com")))
     servers = _gocdnext_servers(configuration)
     return schedules.Setup(
         organization=configuration.scope.organization,
@@ -183,6 +184,7 @@ def _setup(configuration: Configuration, top: Path, image: str, wheel: Path | No
         reads_only_itself=not is_other_server
         and _list_repositories(github) == {(remote or "").partition("/")[2].lower()},
         site=build_site(api_url),
+        is_other_api=is_other_api,
         is_other_server=is_other_server,
         api_url="" if api_url == PUBLIC_API else api_url,
         enterprise_server=has_server and not (remote or "").startswith("github.com/"),

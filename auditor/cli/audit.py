@@ -35,7 +35,7 @@ from auditor.model.report import Report
     metavar="PLACE",
     help="Folder or bucket for the run (default: `store` in auditor.yaml, where only a job on the default branch saves).",
 )
-@common.option("--no-store", is_flag=True, help="Neither read nor change the run store.")
+@common.option("--no-store", is_flag=True, help="Do not save this run, or compare it with earlier ones.")
 @common.option("--no-reuse", is_flag=True, help="Read and evaluate all repositories, also those that did not change.")
 @options.publish
 @options.all_findings

@@ -169,6 +169,8 @@ def _sources(runtime: Runtime) -> Iterator[tuple[str, str]]:
     yield from _missing_paths(run, configuration.root)
     if not has_place(configuration):
         yield from _register_without_store(configuration)
+    else:
+        yield "·", "Only a job on the default branch saves runs in `store.place`. In a cron job, set AUDITOR_JOB_NAME."
     for task in run:
         for sign, text in _access(task, configuration, library, runtime):
             is_optional = configuration.detects_servers and task.name == "github"  # an audit can run without it

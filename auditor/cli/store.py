@@ -76,8 +76,8 @@ def listing(store: str | None, form: str) -> int:
     for run, origin in zip(stored, origins, strict=True):
         size = "pruned" if run.month in pruned else _size(run.size)
         note = origin.warning or ("timestamped" if origin.timestamp else "")
-        if official and run.number not in official:
-            note = f"not official, {note}" if note else "not official"
+        if run.number not in official and (official or origin.uncommitted):
+            note = ", ".join(filter(None, ("not official", "uncommitted files" if origin.uncommitted else "", note)))
         writer = one_line(origin.written_by + (f" ({note})" if note else ""))
         time, result = format_time(run.as_of), shared.VERDICTS[shared.select_verdict(run.exit_code, run.summary)]
         result = NO_REGRESSION if run.regressions and not run.exit_code else result

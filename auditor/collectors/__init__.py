@@ -81,7 +81,7 @@ class Notice(Struct, frozen=True):
     """Whether `auditor doctor` prints it before everything else."""
 
 
-class Login(Struct, frozen=True):
+class CredentialUse(Struct, frozen=True):
     """Credentials from the environment, and the server in the options that would receive them."""
 
     key: str
@@ -189,7 +189,7 @@ class Collector(Struct, frozen=True):
     """Whether it reads files from a `file_server`. It then runs in the main process, which limits the requests."""
 
     # Sources that read a server
-    list_logins: Callable[[Any], Iterable[Login]] = _no_items
+    list_credentials: Callable[[Any], Iterable[CredentialUse]] = _no_items
     """Yields the credentials that the options send to a server. If they belong to another server, the command ends
     before its first request. Without this function, it ends at the first request to this server."""
     without_credentials: Callable[[], str] = lambda: ""

@@ -563,7 +563,7 @@ class Assessment(Record, frozen=True, kw_only=True):
     bare: list[int] = []
     """Numbers of the runs whose contents the store has removed. Only their records are left."""
     unofficial: list[int] = []
-    """Numbers of the runs that do not count, because they are not official and follow an official run."""
+    """Numbers of the runs that do not count, because they are not official and can show unmerged files."""
     covered: list[CoveredPeriod] = []
     """Times in the period for which activity records were read."""
     unobserved: list[Days] = []

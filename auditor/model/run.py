@@ -14,6 +14,7 @@ READINGS_FILE = "auditor-readings.jsonl"
 RUNS_ARTIFACT = "audit-runs"
 """The artifact in which the generated workflow keeps a run store that is no bucket."""
 STORE_VERSION = "1"
+SAVE_HINT = "To save a run, start the scheduled job, or run `auditor audit --store` with a new folder."
 
 Timing = Literal["on time", "late", "early", "not recorded"]
 """When a run was written, compared with its date. `late` and `early`: more than 6 hours after or before it. `not

@@ -46,6 +46,11 @@ class Trigger(NamedTuple):
     default_branch: str = ""
     commit: str = ""
 
+    @property
+    def is_default_branch(self) -> bool:
+        """Return whether the CI system states that the job runs for the default branch."""
+        return self.ref != "" and self.ref == self.default_branch
+
 
 def find_trigger() -> Trigger:
     """Return the pull request, branch or tag for which this job runs."""

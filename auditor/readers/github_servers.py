@@ -25,11 +25,15 @@ _OTHER_PRODUCTS = ("gitlab", "bitbucket", "codeberg", "gitea", "dev.azure.com")
 def find_recipient() -> Recipient:
     """Return the API that gets GitHub's tokens and the keys of Apps, and the variable that can name another one."""
     is_workflow = os.environ.get("GITHUB_ACTIONS") == "true"
-    variable = OPTION_VARIABLE if is_workflow or os.environ.get(OPTION_VARIABLE, "").strip() else "GITHUB_API_URL"
-    for name in (OPTION_VARIABLE, "GITHUB_API_URL", "GH_HOST"):
-        if value := os.environ.get(name, "").strip():
-            return Recipient(_parse_api_url(value, is_host=name == "GH_HOST"), variable)
-    return Recipient(PUBLIC_API, variable)
+    name = find_server_variable()
+    url = _parse_api_url(os.environ[name].strip(), is_host=name == "GH_HOST") if name else PUBLIC_API
+    return Recipient(url, OPTION_VARIABLE if is_workflow or name == OPTION_VARIABLE else "GITHUB_API_URL")
+
+
+def find_server_variable() -> str:
+    """Return the variable that names the GitHub server, or "" if none does."""
+    names = (OPTION_VARIABLE, "GITHUB_API_URL", "GH_HOST")
+    return next((name for name in names if os.environ.get(name, "").strip()), "")
 
 
 @contextmanager

@@ -66,7 +66,7 @@ def test_the_store_is_verified_listed_and_exported_with_all_runs(auditor, store)
     shutil.unpack_archive("evidence.zip", "exported")
     assert Store("exported/store").runs() == Store(str(store)).runs()
     page = Path("exported/index.html").read_text()
-    assert ("Corrected" in page, "run 3, run 4, run 5. No scheduled job" in page) == (False, True)
+    assert ("Corrected" in page, "run 3, run 4, run 5. They were not" in page) == (False, True)
 
 
 def test_the_list_marks_the_runs_of_the_laptop_and_of_the_branch(auditor, store):

@@ -136,9 +136,9 @@ def test_check_reports_the_edit_and_does_not_follow_it(team, branch, bucket):
         {},
     )
     assert (bool(team.github.log), branch.own.has_received(LOGIN)) == (True, True)
-    assert "The check did not follow the new `s" in setting["change"]
+    assert "which the target branch lacks" in setting["change"]
     is_replaced = branch.key.endswith(("api_url", ".url", "admin_url", "place"))
-    assert any("now has" in text for text in setting["switches_off"]) == is_replaced
+    assert any("After the merge, audits use" in text for text in setting["switches_off"]) == is_replaced
     assert code == 1 or not is_replaced  # auditor.yaml has no code owner
 
 
@@ -150,9 +150,7 @@ def test_audit_of_the_branch_sends_no_credential_and_no_evidence_to_the_other_ho
     assert ("was not sent to" in outcome.err) == branch.key.startswith(("github", "gocdnext"))
 
 
-@pytest.mark.parametrize(
-    "target", ["", "sources: [", "sources: {github: {}}"], ids=["missing", "invalid", "bad source"]
-)
+@pytest.mark.parametrize("target", ["", "sources: ["], ids=["missing", "invalid"])
 def test_check_reads_only_the_github_of_the_environment_without_a_valid_target(team, start_host, target):
     other, settings = start_host(), team.read(CONFIG)
     login = write_kubeconfig(team.home / "kubeconfig", other)
@@ -160,9 +158,9 @@ def test_check_reads_only_the_github_of_the_environment_without_a_valid_target(t
     team.merge()
     team.write(CONFIG, settings.replace(team.github.url, other.url))
     team.add_source(f"kubernetes: {{context: prod}}, registry: {{images: ['{other.name}/pay:v1']}}")
-    code, _ = team.check(KUBECONFIG=str(team.home / "kubeconfig"))
+    team.check(KUBECONFIG=str(team.home / "kubeconfig"))
     assert (other.requests, login.exists()) == ([], False)
-    assert team.github.log or code == 2
+    assert team.github.log
 
 
 def test_check_of_an_old_branch_takes_the_server_from_the_latest_commit_of_the_target(team, start_host):

@@ -42,7 +42,7 @@ def test_earlier_workflow_does_not_audit_in_a_public_repository(team):
     (team.home / "event.json").write_text(json.dumps({"repository": {"default_branch": "main", "private": False}}))
     outcome = team.audit("--format", f"html={team.home}/report.html", **job)
     assert (outcome.code, team.github.log, list(team.home.glob("*.html"))) == (2, [], [])
-    assert "Move the workflow and auditor.yaml to a private repository." in " ".join(outcome.err.split())
+    assert "Move the workflow and auditor.yaml to a private repository" in " ".join(outcome.err.split())
 
 
 @pytest.mark.parametrize("code", [0, 1])
@@ -96,7 +96,6 @@ def test_each_job_names_the_servers_of_its_tokens(team, option):
         steps = write_job(team, option, WORKFLOW)["jobs"]["audit"]["steps"]
         [audit] = [step for step in steps if step.get("id") == "auditor"]
         variables, github = audit["env"], "AUDITOR_API_URL"
-        assert "github.token" not in audit["with"]["token"]  # it belongs to github.com, where the workflow runs
     elif option == "--cronjob":
         pod = write_job(team, option, "audit-cronjob.yaml")["spec"]["jobTemplate"]["spec"]["template"]["spec"]
         variables, github = {each["name"]: each["value"] for each in pod["containers"][0]["env"]}, "GITHUB_API_URL"
@@ -108,3 +107,14 @@ def test_each_job_names_the_servers_of_its_tokens(team, option):
         "https://ci.example.com",
         "https://proxy.example.com",
     ]
+
+
+@pytest.mark.parametrize(
+    ("option", "path"), [("--github-workflow", WORKFLOW), ("--github-check", ".github/workflows/auditor.yml")]
+)
+def test_workflow_on_github_com_keeps_its_own_token_from_an_enterprise_server(team, option, path):
+    team.replace(CONFIG, team.github.url, "https://git.example.com/api/v3")
+    [job] = write_job(team, option, path)["jobs"].values()
+    [step] = [step for step in job["steps"] if step.get("id") == "auditor"]
+    assert step["env"]["AUDITOR_API_URL"] == "https://git.example.com/api/v3"
+    assert (step["with"]["token"], "comment" in step["with"]) == ("${{ secrets.AUDITOR_TOKEN }}", False)

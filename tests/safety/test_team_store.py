@@ -25,8 +25,8 @@ def audit_on_a_branch(team, *arguments, **variables):
 @pytest.mark.parametrize(
     ("audit", "reason"),
     [
-        (lambda team, **more: team.audit(**more), "only a scheduled job saves runs there"),
-        (lambda team, **more: team.audit("--store", f"{team.store}/", **more), "only a scheduled job"),
+        (lambda team, **more: team.audit(**more), "only a job on the default branch saves runs there"),
+        (lambda team, **more: team.audit("--store", f"{team.store}/", **more), "only a job on the default branch"),
         (audit_on_a_branch, "the job runs for `fix`, and not for the default branch `main`"),
         (lambda team, **more: team.audit_in_job(**more), f"`{DEPLOY}` was changed without a commit"),
     ],
@@ -42,6 +42,7 @@ def test_unmerged_fix_is_compared_but_not_saved_cached_or_announced(team, start_
     outcome = audit(team, AUDITOR_FORMAT="json", AUDITOR_NOTIFY_URL=webhook.url)
     assert (team.hash_store(), webhook.requests) == (before, [])
     assert reason in " ".join(outcome.err.split())
+    assert (outcome.code == 2) == ("without a commit" in reason)  # or else no one notices that the nights are missing
     differences = json.loads(outcome.out)["comparison"]["differences"]
     assert "credentials.not_on_argv" in {each["control"] for each in differences}
 

@@ -16,7 +16,7 @@ from auditor.model.record import Record
 from auditor.model.report import Report
 from auditor.readers import ci_environment
 from auditor.readers.git.repository import git_info, git_root
-from auditor.readers.github_servers import PUBLIC_API, PUBLIC_HOST, find_other_host, find_recipient
+from auditor.readers.github_servers import PUBLIC_API, PUBLIC_HOST, find_other_host, find_server_variable
 
 _REPOSITORY = re.compile(r"[A-Za-z0-9][A-Za-z0-9-]{0,38}/[A-Za-z0-9._-]{1,100}")
 _COMMIT = re.compile(r"[0-9a-f]{40}")
@@ -92,13 +92,13 @@ def _find_repository(folder: Path, page: str) -> str:
     """Return OWNER/NAME from the variable, or from the URL of a repository or pull request. Raises UsageError if this
     URL is on another server than github.com, and the environment names none."""
     host, path = _split_url(page)
-    is_public = find_recipient().url == PUBLIC_API and not _variable("GITHUB_API_URL")
-    if is_public and (other := find_other_host({host} - {_find_alias(folder)})):
+    is_named = bool(find_server_variable())
+    if not is_named and (other := find_other_host({host} - {_find_alias(folder)})):
         raise UsageError(
             f"Nothing was sent to github.com, because the Git remote names {other}.",
             f"If this is your GitHub server, set GH_HOST to {other}. For github.com, set GITHUB_API_URL to {PUBLIC_API}.",
         )
-    is_on_server = host == PUBLIC_HOST or not is_public
+    is_on_server = host == PUBLIC_HOST or is_named
     return _variable("GITHUB_REPOSITORY") or (path.partition("/pull/")[0] if is_on_server else "")
 
 

@@ -2,27 +2,22 @@
 
 from __future__ import annotations
 
-from contextlib import closing
 from pathlib import Path
 
 from msgspec import Struct
 
 from auditor import config
 from auditor.api.runtime import Runtime, current_folder
-from auditor.api.store import lookup
+from auditor.api.store import lookup, writers
 from auditor.api.store.default_place import default_place
-from auditor.api.store.raw_settings import read_store_place
 from auditor.collect.defaults import assume_hosted, with_detected_sources
 from auditor.collect.repositories import repository_at
 from auditor.config import Configuration
 from auditor.errors import UsageError
 from auditor.model.record import ORGANIZATION
-from auditor.readers.git.checkout import find_default_branch
-from auditor.readers.git.commits import Commits
-from auditor.readers.text.files import Unreadable, git_root
+from auditor.readers.text.files import git_root
 from auditor.runs.store import Store
 from auditor.runs.store.objects import BUCKETS
-from auditor.runs.store.origin import find_origin
 
 
 class RegisterStore(Struct, frozen=True):
@@ -47,29 +42,13 @@ def load_configuration(runtime: Runtime, folder: Path | None = None) -> Configur
     return assume_hosted(git_root(folder) or folder, runtime.responses)
 
 
-def _is_unmerged_bucket(place: str, configuration: Configuration) -> bool:
-    """Return whether `store.place` is a bucket that only this checkout names. It could belong to anyone."""
-    top = git_root(configuration.root)
-    if not place.startswith(BUCKETS) or top is None or configuration.path is None:
-        return False
-    if find_origin(configuration.root, [configuration.path])[1] is None:
-        return False
-    path = configuration.root.resolve().relative_to(top.resolve()) / configuration.path.name
-    try:
-        with closing(Commits(top)) as commits:
-            merged = commits.files(find_default_branch(top)[1]).get(path.as_posix())
-            return merged is None or read_store_place(commits.content(merged.id), configuration.root) != place
-    except Unreadable:
-        return True
-
-
 def open_register_store(
     configuration: Configuration, option: str | None, runtime: Runtime, *, may_create: bool
 ) -> RegisterStore:
     """Open the store. `may_create`: whether a `--store` that does not exist is meant to be created. Raises UsageError
     and StoreError."""
     settings = lookup.configured_store(configuration, option)
-    if settings is not None and not option and _is_unmerged_bucket(settings.place, configuration):
+    if settings is not None and not option and writers.is_unmerged_bucket(settings.place, configuration):
         runtime.note(
             f"The register is not saved in {settings.place}, because the default branch does not name this bucket. If "
             "it is yours, select it with --store."

@@ -14,6 +14,7 @@ from auditor.api.store.timelines import requested_time
 from auditor.errors import UsageError
 from auditor.model.access import AccessChange, AccessList
 from auditor.model.report import Report
+from auditor.model.run import SAVE_HINT
 from auditor.readers.text.durations import parse_duration
 from auditor.readers.text.times import format_time, parse_time
 from auditor.runs.access.reading import describe_unobserved, read_timeline, select_runs
@@ -37,9 +38,7 @@ class AccessPeriod:
         self._since = _parse_start(since, self._until)
         self._runs = select_runs(runs, self._since, self._until)
         if not self._runs:
-            raise UsageError(
-                f"{self._store.objects.name}: there is no run up to {self._until}", "To save one, run `auditor audit`."
-            )
+            raise UsageError(f"{self._store.objects.name}: there is no run up to {self._until}", SAVE_HINT)
         self.report: Report = report or self._store.report(self._runs[-1])
         """Report at the end of the period."""
 

@@ -52,10 +52,12 @@ class FirstRun(Struct, frozen=True):
             runtime.note(f"{self.text}. {self.hint}")
 
 
-def describe_first_run(store: Store, configuration: Configuration) -> FirstRun:
+def describe_first_run(store: Store, configuration: Configuration, *, is_official: bool) -> FirstRun:
     """Return the location of a store without runs, and the store that may have been meant."""
     location = absolute_location(store.objects.name)
     configured = lookup.configured_store(configuration, None)
+    if configured is not None and not is_official:  # the run chose a personal store, because it cannot use the team's
+        return FirstRun(location, "", is_scheduled=False)
     places = chain([configured.place] if configured else [], _former_places(configuration))
     other = next((absolute_location(place) for place in places if _is_other_store(place, location)), "")
     other = other or find_similar_store(location, configuration.root, store.organization)

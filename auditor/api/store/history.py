@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import os
+
 from msgspec.structs import replace
 
 from auditor.api.alerts import Alerts
@@ -38,7 +40,7 @@ class StoredHistory(History):
         configuration = self._project.configuration
         runs = self._runs = self._alerts.runs = self._runs.with_audited_files(configuration, evidence)
         self.cache = self._held.release() if self._held is not None and runs.objection is None else None
-        if runs.objection is None and not runs.runtime.is_replay and has_default_store(configuration.root):
+        if runs.objection is None and has_default_store(configuration.root):
             from auditor.api.register.copies import copy_default_register
 
             copy_default_register(configuration.root, runs.store, runs.store.organization, runs.runtime)
@@ -49,6 +51,8 @@ class StoredHistory(History):
         report, shown = runs.with_earlier_runs(report, evidence, library)
         if runs.objection is None:
             self._save(report, evidence)
+        elif runs.objection.is_fault and runs.provenance.job:  # CI=true alone can be a terminal
+            self._error = StoreError(f"This run was not saved, because {runs.objection.reason}.", runs.objection.hint)
         report = replace(report, comparison=shown)  # the record and the notification are about the store's last run
         report = add_saved_as(report, self._saved, runs.store)
         return runs.with_register(report, configuration) if with_register else report
@@ -70,9 +74,11 @@ class StoredHistory(History):
         self._alerts.report()
         if self._saved is not None:
             self._runtime.note(describe_saved(self._saved, self._runs.store))
-        if objection := self._runs.objection:
+        if (objection := self._runs.objection) and self._error is None:
             text = f"This run is not saved in {self._runs.store.objects.name}, because {objection.reason}."
-            if self._runs.provenance.system:  # a job is expected to save its runs
+            if self._runs.provenance.system or not os.isatty(
+                0
+            ):  # without a terminal, it can be a cron job with --quiet
                 self._runtime.warn(text, objection.hint)
             else:
                 self._runtime.note(f"{text} {objection.hint}")

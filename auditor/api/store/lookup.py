@@ -19,7 +19,7 @@ from auditor.errors import StoreError, UsageError
 from auditor.model.configuration import StoreSettings
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
-from auditor.model.run import Run
+from auditor.model.run import SAVE_HINT, Run
 from auditor.readers.text.times import seconds_between
 from auditor.runs.store import Store
 from auditor.runs.store.objects import BUCKETS, SCHEME, open_objects
@@ -96,9 +96,8 @@ def open_store(store_option: str | None, runtime: Runtime, folder: Path | None =
     place = settings(store_option, runtime, folder).place
     store = Store(place)
     if not store.organization:
-        raise UsageError(
-            f"{store.objects.name}: there is no run store", f"To create it, run `auditor audit --store {place}`."
-        )
+        hint = f"To create it, run `auditor audit --store {place}`." if store_option else SAVE_HINT
+        raise UsageError(f"{store.objects.name}: there is no run store", hint)
     return store
 
 
@@ -167,7 +166,7 @@ def select_run(store: Store, name: str) -> Run:
         return _last_of_day(store, name)
     latest = store.latest_run()
     if latest is None:
-        raise UsageError(f"{store.objects.name}: there are no runs", "To save one, run `auditor audit`.")
+        raise UsageError(f"{store.objects.name}: there are no runs", SAVE_HINT)
     if name == "latest":
         return latest
     if latest.number == 1:
@@ -191,7 +190,7 @@ def _last_of_day(store: Store, day: str) -> Run:
         if earlier
         else f"The first run is from {runs[0].as_of[:10]}."
         if runs
-        else "To save a run, run `auditor audit`."
+        else SAVE_HINT
     )
     raise UsageError(f"{store.objects.name}: there is no run of {day}", near)
 

@@ -33,7 +33,7 @@ from auditor.runs.store import NewRun, Store
 from auditor.runs.store import configuration as configured
 from auditor.runs.store.divided import Divided
 from auditor.runs.store.objects import BUCKETS
-from auditor.runs.store.origin import Objection, find_origin
+from auditor.runs.store.origin import Objection, decide_official
 from auditor.runs.store.previous_run import find_previous_run
 from auditor.runs.store.pruning import prune
 
@@ -283,10 +283,10 @@ def open_for_run(configuration: Configuration, runtime: Runtime, place: str, *, 
     settings = lookup.configured_store(configuration, place)
     if not save or settings is None:
         return None
-    writers.refuse_public_workflow()
     if configuration.resolved.only:
         runtime.note("This run is not saved, because it evaluates only some controls (--control).")
         return None
+    writers.refuse_public_workflow()
     if runtime.offline and settings.place.startswith(BUCKETS):
         runtime.note(f"This run is not saved in {settings.place}, because of --offline.")
         return None
@@ -312,6 +312,6 @@ def _find_writer(
     store: Store, configuration: Configuration, audited: Iterable[Path], runtime: Runtime
 ) -> tuple[Provenance, Objection | None]:
     """Return who or what runs this audit, and why it must not change the store. Raises StoreError."""
-    provenance, objection = find_origin(configuration.root, audited, runtime.responses)
+    provenance, objection = decide_official(configuration.root, audited, runtime.responses)
     is_refused = objection is not None and writers.is_team_store(store, configuration)
     return provenance, objection if is_refused else None

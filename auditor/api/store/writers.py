@@ -3,17 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import closing
 from pathlib import Path
 
 from auditor.api.store import lookup
 from auditor.api.store.first_run import absolute_location
+from auditor.api.store.raw_settings import read_store_place
 from auditor.config import Configuration, list_rule_files
 from auditor.errors import StoreError, UsageError
 from auditor.model.evidence import Evidence
 from auditor.model.run import READINGS_FILE
 from auditor.readers import ci_environment
+from auditor.readers.git.checkout import find_default_branch
+from auditor.readers.git.commits import Commits
+from auditor.readers.text.files import Unreadable, git_root
 from auditor.runs.store import Store
-from auditor.runs.store.origin import select_official
+from auditor.runs.store.objects import BUCKETS
+from auditor.runs.store.origin import decide_official, select_official
 
 
 def is_team_store(store: Store, configuration: Configuration) -> bool:
@@ -31,6 +37,22 @@ def is_team_store(store: Store, configuration: Configuration) -> bool:
     return bool(select_official(runs))
 
 
+def is_unmerged_bucket(place: str, configuration: Configuration) -> bool:
+    """Return whether `store.place` is a bucket that only this checkout names. It could belong to anyone."""
+    top = git_root(configuration.root)
+    if not place.startswith(BUCKETS) or top is None or configuration.path is None:
+        return False
+    if decide_official(configuration.root, [configuration.path])[1] is None:
+        return False
+    path = configuration.root.resolve().relative_to(top.resolve()) / configuration.path.name
+    try:
+        with closing(Commits(top)) as commits:
+            merged = commits.files(find_default_branch(top)[1]).get(path.as_posix())
+            return merged is None or read_store_place(commits.content(merged.id), configuration.root) != place
+    except Unreadable:
+        return True
+
+
 def list_audited_files(configuration: Configuration, evidence: Evidence | None = None) -> Iterator[Path]:
     """Yield the files that decide the results. Before there is evidence, these are only the rules of the audit."""
     for path in (*list_rule_files(configuration), configuration.root / READINGS_FILE):
@@ -44,6 +66,6 @@ def refuse_public_workflow() -> None:
     """Raise UsageError in a workflow of a public repository, which would publish what its token can read."""
     if ci_environment.is_public_workflow():
         raise UsageError(
-            "The scheduled audit did not start, because anyone can read the logs and artifacts of this public repository.",
-            "Move the workflow and auditor.yaml to a private repository.",
+            "The audit did not start, because it uses a run store, and anyone can read the logs and artifacts of this public repository.",
+            "Move the workflow and auditor.yaml to a private repository. To publish a report on purpose, add --no-store.",
         )

@@ -81,7 +81,9 @@ class _Options(NamedTuple):
     help="GitHub repository to configure, or OWNER/* (default: this folder).",
 )
 @common.option(
-    "--api-url", metavar="URL", help="API of GitHub Enterprise, such as https://HOST/api/v3 (default: github.com)."
+    "--api-url",
+    metavar="URL",
+    help="API of GitHub Enterprise, such as https://HOST/api/v3 (default: the server in GITHUB_API_URL or GH_HOST, or github.com).",
 )
 @servers
 @common.option("--store", metavar="PLACE", help="Folder or bucket for the run store, such as s3://my-bucket/audits.")

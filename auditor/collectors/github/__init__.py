@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, Literal
 
 import msgspec
 
-from auditor.collectors import Access, Login, Notice, Template, Yielded
+from auditor.collectors import Access, CredentialUse, Notice, Template, Yielded
 from auditor.errors import UsageError
 from auditor.evidence.collected import HostedRepository, Output, SettingsReader
 from auditor.evidence.context import AttestationReader, CollectContext, FileServer, LabelReader, PatchReader
@@ -144,12 +144,16 @@ def check(config: Config, node: Node) -> None:
         )
 
 
-def list_logins(config: Config) -> Iterator[Login]:
-    """Yield the credentials that are sent to `api_url`. Raises UsageError if they are invalid."""
+def list_credentials(config: Config) -> Iterator[CredentialUse]:
+    """Yield the credentials that are sent to `api_url`. Raises UsageError if they are invalid, or if only the
+    environment names a server."""
+    from auditor.collectors.github.api import require_default_server
     from auditor.collectors.github.credentials.auth import read_credentials
 
-    if config.api_url:  # without it, `Api` refuses to read github.com if the environment names another server
-        yield Login("api_url", config.api_url, read_credentials(""))
+    if config.api_url:
+        yield CredentialUse("api_url", config.api_url, read_credentials(""))
+    else:
+        require_default_server()
 
 
 def collect(config: Config, context: CollectContext) -> Iterator[Yielded | Output]:

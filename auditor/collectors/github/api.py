@@ -299,17 +299,23 @@ class Api:
         return GithubTransport(self.url, self.credentials)
 
 
-def _default_url(context: CollectContext) -> str:
-    """Return the API for a source without `api_url`. Raises UsageError if requests could go to the wrong server."""
-    if context.answers.replay or context.answers.offline:
-        return PUBLIC_API
-    if (named := find_recipient().url) != PUBLIC_API:
+def require_default_server() -> None:
+    """Raise UsageError if the environment names another server than github.com."""
+    named, variable = find_recipient()
+    if named != PUBLIC_API:
         raise UsageError(
             "Nothing was sent to github.com, because the environment names another GitHub server, and "
             "`sources.github.api_url` is not set.",
             f"To read that server, add `api_url: {named or 'URL'}` to `sources.github` in auditor.yaml. To read "
-            f"github.com, set {find_recipient().variable} to {PUBLIC_API}.",
+            f"github.com, set {variable} to {PUBLIC_API}.",
         )
+
+
+def _default_url(context: CollectContext) -> str:
+    """Return the API for a source without `api_url`. Raises UsageError if requests could go to the wrong server."""
+    if context.answers.replay or context.answers.offline:
+        return PUBLIC_API
+    require_default_server()
     top = git_root(context.root.absolute())
     own = git_info(top) if top else None
     remotes = [place.remote for place in context.places if not place.has_alias]

@@ -24,7 +24,7 @@ from typing import TYPE_CHECKING, Literal
 
 from msgspec.structs import replace
 
-from auditor.collectors import Login, Notice
+from auditor.collectors import CredentialUse, Notice
 from auditor.discovery.base import Discovery, Tree
 from auditor.evidence.context import CollectContext
 from auditor.model.control import Aspect
@@ -193,11 +193,11 @@ def access(config: Config, context: CollectContext) -> Iterator[Notice]:
     return check_access(config, context)
 
 
-def list_logins(config: Config) -> Iterator[Login]:
+def list_credentials(config: Config) -> Iterator[CredentialUse]:
     """Yield the token of each configured server. Raises UsageError if a token is invalid."""
     for key, variable in TOKEN_VARIABLES.items():
         if url := getattr(config, key):
-            yield Login(key, url, authentication.read_token(variable, SERVER_VARIABLES[variable]))
+            yield CredentialUse(key, url, authentication.read_token(variable, SERVER_VARIABLES[variable]))
 
 
 def without_credentials() -> str:

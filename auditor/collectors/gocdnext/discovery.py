@@ -15,7 +15,7 @@ class Pipelines(Discovery):
     comments = (
         f"Files are evaluated as gocdnext {NEWEST} reads them. Syntax that a later version may have added gives a question.",
         'If your server runs gocdnext 0.93, set `version: "0.93"`.',
-        "To evaluate who approved deployments, add `url: https://HOST` and set GOCDNEXT_TOKEN (docs/sources/gocdnext.md).",
+        "To evaluate who approved deployments, add `url: https://HOST`, and set GOCDNEXT_TOKEN and GOCDNEXT_SERVER_URL.",
     )
     defaults: Mapping[str, str] = {"version": NEWEST}
 

@@ -88,7 +88,9 @@ def list_registries(config: Config, scope: Scope) -> list[str]:
     declared = scope.production.images if "production.images" in scope.places else ()
     patterns = [pattern.partition("/")[0] for pattern in declared if "/" in pattern]
     hosts = [
-        item if "." in item or ":" in item or item == "localhost" else images.HUB for item in patterns if item != "*"
+        item if "." in item or ":" in item or item == "localhost" else images.DEFAULT_REGISTRY
+        for item in patterns
+        if item != "*"
     ]
     listed = [images.parse(reference.replace(LATEST, "x")).registry for reference in config.images]
     return [*listed, *hosts, *config.hosts]

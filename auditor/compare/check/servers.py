@@ -19,9 +19,10 @@ from auditor.compare.causes.context import format_names
 from auditor.config import Configuration, SourceEntry
 from auditor.errors import ConfigurationError
 from auditor.readers.github_servers import PUBLIC_API, find_recipient
-from auditor.words import join_quoted
+from auditor.words import join_words
 
 _Options = dict[str, Any]
+_GITHUB = "sources.github.api_url"
 _ADDRESSES = {"github": ("api_url",), "gocdnext": ("url", "admin_url"), "kubernetes": ("context", "in_cluster")}
 """Source -> its keys that name a server. The check reads only the files of gocdnext."""
 
@@ -95,16 +96,19 @@ class ServerEdits(NamedTuple):
 def describe_edits(before: Configuration | None, after: Configuration | None) -> ServerEdits:
     """Return the servers, contexts and stores that a change adds or replaces."""
     old, new = _list_addresses(before), _list_addresses(after)
-    added = {key: sorted(values - old[key]) for key, values in new.items() if values - old[key]}
-    if not added:
+    added = {key: values - old[key] for key, values in new.items()}
+    if not old[_GITHUB]:
+        added.get(_GITHUB, set()).discard(find_recipient().url)  # the check reads this server in any case
+    unused = [f"{format_names(sorted(values))} in `{key}`" for key, values in added.items() if values]
+    if not unused:
         return ServerEdits()
-    note = f"The check did not follow the new {join_quoted(added, ' and ')}, which only an audit after the merge uses"
     relaxations = (
-        f"the use of {format_names(removed)}, because `{key}` now has {format_names(values)}"
+        f"{format_names(sorted(removed))} in `{key}`. After the merge, audits use {format_names(sorted(values))} "
+        "instead, so check that it is yours"
         for key, values in added.items()
-        if (removed := sorted(old[key] - new[key]))
+        if values and (removed := old[key] - new[key])
     )
-    return ServerEdits(note, tuple(relaxations))
+    return ServerEdits(f"The check did not use {join_words(unused)}, which the target branch lacks", tuple(relaxations))
 
 
 def _list_addresses(configuration: Configuration | None) -> defaultdict[str, set[str]]:
@@ -120,7 +124,7 @@ def _find_addresses(configuration: Configuration) -> Iterator[tuple[str, object]
     sources = _list_server_options(configuration)
     for name, keys in _ADDRESSES.items():
         yield from ((f"sources.{name}.{key}", getattr(options, key)) for options in sources[name] for key in keys)
-    yield from (("sources.github.api_url", PUBLIC_API) for options in sources["github"] if not options.api_url)
+    yield from ((_GITHUB, PUBLIC_API) for options in sources["github"] if not options.api_url)
     for options in sources["registry"]:
         for name in _list_hosts(options, configuration):
             host = options.hosts.get(name) or registry.Host()

@@ -8,10 +8,13 @@ The comment `TODO:` marks each value that the user must replace.
 from __future__ import annotations
 
 import importlib
+import json
 import re
 from types import ModuleType
 
 from msgspec import Struct
+
+from auditor.readers.github_servers import OPTION_VARIABLE, PUBLIC_API
 
 SCHEDULERS = ("cronjob", "github-workflow", "gocdnext")
 """Names in the options of `auditor init`."""
@@ -60,10 +63,12 @@ class Setup(Struct, frozen=True, kw_only=True):
     """Whether the workflows run on GitHub Enterprise Server."""
     wait: int = 0
     """Seconds that the audit may wait for GitHub's rate limit. The time limit of the job is that much longer."""
-    is_other_server: bool = False
-    """Whether the workflows run on another GitHub server than the audited one. Their own token is then useless."""
     api_url: str = ""
     """The API of the audited GitHub server. Empty for github.com."""
+    is_other_api: bool = False
+    """Whether GitHub Actions names another API than the audited one, so that a workflow needs a variable for it."""
+    is_other_server: bool = False
+    """Whether that API also belongs to another server, and is no proxy. A workflow's own token must not go there."""
     gocdnext_tokens: tuple[str, ...] = ()
     """Variables with the tokens for a gocdnext server."""
     gocdnext_servers: dict[str, str] = {}
@@ -77,10 +82,13 @@ class Setup(Struct, frozen=True, kw_only=True):
         scheme, separator, _ = self.place.partition("://")
         return scheme if separator else "folder"
 
-    @property
-    def server_variables(self) -> dict[str, str]:
-        """Return the variables that name the servers of the credentials, for a job outside of GitHub Actions."""
-        return ({"GITHUB_API_URL": self.api_url} if self.api_url else {}) | self.gocdnext_servers
+    def list_server_variables(self, *, is_workflow: bool = False) -> dict[str, str]:
+        """Return each variable that names the server of a token, with its value in quotes."""
+        if is_workflow:
+            urls = {OPTION_VARIABLE: self.api_url or PUBLIC_API} if self.is_other_api else {}
+        else:
+            urls = {"GITHUB_API_URL": self.api_url} if self.api_url else {}
+        return {name: json.dumps(url) for name, url in (urls | self.gocdnext_servers).items()}
 
     @property
     def owner(self) -> str:

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import json
-
 from auditor.config.schedules import REGION, ROLE, TODO, Setup, cron_expression
 
 PATH = "audit-cronjob.yaml"
@@ -42,8 +40,7 @@ def text(setup: Setup) -> str:
     label = '{labels: {azure.workload.identity/use: "true"}}' if cloud == "az" else "{}"
     variable = f"\n                - {{name: {_VARIABLES[cloud]}" if cloud in _VARIABLES else ""
     variable += "".join(
-        f"\n                - {{name: {name}, value: {json.dumps(url)}}}"
-        for name, url in setup.server_variables.items()
+        f"\n                - {{name: {name}, value: {url}}}" for name, url in setup.list_server_variables().items()
     )
     repository = setup.repository or f"https://github.com/{setup.owner}/my-app  {TODO} the repository with auditor.yaml"
     folder = "/".join(filter(None, ["repository", setup.folder]))

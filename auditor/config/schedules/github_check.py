@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from auditor.config.schedules import CHECKOUT, Setup
+from auditor.config.schedules.github_workflow import TOKEN_SECRET
+from auditor.readers.github_servers import OPTION_VARIABLE
 
 PATH = ".github/workflows/auditor.yml"
 PLACES = ("s3", "gs", "az", "folder")
@@ -10,11 +12,18 @@ _SETTINGS = "".join(f"      {name}: read\n" for name in ("actions", "checks", "d
 
 
 def text(setup: Setup) -> str:
-    """Return a workflow that needs no secret."""
-    steps = f'{setup.action_step()}\n          comment: "true"'
+    """Return a workflow that needs no secret, unless it audits another GitHub server."""
+    # Another server needs a token of its own, with which the check cannot write a comment here.
+    is_own = not setup.is_other_server
+    token = "${{ github.token }}" if is_own else f"${{{{ secrets.{TOKEN_SECRET} }}}}"
+    server = setup.list_server_variables(is_workflow=True).get(OPTION_VARIABLE)
+    variable = f"\n          {OPTION_VARIABLE}: {server}" if server else ""
     if setup.wheel:
-        steps = setup.wheel_steps("check", "--publish comment --format github")
-        steps += "\n          GITHUB_TOKEN: ${{ github.token }}"
+        steps = setup.wheel_steps("check", "--publish comment --format github" if is_own else "--format github")
+        steps += f"\n          GITHUB_TOKEN: {token}{variable}"
+    else:
+        steps = setup.action_step() + ('\n          comment: "true"' if is_own else f"\n          token: {token}")
+        steps += f"\n        env:{variable}" if variable else ""
     return f"""\
 # Reports what a pull request makes worse. Existing findings do not fail it.
 name: auditor

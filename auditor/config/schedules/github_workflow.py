@@ -2,10 +2,7 @@
 
 from __future__ import annotations
 
-import json
-
 from auditor.config.schedules import CHECKOUT, REGION, ROLE, TODO, Setup, cron_expression
-from auditor.readers.github_servers import OPTION_VARIABLE, PUBLIC_API
 
 PATH = ".github/workflows/audit.yml"
 PLACES = ("s3", "folder")
@@ -91,10 +88,8 @@ def text(setup: Setup) -> str:
     variables += "".join(
         f"          {name}: ${{{{ secrets.{name} }}}}  {TODO} create this secret\n" for name in setup.gocdnext_tokens
     )
-    servers = {OPTION_VARIABLE: setup.api_url or PUBLIC_API} if setup.is_other_server else {}
-    variables += "".join(
-        f"          {name}: {json.dumps(url)}\n" for name, url in (servers | setup.gocdnext_servers).items()
-    )
+    servers = setup.list_server_variables(is_workflow=True)
+    variables += "".join(f"          {name}: {url}\n" for name, url in servers.items())
     if setup.cloud == "s3":
         place, permission = setup.place, "id-token: write  # to assume the role below without a long-lived credential"
         before, after = _ASSUME_ROLE, ""

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import json
-
 from auditor.config.schedules import REGION, ROLE, TODO, Setup, cron_expression
 
 PATH = ".gocdnext/audit.yaml"
@@ -19,7 +17,7 @@ def text(setup: Setup) -> str:
     # upstream: klinux/gocdnext server/internal/cron/project.go, since 0.93
     names = [*(["GITHUB_TOKEN"] if setup.github else []), *setup.gocdnext_tokens]
     secrets = f"    secrets: [{', '.join(names)}]\n" if names else ""
-    servers = "".join(f"      {name}: {json.dumps(url)}\n" for name, url in setup.server_variables.items())
+    servers = "".join(f"      {name}: {url}\n" for name, url in setup.list_server_variables().items())
     folder = f"      - cd {setup.folder}\n" if setup.folder else ""
     report = f"{setup.folder}/report.html" if setup.folder else "report.html"
     return f"""\

@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
-from contextlib import closing, suppress
+from contextlib import closing
 from functools import cache
 from pathlib import Path
 from typing import Literal, NamedTuple
@@ -19,21 +19,25 @@ class Uncommitted(NamedTuple):
     """A file that differs from the commit of its work tree."""
 
     path: Path
-    state: Literal["changed", "added", "deleted", "ignored"]
-    """`ignored` is an added file that Git ignores."""
+    state: Literal["changed", "added", "deleted", "ignored", "unreadable"]
+    """`ignored` is an added file that Git ignores. `unreadable` is a work tree that could not be compared."""
 
 
 def list_uncommitted(folder: Path, paths: Iterable[Path]) -> Iterator[Uncommitted]:
     """Yield those of `paths` that are changed or added, and all deleted files of their work trees and of the one that
-    contains `folder`. A work tree whose commit cannot be read yields nothing."""
+    contains `folder`."""
     find_root = cache(git_root)
     by_root = defaultdict[Path | None, list[Path]](list, {find_root(folder.resolve()): []})
     for path in filter(Path.is_file, map(Path.resolve, paths)):
         by_root[find_root(path.parent)].append(path)
     for root, files in by_root.items():
-        if root is not None:
-            with suppress(Unreadable, OSError), closing(Commits(root)) as commits:
+        if root is None:
+            continue
+        try:
+            with closing(Commits(root)) as commits:
                 yield from _compare_with_head(commits, files)
+        except (Unreadable, OSError):
+            yield Uncommitted(root, "unreadable")
 
 
 def _compare_with_head(commits: Commits, paths: Iterable[Path]) -> Iterator[Uncommitted]:

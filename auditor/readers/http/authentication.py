@@ -85,7 +85,10 @@ def require_recipient(url: str, credentials: Credentials) -> None:
     own = find_origin(own_url)
     if not credentials.audience or (own and own == requested):
         return
-    reason = f"it belongs to {own}" if own else f"{variable} does not contain the URL of its server"
+    if own:
+        reason = f"it belongs to {own}"
+    else:
+        reason = f"{variable} is not a valid URL" if own_url else f"{variable} names no server"
     raise UsageError(
         f"{credentials.name or 'The credential'} was not sent to {requested}, because {reason}.",
         f"If you trust this server and the credential is for it, set {variable} to {url}." if variable else "",

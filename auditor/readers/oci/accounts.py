@@ -31,7 +31,7 @@ from auditor import programs
 from auditor.readers.http import address
 from auditor.readers.oci.strict_json import get_text, get_value
 from auditor.readers.text import files
-from auditor.readers.text.images import HUB
+from auditor.readers.text.images import DEFAULT_REGISTRY
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import capitalize
 
@@ -159,7 +159,7 @@ def _list_registry_names(registry: str) -> list[str]:
     if registry.startswith(_PLAIN):
         return [registry]
     names = [registry, f"https://{registry}", f"https://{registry}/v1/", f"https://{registry}/v2/"]
-    return ["https://index.docker.io/v1/", *names, "index.docker.io"] if registry == HUB else names
+    return ["https://index.docker.io/v1/", *names, "index.docker.io"] if registry == DEFAULT_REGISTRY else names
 
 
 def _find_entry(entries: dict[str, Any], registry: str, repository: str, source: str) -> Account:
@@ -184,7 +184,7 @@ def _normalize_name(key: str) -> str:
         name = name.removesuffix("/v1").removesuffix("/v2")
     host, slash, path = name.partition("/")
     host = host.lower().removesuffix(":443")
-    return (HUB if host in _HUB_HOSTS else host) + slash + path
+    return (DEFAULT_REGISTRY if host in _HUB_HOSTS else host) + slash + path
 
 
 def _read_entry(entry: Any, source: str) -> Account:

@@ -22,7 +22,7 @@ from auditor.readers.oci.accounts import NO_ACCOUNT, Account, name_login
 from auditor.readers.oci.login import Host, Login
 from auditor.readers.oci.models import INDEXES, Manifest
 from auditor.readers.oci.strict_json import InvalidContent, get_list, get_text, is_digest, parse_object
-from auditor.readers.text.images import HUB
+from auditor.readers.text.images import DEFAULT_REGISTRY
 from auditor.readers.text.redact import MARK
 
 MAX_MANIFEST = 4 * 1024 * 1024
@@ -205,7 +205,7 @@ def find_url(name: str, host: Host) -> str:
     """Return the URL of a registry. On this machine, the default is HTTP, as with Docker."""
     if host.url:
         return host.url.rstrip("/")
-    if name == HUB:
+    if name == DEFAULT_REGISTRY:
         return "https://registry-1.docker.io"
     return f"https://{name}" if address.find_url_problem(f"http://{name}") else f"http://{name}"
 

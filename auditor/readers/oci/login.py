@@ -128,6 +128,7 @@ class Login:
 
         realm = challenge.get("realm", "")
         parts = urlsplit(realm)
+        # The registry may have the login, so it can also pass it on to a token server that `_is_trusted` allows.
         account, login = self._account, FixedHeader(self._basic, recipient=Recipient(realm))
         if not self._is_trusted(challenge):
             if address.is_internal(parts.hostname or "") and not self._is_internal:

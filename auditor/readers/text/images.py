@@ -14,7 +14,6 @@ from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_arguments, cache_by_text
 
 DEFAULT_REGISTRY = "docker.io"
-HUB = "docker.io"
 _HUB_NAMES = frozenset({"docker.io", "index.docker.io", "registry-1.docker.io", "registry.hub.docker.com"})
 _HEX = frozenset("0123456789abcdef")
 _ALGORITHMS = {"sha256": 64, "sha512": 128}

@@ -110,7 +110,7 @@ def summarize_runs(assessment: Assessment) -> Iterator[tuple[str, str]]:
     yield "Written by", shorten_list([f"{name} ({plural(count, 'run')})" for name, count in writers.most_common()], 4)
     if assessment.unofficial:
         numbers = shorten_list([f"run {number}" for number in assessment.unofficial], 10)
-        yield "Not counted", f"{numbers}. No scheduled job wrote these runs for the default branch"
+        yield "Not counted", f"{numbers}. They were not written by a job on the committed files of the default branch"
     stamped = sum(bool(origin.timestamp) for origin in origins)
     unproven = (
         ""

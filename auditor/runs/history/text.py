@@ -10,6 +10,7 @@ from rich.text import Text
 from auditor.model.comparison import FAILING
 from auditor.model.control import PEOPLE_CONTROL, SCHEDULE_CONTROL, SEVERITIES
 from auditor.model.history import IN_FORCE, ControlHistory, History, News, Seen
+from auditor.model.run import SAVE_HINT
 from auditor.reports.common import changes
 from auditor.reports.common.causes import POSSIBLY_UPGRADE, changes_rules
 from auditor.reports.common.register import months
@@ -44,7 +45,7 @@ def lines(history: History, width: int, *, verbose: bool = False) -> Iterator[Li
     yield Line(Text.assemble((one_line(history.organization), "bold"), f"   {period}"), 0, 2)
     yield EMPTY
     if history.latest is None:
-        yield Line(Text("There are no runs yet. To save one, run `auditor audit`."), 0, 2)
+        yield Line(Text(f"There are no runs yet. {SAVE_HINT}"), 0, 2)
         yield from _register_lines(history)
         return
     rules = list(describe_rules(history, limit if verbose else MAX_ROWS_PER_GROUP))

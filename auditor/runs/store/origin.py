@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import hashlib
 import os
+from collections import Counter
 from collections.abc import Iterable, Sequence
 from contextlib import closing
 from pathlib import Path
@@ -31,28 +32,33 @@ class Objection(NamedTuple):
     reason: str
     """A clause that follows "because"."""
     hint: str = ""
+    is_fault: bool = False
+    """Whether the job seems meant to be official. It must then fail, or no one notices that its runs are missing."""
 
 
 _NO_JOB = Objection(
-    "only a scheduled job saves runs there",
+    "only a job on the default branch saves runs there",
     "To keep your own runs, add `--store` with a new folder. In a cron job, set AUDITOR_JOB_NAME.",
 )
 
 
-def find_origin(
+def decide_official(
     root: Path, audited: Iterable[Path], answers: ResponseStore | None = None
 ) -> tuple[Provenance, Objection | None]:
     """Return the provenance of a run of this process, and why it is not official. `root` is the folder of the
     configuration, and `audited` has the files that the run has read so far."""
     provenance = find_reader(answers)
     uncommitted = list(list_uncommitted(root, audited))
-    objection = (_object_to_branch(root) or _object_to_files(uncommitted)) if provenance.system else _NO_JOB
-    return replace(provenance, uncommitted=bool(uncommitted), official=objection is None), objection
+    objection: Objection | None = _NO_JOB
+    if provenance.system:
+        trigger = find_trigger()
+        objection = _object_to_branch(root, trigger) or _object_to_files(uncommitted, trigger)
+    has_uncommitted = any(each.state != "unreadable" for each in uncommitted)
+    return replace(provenance, uncommitted=has_uncommitted, official=objection is None), objection
 
 
-def _object_to_branch(root: Path) -> Objection | None:
+def _object_to_branch(root: Path, trigger: Trigger) -> Objection | None:
     """Return why a job does not audit the default branch. A folder outside of Git has no other branch."""
-    trigger = find_trigger()
     if trigger.is_pull_request:
         return Objection("the job runs for a pull request")
     if objection := _object_to_ref(trigger.ref, trigger.default_branch):
@@ -60,10 +66,16 @@ def _object_to_branch(root: Path) -> Objection | None:
     if (top := git_root(root)) is None:
         return None
     try:
-        return _object_to_commit(top, trigger)
+        with closing(Commits(top)) as commits:
+            head = commits.resolve("HEAD")
+    except Unreadable as error:  # such as a newer format of Git, in which only the CI system can name the branch
+        return None if trigger.is_default_branch else Objection(error.reason, error.hint, is_fault=True)
+    if trigger.is_default_branch and head == trigger.commit:  # the branch can have moved since the job started
+        return None
+    try:
+        return _object_to_commit(top, head, trigger)
     except Unreadable as error:
-        is_default_branch = trigger.ref and trigger.default_branch  # according to the CI system
-        return None if is_default_branch else Objection(error.reason, error.hint)
+        return Objection(error.reason, error.hint, is_fault=not trigger.is_default_branch)
 
 
 def _object_to_ref(ref: str, default_branch: str) -> Objection | None:
@@ -72,13 +84,9 @@ def _object_to_ref(ref: str, default_branch: str) -> Objection | None:
     return None
 
 
-def _object_to_commit(top: Path, trigger: Trigger) -> Objection | None:
+def _object_to_commit(top: Path, head: str, trigger: Trigger) -> Objection | None:
     """Return why a work tree does not have the commit of the default branch. Raises Unreadable."""
-    with closing(Commits(top)) as commits:
-        head = commits.resolve("HEAD")
     branch = trigger.default_branch
-    if branch and trigger.ref and head == trigger.commit:  # the branch can have moved since the job started
-        return None
     if not branch or not (latest := find_branch(top, branch)):
         branch, latest = find_default_branch(top)
     if head != latest:
@@ -87,37 +95,61 @@ def _object_to_commit(top: Path, trigger: Trigger) -> Objection | None:
     return None if trigger.default_branch else _object_to_ref(trigger.ref, branch)
 
 
-def _object_to_files(uncommitted: Iterable[Uncommitted]) -> Objection | None:
+def _object_to_files(uncommitted: Iterable[Uncommitted], trigger: Trigger) -> Objection | None:
     """Return the first file that differs from its commit. Ignored files do not count, so that a job can create its
     inputs, such as the dependencies of a chart."""
     for path, state in uncommitted:
-        if state != "ignored":
-            hint = "If the job creates this file, add it to `.gitignore`." if state == "added" else ""
-            return Objection(f"`{os.path.relpath(path)}` was {state} without a commit", hint)
+        name = os.path.relpath(path)
+        if state == "unreadable" and not trigger.is_default_branch:  # a CI system starts with a new checkout
+            return Objection(f"the files in `{name}` cannot be compared with Git", "Clone it again.", is_fault=True)
+        if state == "added":
+            hint = "Commit this file. If the job creates it, add it to `.gitignore`."
+            return Objection(f"`{name}` was added without a commit", hint, is_fault=True)
+        if state in {"changed", "deleted"}:
+            return Objection(f"`{name}` was {state} without a commit", "Commit or restore this file.", is_fault=True)
     return None
 
 
 def select_official(runs: Sequence[Run]) -> list[Run]:
-    """Return the official ones of all runs of a store."""
+    """Return the official ones of all runs of a store.
+
+    The records of 1.3.0 and earlier releases do not state it, and do not name the default branch. Their jobs count as
+    official if they audited committed files on the branch that the store's jobs usually audit.
+    """
     jobs = [(run, run.provenance) for run in runs if run.provenance is not None and run.provenance.system]
-    # If a record does not state it, a schedule shows that the run is official. A run that a person started is official
-    # if it has the branch of the schedule.
-    scheduled = {_read_branch(run) for run, job in jobs if not job.person and job.official is not False}
+    unattended = [run for run, job in jobs if not job.person and job.official is UNSET]
+    usual = {_read_branch(run) for run, job in jobs if job.official is True}
+    if branches := Counter(
+        _read_branch(run) for run in unattended or [run for run, job in jobs if job.official is UNSET]
+    ):
+        usual.add(branches.most_common(1)[0][0])
 
     def is_official(run: Run, job: Provenance) -> bool:
         if job.official is not UNSET:
             return job.official
+        if (
+            job.system == "GitHub Actions" and not job.person
+        ):  # a schedule, which gets a new checkout of the default branch
+            return True
         branch = _read_branch(run)
-        return not job.person or (not job.uncommitted and branch != "" and (branch in scheduled or not scheduled))
+        may_be_pull_request = branch == "" and job.person != ""
+        return branch in usual and not may_be_pull_request and not job.uncommitted
 
     return [run for run, job in jobs if is_official(run, job)]
 
 
 def find_stray_runs(runs: Sequence[Run]) -> set[int]:
-    """Return the numbers of the runs that follow an official run, and are not official. They can show files that were
-    never merged. Before its first official run, a store is personal."""
-    official = [run.number for run in select_official(runs)]
-    return {run.number for run in runs if run.number > official[0]} - set(official) if official else set()
+    """Return the numbers of the runs that can show files that were never merged, in a store with official runs.
+
+    Before its first official run, a store can have been that of a cron job without a name. Such runs count, unless they
+    had uncommitted files.
+    """
+    official = {run.number for run in select_official(runs)}
+    if not official:
+        return set()
+    first = min(official)
+    doubtful = (run for run in runs if run.number > first or (run.provenance and run.provenance.uncommitted))
+    return {run.number for run in doubtful} - official
 
 
 def _read_branch(run: Run) -> str:

@@ -4,7 +4,8 @@ import os
 
 import pytest
 
-from auditor.runs.store.origin import find_origin
+from auditor.model.run import Document, Provenance, Run
+from auditor.runs.store.origin import decide_official, find_stray_runs, select_official
 from tests.releases import runner
 
 CRON = {"AUDITOR_JOB_NAME": "nightly"}
@@ -40,7 +41,7 @@ def find_reason(monkeypatch):
     def find(folder, variables):
         with monkeypatch.context() as patch:
             patch.setattr(os, "environ", variables)
-            provenance, objection = find_origin(folder, folder.rglob("*.yaml"))
+            provenance, objection = decide_official(folder, folder.rglob("*.yaml"))
         assert provenance.official == (objection is None)
         return objection.reason if objection else ""
 
@@ -50,7 +51,7 @@ def find_reason(monkeypatch):
 @pytest.mark.parametrize(
     ("variables", "reason"),
     [
-        ({"LOGNAME": "ada"}, "only a scheduled job saves runs there"),
+        ({"LOGNAME": "ada"}, "only a job on the default branch saves runs there"),
         (CRON, ""),
         (GOCDNEXT, ""),
         (GOCDNEXT | {"CI_PULL_REQUEST_KEY": "9"}, "the job runs for a pull request"),
@@ -102,6 +103,18 @@ def test_clone_of_only_another_branch_is_not_official(clone, find_reason):
     assert find_reason(clone.parent / "single", CRON) == "the default branch is unknown"
 
 
+def test_workflow_on_main_with_a_shallow_checkout_of_another_branch_is_not_official(clone, find_reason):
+    job = runner.start_job(clone, clone.parent, 1)
+    runner.check_out(clone.parent / "origin", clone.parent / "shallow", "fix")
+    assert find_reason(clone.parent / "shallow", job) == "the default branch is unknown"
+
+
+def test_clone_that_cannot_be_compared_is_official_only_in_a_new_checkout_of_a_ci_system(clone, find_reason):
+    job, tree = runner.start_job(clone, clone.parent, 1), runner.git(clone, "rev-parse", "HEAD^{tree}")
+    (clone / ".git/objects" / tree[:2] / tree[2:]).unlink()
+    assert (find_reason(clone, CRON).endswith("cannot be compared with Git"), find_reason(clone, job)) == (True, "")
+
+
 def test_job_in_a_folder_without_git_is_official(tmp_path, find_reason):
     assert find_reason(tmp_path, CRON) == ""
 
@@ -138,3 +151,37 @@ def test_sparse_checkout_and_filters_change_no_file(clone, find_reason):
     runner.git(clone, "sparse-checkout", "set", "--no-cone", "/a.yaml")
     assert ((clone / "a.yaml").read_text(), (clone / "README.md").exists()) == ("A\n", False)
     assert find_reason(clone, CRON) == ""
+
+
+def create_runs(*writers):
+    """Return runs whose records do not state whether they are official. A writer is a provenance and a branch."""
+    common = {"previous": "", "organization": "", "as_of": "", "written_at": "", "month": "", "policies": ""}
+    common |= {"tool": {}, "exit_code": 0, "summary": {}, "evidence": Document(sha256="", tree="", head={})}
+    return [
+        Run(
+            number=number,
+            provenance=writer,
+            report=Document(sha256="", tree="", head={"checkout": {"branch": branch}}),
+            **common,
+        )
+        for number, (writer, branch) in enumerate(writers, 1)
+    ]
+
+
+NAMED, UNNAMED = Provenance(system="another scheduler", job="nightly"), Provenance(person="cron")
+BY_HAND, EDITED = Provenance(system="GitHub Actions", person="ada"), Provenance(person="ada", uncommitted=True)
+
+
+@pytest.mark.parametrize(
+    ("writers", "official", "strays"),
+    [
+        ([(NAMED, "main"), (NAMED, "fix"), (NAMED, "main"), (BY_HAND, "fix"), (BY_HAND, "")], [1, 3], {2, 4, 5}),
+        ([(BY_HAND, "main"), (BY_HAND, "fix")], [1], {2}),
+        ([(UNNAMED, "main"), (EDITED, "main"), (NAMED, "main"), (UNNAMED, "main")], [3], {2, 4}),
+        ([(UNNAMED, "main"), (EDITED, "main")], [], set()),
+    ],
+    ids=["other branches", "first day", "cron that gets a name", "personal store"],
+)
+def test_runs_of_earlier_releases_are_official_by_their_job_branch_and_files(writers, official, strays):
+    runs = create_runs(*writers)
+    assert ([run.number for run in select_official(runs)], find_stray_runs(runs)) == (official, strays)
