@@ -125,14 +125,14 @@ class Alerts:
 
     def _may_notify(self) -> bool:
         """Return whether this audit may save its run. Before its store is open, this requires an official run."""
-        from auditor.runs.store.origin import decide_official
+        from auditor.runs.store.origin import Audited, decide_official
 
         if self.runs is not None:
             return self.runs.objection is None
         path = self._find_config()
         root = path.parent if path is not None else Path(self._folder or "")
         try:
-            return decide_official(root.absolute(), filter(None, [path]))[1] is None
+            return decide_official(Audited(root.absolute(), [path] if path else []))[1] is None
         except OSError:  # the current folder no longer exists
             return bool(find_provenance().system)
 

@@ -172,3 +172,12 @@ def test_check_of_an_old_branch_takes_the_server_from_the_latest_commit_of_the_t
     team.git("checkout", "--detach", "main~")
     team.write("README.md", "pay\n")
     assert (team.check()[0], former.requests, bool(team.github.log)) == (0, [], True)
+
+
+def test_check_accepts_another_spelling_of_the_same_server_and_store(team):
+    team.append(CONFIG, "store: {place: ../store}\n")
+    team.merge()
+    team.replace(CONFIG, "../store", "./../store/")
+    team.replace(CONFIG, team.github.url, f"{team.github.url}/")
+    code, setting = team.check()
+    assert (code, setting["change"]) == (0, "changed")

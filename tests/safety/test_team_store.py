@@ -5,6 +5,7 @@ import json
 import pytest
 
 from auditor.runs.store import Store
+from tests.api.shop import SHOP
 from tests.safety.team import CONFIG, DEPLOY, EXPOSED_SECRET
 
 
@@ -45,6 +46,18 @@ def test_unmerged_fix_is_compared_but_not_saved_cached_or_announced(team, start_
     assert (outcome.code == 2) == ("without a commit" in reason)  # or else no one notices that the nights are missing
     differences = json.loads(outcome.out)["comparison"]["differences"]
     assert "credentials.not_on_argv" in {each["control"] for each in differences}
+
+
+@pytest.mark.helm
+@pytest.mark.parametrize("path", ["chart/values.yaml", "chart/templates/_names.tpl"])
+def test_job_with_an_uncommitted_input_of_a_chart_is_not_saved(team, path):
+    for name, text in (SHOP | {"chart/values.yaml": "tag: latest\n"}).items():
+        team.write(name, text)
+    team.add_source("helm: {charts: [{path: chart}]}")
+    team.keep_runs()
+    team.write(path, "tag: v1\n" if path.endswith(".yaml") else "")
+    outcome = team.audit_in_job()
+    assert (outcome.code, team.count_runs(), f"`{path}` was" in outcome.err) == (2, 0, True)
 
 
 def test_laptop_on_a_clean_default_branch_creates_no_store(team):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -63,8 +63,7 @@ class Runs(Struct, frozen=True):
 
     def with_audited_files(self, configuration: Configuration, evidence: Evidence) -> Runs:
         """Return the store for a run that has read these files. An uncommitted one can end its permission to write."""
-        audited = writers.list_audited_files(configuration, evidence)
-        provenance, objection = _find_writer(self.store, configuration, audited, self.runtime)
+        provenance, objection = _find_writer(self.store, configuration, evidence, self.runtime)
         return msgspec.structs.replace(self, provenance=provenance, objection=objection)
 
     def with_previous_schedule(self, configuration: Configuration) -> Configuration:
@@ -292,7 +291,7 @@ def open_for_run(configuration: Configuration, runtime: Runtime, place: str, *, 
         return None
     try:
         store = Store(settings.place)
-        provenance, objection = _find_writer(store, configuration, writers.list_audited_files(configuration), runtime)
+        provenance, objection = _find_writer(store, configuration, None, runtime)
         if objection is None:
             store.claim(configuration.scope.organization)
         else:
@@ -309,9 +308,9 @@ def open_for_run(configuration: Configuration, runtime: Runtime, place: str, *, 
 
 
 def _find_writer(
-    store: Store, configuration: Configuration, audited: Iterable[Path], runtime: Runtime
+    store: Store, configuration: Configuration, evidence: Evidence | None, runtime: Runtime
 ) -> tuple[Provenance, Objection | None]:
     """Return who or what runs this audit, and why it must not change the store. Raises StoreError."""
-    provenance, objection = decide_official(configuration.root, audited, runtime.responses)
+    provenance, objection = decide_official(writers.describe_audit(configuration, evidence), runtime.responses)
     is_refused = objection is not None and writers.is_team_store(store, configuration)
     return provenance, objection if is_refused else None

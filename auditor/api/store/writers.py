@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from contextlib import closing
-from pathlib import Path
 
 from auditor.api.store import lookup
 from auditor.api.store.first_run import absolute_location
@@ -14,12 +12,13 @@ from auditor.errors import StoreError, UsageError
 from auditor.model.evidence import Evidence
 from auditor.model.run import READINGS_FILE
 from auditor.readers import ci_environment
+from auditor.readers.folders import walk
 from auditor.readers.git.checkout import find_default_branch
 from auditor.readers.git.commits import Commits
 from auditor.readers.text.files import Unreadable, git_root
 from auditor.runs.store import Store
 from auditor.runs.store.objects import BUCKETS
-from auditor.runs.store.origin import decide_official, select_official
+from auditor.runs.store.origin import Audited, decide_official, select_official
 
 
 def is_team_store(store: Store, configuration: Configuration) -> bool:
@@ -42,7 +41,7 @@ def is_unmerged_bucket(place: str, configuration: Configuration) -> bool:
     top = git_root(configuration.root)
     if not place.startswith(BUCKETS) or top is None or configuration.path is None:
         return False
-    if decide_official(configuration.root, [configuration.path])[1] is None:
+    if decide_official(Audited(configuration.root, [configuration.path]))[1] is None:
         return False
     path = configuration.root.resolve().relative_to(top.resolve()) / configuration.path.name
     try:
@@ -53,13 +52,19 @@ def is_unmerged_bucket(place: str, configuration: Configuration) -> bool:
         return True
 
 
-def list_audited_files(configuration: Configuration, evidence: Evidence | None = None) -> Iterator[Path]:
-    """Yield the files that decide the results. Before there is evidence, these are only the rules of the audit."""
-    for path in (*list_rule_files(configuration), configuration.root / READINGS_FILE):
-        yield from path.rglob("*.rego") if path.is_dir() else [path]
-    for source in evidence.sources.values() if evidence is not None else ():
-        if source.kind in {"file", "configuration"} and source.sha256:
-            yield configuration.root / source.uri
+def describe_audit(configuration: Configuration, evidence: Evidence | None = None) -> Audited:
+    """Return the files that decide the results. Before there is evidence, these are only the rules of the audit."""
+    rules = [*list_rule_files(configuration), configuration.root / READINGS_FILE]
+    rules += [policy for folder in configuration.policies for policy in folder.rglob("*.rego")]
+    sources = evidence.sources.values() if evidence is not None else ()
+    files = [
+        configuration.root / each.uri for each in sources if each.kind in {"file", "configuration"} and each.sha256
+    ]
+    # Helm reads the whole folder of a chart, but only the files with facts are sources.
+    files += [
+        path for chart in files if chart.name == "Chart.yaml" for path in walk(chart.parent) if isinstance(path, Path)
+    ]
+    return Audited(configuration.root, rules, files, configuration.scope.production.branches)
 
 
 def refuse_public_workflow() -> None:

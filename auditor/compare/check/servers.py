@@ -6,9 +6,11 @@ job contacts, or which login program of a kubeconfig it starts. A check never op
 
 from __future__ import annotations
 
+import posixpath
 from collections import defaultdict
 from collections.abc import Iterator
 from typing import Any, NamedTuple
+from urllib.parse import urlsplit
 
 from msgspec.structs import replace
 
@@ -19,6 +21,7 @@ from auditor.compare.causes.context import format_names
 from auditor.config import Configuration, SourceEntry
 from auditor.errors import ConfigurationError
 from auditor.readers.github_servers import PUBLIC_API, find_recipient
+from auditor.readers.http.address import find_origin
 from auditor.words import join_words
 
 _Options = dict[str, Any]
@@ -116,8 +119,15 @@ def _list_addresses(configuration: Configuration | None) -> defaultdict[str, set
     addresses = defaultdict[str, set[str]](set)
     for key, value in _find_addresses(configuration) if configuration is not None else ():
         if value:
-            addresses[key].add(str(value).rstrip("/"))
+            addresses[key].add(_normalize(key, str(value)))
     return addresses
+
+
+def _normalize(key: str, value: str) -> str:
+    """Return the usual spelling of a URL or a folder, so that another spelling is no other server."""
+    if origin := find_origin(value):
+        return origin + urlsplit(value).path.rstrip("/")
+    return posixpath.normpath(value) if key == "store.place" and "://" not in value else value.rstrip("/")
 
 
 def _find_addresses(configuration: Configuration) -> Iterator[tuple[str, object]]:

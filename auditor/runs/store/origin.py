@@ -10,20 +10,35 @@ import hashlib
 import os
 from collections import Counter
 from collections.abc import Iterable, Sequence
-from contextlib import closing
+from contextlib import closing, suppress
 from pathlib import Path
 from typing import NamedTuple
 
 from msgspec import UNSET
 from msgspec.structs import replace
 
+from auditor.analysis.scope.declared import matches_any
 from auditor.model.run import Provenance, Run
 from auditor.readers.ci_environment import Trigger, find_provenance, find_trigger, remove_run_number
 from auditor.readers.git.checkout import find_branch, find_default_branch
 from auditor.readers.git.commits import Commits
+from auditor.readers.git.repository import git_info
 from auditor.readers.git.uncommitted import Uncommitted, list_uncommitted
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.files import Unreadable, git_root
+
+
+class Audited(NamedTuple):
+    """The files that a run has read so far."""
+
+    root: Path
+    """Folder of the configuration."""
+    rules: Sequence[Path] = ()
+    """The configuration, the baseline, policies and other files that decide how the run evaluates."""
+    files: Sequence[Path] = ()
+    """The evaluated files."""
+    production_branches: Sequence[str] = ()
+    """Patterns for the branches that count like the default branch in other clones."""
 
 
 class Objection(NamedTuple):
@@ -42,17 +57,18 @@ _NO_JOB = Objection(
 )
 
 
-def decide_official(
-    root: Path, audited: Iterable[Path], answers: ResponseStore | None = None
-) -> tuple[Provenance, Objection | None]:
-    """Return the provenance of a run of this process, and why it is not official. `root` is the folder of the
-    configuration, and `audited` has the files that the run has read so far."""
+def decide_official(audited: Audited, answers: ResponseStore | None = None) -> tuple[Provenance, Objection | None]:
+    """Return the provenance of a run of this process, and why it is not official."""
     provenance = find_reader(answers)
-    uncommitted = list(list_uncommitted(root, audited))
+    uncommitted = list(list_uncommitted(audited.root, [*audited.rules, *audited.files]))
     objection: Objection | None = _NO_JOB
     if provenance.system:
         trigger = find_trigger()
-        objection = _object_to_branch(root, trigger) or _object_to_files(uncommitted, trigger)
+        objection = (
+            _object_to_branch(audited.root, trigger)
+            or _object_to_files(uncommitted, audited.rules, trigger)
+            or _object_to_other_clones(audited)
+        )
     has_uncommitted = any(each.state != "unreadable" for each in uncommitted)
     return replace(provenance, uncommitted=has_uncommitted, official=objection is None), objection
 
@@ -95,18 +111,34 @@ def _object_to_commit(top: Path, head: str, trigger: Trigger) -> Objection | Non
     return None if trigger.default_branch else _object_to_ref(trigger.ref, branch)
 
 
-def _object_to_files(uncommitted: Iterable[Uncommitted], trigger: Trigger) -> Objection | None:
-    """Return the first file that differs from its commit. Ignored files do not count, so that a job can create its
-    inputs, such as the dependencies of a chart."""
+def _object_to_files(uncommitted: Iterable[Uncommitted], rules: Iterable[Path], trigger: Trigger) -> Objection | None:
+    """Return the first file that differs from its commit. An ignored file counts only if it has rules, so that a job can
+    create other inputs, such as the dependencies of a chart."""
+    rule_files = set(map(Path.resolve, rules))
     for path, state in uncommitted:
         name = os.path.relpath(path)
         if state == "unreadable" and not trigger.is_default_branch:  # a CI system starts with a new checkout
             return Objection(f"the files in `{name}` cannot be compared with Git", "Clone it again.", is_fault=True)
+        if state in {"added", "ignored"} and path in rule_files:
+            return Objection(f"`{name}` was added without a commit", "Commit or delete this file.", is_fault=True)
         if state == "added":
             hint = "Commit this file. If the job creates it, add it to `.gitignore`."
             return Objection(f"`{name}` was added without a commit", hint, is_fault=True)
         if state in {"changed", "deleted"}:
             return Objection(f"`{name}` was {state} without a commit", "Commit or restore this file.", is_fault=True)
+    return None
+
+
+def _object_to_other_clones(audited: Audited) -> Objection | None:
+    """Return the first other clone that has checked out a branch which is not for production. A job can choose a tag or
+    a commit there, as for a submodule."""
+    tops = {git_root(folder) for folder in {path.parent for path in audited.files}} - {git_root(audited.root)}
+    for top in sorted(filter(None, tops)):
+        with suppress(Unreadable), closing(Commits(top)) as commits:
+            branch, default = commits.current_branch(), git_info(top).branch
+            if default and branch not in {"", default} and not matches_any(audited.production_branches, branch):
+                reason = f"`{os.path.relpath(top)}` is on the branch `{branch}`, and not on `{default}`"
+                return Objection(reason, "Switch it, or add the branch to `scope.production.branches`.", is_fault=True)
     return None
 
 

@@ -5,7 +5,7 @@ import os
 import pytest
 
 from auditor.model.run import Document, Provenance, Run
-from auditor.runs.store.origin import decide_official, find_stray_runs, select_official
+from auditor.runs.store.origin import Audited, decide_official, find_stray_runs, select_official
 from tests.releases import runner
 
 CRON = {"AUDITOR_JOB_NAME": "nightly"}
@@ -38,10 +38,10 @@ def clone(tmp_path):
 def find_reason(monkeypatch):
     """Return a function that returns why an audit of all YAML files in a folder is not official, or ""."""
 
-    def find(folder, variables):
+    def find(folder, variables, rules=()):
         with monkeypatch.context() as patch:
             patch.setattr(os, "environ", variables)
-            provenance, objection = decide_official(folder, folder.rglob("*.yaml"))
+            provenance, objection = decide_official(Audited(folder, rules, list(folder.rglob("*.yaml")), ["release/*"]))
         assert provenance.official == (objection is None)
         return objection.reason if objection else ""
 
@@ -138,6 +138,22 @@ def test_audited_files_must_be_committed(clone, find_reason, path, content, stat
     (clone / path).unlink() if content is None else (clone / path).write_bytes(content)
     reason = find_reason(clone.parent if is_below else clone, CRON)
     assert reason.endswith(f"{path}` was {state} without a commit") if state else reason == ""
+
+
+def test_ignored_file_with_rules_must_be_committed(clone, find_reason):
+    (clone / "charts").mkdir()
+    (clone / "charts/auditor.yaml").write_text("store: {keep: 1d}\n")
+    assert find_reason(clone, CRON, [clone / "charts/auditor.yaml"]).endswith(
+        "auditor.yaml` was added without a commit"
+    )
+
+
+@pytest.mark.parametrize(
+    ("switch", "is_official"), [("fix", False), ("-c release/1", True), ("--detach origin/fix", True)]
+)
+def test_other_clones_must_not_be_on_an_unmerged_branch(clone, find_reason, switch, is_official):
+    runner.git(clone, "switch", *switch.split())
+    assert (find_reason(clone.parent, CRON) == "") == is_official
 
 
 def test_sparse_checkout_and_filters_change_no_file(clone, find_reason):
