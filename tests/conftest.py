@@ -73,6 +73,13 @@ def _same_evaluation_time() -> Iterator[None]:
         yield
 
 
+@pytest.fixture
+def any_audit_saves(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Let an audit outside of a job save in `store.place`, for tests of what a store contains after edits that they do
+    not commit. tests/safety tests who may save."""
+    monkeypatch.setattr("auditor.runs.store.origin._NO_JOB", None)
+
+
 @pytest.fixture(scope="session")
 def cluster() -> Iterator[Cluster]:
     """A real API server with the objects of fixtures/base/cluster-live. Tests that need it belong in tests/cluster."""

@@ -27,6 +27,7 @@ store: {place: store}
 def check_outputs(auditor: Callable[..., Any], monkeypatch: pytest.MonkeyPatch) -> None:
     """Assert that no output in the current folder has the secret, and that a replay gives the results of the cluster."""
     monkeypatch.setenv("XDG_CACHE_HOME", str(Path("cache").absolute()))
+    monkeypatch.setenv("AUDITOR_JOB_NAME", "nightly")
     Path("auditor.yaml").write_text(_CONFIGURATION)
     formats = [f"--format={name}=report.{name}" for name in ("json", "html", "sarif")]
     outcomes = [

@@ -11,6 +11,8 @@ from auditor.model.report import Report
 from tests.helpers.repositories import git
 from tests.helpers.workflows import job, step, write, write_file
 
+pytestmark = pytest.mark.usefixtures("any_audit_saves")
+
 SHIP = job(step("aws s3 sync ./out s3://shop", "SHOP_KEY"))
 GALLERY = job(step("aws s3 sync ./out s3://gallery", "GALLERY_KEY"))
 BOTH = {"ship": SHIP, "gallery": GALLERY}

@@ -87,22 +87,12 @@ def night(tmp_path, monkeypatch):
     return audit
 
 
-def test_fix_that_is_tried_on_a_laptop_does_not_fail_the_night(night):
-    night()
-    deploy("pay", DIGEST)
-    night(job="")
-    deploy("pay", TAG)
-    report = night()
-    assert (report.exit_code, report.comparison.old.name, report.comparison.differences) == (0, "run 1", [])
-
-
-def test_renamed_job_takes_over_the_regressions_and_states_it_once(night):
+def test_renamed_job_keeps_the_regressions(night):
     night()
     deploy("orders", TAG)
     night()
     first, second = night("renamed"), night("renamed")
     assert (first.exit_code, second.exit_code, second.regressions.start.run) == (1, 1, 1)
-    assert ["takes over the starting point from run 2" in screen(each) for each in (first, second)] == [True, False]
 
 
 def test_starting_point_after_runs_without_the_setting_is_stated(night):

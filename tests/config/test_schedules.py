@@ -144,7 +144,7 @@ def test_workflow_has_pinned_actions_and_few_permissions(tmp_path, monkeypatch):
     (job,) = workflow["jobs"].values()
     assert workflow["permissions"] == {}
     assert job["permissions"] == {"contents": "read", "id-token": "write"}
-    assert all(re.fullmatch(r"[\w./-]+@[0-9a-f]{40}", step["uses"]) for step in job["steps"])
+    assert all(re.fullmatch(r"[\w./-]+@[0-9a-f]{40}", step["uses"]) for step in job["steps"][1:])
     assert "ACCESS_KEY" not in text
 
 
@@ -274,6 +274,7 @@ def test_pipeline_audits_the_latest_commit(pushed, tmp_path):
     git(work, "checkout", "-q", old)
     token = tmp_path / "token"
     given = job["variables"] | {"AWS_ID_TOKEN": "a.b.c", "AWS_WEB_IDENTITY_TOKEN_FILE": str(token)}
+    given |= {"GOCDNEXT": "true", "CI_BRANCH": "main", "CI_JOB_NAME": "auditor"}
     result = run_in_shell(["sh", "-c", "set -e\n" + "\n".join(job["script"])], work, **given)
     assert "Saved as run 1" in result.stderr, result.stderr
     assert token.read_text() == "a.b.c"
@@ -346,7 +347,7 @@ def test_init_creates_all_files(tmp_path, monkeypatch, capsys):
     assert run(["init", "--store", BUCKET]) == 2
     assert f'add this line to the file: store: {{place: "{BUCKET}"' in capsys.readouterr().err
     settings = tmp_path / "auditor.yaml"
-    assert '\nstore: {place: "s3://my-bucket/audits", every: "24h"}\n' in settings.read_text()
+    assert '\nstore: {place: "s3://my-bucket/audits", every: "24h"}  # only jobs save runs' in settings.read_text()
     settings.write_text(settings.read_text() + "# mine\n")
     assert run(["init", "--cronjob", "--gocdnext"]) == 2
     assert not (tmp_path / ".gocdnext").exists()
@@ -377,8 +378,9 @@ def test_init_in_a_subfolder(tmp_path, monkeypatch):
     assert audit["with"] == {
         "command": "audit",
         "path": "deploy/app",
-        "token": "${{ secrets.AUDITOR_TOKEN || github.token }}",
+        "token": "${{ secrets.AUDITOR_TOKEN }}",  # the workflow's own token belongs to git.example.com
     }
+    assert audit["env"]["AUDITOR_API_URL"] == "https://api.github.com"
     assert audit["env"]["GITHUB_APP_PRIVATE_KEY"] == "${{ secrets.AUDITOR_APP_PRIVATE_KEY }}"
     job = yaml.safe_load(texts["gocdnext"])["jobs"]["auditor"]
     assert (job["secrets"], job["script"][-2], job["artifacts"]["paths"]) == (

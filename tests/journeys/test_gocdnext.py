@@ -87,9 +87,11 @@ def test_gocdnext(tmp_path):
         adoption.work_for_months(team)
         team.run("auditor init", 0)
         adoption.uncomment(team, "To report these findings without failing, uncomment the next two lines.")
-        assert "add `url: https://HOST` and set GOCDNEXT_TOKEN" in team.clone.read("auditor.yaml")
+        assert "add `url: https://HOST`, and set GOCDNEXT_TOKEN and GOCDNEXT_SERVER_URL" in team.clone.read(
+            "auditor.yaml"
+        )
         team.clone.edit({"auditor.yaml": ("gocdnext: {", f'gocdnext: {{url: "{server.url}", ')})
-        team.terminal.variables["GOCDNEXT_TOKEN"] = ADMIN
+        team.terminal.variables |= {"GOCDNEXT_TOKEN": ADMIN, "GOCDNEXT_SERVER_URL": server.url}
         team.merge("chore: configure the audit")
         audit = team.run("auditor audit", 1)
         assert "by sending a pipeline to the CI server" in audit

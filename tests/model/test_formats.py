@@ -54,13 +54,15 @@ def test_a_stored_report_is_rendered_in_every_format(version):
 
 
 @pytest.mark.parametrize("mode", [0o600, 0o640, 0o755])
-def test_a_report_that_is_written_again_keeps_its_mode(tmp_path, mode):
-    """Who may read a report stays as somebody set it, though the file is a new one."""
+def test_a_file_of_the_repository_that_is_written_again_keeps_its_mode(tmp_path, mode):
+    """A report, however, becomes private, because an earlier release can have left it readable for everyone."""
     path = tmp_path / "report.csv"
     write_file(path, [b"old"])
     path.chmod(mode)
-    write_file(path, [b"new"])
+    write_file(path, [b"new"], is_shared=True)
     assert (path.read_bytes(), path.stat().st_mode & 0o777) == (b"new", mode)
+    write_file(path, [b"report"])
+    assert path.stat().st_mode & 0o777 == 0o600
 
 
 @pytest.mark.parametrize("version", VERSIONS)

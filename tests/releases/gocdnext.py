@@ -29,7 +29,8 @@ def write_gocdnext(output: Path) -> None:
             team.write_config(
                 sources={"gocdnext": server, "github": {"api_url": github.url, "repositories": ["my-org/pay"]}}
             )
-            run = partial(run_auditor, "collect", "--source", "gocdnext", "--as-of", AS_OF, GITHUB_API_URL=github.url)
+            servers = {"GITHUB_API_URL": github.url, "GOCDNEXT_SERVER_URL": team.server.url}
+            run = partial(run_auditor, "collect", "--source", "gocdnext", "--as-of", AS_OF, **servers)
             run("--admin-only", "--output", "admin.json", GOCDNEXT_TOKEN=ADMIN)
             run("--record", "answers", "--output", "evidence.json", GOCDNEXT_TOKEN=VIEWER)
         shutil.rmtree(team.folder / ".git/hooks", ignore_errors=True)  # the examples of this machine's Git

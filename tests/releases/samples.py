@@ -6,6 +6,7 @@ from __future__ import annotations
 import contextlib
 import gzip
 import json
+import os
 import re
 import shutil
 import subprocess
@@ -253,5 +254,6 @@ def _write_bundle(path: Path, *options: str) -> None:
 
 
 def _run(*arguments: str, **variables: str) -> None:
-    """Run `auditor` with the token of an administrator of the simulated GitHub."""
-    run_auditor(*arguments, GITHUB_TOKEN=compliant.ADMINISTRATOR, **variables)
+    """Run `auditor` as a job, with the token of an administrator of the simulated GitHub that listens."""
+    job = {"AUDITOR_JOB_NAME": "nightly", "GITHUB_API_URL": os.environ.get("GITHUB_API_URL", "")}
+    run_auditor(*arguments, GITHUB_TOKEN=compliant.ADMINISTRATOR, **job, **variables)

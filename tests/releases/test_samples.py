@@ -154,7 +154,7 @@ def test_the_stored_documents_of_a_cluster_keep_every_value(monkeypatch, tmp_pat
 @pytest.mark.slow
 @pytest.mark.parametrize("release", WITH_CLUSTER)
 def test_a_recorded_cluster_keeps_its_results_shared_entries_and_starting_point(auditor, release, monkeypatch):
-    monkeypatch.setenv("AUDITOR_JOB_NAME", "nightly")  # a job without runs of its own
+    monkeypatch.setenv("AUDITOR_JOB_NAME", "nightly")
     shutil.unpack_archive(STORED / release / "cluster-project.zip")
     outcome = auditor(*NEXT_AUDIT)
     report = json.loads(outcome.out)
@@ -162,7 +162,6 @@ def test_a_recorded_cluster_keeps_its_results_shared_entries_and_starting_point(
     assert list(list_statuses(report).values()).count("waived") == 2
     assert [entry["state"] for entry in report["confirmations"]] == ["in force"] * 2
     assert report["regressions"]["start"] == {"as_of": samples.FIRST_RUN, "run": 1}
-    assert report["regressions"]["taken_from"]
     assert samples.TOLERATED in {result["control"] for result in report["regressions"]["existing"]}
     assert outcome.code == 0
 

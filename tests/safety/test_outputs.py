@@ -16,7 +16,8 @@ for last; do :; done
 case "$1 $2" in
   "run list") case "$*" in *"--branch main "*) jq -r "$last" "$RUNS" ;; esac ;;
   "api "*/runs/9/*) echo 0 ;;
-  "api "*) echo 1 ;;
+  "api "*/artifacts*) echo 1 ;;
+  "api "*) jq -r ".[] | select(.databaseId == ${2##*/}) | $last" "$RUNS" ;;
   "run download") echo "run $3 to $last"; exit "$DOWNLOAD" ;;
 esac
 """
@@ -56,7 +57,7 @@ def test_workflow_restores_only_its_own_runs_on_the_default_branch(team, code):
     unmerged = team.git("rev-parse", "HEAD")
     runs = [(11, "pull_request", merged), (10, "workflow_dispatch", unmerged), (9, "schedule", merged)]
     runs += [(8, "workflow_dispatch", merged), (7, "schedule", merged)]
-    listed = [dict(zip(("databaseId", "event", "headSha"), run, strict=True)) for run in runs]
+    listed = [dict(zip(("databaseId", "event", "head_sha"), run, strict=True)) for run in runs]
     (team.home / "runs.json").write_text(json.dumps(listed))
     (team.home / "gh").write_text(GH)
     (team.home / "gh").chmod(0o755)

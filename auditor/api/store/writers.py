@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from contextlib import closing
+from pathlib import Path
 
 from auditor.api.store import lookup
 from auditor.api.store.first_run import absolute_location

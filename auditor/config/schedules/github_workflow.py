@@ -36,12 +36,12 @@ _DOWNLOAD_RUNS = """\
         run: |
           export GH_HOST="${GITHUB_SERVER_URL#*://}"
           # Other events and branches are excluded, because they could provide their own artifact.
-          runs=$(gh run list --workflow audit.yml --branch "$BRANCH" --limit 1000 --json databaseId,event,headSha \\
-            --jq '.[] | select(.event == "schedule" or .event == "workflow_dispatch") | [.databaseId, .event, .headSha] | join(":")')
-          for entry in $runs; do
-            IFS=: read -r run event commit <<<"$entry"
-            # A tag can have the name of the default branch.
-            if [ "$event" != schedule ] && ! git merge-base --is-ancestor "$commit" "refs/remotes/origin/$BRANCH"; then
+          runs=$(gh run list --workflow audit.yml --branch "$BRANCH" --limit 1000 --json databaseId,event \\
+            --jq '.[] | select(.event == "schedule" or .event == "workflow_dispatch") | .databaseId')
+          for run in $runs; do
+            # A person can also start the workflow for a tag with the name of the default branch.
+            commit=$(gh api "repos/$GITHUB_REPOSITORY/actions/runs/$run" --jq 'select(.event != "schedule") | .head_sha')
+            if [ -n "$commit" ] && ! git merge-base --is-ancestor "$commit" "refs/remotes/origin/$BRANCH"; then
               continue
             fi
             count=$(gh api "repos/$GITHUB_REPOSITORY/actions/runs/$run/artifacts?name=audit-runs" \\

@@ -4,9 +4,13 @@ import json
 import re
 import shutil
 
+import pytest
+
 from tests.servers.github import compliant, history
 from tests.servers.github.server import GitHub
 from tests.servers.github.world import Key, User
+
+pytestmark = pytest.mark.usefixtures("any_audit_saves")
 
 MAIL, ORDERS = "my-org/mail", "my-org/orders"
 SETTINGS = """\

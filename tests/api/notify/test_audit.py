@@ -15,12 +15,15 @@ from auditor.api.store.runs import Runs
 from auditor.cli import output, store
 from auditor.errors import AuditorError, StoreError
 from auditor.model.configuration import StoreSettings
+from auditor.model.run import Provenance
 from auditor.runs.store import Store
 from tests.api.notify.organization import WAIVER
 from tests.api.notify.receivers import SECRET
 from tests.reports import minimal
 from tests.runs.history.keeping import HistoryStore, gate
 from tests.servers.github.wire import Answer
+
+pytestmark = pytest.mark.usefixtures("any_audit_saves")
 
 PIPELINE = ".gocdnext/prod.yaml"
 
@@ -183,6 +186,6 @@ def test_store_with_a_similar_path_is_found(tmp_path, typo):
 def test_control_with_an_error_is_sent_in_each_run():
     """Unlike a finding, it is also sent if the previous run had it."""
     report = minimal.make([gate("error")])
-    runs = Runs(None, StoreSettings(place="runs"), None, Runtime())
+    runs = Runs(None, StoreSettings(place="runs"), None, Runtime(), Provenance(), None)
     (event,) = events.find_events(runs, report, SimpleNamespace(schedule={}), [])
     assert (event.effect, event.headline) == ("audit failed", "1 control could not be evaluated")

@@ -9,6 +9,8 @@ from auditor.policy import assemble
 from tests.servers.github import compliant, history
 from tests.servers.github.server import GitHub
 
+pytestmark = pytest.mark.usefixtures("any_audit_saves")
+
 
 @pytest.fixture
 def github():

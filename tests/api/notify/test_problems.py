@@ -11,6 +11,8 @@ from auditor.model.question import Answer, Question
 from auditor.reports.common.problems import list_problems
 from tests.reports import compared, minimal
 
+pytestmark = pytest.mark.usefixtures("any_audit_saves")
+
 GATES = [compared.gate(f"{compared.APP}#prod/{name}") for name in "ab"]
 
 

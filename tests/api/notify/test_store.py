@@ -3,6 +3,8 @@
 import zipfile
 from datetime import UTC, datetime, timedelta
 
+import pytest
+
 from auditor.policy import assemble
 from auditor.runs import store as stores
 from auditor.runs.outbox import Outbox
@@ -11,6 +13,8 @@ from tests.runs.store.conftest import _isolated_environment as _without_credenti
 from tests.runs.store.conftest import place as place
 from tests.runs.store.conftest import s3 as s3
 from tests.servers.github.wire import Answer
+
+pytestmark = pytest.mark.usefixtures("any_audit_saves")
 
 
 def effects(messages):

@@ -205,13 +205,12 @@ def test_target_in_github_actions(run, github, pay, tmp_path, monkeypatch):
         ({"GITHUB_TOKEN": ""}, "requires credentials"),
         (
             {"GITHUB_API_URL": "", "CI_PULL_REQUEST_URL": "https://git.example.com/my-org/pay/pull/7"},
-            "the API of the GitHub server git.example.com",
+            "the Git remote names git.example.com",
         ),
         (
             {"GITHUB_API_URL": "", "CI_PULL_REQUEST_URL": "https://my.ghe.com/a/b/pull/7", "GITHUB_REPOSITORY": "a/b"},
-            "the API of the GitHub server my.ghe.com",
+            "the Git remote names my.ghe.com",
         ),
-        ({"GITHUB_API_URL": "", "GH_HOST": "git.example.com"}, "which GH_HOST names"),
         ({"GITHUB_API_URL": "", "CI_PULL_REQUEST_URL": "https://gitlab.com/a/b"}, "determine the GitHub repository"),
     ],
 )

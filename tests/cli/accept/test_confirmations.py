@@ -20,6 +20,8 @@ from tests.servers.github import compliant
 from tests.servers.github.environments import Environment
 from tests.servers.github.server import GitHub
 
+pytestmark = pytest.mark.usefixtures("any_audit_saves")
+
 QUESTION = "my-org#input/acme/notify"
 WORKFLOW = """\
 on: {push: {branches: [main]}}

@@ -19,6 +19,8 @@ from tests.cli.clusters.running_clusters import (
 )
 from tests.helpers.repositories import git
 
+pytestmark = pytest.mark.usefixtures("any_audit_saves")
+
 # ruff: noqa: F811
 
 CONTEXT = ("--context", "prod-us")

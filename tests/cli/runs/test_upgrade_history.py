@@ -18,7 +18,7 @@ from tests.helpers.repositories import git
 
 # ruff: noqa: F811
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("any_audit_saves")]
 
 STORED = auditing.FIXTURES / "formats/670273b7"
 SOC2 = "soc2-tsc-2017-2022"

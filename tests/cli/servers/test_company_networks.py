@@ -78,7 +78,7 @@ def test_no_command_sends_a_request_from_an_enterprise_clone(auditor, clone, hos
     workflow.write_text(WORKFLOW.replace("@main", "@v2"))
     outcome = auditor(*command.split())
     assert (outcome.code, hosts) == (2, [])
-    assert f"Add `api_url: {SERVER}` to `sources.github`" in words(outcome)
+    assert f"set GH_HOST to git.example.com, and add `api_url: {SERVER}` to `sources.github`" in words(outcome)
 
 
 @pytest.mark.parametrize(
@@ -94,7 +94,7 @@ def test_variable_with_another_server_prevents_requests(auditor, clone, hosts, m
     monkeypatch.setenv(name, value)
     outcome = auditor("doctor")
     assert (outcome.code, hosts) == (2, [])
-    assert f"because {name} names" in words(outcome)
+    assert "because the environment names another GitHub server" in words(outcome)
     assert f"`api_url: {url}`" in words(outcome)
     assert "hunter2" not in words(outcome)
 
@@ -104,14 +104,15 @@ def test_audit_without_configuration_reads_only_files(auditor, clone, hosts, mon
     monkeypatch.setenv("GH_HOST", "git.example.com")
     outcome = auditor("audit", *CONTROL)
     assert outcome.code != 2
-    assert f"auditor init --api-url {SERVER}" in words(outcome)
+    assert f"add `api_url: {SERVER}`" in words(outcome)
     assert hosts == []
 
 
 @pytest.mark.parametrize(
     ("remote", "options", "variables"),
     [
-        ("git@git.example.com:my-org/pay", "api_url: 'https://api.github.com'", {"GH_HOST": "git.example.com"}),
+        ("git@git.example.com:my-org/pay", "api_url: 'https://api.github.com'", {}),
+        ("git@github.com:my-org/pay", "", {"GH_HOST": "git.example.com", "GITHUB_API_URL": "https://api.github.com"}),
         ("git@github-work:my-org/pay", "", {}),
         ("git@github.com-work:my-org/pay", "", {}),
         ("git@gitlab.example.com:my-org/pay", "", {}),
@@ -133,20 +134,27 @@ def test_a_server_without_a_dot_is_no_ssh_alias(auditor, clone, hosts, tmp_path,
     clone(remote)
     outcome = auditor("doctor")
     assert (outcome.code, hosts) == (2, [])
-    assert "Add `api_url: https://github-internal/api/v3`" in words(outcome)
+    assert "add `api_url: https://github-internal/api/v3`" in words(outcome)
 
 
 def test_results_are_published_to_github_com_only_for_an_ssh_alias(clone, monkeypatch):
     folder = clone("git@github-internal:my-org/pay")
     monkeypatch.setenv("GITHUB_REPOSITORY", "my-org/pay")
     report = minimal.make([], checkout=find_checkout(folder))
-    assert find_target(report).api_url == "https://api.github.com"
+    assert find_target(report).repository == "my-org/pay"
     with monkeypatch.context() as outside:
         outside.chdir(folder.parent)
-        assert find_target(report, folder).api_url == "https://api.github.com"
+        assert find_target(report, folder).repository == "my-org/pay"
     subprocess.run(["git", "remote", "set-url", "origin", "https://github-internal/my-org/pay"], check=True)
-    with pytest.raises(UsageError, match="the GitHub server github-internal"):
+    with pytest.raises(UsageError, match="the Git remote names github-internal"):
         find_target(report)
+
+
+def test_clone_from_the_server_in_gh_host_needs_no_configuration(auditor, clone, hosts, monkeypatch):
+    clone("git@git.example.com:my-org/pay.git", None)
+    monkeypatch.setenv("GH_HOST", "git.example.com")
+    auditor("audit", *CONTROL)
+    assert set(hosts) == {"git.example.com"}
 
 
 def test_offline_audit_needs_no_address(auditor, clone, hosts):
@@ -186,9 +194,10 @@ def test_files_are_read_from_a_checkout_with_an_ssh_alias(auditor, clone):
     assert "nternal error" not in json.dumps(evidence["gaps"])
 
 
-def test_doctor_reports_an_untrusted_certificate_once(auditor, clone, tmp_path):
+def test_doctor_reports_an_untrusted_certificate_once(auditor, clone, tmp_path, monkeypatch):
     with serving.started(serving.Handler, certificates.made(tmp_path, "127.0.0.1")[1]) as server:
         clone(options=f"api_url: '{server.url}'")
+        monkeypatch.setenv("GITHUB_API_URL", server.url)
         outcome = auditor("doctor")
     assert outcome.code == 2
     assert words(outcome).count("the certificate of 127.0.0.1 is not trusted") == 1

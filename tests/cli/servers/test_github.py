@@ -16,6 +16,8 @@ from tests.servers.github import compliant
 from tests.servers.github.server import GitHub
 from tests.servers.github.wire import SECONDARY
 
+pytestmark = pytest.mark.usefixtures("any_audit_saves")
+
 AS_OF = ("--as-of", "2026-11-24T14:30:00Z")
 CONFIG = "organization: my-org\nsources:\n  github:\n    api_url: {url}\n    repositories: {repositories}\n"
 

@@ -11,6 +11,8 @@ import pytest
 from tests.servers.gocdnext.accounts import ADMIN, MAINTAINER, VIEWER
 from tests.servers.gocdnext.team import PROD, Team
 
+pytestmark = pytest.mark.usefixtures("any_audit_saves")
+
 COLLECT_ADMIN = ("collect", "--source", "gocdnext", "--admin-only")
 ADMIN_CONTROLS = (
     "duties.approvals_after_evidence, duties.approvers_staffed, duties.author_excluded, "
@@ -121,6 +123,7 @@ def test_doctor_names_what_each_role_adds(auditor, team, monkeypatch):
     assert f"Unknown results: {ADMIN_CONTROLS}\n" in got.out
     team.write_config({"admin_url": team.server.url})
     monkeypatch.setenv("GOCDNEXT_ADMIN_TOKEN", ADMIN)
+    monkeypatch.setenv("GOCDNEXT_ADMIN_URL", team.server.url)
     assert "come from the proxy in `admin_url`" in auditor("doctor").out
 
 

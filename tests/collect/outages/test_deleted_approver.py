@@ -19,7 +19,7 @@ from tests.servers.github import history
 from tests.servers.github.server import GitHub
 from tests.servers.github.world import World
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("any_audit_saves")]
 
 
 @pytest.fixture

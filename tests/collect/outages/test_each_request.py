@@ -90,5 +90,6 @@ def test_other_servers(tmp_path, monkeypatch, server, way):
     base, trap = RECORDED[server]
     folder = auditing.lay(auditing.FIXTURES / "base" / base, auditing.FIXTURES / "traps" / trap, tmp_path / "company")
     monkeypatch.setenv("GOCDNEXT_TOKEN", "gnk_example")
+    monkeypatch.setenv("GOCDNEXT_SERVER_URL", "https://ci.my-org.example")
     monkeypatch.setattr(cluster_api, "login", lambda _: Login("https://cluster.invalid", token="example"))
     fail_each_kind(folder, Network(monkeypatch, answering.recorded(folder)), way, 1)

@@ -11,6 +11,8 @@ from auditor.readers.text.durations import count_overdue
 from auditor.runs.store import Store
 from auditor.runs.store.previous_run import find_previous_run
 
+pytestmark = pytest.mark.usefixtures("any_audit_saves")
+
 HOUR, DAY = 3600, 86400
 CONTROL = "audit.ran_on_schedule"
 

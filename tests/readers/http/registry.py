@@ -91,7 +91,7 @@ class Registry:
         return _json({"name": name, "tags": left[:size]}, headers=more)
 
     def _tokens(self, handler: BaseHTTPRequestHandler) -> Answer:
-        if self._enter(handler, self.realm) != authentication.basic(USER, PASSWORD).header:
+        if self._enter(handler, self.realm) != authentication.basic(USER, PASSWORD):
             return _json({"details": "incorrect username or password"}, 401)
         scope = dict(parse_qsl(urlsplit(handler.path).query))["scope"]
         return _json({"token": _token(scope.split(":")[1]), "expires_in": 300})
@@ -107,6 +107,7 @@ class Exchange:
     name = ""
 
     def __init__(self, password: str = PASSWORD) -> None:
+        self.recipient = authentication.Recipient()
         self.audience = f"{USER}:{password}"
         self._login = authentication.basic(USER, password)
         self._tokens: dict[str, str] = {}
@@ -117,7 +118,8 @@ class Exchange:
     def renew(self, path: str, challenge: str) -> bool:
         said = dict(re.findall(r'(\w+)="([^"]*)"', challenge))
         realm = urlsplit(said["realm"])
-        transport = HttpTransport(f"{realm.scheme}://{realm.netloc}", self._login)
+        login = authentication.FixedHeader(self._login, recipient=authentication.Recipient(said["realm"]))
+        transport = HttpTransport(f"{realm.scheme}://{realm.netloc}", login)
         got = transport.send("GET", f"{realm.path}?service={said['service']}&scope={said['scope']}", {})
         if got.status != 200:
             return False
@@ -125,9 +127,15 @@ class Exchange:
         return True
 
 
+def token_for(registry: Registry) -> authentication.FixedHeader:
+    return authentication.FixedHeader("Bearer secret-token", "REGISTRY_TOKEN", authentication.Recipient(registry.url))
+
+
 def client(registry: Registry, folder, login=None, **settings) -> Client:
     """Return a client with the settings of a collector."""
     login = login or Exchange()
+    if isinstance(login, Exchange):
+        login.recipient = authentication.Recipient(registry.url)
     server = Server(registry.url, "the registry", option="sources.registry.url")
     return Client(server, login, ResponseStore(folder, **settings), lambda: HttpTransport(registry.url, login))
 

@@ -3,15 +3,16 @@
 import pytest
 
 from auditor.errors import UsageError
-from auditor.readers.http.authentication import ANONYMOUS, basic, bearer, read_secret
+from auditor.readers.http.authentication import ANONYMOUS, FixedHeader, basic, bearer, read_secret
 
 
 def test_headers():
     """As RFC 7617 and RFC 6750 write them; a secret is in no representation, and answers for one are not for another."""
-    assert basic("Aladdin", "open sesame").authorization("/") == "Basic QWxhZGRpbjpvcGVuIHNlc2FtZQ=="
-    assert bearer("secret").authorization("/") == "Bearer secret"
-    assert "secret" not in repr(bearer("secret"))
-    assert len({credential.audience for credential in (bearer("a"), bearer("b"), basic("a", "b"), ANONYMOUS)}) == 4
+    assert basic("Aladdin", "open sesame") == "Basic QWxhZGRpbjpvcGVuIHNlc2FtZQ=="
+    assert FixedHeader(bearer("secret")).authorization("/") == "Bearer secret"
+    assert "secret" not in repr(FixedHeader(bearer("secret")))
+    logins = [*map(FixedHeader, (bearer("a"), bearer("b"), basic("a", "b"))), ANONYMOUS]
+    assert len({login.audience for login in logins}) == 4
 
 
 def test_a_secret_of_the_environment(monkeypatch):

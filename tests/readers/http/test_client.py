@@ -60,7 +60,7 @@ def test_a_login_that_is_refused_is_an_answer(registry, ask):
 def test_a_token_that_is_refused_ends_the_run(registry, ask):
     """Where one token is for everything, the message says where it came from and does not repeat it."""
     with pytest.raises(UsageError, match="the registry rejected the credentials in REGISTRY_TOKEN") as caught:
-        ask(authentication.bearer("secret-token", "REGISTRY_TOKEN")).get(TAGS)
+        ask(other.token_for(registry)).get(TAGS)
     assert "secret-token" not in str(caught.value) + caught.value.hint
 
 
@@ -271,7 +271,7 @@ def test_what_a_limit_kept_out_is_sent_again(registry, ask):
 def test_what_is_sent_follows_no_redirect(registry, ask, status):
     """Neither the body nor a credential goes anywhere else."""
     registry.ordered = [Answer(status, {"Location": f"{registry.storage}/elsewhere"}, b"")]
-    got = ask(authentication.bearer("secret-token", "REGISTRY_TOKEN")).send("POST", HOOK, {"text": "x"})
+    got = ask(other.token_for(registry)).send("POST", HOOK, {"text": "x"})
     assert got.status == status
     assert [path for _, path, _ in registry.log] == [registry.url + HOOK]
 

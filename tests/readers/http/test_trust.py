@@ -9,6 +9,7 @@ from cryptography.hazmat.primitives.asymmetric import rsa
 
 from auditor.collectors.github.credentials.auth import Credentials
 from auditor.collectors.github.credentials.installation import installation_token
+from auditor.readers.github_servers import trust_server
 from auditor.readers.http import transport, trust
 from auditor.readers.http.authentication import ANONYMOUS
 from auditor.readers.http.client import Client, Server
@@ -41,7 +42,8 @@ def get(url, **tls):
 def log_in(url):
     form = serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
     key = rsa.generate_private_key(65537, 2048).private_bytes(*form).decode()
-    return installation_token(url, Credentials(app="1", key=key, owner="my-org"))
+    with trust_server(url):
+        return installation_token(url, Credentials(app="1", key=key, owner="my-org"))
 
 
 @pytest.mark.parametrize("send", [get, transport.download, lambda url: transport.post(url, b"", "a/b"), log_in])

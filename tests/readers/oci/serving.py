@@ -130,7 +130,7 @@ class Served:
         form = {name: values[0] for name, values in parse_qs(body).items()}
         asked = form or dict(parse_qsl(urlsplit(handler.path).query))
         is_anonymous = self.grants_anonymous and not sent and not form
-        is_member = sent == authentication.basic(USER, PASSWORD).header or form.get("refresh_token") == IDENTITY
+        is_member = sent == authentication.basic(USER, PASSWORD) or form.get("refresh_token") == IDENTITY
         if not is_anonymous and not is_member:
             return Answer(401, {}, b"{}")
         assert asked["scope"].endswith(":pull")  # nobody asks for more

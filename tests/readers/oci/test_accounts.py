@@ -41,8 +41,8 @@ def test_the_sources_have_an_order(home, first):
     files = dict(zip(FILES, configurations[1:], strict=True))
     variables = {"DOCKER_AUTH_CONFIG": json.dumps(configurations[0]), "REGISTRY_AUTH_FILE": str(home.folder / FILES[0])}
     accounts = home(files, **variables)
-    assert accounts.find("ghcr.io", "my-org/app") == Account(str(first), "secret")
-    assert accounts.find("quay.io", "my-org/app") == NO_ACCOUNT
+    assert accounts.find("https://ghcr.io", "my-org/app") == Account(str(first), "secret")
+    assert accounts.find("https://quay.io", "my-org/app") == NO_ACCOUNT
 
 
 @pytest.mark.parametrize(
@@ -59,7 +59,7 @@ def test_the_sources_have_an_order(home, first):
 def test_the_most_specific_entry_counts(home, path, repository, user):
     """As with Podman: for the repository, its parents, and the registry."""
     entries = {"quay.io": "registry", "quay.io/my-org": "organization", "quay.io/my-org/team/app": "app"}
-    assert home({path: auths(**entries)}).find("quay.io", repository) == Account(user, "secret")
+    assert home({path: auths(**entries)}).find("https://quay.io", repository) == Account(user, "secret")
 
 
 @pytest.mark.parametrize(
@@ -76,17 +76,19 @@ def test_the_most_specific_entry_counts(home, path, repository, user):
 def test_a_registry_can_be_named_by_a_url(home, key, registry):
     """Each tool writes another one."""
     accounts = home({".docker/config.json": auths(**{key: "me"})})
-    assert accounts.find(registry, "my-org/app") == Account("me", "secret")
+    assert accounts.find(f"https://{registry}", "my-org/app") == Account("me", "secret")
     assert accounts.find("example.com", "my-org/app") == NO_ACCOUNT
 
 
 def test_an_unreadable_source_hides_no_other(home):
     """It is named only if there are no credentials."""
     broken = {"DOCKER_AUTH_CONFIG": "{"}
-    assert home({".docker/config.json": auths(**{"ghcr.io": "docker"})}, **broken).find("ghcr.io").user == "docker"
-    assert home(**broken).find("quay.io") == Account(problem="`DOCKER_AUTH_CONFIG` is not valid JSON.")
+    assert (
+        home({".docker/config.json": auths(**{"ghcr.io": "docker"})}, **broken).find("https://ghcr.io").user == "docker"
+    )
+    assert home(**broken).find("https://quay.io") == Account(problem="`DOCKER_AUTH_CONFIG` is not valid JSON.")
     accounts = home({".docker/config.json": "{}", "run/containers/auth.json": "["})
-    assert accounts.find("quay.io").problem == "The Podman configuration is not valid JSON."
+    assert accounts.find("https://quay.io").problem == "The Podman configuration is not valid JSON."
 
 
 def test_a_credential_helper_runs_once(home, monkeypatch):
@@ -97,5 +99,5 @@ def test_a_credential_helper_runs_once(home, monkeypatch):
     monkeypatch.setenv("PATH", f"{home.folder}{os.pathsep}{os.environ['PATH']}")
     accounts = home({".docker/config.json": {"credHelpers": {"ghcr.io": "once"}}})
     for number in range(3):
-        assert accounts.find("ghcr.io", f"my-org/app-{number}") == Account("me", "secret")
+        assert accounts.find("https://ghcr.io", f"my-org/app-{number}") == Account("me", "secret")
     assert (home.folder / "runs").read_text() == "\n"

@@ -362,7 +362,7 @@ def test_a_registry_that_may_have_lists_is_asked_each_time(served, tmp_path, fir
 
 def configured(folder, **said):
     (folder / "config.json").write_text(json.dumps(said))
-    return accounts.Accounts({"DOCKER_CONFIG": str(folder), "HOME": str(folder)}).find("ghcr.io")
+    return accounts.Accounts({"DOCKER_CONFIG": str(folder), "HOME": str(folder)}).find("https://ghcr.io")
 
 
 PACKED = base64.b64encode(f"{USER}:{PASSWORD}".encode()).decode()

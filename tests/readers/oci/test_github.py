@@ -2,8 +2,10 @@
 
 import base64
 import json
+import os
 import shutil
 import threading
+from unittest import mock
 from urllib.parse import parse_qsl, urlsplit
 
 import pytest
@@ -130,7 +132,8 @@ class World:
         (self.folder / "auditor.yaml").write_text(json.dumps(settings))
         answers = ResponseStore(self.folder / "answers", replay=replay, now=auditing.AS_OF)
         configuration = config.load(self.folder / "auditor.yaml")
-        evidence = collect.collect(configuration, auditing.library(), as_of=auditing.AS_OF, answers=answers)
+        with mock.patch.dict(os.environ, GITHUB_API_URL=self.api):
+            evidence = collect.collect(configuration, auditing.library(), as_of=auditing.AS_OF, answers=answers)
         assert not list(inconsistencies(evidence))
         return evidence
 

@@ -10,6 +10,8 @@ from tests.runs.assessment.workbooks import select
 from tests.runs.bundle.making import read_zip
 from tests.servers.github.world import Key
 
+pytestmark = pytest.mark.usefixtures("any_audit_saves")
+
 
 @pytest.mark.slow
 @pytest.mark.parametrize("pseudonyms", [False, True])

@@ -8,7 +8,7 @@ from auditor.api.store.access_changes import AccessPeriod
 from tests.runs.bundle.making import read_zip
 from tests.servers.github.world import Key
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("any_audit_saves")]
 
 
 def export_page(organization, path):

@@ -370,7 +370,7 @@ def test_export_shows_responses_and_verify_derives_them(story, tmp_path, monkeyp
     settings = f"store: {{place: store}}\n{ENTRY}{ENTRY.replace('responses:', '').replace('prod/a', 'prod/z')}"
     (tmp_path / "auditor.yaml").write_text(settings)
     monkeypatch.chdir(tmp_path)
-    result = CliRunner().invoke(cli, ["export"])
+    result = CliRunner().invoke(cli, ["export", "-c", "auditor.yaml"])
     assert result.exit_code == 0
     assert re.findall(r"auditor.yaml:(\d+): the response", result.output) == ["10"]
     with zipfile.ZipFile(tmp_path / "evidence.zip") as bundle:

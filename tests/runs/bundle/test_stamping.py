@@ -24,6 +24,8 @@ from tests.runs.bundle.stamping import answer_query, folder  # noqa: F401 (fixtu
 from tests.runs.store.dated import add_run, describe
 from tests.servers.github.wire import listen
 
+pytestmark = pytest.mark.usefixtures("any_audit_saves")
+
 # ruff: noqa: F811
 
 pytest.importorskip("rfc3161_client")

@@ -20,6 +20,8 @@ from tests.runs.bundle.registers import export
 from tests.servers.github import compliant, history, platforms
 from tests.servers.github.server import GitHub
 
+pytestmark = pytest.mark.usefixtures("any_audit_saves")
+
 # ruff: noqa: F811
 
 CONFIG = """\

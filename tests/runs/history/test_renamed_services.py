@@ -1,8 +1,12 @@
 """The entry of a renamed repository in `services` is not a change of the scope."""
 
+import pytest
+
 from tests.cli.conftest import auditor  # noqa: F401 (a fixture)
 from tests.helpers.service_entries import checkout
 from tests.helpers.workflows import job, step, write
+
+pytestmark = pytest.mark.usefixtures("any_audit_saves")
 
 SETTINGS = """\
 store: {{place: runs, renamed: {{{renamed}}}}}

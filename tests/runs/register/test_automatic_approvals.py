@@ -18,6 +18,8 @@ from tests.servers.github import compliant, history
 from tests.servers.github.server import GitHub
 from tests.servers.github.world import App
 
+pytestmark = pytest.mark.usefixtures("any_audit_saves")
+
 # ruff: noqa: F811
 
 STAMP, CONTROL = "stamp[bot]", "duties.changes_reviewed"

@@ -15,6 +15,8 @@ from auditor.runs.store import Store
 from tests.cli.conftest import auditor  # noqa: F401 (a fixture)
 from tests.runs.register.samples import REPOSITORY, approvals, at, change, reading
 
+pytestmark = pytest.mark.usefixtures("any_audit_saves")
+
 # ruff: noqa: F811
 
 CONFIG = "organization: my-org\nsources: {github: {repositories: [my-org/pay]}}\n"
@@ -150,13 +152,13 @@ def test_an_audit_updates_only_an_existing_register(auditor, server):
     assert (outcome.code, "was not updated" in outcome.err, len(Store("store").runs())) == (code, True, 3)
 
 
-def test_a_clone_from_another_server_gets_the_line_that_configures_it(auditor, server, tmp_path):
+def test_a_clone_from_another_server_gets_the_variable_that_names_it(auditor, server, tmp_path):
     (tmp_path / "auditor.yaml").unlink()
     for command in ("init -q", "remote add origin git@git.example.com:my-org/pay.git"):
         subprocess.run(["git", *command.split()], check=True)
     outcome = auditor(*SINCE)
     assert outcome.code == 2
-    assert "repositories: [my-org/pay], api_url: https://git.example.com/api/v3" in outcome.err
+    assert "set GH_HOST to git.example.com" in outcome.err
 
 
 @pytest.mark.parametrize("store", ["", STORE])

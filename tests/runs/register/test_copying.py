@@ -8,6 +8,8 @@ from tests.cli.conftest import auditor  # noqa: F401 (a fixture)
 from tests.runs.register.year import serve, statuses  # noqa: F401 (a fixture)
 from tests.servers.github import year
 
+pytestmark = pytest.mark.usefixtures("any_audit_saves")
+
 PERIOD = ("--period", "2026-10-01..2026-10-31")
 STORE = "store: {place: store}\n"
 

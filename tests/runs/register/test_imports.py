@@ -21,6 +21,8 @@ from tests.runs.register.year import serve, statuses  # noqa: F401 (a fixture)
 from tests.servers.github import compliant, rulesets, year
 from tests.servers.github.world import Token
 
+pytestmark = pytest.mark.usefixtures("any_audit_saves")
+
 FILE = Path("auditor-readings.jsonl")
 STRICTER = rule(checks=[RequiredCheck(name="test"), RequiredCheck(name="new")])
 EDITED = history((15, STRICTER))

@@ -96,6 +96,7 @@ def test_a_proxy_receives_only_its_own_token(team, monkeypatch):
     assert "requires a token" in audit(team, VIEWER, proxy).text("approvers_staffed")
 
     monkeypatch.setenv("GOCDNEXT_ADMIN_TOKEN", ADMIN)
+    monkeypatch.setenv("GOCDNEXT_ADMIN_URL", team.server.url)
 
     assert audit(team, VIEWER, proxy).controls("unknown") == NEED_MAINTAINER
 
