@@ -37,7 +37,9 @@ def install(tmp_path, monkeypatch):
 
 def test_the_extras_are_those_of_the_package():
     project = tomllib.loads((Path(__file__).parents[2] / "pyproject.toml").read_text())["project"]
-    declared = {name: needs for name, needs in project["optional-dependencies"].items() if name not in {"all", "dev"}}
+    declared = {
+        name: needs for name, needs in project["optional-dependencies"].items() if name not in {"all", "dev", "test"}
+    }
     assert {name: [requirement] for name, (_, requirement) in installation.EXTRAS.items()} == declared
 
 

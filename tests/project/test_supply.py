@@ -45,7 +45,7 @@ def test_lock_names_the_public_index_only() -> None:
 def test_the_image_has_all_extras_and_the_tested_helm() -> None:
     """The program `helm` replaces the extra of this name."""
     image = (ROOT / "Containerfile").read_text(encoding="utf-8")
-    assert {*re.findall(r"--extra=(\w+)", image), "helm", "all", "dev"} == set(
+    assert {*re.findall(r"--extra=(\w+)", image), "helm", "all", "dev", "test"} == set(
         PACKAGES["auditor"]["optional-dependencies"]
     )
     [version] = re.findall(r"cmd/helm@(\S+)", image)
