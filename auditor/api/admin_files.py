@@ -8,8 +8,8 @@ from pathlib import Path
 from auditor import config
 from auditor.api.projects import folder_to_audit
 from auditor.api.runtime import Runtime
-from auditor.collect.logins import check_logins
 from auditor.collect.runner import Task, create_tasks
+from auditor.collect.settings import check_logins
 from auditor.errors import UsageError
 from auditor.evidence.context import CollectContext
 from auditor.readers.text import times

@@ -21,9 +21,9 @@ from auditor.api.store.lookup import has_place
 from auditor.cli import common, options, terminal
 from auditor.collect import archives, runner, settings
 from auditor.collect.defaults import detect_source_lines, with_detected_sources
-from auditor.collect.logins import check_logins
 from auditor.collect.repositories import find_repositories, repository_at
 from auditor.collect.runner import Task
+from auditor.collect.settings import check_logins
 from auditor.collectors import Access, Notice
 from auditor.config import Configuration
 from auditor.errors import AuditorError

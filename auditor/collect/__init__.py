@@ -21,13 +21,13 @@ from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor.collect import document, renames, resolve, settings, steps
-from auditor.collect.logins import check_logins
 from auditor.collect.moved_sources import explain_missing_paths
 from auditor.collect.outages import FindPermitted
 from auditor.collect.plan import Plan
 from auditor.collect.reader import Reader
 from auditor.collect.repositories import find_repositories, repository_at
 from auditor.collect.runner import EvidenceBuilder, Task
+from auditor.collect.settings import check_logins
 from auditor.collectors import chart_renderer, post_renderer
 from auditor.config import Configuration
 from auditor.config.renames import follow_renames

@@ -9,10 +9,10 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.scope.services import find_declared_process, is_non_production
-from auditor.collect.logins import check_logins
 from auditor.collect.plan import without_inherited
 from auditor.collect.repositories import find_repositories, repository_at
 from auditor.collect.runner import create_tasks, find_label_reader
+from auditor.collect.settings import check_logins
 from auditor.config import Configuration
 from auditor.errors import AuditorError
 from auditor.evidence.context import CollectContext

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from datetime import date
 from pathlib import Path
 from typing import Any
@@ -10,15 +11,18 @@ import msgspec
 
 from auditor.collect.repositories import expand_subject as meant_subject
 from auditor.collect.repositories import repository_at
+from auditor.collect.runner import Task
 from auditor.config import Configuration
 from auditor.config.renames import follow_renames
-from auditor.errors import ConfigurationError, SettingError
+from auditor.errors import ConfigurationError, SettingError, UsageError
 from auditor.model.configuration import REGISTER, DeclaredTool, Known, Resolved, Scope, WaiverSpec
 from auditor.model.control import BYPASS_CONTROL
 from auditor.model.evidence import Evidence
 from auditor.policy import selection, waivers
 from auditor.policy.library import Library, aliases
 from auditor.policy.parameters import resolve
+from auditor.readers.http.authentication import require_recipient
+from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.decode import did_you_mean
 
 RISK_PARAMETER = ("duties.code_owners_cover_risk", "paths")
@@ -85,6 +89,25 @@ def check_selection(chosen: Resolved, library: Library, path: Path | None = None
                 f"{place}a waiver for {waiver.control} cannot have `authors`, because the control does not evaluate changes",
                 f"Use `subject` instead. Only these controls support `authors`: {', '.join(able)}.",
             )
+
+
+def check_logins(tasks: Iterable[Task], configuration: Configuration, answers: ResponseStore) -> None:
+    """Refuse a configuration that would send credentials to another server than their own, before the first request.
+
+    Raises UsageError with the line of each server that the environment does not name.
+    """
+    if answers.replay or answers.offline:
+        return
+    refusals: dict[str, str] = {}
+    for task in (task for task in tasks if task.reads_server):
+        for use in task.collector.list_credentials(task.options):
+            try:
+                require_recipient(use.url, use.credentials)
+            except UsageError as error:
+                location = Path(configuration.locate("sources", task.name, use.key)).name  # a check reads a copy
+                refusals[f"{location}: {error}"] = error.hint
+    if refusals:
+        raise UsageError(" ".join(refusals), " ".join(refusals.values()))
 
 
 def check_names(configuration: Configuration, library: Library) -> None:

@@ -55,7 +55,7 @@ def test_only_listed_modules_read_the_patterns_for_first_party_images():
         "collect/document": "tests whether there are patterns",
         "config/__init__": "tests whether there are patterns",
         "collect/resolve/charts": "compares their folders with the address of a chart",
-        "collectors/registry/declared": "takes their registries",
+        "collectors/registry/__init__": "takes their registries",
         "collectors/kubernetes/coverage_facts": "compares them with the wildcards of admission policies",
         "evidence/consistency": "requires a coverage for each pattern",
     }
@@ -273,7 +273,7 @@ IMPORTS = {
     "collectors.repository.(codeowners|foreign_teams|owner_file|owner_lookup|renovate)": WITH_SOURCES,
     "policy.baseline": "",
     "readers.(git.commits|git_example|http|oci)": "",
-    "readers.http.(__init__|address|errors|outages|response_store)": "all",  # each context has the options of the store
+    "readers.http.(__init__|address|authentication|errors|outages|response_store)": "all",  # each context has the options of the store
     "readers.github_expressions": "workflow",
     "readers.shell": "workflow gocdnext",
     "readers.text.(cel|hcl)": "terraform",
@@ -414,7 +414,16 @@ def test_tests_are_in_the_folder_of_their_package():
     """Each package has a folder of tests, and docs/contributing/tests.md describes the other folders."""
     packages = {path.parent.name for path in ROOT.glob("auditor/*/__init__.py")}
     folders = {path.relative_to(ROOT).parts[1] for path in ROOT.glob("tests/**/test_*.py")}
-    assert folders == packages | {"cluster", "controllers", "journeys", "package", "policies", "project", "servers"}
+    assert folders == packages | {
+        "cluster",
+        "controllers",
+        "journeys",
+        "package",
+        "policies",
+        "project",
+        "safety",
+        "servers",
+    }
 
 
 def test_no_file_imports_a_test_file():

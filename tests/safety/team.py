@@ -17,6 +17,7 @@ from tests.servers.github import first_run
 
 TOKEN = first_run.TOKENS["owner"]
 CONFIG, DEPLOY = "auditor.yaml", ".github/workflows/deploy.yml"
+PIPELINE = "when: {event: [push]}\nstages: [test]\njobs:\n  unit: {stage: test, image: node:22, script: [npm test]}\n"
 EXPOSED_SECRET = "      - run: curl -u ci:${{ secrets.HOOK }} https://hooks.example.com\n"
 """A step for the end of DEPLOY, which fails `credentials.not_on_argv`."""
 

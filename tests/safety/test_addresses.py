@@ -8,8 +8,7 @@ import pytest
 
 from tests import auditing
 from tests.safety.hosts import CLUSTER_TOKEN, LOGIN, write_docker_login, write_kubeconfig
-from tests.safety.team import CONFIG, TOKEN
-from tests.safety.test_credentials import PIPELINE
+from tests.safety.team import CONFIG, PIPELINE, TOKEN
 
 SECRETS = {
     "GITHUB_TOKEN": TOKEN,

@@ -13,11 +13,10 @@ from auditor.readers.http.authentication import FixedHeader, Recipient
 from auditor.readers.http.transport import HttpTransport
 from auditor.readers.oci.accounts import Accounts
 from tests.safety.hosts import CLUSTER_TOKEN, LOGIN, PASSWORD, write_docker_login, write_kubeconfig
-from tests.safety.team import CONFIG, TOKEN
+from tests.safety.team import CONFIG, PIPELINE, TOKEN
 from tests.servers.github.server import GitHub
 
 GOCDNEXT_TOKEN = "invented-gocdnext-Zr48"
-PIPELINE = "when: {event: [push]}\nstages: [test]\njobs:\n  unit: {stage: test, image: node:22, script: [npm test]}\n"
 
 
 @pytest.mark.parametrize(
