@@ -92,14 +92,20 @@ class TlsAdapter(HTTPAdapter):
 
     @cached_property
     def _context(self) -> ssl.SSLContext:
-        return trust.create_context()
+        if not self._authority:
+            return trust.create_context()
+        # Like kubectl, accept an authority without key identifiers, which older clusters have. The chain and the name
+        # are still verified. urllib3 loads the authority when it connects.
+        context = urllib3.util.create_urllib3_context()
+        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+        return context
 
     def init_poolmanager(self, *sizes: Any, **settings: Any) -> None:
         super().init_poolmanager(*sizes, **{**settings, **self._server_name})
 
     def build_connection_pool_key_attributes(self, request: Any, verify: Any, cert: Any = None) -> Any:
         host, settings = super().build_connection_pool_key_attributes(request, self._authority or True, cert)
-        if host["scheme"] == "https" and not self._authority:
+        if host["scheme"] == "https":
             settings["ssl_context"] = self._context
         return host, settings
 

@@ -24,15 +24,16 @@ _CA = x509.KeyUsage(
 )
 
 
-def made(folder: Path, name: str) -> tuple[Path, tuple[Path, Path]]:
+def made(folder: Path, name: str, *, identifiers: bool = True) -> tuple[Path, tuple[Path, Path]]:
     """The authority's certificate, and certificate and key of a server that is called `name` (a host, or an IP
-    address), as files in `folder`."""
+    address), as files in `folder`. `identifiers`: whether the certificates have key identifiers."""
     key, authority_key = ec.generate_private_key(ec.SECP256R1()), ec.generate_private_key(ec.SECP256R1())
     paths = folder / "authority.pem", folder / "server.pem", folder / "server.key"
     called = x509.IPAddress(ipaddress.ip_address(name)) if name[0].isdigit() else x509.DNSName(name)
     authority = [(x509.BasicConstraints(ca=True, path_length=None), True), (_CA, True)]
-    paths[0].write_bytes(_signed("authority", authority_key, authority_key, authority))
-    paths[1].write_bytes(_signed("server", key, authority_key, [(x509.SubjectAlternativeName([called]), False)]))
+    paths[0].write_bytes(_signed("authority", authority_key, authority_key, authority, identifiers=identifiers))
+    names = [(x509.SubjectAlternativeName([called]), False)]
+    paths[1].write_bytes(_signed("server", key, authority_key, names, identifiers=identifiers))
     form = serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
     paths[2].write_bytes(key.private_bytes(*form))
     return paths[0], paths[1:]
@@ -43,6 +44,8 @@ def _signed(
     key: ec.EllipticCurvePrivateKey,
     by: ec.EllipticCurvePrivateKey,
     extensions: list[tuple[x509.ExtensionType, bool]],
+    *,
+    identifiers: bool,
 ) -> bytes:
     now = datetime.now(UTC)
     known = [
@@ -58,6 +61,6 @@ def _signed(
         .not_valid_before(now - timedelta(days=1))
         .not_valid_after(now + timedelta(days=1))
     )
-    for extension, critical in (*extensions, *known):
+    for extension, critical in (*extensions, *known) if identifiers else extensions:
         building = building.add_extension(extension, critical=critical)
     return building.sign(by, hashes.SHA256()).public_bytes(serialization.Encoding.PEM)

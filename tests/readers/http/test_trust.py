@@ -76,6 +76,19 @@ def test_configured_authority_excludes_all_others(server, monkeypatch, tmp_path)
     assert "SSL_CERT_FILE" not in caught.value.hint
 
 
+def test_authority_of_a_cluster_needs_no_key_identifiers(tmp_path, monkeypatch):
+    monkeypatch.setenv("no_proxy", "*")
+    (tmp_path / "other").mkdir()
+    authority, certificate = certificates.made(tmp_path, "127.0.0.1", identifiers=False)
+    other, _ = certificates.made(tmp_path / "other", "127.0.0.1", identifiers=False)
+    with serving.started(Installation, certificate) as server:
+        assert get(server.url, authority=str(authority)).status == 200
+        with pytest.raises(CertificateError):
+            get(server.url, authority=str(other))
+        with pytest.raises(CertificateError):
+            get(server.url, authority=str(authority), name="api.example.com")
+
+
 def test_certificate_for_another_name_is_rejected(server, monkeypatch):
     monkeypatch.setenv("SSL_CERT_FILE", server.authority)
     with pytest.raises(CertificateError, match="another name"):
