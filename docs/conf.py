@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 project = html_title = "auditor"
-extensions = ["myst_parser", "sphinx_reredirects"]
+extensions = ["myst_parser"]
 root_doc = "README"
 source_suffix = {".md": "markdown"}
 include_patterns = ["*.md", "docs/**", "policies/*.md", "reports/*.md", "fixtures/traps/README.md"]
@@ -21,22 +21,6 @@ suppress_warnings = [
 ]
 html_theme = "furo"
 html_copy_source = html_show_copyright = html_use_index = False
-
-MOVED = {
-    "docs/engine.md": "docs/contributing/engine.md",
-    "docs/evaluation.md": "docs/concepts/evaluation.md",
-    "docs/facts.md": "docs/reference/facts.md",
-    "docs/gocdnext.md": "docs/sources/gocdnext.md",
-    "docs/pull-requests.md": "docs/guides/pull-requests.md",
-    "docs/python.md": "docs/reference/python.md",
-    "docs/release-workflow.md": "docs/guides/release-workflow.md",
-}
-"""Former path of a page -> its current path. The site redirects the former address, and keeps the anchor."""
-exclude_patterns += MOVED
-redirects = {"index": f"{root_doc}.html"} | {
-    former.removesuffix(".md"): Path(os.path.relpath(current, Path(former).parent)).with_suffix(".html").as_posix()
-    for former, current in MOVED.items()
-}
 
 CONTENTS = (Path(__file__).parent / "README.md").read_text("utf-8")
 SECTIONS = {
@@ -76,7 +60,14 @@ def offer_downloads(app: Any, tree: Any) -> None:
         link.replace_self(addnodes.download_reference("", "", *link.children, reftarget=path))
 
 
+def copy_first_page(app: Any, error: Exception | None) -> None:
+    """Offer the first page also as index.html, which web servers open for a folder."""
+    if error is None:
+        shutil.copyfile(Path(app.outdir, f"{root_doc}.html"), Path(app.outdir, "index.html"))
+
+
 def setup(app: Any) -> None:
     """Register the hooks."""
     app.connect("source-read", add_navigation)
+    app.connect("build-finished", copy_first_page)
     app.connect("doctree-read", offer_downloads, priority=400)  # before Sphinx collects the downloads

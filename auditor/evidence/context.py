@@ -413,10 +413,6 @@ class CollectContext(Struct, frozen=True):
         return f"{place.name}/{_relative(path, place.root)}"
 
 
-Reading = CollectContext
-"""The earlier name, for collectors that were written for it."""
-
-
 def _indented(value: Any) -> bytes:
     """Return JSON with one value on each line."""
     try:

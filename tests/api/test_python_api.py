@@ -4,14 +4,14 @@ import os
 import re
 import subprocess
 import sys
+import textwrap
 import zipfile
 
 import pytest
 
-from auditor import api, config, errors, reports
+from auditor import api, errors, reports
 from auditor.cli import cli
 from auditor.cli.execution import run_guarded
-from auditor.policy import library
 from auditor.policy.scaffold import scaffold
 from tests import auditing
 
@@ -56,6 +56,15 @@ def test_the_second_example_evaluates_the_example_organization(capsys):
     exec(EXAMPLES[1], names)
     assert re.fullmatch(r"[1-9]\d* jobs, [1-9]\d* findings\n", capsys.readouterr().out)
     assert {result.control.partition(".")[0] for result in names["report"].results} == {"duties"}
+
+
+def test_the_stable_calls_outside_the_api_give_a_report(folder):
+    (folder / "auditor.yaml").write_text("sources: {gocdnext: {}}\n")
+    calls = textwrap.dedent(PAGE.partition("also stable:\n\n")[2])
+    imports = "from pathlib import Path; import auditor.config, auditor.pipeline, auditor.policy.library\n"
+    code = imports + calls + "print(*(result.control for result in report.results if result.status == 'fail'))"
+    failed = subprocess.run([PYTHON, "-I", "-c", code], cwd=folder, capture_output=True, text=True, check=True).stdout
+    assert "duties.gate_quorum" in failed.split()
 
 
 def test_the_page_names_each_function_and_option():
@@ -154,24 +163,3 @@ def test_a_wrong_argument_has_a_message_and_a_next_step(call, message):
     with pytest.raises(errors.AuditorError, match=re.escape(message)) as error:
         call()
     assert error.value.hint
-
-
-def test_the_pipeline_accepts_its_earlier_arguments(folder):
-    from auditor.elsewhere import Given
-    from auditor.http.answers import Answers
-    from auditor.repeating import Again
-
-    from auditor.pipeline import Loaded, collect, evaluate
-
-    configuration, policies = config.load(folder / "auditor.yaml"), library.load()
-    common = {"as_of": auditing.AS_OF, "only": (), "assumed": (), "answers": Answers(folder / "none", offline=True)}
-    steps = []
-    evidence = collect(configuration, policies, progress=steps.append, probe=False, **common)
-    with Loaded() as loaded:
-        report = evaluate(
-            evidence, policies, loaded=loaded, engine="embedded", timeout=60, jobs=1, progress=steps.append
-        )
-    assert "gocdnext" in steps
-    assert api.render(report, "json") == api.render(api.audit(folder, runtime()), "json")
-    given = Given("evidence.json", evidence, auditing.AS_OF, 7)
-    assert collect(configuration, policies, given=given, again=Again(), **common).gate == evidence.gate

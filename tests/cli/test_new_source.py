@@ -18,9 +18,9 @@ from auditor.model import Gap
 from auditor.model.facts.actions import Touch
 from auditor.model.facts.pipelines import Job, Pipeline, PipelineFile, Start
 from auditor.model.record import Record
-from auditor.text.files import Unreadable
-from auditor.text.yaml import TextError, parse
-from auditor.tree import Discovery
+from auditor.readers.text.files import Unreadable
+from auditor.readers.text.yaml import TextError, parse
+from auditor.discovery.base import Discovery
 
 KINDS = ("pipeline_file", "pipeline", "job")
 PIPELINES = ".ship"

@@ -5,6 +5,7 @@ from __future__ import annotations
 import functools
 import html
 import re
+import runpy
 from collections import Counter
 from pathlib import Path
 from urllib.parse import unquote
@@ -14,11 +15,10 @@ import pytest
 from auditor import __version__, config
 from auditor.cli import COMMANDS, run
 from tests.auditing import ROOT, library
-from tests.generators import key_table, moved_pages
+from tests.generators import key_table
 from tests.helpers import sources
 
-POINTERS = {ROOT / former for former in moved_pages.POINTERS}
-PAGES = set((ROOT / "docs").rglob("*.md")) - POINTERS
+PAGES = set((ROOT / "docs").rglob("*.md"))
 GENERATED = {ROOT / f"docs/reference/{name}.md" for name in ("commands", "configuration", "controls", "facts")}
 DOCUMENTS = sorted(
     path for pattern in ("*.md", "docs/**/*.md", "policies/*.md", "reports/*.md") for path in ROOT.glob(pattern)
@@ -26,18 +26,14 @@ DOCUMENTS = sorted(
 PRINTED = [
     "CONTRIBUTING.md",
     "docs/concepts/evaluation.md#controls",
-    "docs/evaluation.md#controls",
-    "docs/facts.md",
-    "docs/gocdnext.md",
     "docs/guides/pull-requests.md",
-    "docs/pull-requests.md",
     "docs/reference/controls.md",
     "docs/reference/facts.md",
     "docs/sources/gocdnext.md",
     "policies/README.md",
     "policies/VOCABULARY.md",
 ]
-"""Links that earlier releases have written to reports, messages and help texts. Never remove one."""
+"""Links that release 1.3.0 writes to reports, messages and help texts."""
 
 
 @functools.cache
@@ -77,20 +73,6 @@ def test_a_missing_file_and_a_missing_heading_are_found(tmp_path):
 
 def test_links_of_earlier_releases_still_work():
     assert [link for link in PRINTED if is_broken(link, ROOT / "README.md")] == []
-
-
-def test_only_printed_paths_have_a_pointer():
-    pointers = {path for path in DOCUMENTS if path.read_text(encoding="utf-8").startswith("# This page has moved")}
-    assert pointers == POINTERS
-    assert moved_pages.POINTERS.keys() <= {link.partition("#")[0] for link in PRINTED}
-
-
-def test_the_site_redirects_each_former_path_to_a_page():
-    redirects = moved_pages.SITE["redirects"]
-    assert redirects["docs/python"] == "reference/python.html"
-    assert redirects.keys() == {"index", *(former.removesuffix(".md") for former in moved_pages.MOVED)}
-    targets = {((ROOT / former).parent / target).with_suffix(".md").resolve() for former, target in redirects.items()}
-    assert targets <= {ROOT / "README.md", *PAGES}
 
 
 def test_help_begins_with_examples_and_the_commands_of_the_tutorial(capsys):
@@ -148,8 +130,7 @@ def test_messages_and_docstrings_name_current_pages():
     texts += [(ROOT / name).read_text(encoding="utf-8") for name in (".pre-commit-hooks.yaml", "action.yml")]
     named = set(re.findall(r"(?<![\w/])(?:docs|policies)/[\w/-]+\.md(?:#[\w-]+)?", "\n".join(texts)))
     assert "docs/reference/facts.md" in named
-    outdated = [link for link in named if link.partition("#")[0] in moved_pages.MOVED]
-    assert outdated + [link for link in named if is_broken(link, ROOT / "README.md")] == []
+    assert [link for link in named if is_broken(link, ROOT / "README.md")] == []
 
 
 def test_troubleshooting_quotes_real_messages():
@@ -160,8 +141,8 @@ def test_troubleshooting_quotes_real_messages():
 
 
 def test_contents_and_navigation_list_each_page_once():
-    """The navigation of the site is derived from docs/README.md. Pointers are not listed."""
-    sections = moved_pages.SITE["SECTIONS"]
+    """The navigation of the site is derived from docs/README.md."""
+    sections = runpy.run_path(str(ROOT / "docs/conf.py"))["SECTIONS"]
     listed = [(ROOT / f"docs/{path}.md").resolve() for pages in sections.values() for _, path in pages]
     assert sorted(page for page in listed if ROOT / "docs" in page.parents) == sorted(PAGES - {ROOT / "docs/README.md"})
 

@@ -1,12 +1,10 @@
-"""List the names that custom controls and programs can use. A later release must keep them."""
+"""List the fields and names that the manual offers to custom controls and programs. A later release must keep them."""
 
 from __future__ import annotations
 
 import json
-import re
 
 from auditor import api, schemas
-from tests.auditing import ROOT
 
 
 def list_fields() -> set[str]:
@@ -27,21 +25,10 @@ def _list_fields_below(schema, node, path="input", parents=()) -> set[str]:
     return set(fields).union(*(_list_fields_below(schema, child, at, parents) for at, child in children))
 
 
-def list_rules() -> set[str]:
-    """Return each rule in policies/lib. A function has its number of arguments, as in `lib.admission.because/2`."""
-    rules = set()
-    for path in (ROOT / "policies/lib").glob("*.rego"):
-        if not path.name.endswith("_test.rego"):
-            for name, arguments in re.findall(r"(?m)^(?:default )?([a-z]\w*)(\([^)]*\))?", path.read_text("utf-8")):
-                count = re.sub(r"[\[{].*?[\]}]", "", arguments).count(",") + 1
-                rules.add(f"lib.{path.stem}.{name}" + f"/{count}" * bool(arguments))
-    return rules
-
-
 def list_python_names() -> set[str]:
     """Return the stable names of the Python API, such as `auditor.api:audit`."""
     return {f"auditor.api:{name}" for name in api.__all__}
 
 
-LISTS = {"fields.txt": list_fields, "library.txt": list_rules, "python.txt": list_python_names}
+LISTS = {"fields.txt": list_fields, "python.txt": list_python_names}
 """File among the samples of a release -> the function that lists its lines."""

@@ -33,7 +33,7 @@ DOCUMENTS = ("evidence.json", "report.json", "register.json", "access.json")
 BUNDLES = ("evidence", "approvals", "adoption")
 CLUSTER_FILES = ("cluster-project.zip", "cluster.zip", "cluster.pub")
 DEMO = "demo-project.tar.xz"
-_SINCE_1_3 = (nightly.ARCHIVE, gocdnext.ARCHIVE, DEMO)
+_SINCE_1_3 = (nightly.ARCHIVE, gocdnext.ARCHIVE, DEMO, "python.txt")
 WAIVED = "credentials.workload_identity"
 """The control whose findings `auditor waive` accepts in `adoption-project.zip`."""
 TOLERATED = "rollouts.production_uses_rollouts"
@@ -45,7 +45,7 @@ FILES = (
     *(f"{name}.gz" for name in DOCUMENTS),
     *CLUSTER_FILES,
     *_SINCE_1_3,
-    *LISTS,
+    "fields.txt",
     confirmations.ARCHIVE,
     confirmations.STATES,
 )

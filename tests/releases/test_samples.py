@@ -20,6 +20,7 @@ from tests.releases.documents import STORED, list_values, unpack
 
 PREPARED = sorted(path.name for path in STORED.glob("*.*.*"))
 WITH_LISTS = sorted(path.parent.name for path in STORED.glob("*/fields.txt"))
+WITH_PYTHON_NAMES = sorted(path.parent.name for path in STORED.glob("*/python.txt"))
 BUNDLES = [(each, name) for each in PREPARED for name in samples.BUNDLES if f"{name}.zip" in samples.list_files(each)]
 ADOPTED = [release for release, name in BUNDLES if name == "adoption"]
 WITH_CLUSTER = [release for release in PREPARED if "cluster.zip" in samples.list_files(release)]
@@ -32,13 +33,11 @@ def read_list(release, name):
 
 
 @pytest.mark.parametrize("release", WITH_LISTS)
-def test_custom_controls_can_use_every_field_and_rule(release):
+def test_custom_controls_can_use_every_field(release):
     assert read_list(release, "fields.txt") - interfaces.list_fields() == set()
-    rules = {rule for rule in read_list(release, "library.txt") if "_test." not in rule}
-    assert rules - interfaces.list_rules() == set()
 
 
-@pytest.mark.parametrize("release", WITH_LISTS)
+@pytest.mark.parametrize("release", WITH_PYTHON_NAMES)
 def test_each_documented_python_name_can_be_imported(release):
     assert [name for name in read_list(release, "python.txt") if pkgutil.resolve_name(name) is None] == []
 

@@ -93,10 +93,6 @@ def escape_controls(text: str) -> str:
     return COMMAND.sub(r"\1\\[", text) if "##" in text else text
 
 
-visible = escape_controls
-"""Earlier name, under which it was documented."""
-
-
 def _escape(match: re.Match[str]) -> str:
     code = ord(match[0])
     return f"\\x{code:02x}" if code < 0x100 else f"\\u{code:04x}" if code < 0x10000 else f"\\U{code:08x}"

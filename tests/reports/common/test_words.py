@@ -64,11 +64,6 @@ def test_code_and_prose() -> None:
     ]
 
 
-def test_documented_name_still_works() -> None:
-    """`visible` is the earlier name of `escape_controls`."""
-    assert words.visible("a\x1b") == words.escape_controls("a\x1b") == "a\\x1b"
-
-
 def test_join_similar() -> None:
     """Messages that differ in one name become one, with a limited number of names."""
     messages = [
