@@ -4,6 +4,7 @@
   description: Report the regressions of a change.
   entry: auditor check --offline
   language: python
+  language_version: python3.15
   additional_dependencies: ["helm-python-sdk==0.2.2"] # renders charts
   verbose: true # also a check that passes names the files that it cannot evaluate
   pass_filenames: false

@@ -4,8 +4,8 @@
 #   podman run --rm -v "$PWD:/work:ro" -e GITHUB_TOKEN auditor auditor collect --public > evidence.json
 #
 # For reproducible builds, pin the base image by digest: --build-arg PYTHON=docker.io/library/python@sha256:...
-ARG PYTHON=docker.io/library/python:3.13-slim
-ARG GO=docker.io/library/golang:1.26
+ARG PYTHON=docker.io/library/python:3.15-slim
+ARG GO=docker.io/library/golang:1.27
 
 # Helm from its official source.  Go verifies each module against its public checksum database.
 FROM ${GO} AS helm

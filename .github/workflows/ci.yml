@@ -31,7 +31,9 @@ jobs:
         with: {fetch-depth: 0, persist-credentials: false}
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with: {init-shell: none, generate-run-shell: false}
-      - run: apt-get update -q && apt-get install -qy --no-install-recommends python3-venv nodejs npm
+      - run: apt-get update -q && apt-get install -qy --no-install-recommends nodejs npm
+      - run: micromamba create -q -y -p /opt/python --override-channels -c conda-forge python=3.15
+      - run: echo /opt/python/bin >>"$GITHUB_PATH"
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE" # its files belong to another user
       - uses: actions/cache@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
         with:
@@ -40,19 +42,11 @@ jobs:
           restore-keys: tools-${{ matrix.groups }}-
       - run: make test-groups GROUPS="${{ matrix.groups }}"
 
-  # The quick tests with the oldest and the newest Python, and on macOS. A failure blocks neither a merge nor a release.
+  # The quick tests on macOS. A failure blocks neither a merge nor a release.
   platform:
-    strategy:
-      fail-fast: false
-      matrix:
-        include:
-          - {os: ubuntu-24.04, python: "3.11"}
-          - {os: ubuntu-24.04, python: "3.14"}
-          - {os: macos-15, python: "3.13"}
-    runs-on: ${{ matrix.os }}
+    runs-on: macos-15
     timeout-minutes: 45
     continue-on-error: true
-    env: {UV_PYTHON: "${{ matrix.python }}"}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {fetch-depth: 0, persist-credentials: false}

@@ -73,7 +73,7 @@ class LocalPool:
         """End the processes without waiting for their tasks."""
         pool, self._pool = self._pool, None
         if pool is not None:
-            for process in list((pool._processes or {}).values()):  # noqa: SLF001 - `kill_workers` needs Python 3.14
+            for process in list((pool._processes or {}).values()):  # noqa: SLF001 - `kill_workers` does not wait
                 process.kill()
             pool.shutdown(cancel_futures=True)
 

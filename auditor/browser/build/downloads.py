@@ -17,7 +17,7 @@ from auditor.errors import UsageError
 PYODIDE = "314.0.8"
 PYODIDE_SHA256 = "9a52704e0ae5b07aaacb8e4fed9f1658e8024694a078695ea45ac79dee4cefcb"
 PIP = "pip==25.3"
-_NATIVE = "*-cp314-cp314-*manylinux*_x86_64.whl"  # only its Python files are used
+_NATIVE = "*-cp315-cp315-*manylinux*_x86_64.whl"  # only its Python files are used
 WHEELS = {
     "asn1crypto": "*-none-any.whl",
     "jinja2": "*-none-any.whl",
@@ -27,7 +27,13 @@ WHEELS = {
     "typing-extensions": "*-none-any.whl",
     "xlsxwriter": "*-none-any.whl",
 }
-"""Package -> pattern of its wheel in `uv.lock`."""
+"""Package -> pattern of its wheel in `uv.lock` or PYODIDE_WHEELS."""
+PYODIDE_WHEELS = {
+    "msgspec-0.23.0-cp314-cp314-pyemscripten_2026_0_wasm32.whl": (
+        "sha256:1836f50ad87e7c56600b648a1b75c3bbcce62835cb1f489435fc5fee8d068831"
+    )
+}
+"""File -> hash of the wheels that `uv.lock` lacks, because Pyodide has an older Python than this package requires."""
 
 
 class Download(NamedTuple):
@@ -75,12 +81,16 @@ def wheels() -> list[Download]:
     locked = {package["name"]: package for package in packages}
     downloads = []
     for name, pattern in WHEELS.items():
+        version = locked[name]["version"]
         hashes = {wheel["url"].rpartition("/")[2]: wheel["hash"] for wheel in locked[name]["wheels"]}
+        hashes |= {file: digest for file, digest in PYODIDE_WHEELS.items() if file.startswith(f"{name}-{version}-")}
         file = next((file for file in hashes if fnmatchcase(file, pattern)), None)
         if file is None:
-            raise UsageError(f"uv.lock has no wheel {pattern} of {name}.", hint="Lock a version that has this wheel.")
+            hint = "Lock a version that has this wheel, or add the wheel to PYODIDE_WHEELS."
+            raise UsageError(f"uv.lock has no wheel {pattern} of {name} {version}.", hint=hint)
         platform = file.removesuffix(".whl").rpartition("-")[2].partition(".")[0]
-        options = ("--no-deps", "--only-binary=:all:", "--python-version=3.14", f"--platform={platform}")
-        command = ("uv", "tool", "run", PIP, "download", *options, f"{name}=={locked[name]['version']}")
+        python = "3.14" if file in PYODIDE_WHEELS else "3.15"
+        options = ("--no-deps", "--only-binary=:all:", f"--python-version={python}", f"--platform={platform}")
+        command = ("uv", "tool", "run", PIP, "download", *options, f"{name}=={version}")
         downloads.append(Download(file, hashes[file].removeprefix("sha256:"), command))
     return downloads

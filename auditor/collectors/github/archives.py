@@ -187,9 +187,6 @@ class _LimitedStream(io.RawIOBase):
 def unpack(data: bytes, folder: Path) -> None:
     """Write the files of an archive, without its top-level folder. Files that are too large to be read get no content.
     Raises Unreadable."""
-    if not hasattr(tarfile, "data_filter"):
-        hint = "Update Python, or add a checkout of the repository to the sources."
-        raise Unreadable("unpacking an archive safely needs Python 3.11.4 or later", hint)
     try:
         with tarfile.open(fileobj=_LimitedStream(data), mode="r|") as tar:
             for number, member in enumerate(tar):

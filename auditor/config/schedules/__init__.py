@@ -112,7 +112,7 @@ class Setup(Struct, frozen=True, kw_only=True):
         """Return the steps that install the wheel and run a command, up to the first variable of this command."""
         folder = f" -- {self.folder}" if self.folder else ""
         return f"""\
-      - run: pipx install "./{self.wheel}{extras}"
+      - run: pipx install "./{self.wheel}{extras}" --python 3.15 --fetch-python=missing
       {AUDIT_STEP}
         run: auditor {command} {options} --format "markdown=$GITHUB_STEP_SUMMARY"{folder}
         env:"""
