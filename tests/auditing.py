@@ -72,8 +72,7 @@ def collect(
     """Return the evidence of a folder, with `responses` or those that are recorded in it. Probes run if auditor.yaml
     declares them."""
     path = folder / "auditor.yaml"
-    notes = settings.pop("notes", [])
-    with api.Runtime(as_of=as_of, jobs=jobs, on_note=notes.append) as runtime, memo.share_caches():
+    with api.Runtime(as_of=as_of, jobs=jobs) as runtime, memo.share_caches():
         runtime.responses = responses or answering.recorded(folder) or ResponseStore(default_folder())
         return collect_project(
             project(folder), runtime, **{"probe": path.exists() and b"probe:" in path.read_bytes(), **settings}

@@ -53,7 +53,6 @@ jobs:
       - run: pipx install uv==0.13.9
       - run: make setup
       - run: .venv/bin/pytest -n auto -m 'not slow'
-      - run: .venv/bin/pytest -n auto tests/collect/reuse
 
   # The required check. Without the condition, a failed group would skip it, and GitHub accepts a skipped check.
   test:

@@ -42,7 +42,8 @@ def audit(
     """Evaluate a folder (default: the current one) and return the report, like `auditor audit`.
 
     `store`: folder or bucket of the run store (default: `store` in auditor.yaml). `save`: whether to use the store.
-    `reuse`: whether to reuse the work of earlier runs. `probe`: test whether clusters reject unsigned images.
+    `reuse`: whether to use the cache of GitHub's responses in the store.
+    `probe`: test whether clusters reject unsigned images.
     `imports`: SARIF files of other tools. `publish`: destinations on GitHub; with `exit_zero`, findings do not fail
     the check run. `with_register`: whether to add the months of the register of changes, which only HTML and JSON show.
     `with_engine_hash`: whether to compute the hash of the engine for a report that is neither saved nor published.
@@ -64,11 +65,12 @@ def audit(
             if history.has_store or run.record:  # their files can be in the folder
                 end_listing()
             project = history.with_previous_run()
-            cache = None if run.record else history.cache  # a recording must contain all archives
-            evidence = collect_project(project, run, probe=probe, cache=cache, store=str(store or ""), use_store=save)
+            evidence = collect_project(
+                project, run, probe=probe, cache=history.cache, store=str(store or ""), use_store=save
+            )
         history.prepare(evidence)
         with LoadedPolicies(with_engine_hash=with_engine_hash or history.has_store or bool(publish)) as loaded:
-            evaluated = run_policies(evidence, project.library, run, loaded=loaded, cache=history.cache)
+            evaluated = run_policies(evidence, project.library, run, loaded=loaded)
         report = history.add(evaluated, evidence, with_register=with_register)
         report = replace(report, imported=imported)  # the saved run contains only the results of the audit
         on_report(report)

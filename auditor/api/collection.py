@@ -14,12 +14,12 @@ from auditor.collect.defaults import without_servers
 from auditor.collect.runner import create_tasks
 from auditor.config import Configuration
 from auditor.errors import UsageError
-from auditor.evidence.reuse import RunCache
 from auditor.model.evidence import Assumed, Evidence
 from auditor.readers.text import memo
 
 if TYPE_CHECKING:
     from auditor.collect.access.snapshots import StoredRuns
+    from auditor.collect.github_responses import RunCache
     from auditor.model.facts.hosting import Change
 
 
@@ -93,7 +93,7 @@ def collect_project(
                 find_changes=find_changes,
             )
 
-    reader = collecting.Reader(workers=runtime.workers, cache=cache, note=runtime.note)
+    reader = collecting.Reader(workers=runtime.workers, note=runtime.note)
     try:
         with _keeping_responses(project.configuration, runtime, cache):
             evidence = read(project.configuration, project.assumed)

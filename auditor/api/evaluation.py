@@ -14,7 +14,6 @@ from auditor.api.projects import folder_to_audit, load_policies, override_settin
 from auditor.api.runtime import Runtime
 from auditor.collect import settings
 from auditor.errors import ConfigurationError, EvidenceError, UsageError
-from auditor.evidence.reuse import RunCache
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.policy import evaluation
@@ -63,7 +62,6 @@ def run_policies(
     runtime: Runtime,
     *,
     loaded: LoadedPolicies | None = None,
-    cache: RunCache | None = None,
     on_confirmations: Callable[[Confirmations], None] = lambda _: None,
 ) -> Report:
     """Evaluate the evidence as it is, with the engine and the processes of this run."""
@@ -74,7 +72,6 @@ def run_policies(
             loaded=loaded,
             engine=runtime.engine,
             progress=progress,
-            cache=cache,
             workers=runtime.workers,
             on_confirmations=on_confirmations,
         )

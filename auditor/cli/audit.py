@@ -36,7 +36,7 @@ from auditor.model.report import Report
     help="Folder or bucket for the run (default: `store` in auditor.yaml, where only a job on the default branch saves).",
 )
 @common.option("--no-store", is_flag=True, help="Do not save this run, or compare it with earlier ones.")
-@common.option("--no-reuse", is_flag=True, help="Read and evaluate all repositories, also those that did not change.")
+@common.option("--no-reuse", is_flag=True, help="Do not use the cache of GitHub's responses in the run store.")
 @options.publish
 @options.all_findings
 @options.report_formats

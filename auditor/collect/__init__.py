@@ -187,9 +187,8 @@ def _add_cluster_deliveries(request: _Request, collection: _Collection) -> None:
 
 def _connect_sources(request: _Request, collection: _Collection, find_permitted: FindPermitted) -> None:
     """Connect the facts of different sources, read the registries, and count the people who can change production."""
-    reader = request.reader
     collection.context = steps.connect_sources(
-        collection.plan, collection.context, collection.gathered, reader.workers, reader.cache, find_permitted
+        collection.plan, collection.context, collection.gathered, request.reader.workers, find_permitted
     )
 
 

@@ -12,7 +12,7 @@ import logging
 import os
 import shutil
 import tempfile
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from fnmatch import fnmatchcase
 from functools import partial
 from pathlib import Path
@@ -50,28 +50,22 @@ def file_collectors() -> dict[str, Collector]:
     return {name: collector for name, collector in collectors.load_all().items() if collector.discover is not None}
 
 
-def settle_scope(
-    context: CollectContext, gathered: EvidenceBuilder, workers: Workers, known: dict[str, Mentions] | None = None
-) -> CollectContext:
+def settle_scope(context: CollectContext, gathered: EvidenceBuilder, workers: Workers) -> CollectContext:
     """Return the context with the production names that the files of all archives use.
 
-    They replace the usual names where `auditor.yaml` configures no namespaces or no environments. `known`: the names
-    in archives that were read before, by `REMOTE@COMMIT`. The others are added to it.
+    They replace the usual names where `auditor.yaml` configures no namespaces or no environments.
     """
     scope = context.scope
     unconfigured = [name for name in ("namespaces", "environments") if f"production.{name}" not in scope.places]
     if not unconfigured or not gathered.archives:
         return context
     mentions = Mentions()
-    known = {} if known is None else known
-    new = [archive for archive in gathered.archives if archive.version not in known]
-    for archive, result in zip(new, archive_workers.process(_mentions, new, context, workers), strict=True):
+    results = archive_workers.process(_mentions, gathered.archives, context, workers)
+    for archive, result in zip(gathered.archives, results, strict=True):
         try:
-            known[archive.version] = _mentions(context, archive) if result is None else result
+            mentions.merge(_mentions(context, archive) if result is None else result)
         except Exception:  # `read` reports the same error as a gap
             log.debug("names in %s", archive.name, exc_info=True)
-    for archive in gathered.archives:
-        mentions.merge(known.get(archive.version) or Mentions())
     production = mentions.assume_production([], whole=False)
     assumed_names = {
         "namespaces": list(
@@ -112,13 +106,7 @@ def _mentions(audit: CollectContext, archive: Archive) -> Mentions:
         return result.tree.mentions
 
 
-def read(
-    context: CollectContext,
-    gathered: EvidenceBuilder,
-    tasks: list[Task],
-    workers: Workers,
-    create: Callable[..., UnpackedRepositories] | None = None,
-) -> list[Task]:
+def read(context: CollectContext, gathered: EvidenceBuilder, tasks: list[Task], workers: Workers) -> list[Task]:
     """Read the files of all archives. `tasks`: those in the configuration. Return the tasks that this took. Raises
     WorkerError."""
     done: dict[str, Task] = {}
@@ -127,13 +115,10 @@ def read(
     checkouts = {repository_key(place.remote): place for place in reversed(context.places)}
     archives = list(_for_workers(gathered.archives, context.places))
     with tempfile.TemporaryDirectory(prefix="auditor-") as name:
-        trees = (create or UnpackedRepositories)(Path(name).resolve() / "files", context, gathered, tasks)
+        trees = UnpackedRepositories(Path(name).resolve() / "files", context, gathered, tasks)
         trees.base.mkdir()
         outputs = archive_workers.process(
-            partial(_read_separately, trees.for_workers(), [*trees.configured.items()], gathered.tags),
-            [msgspec.structs.replace(each, download=None) if trees.is_known(each) else each for each in archives],
-            context,
-            workers,
+            partial(_read_separately, [*trees.configured.items()], gathered.tags), archives, context, workers
         )
         for number, (archive, output) in enumerate(zip(archives, outputs, strict=True), 1):
             context.progress(f"files of {archive.name}, {number} of {len(gathered.archives)}")
@@ -175,25 +160,19 @@ class Output(Struct, frozen=True):
     joint: dict[str, list[object]]
     pages: dict[str, str]
     kept_files: packed_folders.Packed
-    recorded: Any
-    """See `UnpackedRepositories.recorded`."""
 
 
 def _read_separately(
-    create: Callable[..., UnpackedRepositories],
-    configured: list[tuple[str, Any]],
-    tags: dict[str, Any],
-    context: CollectContext,
-    archive: Archive,
+    configured: list[tuple[str, Any]], tags: dict[str, Any], context: CollectContext, archive: Archive
 ) -> Output | None:
     """Read one archive on a worker. Return None after an internal error."""
     gathered = EvidenceBuilder(tags=tags)
     with tempfile.TemporaryDirectory(prefix="auditor-") as name:
-        trees = create(Path(name).resolve() / "files", context, gathered, _load_tasks(configured))
+        trees = UnpackedRepositories(Path(name).resolve() / "files", context, gathered, _load_tasks(configured))
         tasks = [(task.name, task.options) for task in trees.read_repository(archive).values()]
         gathered.tags = {}
         kept_files = packed_folders.pack(trees.base)
-    return None if gathered.stopped else Output(gathered, tasks, trees.joint, trees.pages, kept_files, trees.recorded)
+    return None if gathered.stopped else Output(gathered, tasks, trees.joint, trees.pages, kept_files)
 
 
 def _load_tasks(named: list[tuple[str, Any]]) -> list[Task]:
@@ -218,21 +197,6 @@ class UnpackedRepositories:
         """Where a browser shows these files."""
         self._archives = gathered.archives
         self.products = frozenset(collector.PRODUCT for collector in file_collectors().values())
-        self.recorded: Any = None
-        """What a subclass keeps of the last repository for later audits."""
-
-    def for_workers(self) -> Callable[..., UnpackedRepositories]:
-        """Return the function that creates this object on a worker."""
-        return UnpackedRepositories
-
-    def is_known(self, archive: Archive) -> bool:
-        """Return whether `read_repository` is likely to need none of the files."""
-        return False
-
-    def unpack(self, archive: Archive, folder: Path) -> None:
-        """Write the files and the Git metadata of a repository to an empty folder. Raises Unreadable."""
-        archive.unpack(folder)
-        _write_git_metadata(folder, archive)
 
     def read_repository(self, archive: Archive) -> dict[str, Task]:
         """Read one repository. Return the collectors that ran or have a gap, by name."""
@@ -241,7 +205,8 @@ class UnpackedRepositories:
         folder = self.base / uri
         folder.mkdir(parents=True)
         try:
-            self.unpack(archive, folder)
+            archive.unpack(folder)
+            _write_git_metadata(folder, archive)
         except Unreadable as error:
             shutil.rmtree(folder)
             return self.add_gaps(archive, error)
@@ -266,7 +231,7 @@ class UnpackedRepositories:
         kept_patterns = self._take_joint_sources(document, archive, page)
         tasks = self._tasks(document)
         self._run(tasks, archive, page)
-        delete_except(folder, kept_patterns)
+        _delete_except(folder, kept_patterns)
         return {task.name: task for task in tasks}
 
     def add(self, archive: Archive, output: Output) -> dict[str, Task]:
@@ -397,7 +362,7 @@ def _write_git_metadata(folder: Path, archive: Archive) -> None:
     (git / "shallow").write_text(f"{archive.commit}\n", encoding="utf-8")
 
 
-def delete_except(folder: Path, patterns: list[str]) -> None:
+def _delete_except(folder: Path, patterns: list[str]) -> None:
     """Delete all files except those whose names match one of the patterns."""
     if not patterns:
         shutil.rmtree(folder)

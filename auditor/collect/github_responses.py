@@ -11,10 +11,10 @@ import gzip
 import io
 import zlib
 from collections.abc import Iterable, Iterator
+from typing import Protocol
 
 import msgspec
 
-from auditor.evidence.reuse import RunCache
 from auditor.readers.http.response_store import ResponseStore, StoredResponse
 from auditor.readers.text import redact
 from auditor.readers.text.regex import compile_lazily
@@ -27,6 +27,19 @@ _CLONE_TOKEN = compile_lazily(rb'("temp_clone_token":\s*")[^"]+')
 """A token in the settings of each private repository, which no collector reads."""
 _Record = tuple[StoredResponse, str]
 """A response and its audience."""
+
+
+class RunCache(Protocol):
+    """The objects that a run keeps for the next one. A name consists of lowercase letters, digits and hyphens.
+
+    Neither method raises an error: without the cache, an audit only sends more requests.
+    """
+
+    def load(self, name: str) -> bytes | None:
+        """Return the data that was saved last, or None if it is missing, damaged or unreadable."""
+
+    def save(self, name: str, data: bytes) -> None:
+        """Replace an object atomically. Do nothing if it cannot be written."""
 
 
 @contextlib.contextmanager

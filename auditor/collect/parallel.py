@@ -9,8 +9,8 @@ from __future__ import annotations
 import itertools
 import logging
 import threading
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from typing import Any, TypeVar
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Any
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -25,9 +25,6 @@ from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text import memo
 from auditor.workers import Workers
 
-P = TypeVar("P")
-R = TypeVar("R")
-
 REPOSITORIES_PER_PROCESS = 50
 """Repositories from which on it takes less time to start a process than it saves."""
 PARTS_PER_JOB = 4
@@ -37,6 +34,8 @@ COLLECTING = threading.Lock()
 """Held while a worker runs collectors. They are not thread-safe, and a Dask worker can have several threads."""
 
 log = logging.getLogger("auditor")
+
+_Output = tuple[EvidenceBuilder, SourceLedger]
 
 
 class _Part(Struct, frozen=True):
@@ -75,9 +74,7 @@ def read(tasks: list[Task], context: CollectContext, workers: Workers) -> tuple[
     ledgers = []
     try:
         parts = list(_parts(files, PARTS_PER_JOB * jobs, context))
-        for evidence, ledger in read_parts(
-            _read_part, parts, context, workers, files, jobs=jobs, is_long=lambda part: not part.is_divided
-        ):
+        for evidence, ledger in read_parts(parts, context, workers, files, jobs=jobs):
             if evidence.stopped or not gathered.merge(evidence):
                 return EvidenceBuilder(), tasks
             ledgers.append(ledger)
@@ -96,7 +93,7 @@ def _parts(files: list[Task], wanted: int, context: CollectContext) -> Iterator[
     """Yield up to `wanted` parts of each collector, in the order in which one process would read them."""
     for name, group in itertools.groupby(files, key=lambda task: task.name):
         tasks = list(group)
-        options = [part.options for task in tasks for _, part in task.divide(context)]
+        options = [part for task in tasks for part in task.divide(context)]
         is_divided = tasks[0].collector.divide is not None
         count = min(wanted, len(options)) if is_divided else 1
         for number in range(count):
@@ -105,7 +102,7 @@ def _parts(files: list[Task], wanted: int, context: CollectContext) -> Iterator[
             )
 
 
-def _read_part(context: CollectContext, part: _Part) -> tuple[EvidenceBuilder, SourceLedger]:
+def _read_part(context: CollectContext, part: _Part) -> _Output:
     gathered, context, collector = EvidenceBuilder(), context.separate(), collectors.load(part.collector)
     for options in part.options:
         gathered.run(Task(collector, options), context)
@@ -113,33 +110,25 @@ def _read_part(context: CollectContext, part: _Part) -> tuple[EvidenceBuilder, S
 
 
 def read_parts(
-    read_part: Callable[[CollectContext, P], R],
-    parts: Sequence[P],
-    context: CollectContext,
-    workers: Workers,
-    entries: Iterable[Task],
-    *,
-    jobs: int,
-    is_long: Callable[[P], bool] = lambda _: False,
-) -> Iterator[R]:
-    """Yield `read_part(context, part)` for each part, in order. Raises WorkerError, and the errors of `read_part`.
+    parts: Sequence[_Part], context: CollectContext, workers: Workers, entries: Iterable[Task], *, jobs: int
+) -> Iterator[_Output]:
+    """Yield the output of each part, in order. Raises WorkerError, and the errors of the collectors.
 
-    `read_part` is defined at the top level of a module, and calls `context.separate()` because parts share the context.
-    It has no file server. `entries`: the collectors of the parts, whose paths the workers must share. `jobs`: from
-    `useful_jobs`. Long parts start first, and the others are sent in batches, so a part can be one repository.
+    `entries`: the collectors of the parts, whose paths the workers must share. `jobs`: from `useful_jobs`. Undivided
+    collectors take longest and start first. The other parts are sent in batches.
     """
-    long = [[number] for number, part in enumerate(parts) if is_long(part)]
-    short = [number for number, part in enumerate(parts) if not is_long(part)]
+    long = [[number] for number, part in enumerate(parts) if not part.is_divided]
+    short = [number for number, part in enumerate(parts) if part.is_divided]
     size = max(1, len(short) // (2 * PARTS_PER_JOB * jobs))
     batches = long + [short[start : start + size] for start in range(0, len(short), size)]
     paths = SharedPaths.of(context, entries) if workers.scheduler else None
     results = workers.map(
         _read_batch,
-        (read_part, for_workers(context), paths),
+        (for_workers(context), paths),
         ([parts[number] for number in batch] for batch in batches),
         jobs=jobs,
     )
-    waiting: dict[int, R] = {}
+    waiting: dict[int, _Output] = {}
     yielded = 0
     for batch, values in zip(batches, results, strict=True):
         waiting.update(zip(batch, values, strict=True))
@@ -154,11 +143,9 @@ def for_workers(context: CollectContext) -> CollectContext:
     return replace(context.separate(), file_server=None, read_labels=None, answers=answers, jobs=1)
 
 
-def _read_batch(
-    shared: tuple[Callable[[CollectContext, P], R], CollectContext, SharedPaths | None], parts: list[P]
-) -> list[R]:
-    read_part, context, paths = shared
+def _read_batch(shared: tuple[CollectContext, SharedPaths | None], parts: list[_Part]) -> list[_Output]:
+    context, paths = shared
     with COLLECTING, memo.share_caches(512 * 1024):  # repositories have copies of the same small files
         if paths is not None:
             paths.check()
-        return [read_part(context, part) for part in parts]
+        return [_read_part(context, part) for part in parts]

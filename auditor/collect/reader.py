@@ -1,10 +1,9 @@
-"""Run the collectors of an audit, and decide what is cached, reused or read in parallel."""
+"""Run the collectors of an audit, and decide what is cached or read in parallel."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from contextlib import nullcontext
-from functools import partial
 from typing import TYPE_CHECKING
 
 from msgspec import Struct, field
@@ -16,7 +15,6 @@ from auditor.collect.runner import EvidenceBuilder, Task, create_tasks, find_fil
 from auditor.config import Configuration
 from auditor.evidence.collected import gaps_of_searches
 from auditor.evidence.context import CollectContext
-from auditor.evidence.reuse import RunCache
 from auditor.policy.library import Library
 from auditor.readers.text import memo
 from auditor.workers import Workers
@@ -24,27 +22,18 @@ from auditor.workers import Workers
 if TYPE_CHECKING:
     from auditor.collect.baseline_evidence import BaselineEvidence
     from auditor.collect.cache import CollectorCache
-    from auditor.collect.reuse import Reuse
 
-OPEN_JOBS = 80 * 1024 * 1024
-"""Bytes of jobs that stay decompressed in an audit with a cache. It reads them seven times, and does little else."""
-OPEN_SOURCES = 32 * 1024 * 1024
-"""The same for sources, which it reads four times."""
-OPEN_FACTS = 4 * 1024 * 1024
-"""The same for each other type of fact."""
 SHARED_RESULTS = 2 * 1024 * 1024
 """Bytes of parsed files in an audit of many repositories, which reads each of them only for a short time."""
 
 
 class Reader(Struct, frozen=True, kw_only=True):
-    """Reads the sources of one or more audits. Neither the workers nor the caches change a byte of the evidence."""
+    """Reads the sources of one or more audits. Neither the workers nor the cache change a byte of the evidence."""
 
     workers: Workers = field(default_factory=Workers)
     """The processes that read files (default: one for each usable processor)."""
-    cache: RunCache | None = None
-    """What an earlier audit read. It is reused for the repositories that did not change."""
     note: Callable[[str], None] = lambda _: None
-    """Receives a message about the reused repositories."""
+    """Receives messages for the user."""
     collector_cache: CollectorCache | None = None
     """What the collectors read in a similar folder, such as the base of a change."""
     earlier_evidence: BaselineEvidence | None = None
@@ -70,7 +59,6 @@ class Reader(Struct, frozen=True, kw_only=True):
             from auditor.collect.clusters.production import add_running_scope
 
             context = add_running_scope(plan, context)
-        reuse = self._open_reuse(context)
         context = replace(
             context,
             file_server=find_file_server(plan.tasks, context.answers),
@@ -80,50 +68,35 @@ class Reader(Struct, frozen=True, kw_only=True):
         try:
             is_large = len(context.places) >= parallel.REPOSITORIES_PER_PROCESS and self.collector_cache is None
             with memo.share_caches(SHARED_RESULTS) if is_large else nullcontext():
-                gathered = self._read_sources(plan.tasks, context, reuse)
+                gathered = self._read_sources(plan.tasks, context)
             if gathered.archives:
                 with memo.share_caches(SHARED_RESULTS):
-                    context = self._read_archives(plan, context, gathered, reuse)
+                    context = self._read_archives(plan, context, gathered)
             gathered.assumed = list(dict.fromkeys(gathered.assumed))  # several parts can make the same assumption
             steps.read_immutable_releases(context, gathered)
         finally:
             steps.close_collectors()
             self.workers.end_processes()
-        if reuse is not None:
-            reuse.save()
-            if summary := reuse.summary():
-                self.note(summary)
         if plan.earlier is not None:
             gathered.hosted_repositories |= plan.earlier.add_to(gathered, plan.replaced, plan.configuration)
         return context, gathered
 
-    def _open_reuse(self, context: CollectContext) -> Reuse | None:
-        if self.cache is None:
-            return None
-        from auditor.collect.reuse import Reuse, file_access
-
-        return Reuse(self.cache, context, self.workers) if file_access.IS_SUPPORTED else None
-
-    def _read_sources(self, tasks: list[Task], context: CollectContext, reuse: Reuse | None) -> EvidenceBuilder:
+    def _read_sources(self, tasks: list[Task], context: CollectContext) -> EvidenceBuilder:
         """Read the checkouts and the servers. The collectors that depend on the pipelines are later rounds, so that
-        they are also cached, reused and read in parallel."""
+        they are also cached and read in parallel."""
         first = [task for task in tasks if not task.collector.USES_MERGES]
         gathered = EvidenceBuilder()
         pipelines = [task for task in first if "job" in task.collector.KINDS and not task.reads_server]
         if pipelines and any(task.collector.with_jobs for task in first):
-            self._read_round(pipelines, context, reuse, gathered)
+            self._read_round(pipelines, context, gathered)
             jobs = gathered.facts["job"]
             first = [task.with_jobs(jobs, context.scope) for task in first if task not in pipelines]
-        self._read_round(first, context, reuse, gathered, list_unread=True)
-        if self.cache is not None:
-            for kind, facts in gathered.facts.items():
-                facts.keep_open(OPEN_JOBS if kind == "job" else OPEN_FACTS)
-            gathered.sources.keep_open(OPEN_SOURCES)
+        self._read_round(first, context, gathered)
         if second := [task for task in tasks if task.collector.USES_MERGES]:
-            context = replace(context, deployed_merges=steps.find_deployed_merges(context, gathered, self.cache))
+            context = replace(context, deployed_merges=steps.find_deployed_merges(context, gathered))
             later = EvidenceBuilder()
             with context.ledger.keep_collectors():  # `repository` also searches the files of the other collectors
-                self._read_round(second, context, reuse, later)
+                self._read_round(second, context, later)
             gathered.stopped |= later.stopped
             gathered.assumed, later.assumed = later.assumed + gathered.assumed, []  # reports list these first
             if not gathered.merge(later):  # running them together raises the error that names the two sources
@@ -131,24 +104,12 @@ class Reader(Struct, frozen=True, kw_only=True):
         gathered.gaps += gaps_of_searches(gathered.searches)
         return gathered
 
-    def _read_round(
-        self,
-        tasks: list[Task],
-        context: CollectContext,
-        reuse: Reuse | None,
-        gathered: EvidenceBuilder,
-        *,
-        list_unread: bool = False,
-    ) -> None:
-        """Add the output of the tasks to `gathered`. `list_unread`: as in `Reuse.read`."""
+    def _read_round(self, tasks: list[Task], context: CollectContext, gathered: EvidenceBuilder) -> None:
+        """Add the output of the tasks to `gathered`."""
         independent = set(map(id, parallel.independent_tasks(tasks, context)))
         # the order must not depend on whether other processes read the independent tasks
         tasks = sorted((task for task in tasks if not task.needs_images), key=lambda task: id(task) not in independent)
-        if reuse is not None:
-            output, remaining = EvidenceBuilder(), list[Task]()
-            with_commits = replace(context, reusable_commits=reuse.entries.old_commits)
-            reuse.read(tasks, with_commits, gathered, list_unread=list_unread)
-        elif self.collector_cache is not None:
+        if self.collector_cache is not None:
             output, remaining = self.collector_cache.read(tasks, context)
         else:
             output, remaining = parallel.read(tasks, context, self.workers)
@@ -157,18 +118,11 @@ class Reader(Struct, frozen=True, kw_only=True):
         gathered.compress_late()
         steps.run_collectors(remaining, context, gathered)
 
-    def _read_archives(
-        self, plan: Plan, context: CollectContext, gathered: EvidenceBuilder, reuse: Reuse | None
-    ) -> CollectContext:
+    def _read_archives(self, plan: Plan, context: CollectContext, gathered: EvidenceBuilder) -> CollectContext:
         """Read the repositories without a checkout. Return the context with the production names that they use."""
         from auditor.collect import archives
 
-        create: Callable[..., archives.UnpackedRepositories] = archives.UnpackedRepositories
-        if reuse is not None:
-            from auditor.collect.reuse.archives import ReusedRepositories
-
-            create = partial(ReusedRepositories, reuse)
         if not any("design" in task.aspects for task in plan.tasks):
-            context = archives.settle_scope(context, gathered, self.workers, None if reuse is None else reuse.mentions)
-        plan.tasks.extend(archives.read(context, gathered, plan.configured, self.workers, create))
+            context = archives.settle_scope(context, gathered, self.workers)
+        plan.tasks.extend(archives.read(context, gathered, plan.configured, self.workers))
         return context

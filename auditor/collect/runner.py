@@ -82,11 +82,9 @@ class Task(Struct, frozen=True):
             return [kind for kind in self.collector.KINDS if not can_be_in_files(kind)]
         return self.collector.excluded_kinds(self.options)
 
-    def divide(self, context: CollectContext) -> list[tuple[str, Task]]:
-        """Return the parts of a task that reads files, each with the name of its repository ("" for none)."""
-        if self.collector.divide is None:
-            return [("", self)]
-        return [(name, Task(self.collector, options)) for name, options in self.collector.divide(self.options, context)]
+    def divide(self, context: CollectContext) -> list[Any]:
+        """Return the options for each part of a task that reads files."""
+        return [self.options] if self.collector.divide is None else self.collector.divide(self.options, context)
 
     def with_jobs(self, jobs: Mapping[str, Job], scope: Scope) -> Task:
         """Return the task with what its collector needs from the jobs."""
@@ -209,13 +207,6 @@ def _empty_facts() -> dict[str, PackedRecords[Any]]:
     return {kind: PackedRecords(record_type) for kind, record_type in KINDS.items()}
 
 
-class UsedFacts(dict[str, PackedRecords[Any]]):
-    """Facts by type, with only the types that were accessed. A part of a collector needs few of them."""
-
-    def __missing__(self, kind: str) -> PackedRecords[Any]:
-        return self.setdefault(kind, PackedRecords(KINDS[kind]))
-
-
 class EvidenceBuilder(Struct):
     """The output of the collectors so far."""
 
@@ -260,10 +251,7 @@ class EvidenceBuilder(Struct):
         After an internal error, everything that the collector reads becomes a gap, and the audit continues. Raises
         ConfigurationError if two sources define the same resource.
         """
-        self.run_prepared(task, self.prepare(task, context, where), where)
-
-    def run_prepared(self, task: Task, context: CollectContext, where: str = ORGANIZATION) -> None:
-        """Like `run`, with a context that `prepare` returned."""
+        context = self._prepare(task, context, where)
         kinds = {kind for kind in task.kinds if can_be_in_files(kind)} if "implementation" in task.aspects else set()
         redactor = Redactor(context)
         try:
@@ -299,7 +287,7 @@ class EvidenceBuilder(Struct):
                 cause="internal_error",
             )
 
-    def prepare(self, task: Task, context: CollectContext, where: str = ORGANIZATION) -> CollectContext:
+    def _prepare(self, task: Task, context: CollectContext, where: str) -> CollectContext:
         """Return the context with everything that earlier collectors found and this one needs."""
         context = msgspec.structs.replace(context, collector=task.name, tags=self.tags)
         if task.uses_changes:
@@ -412,8 +400,8 @@ class EvidenceBuilder(Struct):
 
         def pack(identities: Sequence[str]) -> list[PackedRecords[Source]]:
             part = self.sources.separate(len(identities) / len(new))
-            for identity in identities:
-                part.add_json(identity, ledger.encode_source(identity))
+            for identity, source in ledger.excerpts(identities):
+                part.add(identity, source)
             return [part]
 
         for part in (workers or Workers(1)).divide(pack, new, min(repositories, ledger.count_texts())):

@@ -37,7 +37,6 @@ from auditor.collect.runner import EvidenceBuilder, Task
 from auditor.discovery import unsupported_ci
 from auditor.evidence.compressed import candidates, with_entries
 from auditor.evidence.context import CollectContext, DeployedMerges
-from auditor.evidence.reuse import RunCache
 from auditor.model.evidence import KINDS, PRODUCTION_JOB, Assumed, is_from_github
 from auditor.model.facts.actions import PULLED_IMAGE
 from auditor.model.facts.pipelines import Job
@@ -52,7 +51,6 @@ def connect_sources(
     context: CollectContext,
     gathered: EvidenceBuilder,
     workers: Workers,
-    cache: RunCache | None,
     find_permitted: outages.FindPermitted,
 ) -> CollectContext:
     """Connect the facts of all sources, and return the context with the images in production."""
@@ -79,7 +77,7 @@ def connect_sources(
     _resolve_handovers(context, gathered, hosting)
     _resolve_workflows(context, gathered)
     _resolve_settings(plan, context, gathered)
-    _resolve_credentials(context, gathered, cache)
+    _resolve_credentials(context, gathered)
     _mark_transient_gaps(context, gathered, find_permitted)
 
     # Count the people who can change production, and compare the result with `services` in auditor.yaml.
@@ -395,20 +393,14 @@ def _resolve_settings(plan: Plan, context: CollectContext, gathered: EvidenceBui
         job_settings.add_settings(plan, context, gathered)
 
 
-def _resolve_credentials(context: CollectContext, gathered: EvidenceBuilder, cache: RunCache | None) -> None:
+def _resolve_credentials(context: CollectContext, gathered: EvidenceBuilder) -> None:
     """Find the jobs that receive credentials for production."""
     if not _has_fact_or_gap(gathered, "job"):
         return
     facts = gathered.facts
-    if cache is None:
-        jobs_and_gaps = resolve.resolve_production_credentials(
-            facts["job"], facts["pipeline"], context.scope, facts["stored_names"]
-        )
-    else:
-        from auditor.collect.reuse import derived
-
-        jobs_and_gaps = derived.resolve_production_credentials(cache, facts, context.scope)
-    gathered.replace_facts(jobs_and_gaps)
+    gathered.replace_facts(
+        resolve.resolve_production_credentials(facts["job"], facts["pipeline"], context.scope, facts["stored_names"])
+    )
     resolve.join_job_questions(gathered.gaps)
     assumptions = [
         *resolve.assume_separate_roles(facts["job"], facts["stored_names"]),
@@ -610,26 +602,19 @@ def run_collectors(tasks: Sequence[Task], context: CollectContext, gathered: Evi
         gathered.run(task, context)
 
 
-def find_deployed_merges(
-    context: CollectContext, gathered: EvidenceBuilder, cache: RunCache | None
-) -> dict[str, list[DeployedMerges]]:
+def find_deployed_merges(context: CollectContext, gathered: EvidenceBuilder) -> dict[str, list[DeployedMerges]]:
     """Return the pushes that deploy to production, for each repository."""
     if not _has_fact_or_gap(gathered, "job", "pipeline"):
         return {}
-    facts = dict(gathered.facts)
-    may_deploy_by_push = any(candidates(facts["job"], "tool", PULLED_IMAGE))  # a platform pulls the pushed image
+    jobs = gathered.facts["job"]
+    may_deploy_by_push = any(candidates(jobs, "tool", PULLED_IMAGE))  # a platform pulls the pushed image
     if may_deploy_by_push:
         # Connect a copy of the jobs, because manifests that are read later can still change the result.
-        jobs = facts["job"].copy()
+        jobs = jobs.copy()
         for job_id, job in _connect_releases(context, gathered).items():
             jobs.discard(job_id)
             jobs.add(job_id, job)
-        facts["job"] = jobs
-    if cache is None:
-        return resolve.find_deployed_merges(facts["pipeline"], facts["job"], context.scope)
-    from auditor.collect.reuse import derived
-
-    return derived.find_deployed_merges(cache, facts, context.scope)
+    return resolve.find_deployed_merges(gathered.facts["pipeline"], jobs, context.scope)
 
 
 def read_immutable_releases(context: CollectContext, gathered: EvidenceBuilder) -> None:

@@ -160,10 +160,9 @@ class Collector(Struct, frozen=True):
     """The folders of repositories in the options, and whether each is named without a glob."""
     discover: Callable[[Tree], Discovery] | None = None
     """Finds its files in a folder without auditor.yaml."""
-    divide: Callable[[Any, CollectContext], list[tuple[str, Any]]] | None = None
-    """Returns parts that can be read separately, in order: the name of a repository ("" for none) and the options that
-    read only this repository. Together, they yield the same as the undivided options. The options of a part must not
-    depend on other repositories, so that its output can be reused if those change."""
+    divide: Callable[[Any, CollectContext], list[Any]] | None = None
+    """Returns the options of the parts that can be read separately, such as one for each repository. In this order,
+    they yield the same as the undivided options."""
     JOINT: tuple[str, ...] = ()
     """Globs of file names, for a collector that reads the files of all repositories together, such as those of a
     cluster."""

@@ -30,7 +30,6 @@ from auditor.model.control import Aspect, Key, Status, worst_status
 from auditor.model.ids import rename_in_message, resource_id
 from auditor.model.report import Report, Result
 from auditor.policy.finding_changes import changed_findings
-from auditor.readers.inputs import identify
 
 Results = dict[Key, Result]
 _Texts = tuple[tuple[str, ...], ...]
@@ -85,7 +84,7 @@ def _index_results(old: Report, new: Report, renamed: Mapping[str, str]) -> tupl
     the filter compares the identities of objects instead of their fields.
     """
     moved = _find_moved_subjects(old, renamed)  # their results lose or gain an earlier result, so they must stay
-    old_objects, new_objects = list(map(identify, old.results)), list(map(identify, new.results))
+    old_objects, new_objects = list(map(id, old.results)), list(map(id, new.results))
     can_be_left_out = [result.status == "pass" and result.subject not in moved for result in new.results]
     shared = set(old_objects).intersection(compress(new_objects, can_be_left_out))
     before = {

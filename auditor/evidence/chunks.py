@@ -194,17 +194,10 @@ def join_evidence(tree: Tree, head: Mapping[str, Any], read: Read) -> Evidence:
     return msgspec.structs.replace(evidence, gaps=_restore_order(tree, "gaps", gaps), live=Facts(**live), **maps)
 
 
-def join_report(
-    tree: Tree,
-    head: Mapping[str, Any],
-    read: Read,
-    beside: Report | None = None,
-    complete_gaps: Callable[[list[bytes]], list[bytes]] = list,
-) -> Report:
+def join_report(tree: Tree, head: Mapping[str, Any], read: Read, beside: Report | None = None) -> Report:
     """Return the report that `divide` stored. Raises msgspec.ValidationError, like `join_evidence`.
 
     `beside` is a report that is already in memory. Both share equal results, because these need most of the memory.
-    `complete_gaps` adds the encoded gaps of the parts that `tree` omits.
     """
     fields, parts = _read_parts(tree, head, read)
     if COUNTS in fields:
@@ -217,7 +210,7 @@ def join_report(
         sources |= msgspec.json.decode(part["sources"], type=dict[str, SourceLine])
         gaps_by_part.append(msgspec.json.decode(part.get("gaps", b"[]"), type=list[msgspec.Raw]))
         encoded_results.append(bytes(part.get("results", b"[]")))
-    encoded_gaps = complete_gaps([bytes(gap) for gap in _restore_order(tree, "gaps", gaps_by_part)])
+    encoded_gaps = [bytes(gap) for gap in _restore_order(tree, "gaps", gaps_by_part)]
     numbers = {hash_gap(gap): number for number, gap in enumerate(encoded_gaps)}  # as stored: fields can be new
     shared = {result.key: result for result in beside.results if result.container in tree.pieces} if beside else {}
     results_by_part = []

@@ -61,11 +61,6 @@ class Archive(Struct, frozen=True):
     record: Callable[[StoredResponse], None] = lambda _: None
     """Adds a response from `download` to the responses of this run."""
 
-    @property
-    def version(self) -> str:
-        """Return `REMOTE@COMMIT`."""
-        return f"{self.remote}@{self.commit}"
-
 
 class WantedSettings(Struct, frozen=True):
     """The settings of a repository on which its jobs depend."""

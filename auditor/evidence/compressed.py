@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import hashlib
-from collections.abc import Iterable, Iterator, Mapping
-from itertools import groupby
+from collections.abc import Iterator, Mapping
 from typing import Any, TypeVar
 
 import msgspec
@@ -71,7 +69,6 @@ class PackedRecords(Mapping[str, R]):
         self._size = 0
         self._opened: dict[int, dict[str, bytes]] = {}
         self._kept: dict[int, bytes] = {}
-        self._digests: dict[int, bytes] = {}
         self._room = 0
 
     def keep_open(self, size: int) -> None:
@@ -131,11 +128,6 @@ class PackedRecords(Mapping[str, R]):
         self._compress_block()
         return PackedRecords, (self._kind, self._block_of, self._blocks)
 
-    def blocks(self) -> tuple[dict[str, int], list[bytes]]:
-        """Return the arguments that create the same mapping."""
-        self._compress_block()
-        return self._block_of, self._blocks
-
     def copy(self) -> PackedRecords[R]:
         """Return an independent mapping that shares the compressed blocks."""
         self._compress_block()
@@ -152,22 +144,6 @@ class PackedRecords(Mapping[str, R]):
             return True
         return self.raw_json(identity) == other.raw_json(identity)
 
-    def digest(self, identities: Iterable[str]) -> bytes:
-        """Return a hash that changes with these records. It can also change with others in the same blocks."""
-        self._compress_block()
-        runs = [(number, list(ids)) for number, ids in groupby(identities, self._block_of.__getitem__)]
-        for number, _ in runs:
-            if number not in self._digests:
-                self._digests[number] = hashlib.sha256(self._blocks[number]).digest()
-        return hashlib.sha256(msgspec.msgpack.encode([(self._digests[number], ids) for number, ids in runs])).digest()
-
-    def list_unshared(self, other: PackedRecords[R]) -> set[str]:
-        """Return the IDs of both mappings, without those of the records that they share since `copy`."""
-        pairs = zip(self._blocks, other._blocks, strict=False)
-        shared = {number for number, (own, others) in enumerate(pairs) if own is others}
-        moved = {identity for identity, _ in self._block_of.items() ^ other._block_of.items()}
-        return moved.union([identity for identity, number in self._block_of.items() if number not in shared])
-
     def discard(self, identity: str) -> None:
         """Remove a record if it exists."""
         self._block_of.pop(identity, None)
@@ -182,8 +158,6 @@ class PackedRecords(Mapping[str, R]):
         if data[0] < _MAP and len(data := deflate.decompress(data)) <= self._room:
             self._room -= len(data)
             self._kept[number] = data
-            if number in self._digests:  # only `digest` needs the compressed block
-                self._blocks[number] = data
         return data
 
     def _open(self, number: int, data: bytes = b"") -> dict[str, bytes]:
@@ -196,11 +170,11 @@ class PackedRecords(Mapping[str, R]):
             self._opened[number] = _split_block(data or self._read_block(number))
         return self._opened[number]
 
-    def select(self, marks: list[bytes], among: Iterable[str]) -> Iterator[tuple[str, R]]:
+    def select(self, marks: list[bytes]) -> Iterator[tuple[str, R]]:
         """Yield the records whose JSON contains a mark. Blocks without one are not divided into records. The caller can
         replace records meanwhile."""
         by_block: dict[int, list[bytes]] = {}
-        for identity in list(among):
+        for identity in list(self):
             number = self._block_of[identity]
             if number not in by_block:
                 by_block[number] = self._find_marks(number, marks)
@@ -244,25 +218,6 @@ class PackedRecords(Mapping[str, R]):
         return len(self._block_of)
 
 
-class Subset(Mapping[str, R]):
-    """Some records of a compressed mapping."""
-
-    def __init__(self, whole: PackedRecords[R], identities: Iterable[str]) -> None:
-        self.whole, self._identities = whole, {identity: identity for identity in identities}
-
-    def __getitem__(self, identity: str) -> R:
-        return self.whole[self._identities[identity]]
-
-    def __contains__(self, identity: object) -> bool:
-        return identity in self._identities
-
-    def __iter__(self) -> Iterator[str]:
-        return iter(self._identities)
-
-    def __len__(self) -> int:
-        return len(self._identities)
-
-
 def has_same_record(first: Mapping[str, R], second: Mapping[str, R], identity: str) -> bool:
     """Return whether both mappings contain the same record with this ID."""
     if isinstance(first, PackedRecords) and isinstance(second, PackedRecords):
@@ -272,11 +227,8 @@ def has_same_record(first: Mapping[str, R], second: Mapping[str, R], identity: s
 
 def list_different(first: Mapping[str, R], second: Mapping[str, R]) -> list[str]:
     """Return the sorted IDs for which two mappings do not contain the same record."""
-    if isinstance(first, PackedRecords) and isinstance(second, PackedRecords):
-        identities = first.list_unshared(second)
-    else:
-        identities = {*first, *second}
-    return sorted(identity for identity in identities if not has_same_record(first, second, identity))
+    identities = sorted({*first, *second})  # in this order, consecutive records are in the same block
+    return [identity for identity in identities if not has_same_record(first, second, identity)]
 
 
 def candidates(records: Mapping[str, R], field: str, *values: str | None) -> Iterator[tuple[str, R]]:
@@ -294,7 +246,5 @@ def with_entries(records: Mapping[str, R], *fields: str, single: str = "") -> It
 
 def _select(records: Mapping[str, R], marks: list[bytes]) -> Iterator[tuple[str, R]]:
     if isinstance(records, PackedRecords):
-        return records.select(marks, records)
-    if isinstance(records, Subset):
-        return records.whole.select(marks, records)
+        return records.select(marks)
     return ((identity, records[identity]) for identity in list(records))

@@ -23,7 +23,6 @@ from auditor.model.installation import Installation, JobInstallation
 from auditor.model.place import At, Source, source_id
 from auditor.readers.http import errors
 from auditor.readers.http.response_store import ResponseStore, StoredResponse, default_folder
-from auditor.readers.inputs import Moment
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.json_locations import ResponseDocument
@@ -250,8 +249,6 @@ class CollectContext(Struct, frozen=True):
     """Provides the files of other repositories. None if no server is configured, or without credentials."""
     read_labels: LabelReader | None = None
     """Provides the history of the labels of pull requests. None if no server is configured."""
-    reusable_commits: frozenset[str] = frozenset()
-    """`OWNER/NAME@COMMIT` of the archives that an earlier audit has read. They are downloaded only if they are needed."""
     progress: Callable[[str], None] = _no_progress
     ledger: SourceLedger = field(default_factory=SourceLedger)
     """Records what is read."""
@@ -275,16 +272,16 @@ class CollectContext(Struct, frozen=True):
         """Return `places` and `own` by name."""
         return {place.name: place for place in (*self.places, self.own) if place is not None}
 
-    def time(self) -> Moment:
-        """Return the time of the audit for comparisons, 0 if it is not set."""
-        return Moment.of(int(datetime.fromisoformat(self.as_of).timestamp()) if self.as_of else 0, "as_of")
+    def time(self) -> int:
+        """Return the time of the audit in seconds since 1970, 0 if it is not set."""
+        return int(datetime.fromisoformat(self.as_of).timestamp()) if self.as_of else 0
 
-    def period_start(self) -> Moment:
-        """Return the start of the audit period for comparisons. If no source covers activity, it starts DEFAULT_PERIOD
-        days before the audit."""
+    def period_start(self) -> int:
+        """Return the start of the audit period in seconds since 1970. If no source covers activity, it starts
+        DEFAULT_PERIOD days before the audit."""
         if self.period is None:
-            return Moment.of(int(self.time()) - DEFAULT_PERIOD * 86_400, "period")
-        return Moment.of(int(datetime.fromisoformat(self.period.start).timestamp()), "period")
+            return self.time() - DEFAULT_PERIOD * 86_400
+        return int(datetime.fromisoformat(self.period.start).timestamp())
 
     def find_checkout(self, name: str) -> RepositoryRoot | None:
         """Return the checkout of the repository `OWNER/NAME`. A folder without a remote of its own has the name of the

@@ -4,19 +4,17 @@ from __future__ import annotations
 
 import hashlib
 from array import array
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
-from pathlib import Path
 from typing import Any, NamedTuple
 
 import msgspec
 from msgspec import Struct
 
-from auditor.evidence.compressed import encode
 from auditor.evidence.placeholders import Placeholder, find_placeholders
 from auditor.model.place import At, Source
 from auditor.readers import deflate
-from auditor.readers.text import files, memo, redact
+from auditor.readers.text import memo, redact
 from auditor.readers.text.yaml import TextError, decode, split_lines
 
 CONTEXT = 2
@@ -28,19 +26,6 @@ _PLAIN_FILES, _PLAIN_BYTES = 16, 32 * 1024
 """The first small files are not compressed. Many ledgers exist only while one repository is read."""
 _OFFSETS = tuple(range(-CONTEXT, CONTEXT + 1))
 _YAML = (".yaml", ".yml", ".json")
-
-
-class Excerpt(Struct, frozen=True, array_like=True):
-    """What remains of a source without its text."""
-
-    source: Source
-    """The source without `read_at`."""
-    quoted: list[int] = []
-    """The lines that facts refer to."""
-    was_read: bool = False
-    """Whether its text was recorded."""
-    lines: bytes = b"{}"
-    """The redacted lines around `quoted` as canonical JSON, because most audits only copy them."""
 
 
 class _Content(NamedTuple):
@@ -71,10 +56,6 @@ class SourceLedger(Struct):
     _hidden: dict[str, set[str]] = {}
     """File -> the secrets that it repeats without their keys."""
     _new_secrets: list[tuple[str, set[str]]] = []
-    _excerpts: dict[str, list[Excerpt]] = {}
-    """The sources that were read, but whose text is not available."""
-    _root: Path | None = None
-    """The folder that the files in `_excerpts` are relative to."""
 
     def add(self, identity: str, source: Source, text: bytes | None = None) -> None:
         """Add a source. Without `text`, an existing source with the same ID remains."""
@@ -114,11 +95,6 @@ class SourceLedger(Struct):
         new, self._new_secrets = self._new_secrets, []
         return new
 
-    def contains_secret(self, text: str) -> bool:
-        """Return whether a text contains a secret of a file that was read."""
-        secrets = set[str]().union(*self._secrets.values())
-        return bool(secrets) and any(redact.KnownValues(secrets).find(text))
-
     def hide(self, identity: str, known: redact.KnownValues) -> None:
         """Remove these secrets from the quoted lines of a file too."""
         if identity in self._secrets:
@@ -140,44 +116,6 @@ class SourceLedger(Struct):
         for identity, numbers in other._quoted_lines.items():
             self._quoted_lines.setdefault(identity, array("Q")).extend(numbers)
 
-    def to_excerpts(self) -> dict[str, Excerpt]:
-        """Return the sources without their texts, which can contain secrets."""
-        excerpts = {
-            identity: Excerpt(
-                msgspec.structs.replace(source, read_at="", lines={}),
-                sorted(set(self._quoted_lines.get(identity, ()))),
-                identity in self._texts,
-                encode(source.lines),
-            )
-            for identity, source in self.excerpts()
-        }
-        elsewhere = Source(uri="", kind="file", collector="", read_at="")
-        for identity in sorted(self._quoted_lines.keys() - excerpts.keys()):
-            excerpts[identity] = Excerpt(elsewhere, sorted(set(self._quoted_lines[identity])))
-        return excerpts
-
-    def can_add(self, excerpts: Mapping[str, Excerpt], hashes: dict[str, str]) -> bool:
-        """Return whether no source was read with another text, whose lines would then have to be quoted. `hashes`
-        collects the sources of the excerpts that are added together."""
-        for identity, excerpt in excerpts.items():
-            if excerpt.was_read:
-                is_known = identity in self._texts or identity in self._excerpts
-                first = self.sources[identity] if is_known else excerpt.source
-                if hashes.setdefault(identity, first.sha256) != excerpt.source.sha256:
-                    return False
-        return True
-
-    def add_excerpts(self, excerpts: Mapping[str, Excerpt], root: Path, read_at: str) -> None:
-        """Add the result of `to_excerpts`, as if the sources had been read now in the folder `root`."""
-        self._root = root
-        for identity, excerpt in excerpts.items():
-            if excerpt.was_read:
-                self._excerpts.setdefault(identity, []).append(excerpt)
-            if excerpt.was_read or (excerpt.source.uri and identity not in self.sources):
-                self.sources[identity] = msgspec.structs.replace(excerpt.source, read_at=read_at)
-            if excerpt.quoted:
-                self._quoted_lines.setdefault(identity, array("Q")).extend(excerpt.quoted)
-
     def quote(self, locations: Iterable[At]) -> None:
         """Include these lines in the excerpts of their sources."""
         for at in locations:
@@ -186,18 +124,9 @@ class SourceLedger(Struct):
                     self._quoted_lines[at.source] = array("Q")
                 self._quoted_lines[at.source].append(at.line)
 
-    def encode_source(self, identity: str) -> bytes:
-        """Return the canonical JSON of a source in `excerpts`."""
-        source, quoting = self.sources[identity], [each for each in self._excerpts.get(identity, ()) if each.quoted]
-        is_reused = len(quoting) == 1 and source.kind == "file" and identity not in self._texts
-        if is_reused and self._quoted_lines[identity].tolist() == quoting[0].quoted:
-            return encode(msgspec.structs.asdict(source) | {"lines": msgspec.Raw(quoting[0].lines)})
-        return encode(next(self.excerpts([identity]))[1])
-
     def clear(self) -> None:
         """Remove all sources to free their memory."""
-        self.sources, self._texts, self._quoted_lines, self._excerpts = {}, {}, {}, {}
-        self.readings = {}
+        self.sources, self._texts, self._quoted_lines, self.readings = {}, {}, {}, {}
 
     def count_texts(self) -> int:
         """Return the number of sources whose text is available."""
@@ -213,13 +142,6 @@ class SourceLedger(Struct):
                     source, query=self._redact(identity, source.query, redact.find_secrets(source.query))
                 )
             data = _unpack(packed) if quoted and packed is not None else None
-            if quoted and data is None and (earlier := self._excerpts.get(identity)):
-                lines = {
-                    number: line for excerpt in earlier for number, line in msgspec.json.decode(excerpt.lines).items()
-                }
-                source = msgspec.structs.replace(source, lines=lines)
-                if set(quoted).difference(*(excerpt.quoted for excerpt in earlier)):
-                    data = self._read_again(source)  # another collector refers to further lines
             if not quoted or data is None:
                 yield identity, source
                 continue
@@ -246,16 +168,6 @@ class SourceLedger(Struct):
             return text
         known = redact.KnownValues([*_lines_of(text, spans), *self._hidden.get(identity, ())])
         return redact.remove_values(redact.replace_spans(text, spans), [known] if known.count else [])
-
-    def _read_again(self, source: Source) -> bytes | None:
-        """Return the text of a file, None if it is not a file or has changed."""
-        if source.kind != "file" or self._root is None:
-            return None
-        try:
-            data = files.read(self._root / source.uri, limit=source.size)
-        except files.Unreadable:
-            return None
-        return data if hashlib.sha256(data).hexdigest() == source.sha256 else None
 
 
 def _prepare(data: bytes, *, is_plain: bool = False) -> _Content:

@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING, Self
 
 import msgspec
 
-from auditor.evidence.reuse import RunCache
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.policy.library import Library
@@ -19,7 +18,6 @@ from auditor.workers import Workers
 if TYPE_CHECKING:
     from auditor.policy.confirmations import Confirmations
     from auditor.policy.engine import Engine, Policies
-    from auditor.policy.reused_answers import ReusingPolicies
 
 Progress = Callable[[str], None]
 
@@ -83,12 +81,11 @@ def evaluate(
     timeout: float = 60.0,
     jobs: int = 0,
     progress: Progress = lambda _: None,
-    cache: RunCache | None = None,
     workers: Workers | None = None,
     on_confirmations: Callable[[Confirmations], None] = lambda _: None,
 ) -> Report:
-    """Return the report of the evidence. With `cache`, the engine evaluates only what changed since the last call.
-    `on_confirmations` receives the object that drafts new ones. Raises PolicyError, EngineError, WorkerError."""
+    """Return the report of the evidence. `on_confirmations` receives the object that drafts new confirmations.
+    Raises PolicyError, EngineError, WorkerError."""
     if loaded is None:
         with LoadedPolicies() as new:
             return evaluate(
@@ -99,7 +96,6 @@ def evaluate(
                 timeout=timeout,
                 jobs=jobs,
                 progress=progress,
-                cache=cache,
                 workers=workers,
                 on_confirmations=on_confirmations,
             )
@@ -122,11 +118,10 @@ def evaluate(
         from auditor.policy.engine.remote import RemotePolicies
 
         policies = RemotePolicies(policies, rego, library.modules, data, workers, built_in=library.ours)
-    reusing = None if cache is None else _with_earlier_answers(policies, cache, loaded.identity(engine), library, data)
     run = ControlRun(
         evidence,
         library.controls,
-        reusing or policies,
+        policies,
         parameters,
         in_production=()
         if "other_namespaces" in library.lacks
@@ -146,18 +141,5 @@ def evaluate(
         run.evaluate_table(marks.facts, marks.gaps, find_former_ids(report.readiness, marks.facts))
         report, confirmations, _ = finish()
         report = join_questions(report, marks.questions)
-    if reusing is not None:
-        reusing.save()
     on_confirmations(confirmations)
     return report
-
-
-def _with_earlier_answers(
-    policies: Policies, cache: RunCache, engine: dict[str, str], library: Library, data: bytes
-) -> ReusingPolicies:
-    """Return policies that reuse the answers in the cache. `engine` identifies the engine. `data`: the parameters."""
-    from auditor import package_data
-    from auditor.policy.reused_answers import ReusingPolicies
-
-    identity = [package_data.build_hash(), engine, library.sha256, data]
-    return ReusingPolicies(policies, cache, library, msgspec.json.encode(identity, order="sorted"))

@@ -62,8 +62,9 @@ class Shards:
             common = {kind: [*common.get(kind, ()), *clusters.get(kind, ())] for kind in {*common, *clusters}}
         self._by_reference = _by_reference(clusters) if self._follows else {}
         self._common = {kind: self._facts(kind, ids) for kind, ids in common.items()}
-        self._time = encode({"as_of": evidence.as_of, "period": evidence.period})[:-1] + b",\n"
         self._base: dict[str, Any] = {
+            "as_of": evidence.as_of,
+            "period": evidence.period,
             "scope": msgspec.Raw(encode(evidence.scope)),
             **{kind: msgspec.Raw(encode(self._common.get(kind, {}))) for kind in KINDS},
         }
@@ -78,13 +79,13 @@ class Shards:
         self.without_own_facts = frozenset(name for name in self.names if name not in self._by_container)
 
     def document(self, name: str) -> bytes:
-        """Return the document of one container as JSON. Its first line contains only the time of the audit."""
+        """Return the document of one container as JSON."""
         ids_by_type = self._by_container.get(name, {})
         own = {kind: self._facts(kind, ids) for kind, ids in ids_by_type.items()}
         for kind, identity in self._referenced_in_clusters(ids_by_type):
             own.setdefault(kind, {}).update(self._facts(kind, [identity]))
         fields = {**self._base, **{kind: {**self._common.get(kind, {}), **facts} for kind, facts in own.items()}}
-        return EncodedFacts(self._time + memoryview(encode(fields))[1:])
+        return EncodedFacts(encode(fields))
 
     def _referenced_in_clusters(self, ids_by_type: Ids) -> Iterator[tuple[str, str]]:
         """Yield the type and ID of each fact in clusters to which these facts refer, in the fields of `follows`."""

@@ -9,9 +9,6 @@ import zlib
 from functools import cache
 from types import ModuleType
 
-_PADDING = bytes(16)
-"""isal 1.7 and 1.8 lose the bytes after the compressed data if there are only a few."""
-
 
 @cache
 def _load_library() -> ModuleType:
@@ -36,16 +33,3 @@ def decompress(data: bytes) -> bytes:
     except library.error as error:
         raise zlib.error(str(error)) from None
     return original
-
-
-def decompress_start(data: bytes) -> tuple[bytes, bytes]:
-    """Return the original of the compressed data at the start, and the bytes that follow it. Raises zlib.error."""
-    library = _load_library()
-    stream = library.decompressobj()
-    try:
-        original = stream.decompress(data + _PADDING)
-    except library.error as error:
-        raise zlib.error(str(error)) from None
-    if len(stream.unused_data) < len(_PADDING):
-        raise zlib.error("the compressed data is incomplete")
-    return original, stream.unused_data[: -len(_PADDING)]

@@ -10,7 +10,6 @@ from operator import attrgetter
 from pathlib import Path
 from typing import NamedTuple, TypeVar
 
-from auditor.readers import inputs
 from auditor.readers.git.missing import missing_parts
 from auditor.readers.text import excluded_store, unchanged_folder
 from auditor.readers.text.files import (
@@ -54,17 +53,13 @@ def list_once(root: Path) -> Iterator[Callable[[], None]]:
 
 
 def search_once(search: Callable[[Path], T], folder: Path) -> T:
-    """Return `search(folder)`, or its earlier result if the files cannot have changed since then.
-
-    Whatever records the inputs of a result must receive each access, so a search is shared only within one recording.
-    """
+    """Return `search(folder)`, or its earlier result if the files cannot have changed since then."""
     unchanged = unchanged_folder.get_unchanged_folder()
-    holder = inputs.state.recorder or (unchanged if unchanged and folder.is_relative_to(unchanged.root) else None)
-    if holder is None or is_tracking_opened_files():
+    if unchanged is None or not folder.is_relative_to(unchanged.root) or is_tracking_opened_files():
         return search(folder)
-    if (search, folder) not in holder.searches:
-        holder.searches[search, folder] = search(folder)
-    result: T = holder.searches[search, folder]
+    if (search, folder) not in unchanged.searches:
+        unchanged.searches[search, folder] = search(folder)
+    result: T = unchanged.searches[search, folder]
     return result
 
 

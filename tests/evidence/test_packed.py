@@ -5,7 +5,7 @@ import zlib
 import msgspec
 import pytest
 
-from auditor.evidence.compressed import BLOCK, PIECE, PackedRecords, candidates, encode, has_same_record
+from auditor.evidence.compressed import BLOCK, PIECE, PackedRecords, candidates, encode, has_same_record, list_different
 from auditor.model import Source
 from auditor.readers import deflate
 from auditor.readers.shell.expand import create_field
@@ -85,6 +85,12 @@ def test_copy_is_independent():
     assert [name for name in original if not has_same_record(original, copy, name)] == ["s00001", "s00002"]
 
 
+def test_changed_removed_and_added_records_differ():
+    other = sources(4) | {"s00001": Source(uri="other", kind="file")}
+    del other["s00002"]
+    assert list_different(packed(sources(3)), packed(other)) == ["s00001", "s00002", "s00003"]
+
+
 def test_candidates_have_one_of_the_values():
     records = packed(sources(20) | {"t": Source(uri='"ä".*', kind="file")})
     assert [name for name, _ in candidates(records, "uri", "a/1", '"ä".*')] == ["s00001", "t"]
@@ -104,7 +110,7 @@ def test_new_blocks_are_not_compressed_up_to_a_size():
     records.keep_open(size)
     for identity, record in sources(100).items():
         records.add(identity, record)
-    assert size / 2 < sum(len(block) for block in records.blocks()[1] if b"x" * 200 in block) < size * 1.1
+    assert size / 2 < sum(len(block) for block in records._blocks if b"x" * 200 in block) < size * 1.1
     assert dict(records) == sources(100)
 
 
@@ -128,29 +134,8 @@ def test_an_argument_of_a_command_is_stored_as_text():
         encode(object())
 
 
-def test_an_open_block_replaces_the_compressed_one_and_keeps_its_digest():
-    plain = sources(500)
-    made = packed(plain)
-    digest, copy = made.digest(made), made.copy()
-    made.keep_open(100 * BLOCK)
-
-    assert made == plain
-    assert all(b"x" * 200 in block for block in made.blocks()[1])
-    assert made.digest(made) == digest
-    assert all(has_same_record(made, copy, identity) for identity in plain)
-
-
-@pytest.mark.parametrize("rest", [b"", b"\x80", b"rest" * 9000], ids=len)
-def test_the_bytes_after_compressed_data_are_returned(rest):
-    for size in range(0, 70_000, 997):
-        data = str(list(range(size // 6))).encode()
-        assert deflate.decompress_start(deflate.compress(data) + rest) == (data, rest)
-    with pytest.raises(zlib.error):
-        deflate.decompress_start(b"damaged" + rest)
-
-
 def test_truncated_compressed_data_is_an_error():
     data = deflate.compress(str(list(range(100))).encode())
     for size in range(len(data)):
         with pytest.raises(zlib.error):
-            deflate.decompress_start(data[:size])
+            deflate.decompress(data[:size])

@@ -8,7 +8,7 @@ from auditor import api
 from auditor.errors import AnnotationError
 from auditor.model.configuration import Known, ServiceEntry, WaiverSpec
 from auditor.model.gap import Gap
-from auditor.policy import catalogue, evaluation
+from auditor.policy import catalogue
 from auditor.policy.metadata.annotations import control_of
 from auditor.policy.scaffold import scaffold
 from tests import auditing
@@ -94,18 +94,3 @@ def test_a_bad_process_is_an_error(tmp_path, processes, message):
         control_of("images.rego", source)
     line = source.splitlines().index(f"#   processes: {processes}") + 1
     assert str(error.value).startswith(f"images.rego:{line}:")
-
-
-class MemoryCache(dict):
-    load, save = dict.get, dict.__setitem__
-
-
-def test_cached_answers_follow_the_process(mixed):
-    cache, reviewed = MemoryCache(), replace(mixed, scope=replace(mixed.scope, process="reviewed"))
-    with evaluation.LoadedPolicies(with_engine_hash=False) as loaded:
-        before, after = (
-            evaluation.evaluate(evidence, auditing.library(), loaded=loaded, jobs=1, cache=cache)
-            for evidence in (mixed, reviewed)
-        )
-    assert statuses(before, "duties.production_gated")[f"{SHOP}#main/deploy"] == "fail"
-    assert after.results == auditing.judge(reviewed).results != before.results

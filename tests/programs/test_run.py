@@ -6,14 +6,11 @@ import os
 import signal
 import sys
 import threading
-from unittest.mock import Mock
 
 import pytest
 
 from auditor import programs
-from auditor.collect.reuse import file_access
 from auditor.programs import Limits
-from auditor.readers import inputs
 
 WITH_CHILD = "import subprocess as s; print(s.Popen(['sleep', '600'], stdout=s.DEVNULL, stderr=s.DEVNULL).pid)"
 
@@ -76,14 +73,6 @@ def test_only_an_interactive_program_can_leave_a_process_behind(interactive):
     if is_left:
         os.kill(pid, signal.SIGKILL)
     assert is_left == interactive
-
-
-def test_a_collector_that_runs_a_program_is_not_reused(monkeypatch):
-    calls = []
-    monkeypatch.setattr(inputs, "prevent_reuse", lambda: calls.append("prevented"))
-    with file_access.watch(Mock()):
-        programs.run(["true"], Limits())
-    assert calls
 
 
 def test_a_missing_program_is_named():

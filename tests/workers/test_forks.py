@@ -146,7 +146,6 @@ def test_a_daily_run_has_the_same_report_and_parts(tmp_path, auditor, copies, mo
     bench_organization.change(folder, 1)
     copies.clear()
     alone, divided = (audit(jobs, "2026-11-24") for jobs in stores)
-    assert "Reused 2 of 3 repositories" in divided.err
     assert copies
     assert divided.out == alone.out
     runs = [Store(str(store)).run(2) for store in stores.values()]

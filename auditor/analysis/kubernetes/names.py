@@ -9,7 +9,6 @@ from pathlib import Path
 
 from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.readers.folders import shared_path
-from auditor.readers.inputs import identify
 from auditor.readers.text.kustomization_keys import parse_kustomization_file
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
@@ -140,8 +139,8 @@ def nodes(document: Node, but: frozenset[str] = frozenset()) -> Iterator[Node]:
     pending, visited = [document], set[int]()
     while pending:
         node = pending.pop()
-        if identify(node) not in visited:  # YAML aliases repeat nodes
-            visited.add(identify(node))
+        if id(node) not in visited:  # YAML aliases repeat nodes
+            visited.add(id(node))
             yield node
             if node.entries:
                 pending += [value for key, value in node.entries.items() if key not in but]

@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 from auditor.api.alerts import Alerts
 from auditor.api.projects import Project
 from auditor.api.runtime import Runtime
 from auditor.api.store.default_place import note_default_register
-from auditor.evidence.reuse import RunCache
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
+
+if TYPE_CHECKING:
+    from auditor.collect.github_responses import RunCache
 
 
 class History:
@@ -16,7 +20,7 @@ class History:
 
     has_store = False
     cache: RunCache | None = None
-    """The work of earlier runs, to reuse."""
+    """Keeps GitHub's responses between runs."""
 
     def __init__(self, project: Project, runtime: Runtime, *, is_expected: bool = False) -> None:
         """`is_expected`: whether the user may expect this audit to update a register of changes."""
@@ -27,7 +31,7 @@ class History:
         return self._project
 
     def prepare(self, evidence: Evidence) -> None:
-        """Decide whether this run is saved, and start the work that can run during the evaluation."""
+        """Decide whether this run is saved, and save the cache if it is."""
 
     def add(self, report: Report, evidence: Evidence, *, with_register: bool) -> Report:
         """Save this run, and return the report with the earlier runs."""

@@ -25,13 +25,14 @@ class StoredHistory(History):
     """Compares a run with the previous one, and saves it if it may. An error of the store does not hide the findings."""
 
     has_store = True
+    cache: HeldCache | None
 
     def __init__(self, project: Project, runs: Runs, alerts: Alerts, *, reuse: bool) -> None:
         super().__init__(project, runs.runtime)
         self._runs, self._alerts = runs, alerts
         self._saved: Run | None = None
         self._error: StoreError | None = None
-        self.cache = self._held = HeldCache(StoreCache(runs.store)) if reuse and runs.objection is None else None
+        self.cache = HeldCache(StoreCache(runs.store)) if reuse and runs.objection is None else None
 
     def with_previous_run(self) -> Project:
         return replace(self._project, configuration=self._runs.with_previous_schedule(self._project.configuration))
@@ -39,12 +40,12 @@ class StoredHistory(History):
     def prepare(self, evidence: Evidence) -> None:
         configuration = self._project.configuration
         runs = self._runs = self._alerts.runs = self._runs.with_audited_files(configuration, evidence)
-        self.cache = self._held.release() if self._held is not None and runs.objection is None else None
+        if runs.objection is None and self.cache is not None:
+            self.cache.release()
         if runs.objection is None and has_default_store(configuration.root):
             from auditor.api.register.copies import copy_default_register
 
             copy_default_register(configuration.root, runs.store, runs.store.organization, runs.runtime)
-        runs.prepare_comparison(evidence)
 
     def add(self, report: Report, evidence: Evidence, *, with_register: bool) -> Report:
         runs, library, configuration = self._runs, self._project.library, self._project.configuration

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Mapping
-from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -31,7 +30,6 @@ from auditor.reports import json
 from auditor.runs.provenance import MAX_DELAY, describe_delay, find_timing
 from auditor.runs.store import NewRun, Store
 from auditor.runs.store import configuration as configured
-from auditor.runs.store.divided import Divided
 from auditor.runs.store.objects import BUCKETS
 from auditor.runs.store.origin import Objection, decide_official
 from auditor.runs.store.previous_run import find_previous_run
@@ -58,8 +56,6 @@ class Runs(Struct, frozen=True):
     """Path -> text of auditor.yaml and the files that it refers to."""
     root: Path | None = None
     """Folder of auditor.yaml."""
-    divided: list[Divided] = []
-    """Parts of the evidence and the report of this run. The comparison creates them, and `save` uses them again."""
 
     def with_audited_files(self, configuration: Configuration, evidence: Evidence) -> Runs:
         """Return the store for a run that has read these files. An uncommitted one can end its permission to write."""
@@ -78,12 +74,6 @@ class Runs(Struct, frozen=True):
             last = next(timely, None)
             as_of = last.as_of if last is not None else as_of
         return msgspec.structs.replace(configuration, before=find_previous_run(self.store, last, interval, as_of))
-
-    def prepare_comparison(self, evidence: Evidence) -> None:
-        """Let another process divide the evidence while this one evaluates it."""
-        if self.last is not None:
-            with suppress(StoreError):  # `with_earlier_runs` reports it
-                self.divided[:] = [self.store.start_dividing(self.last, evidence, self.runtime.workers)]
 
     def with_earlier_runs(
         self, report: Report, evidence: Evidence, library: Library
@@ -110,10 +100,9 @@ class Runs(Struct, frozen=True):
 
         names = Names(self.settings.renamed, lambda: aliases(library.controls))
         try:
-            sides, comparison = compare_with(self.last)
-            tree = next(divided.parts.tree for divided in self.divided if divided.document is sides.new)
+            _, comparison = compare_with(self.last)
             report = msgspec.structs.replace(report, comparison=comparison)
-            days = past(self.store, self.store.runs(), report, parse_duration(self.settings.every), names, tree)
+            days = past(self.store, self.store.runs(), report, parse_duration(self.settings.every), names)
             _, shown = compare_with(followed or self.last)
         except (EvidenceError, StoreError) as error:
             self.runtime.warn(f"The report does not include earlier runs: {error}", error.hint)
@@ -162,10 +151,7 @@ class Runs(Struct, frozen=True):
         from auditor.compare import Changes, Sides, compare
         from auditor.policy.former_subjects import current_ids
 
-        if previous == self.last:
-            old_evidence, old, self.divided[:] = self.store.documents_before(previous, evidence, report, self.divided)
-        else:  # the parts in `divided` refer to the last run
-            old_evidence, old = self.store.evidence(previous), self.store.report(previous, report)
+        old_evidence, old = self.store.evidence(previous), self.store.report(previous, report)
         renamed = {**self.settings.renamed, **(evidence.configuration.redirected or {}), **current_ids(evidence)}
         changes, policies = Changes(old_evidence, evidence, renamed), (self.store.policies(previous), library.modules)
         name = f"run {previous.number}"
@@ -173,9 +159,7 @@ class Runs(Struct, frozen=True):
         sides = msgspec.structs.replace(
             sides,
             builds=(previous.build, package_data.build_hash()),
-            check_commits=lambda servers: self._check_commits(
-                old, evidence if servers is evidence else self.store.evidence(previous), report.as_of
-            ),
+            check_commits=lambda servers: self._check_commits(old, servers, report.as_of),
         )
         return sides, msgspec.structs.replace(compare(sides), whole=True, decides=False)
 
@@ -205,7 +189,6 @@ class Runs(Struct, frozen=True):
                 report=alone,
                 evidence_sha256=documents.file_sha256(evidence, report.evidence_sha256),
                 report_sha256=json.sha256(alone),
-                divided=self.divided,
                 policies=library.modules,
                 configuration=self.configuration,
                 causes=report.comparison.causes if report.comparison is not None else (),

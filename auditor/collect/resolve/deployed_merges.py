@@ -27,10 +27,10 @@ _Neighbors = Callable[[str], list[Pipeline]]
 
 
 def find_deployed_merges(
-    pipelines: Mapping[str, Pipeline], jobs: Mapping[str, Job], scope: Scope, read: Container[str] = ()
+    pipelines: Mapping[str, Pipeline], jobs: Mapping[str, Job], scope: Scope
 ) -> dict[str, list[DeployedMerges]]:
-    """Return the pushes that deploy the application to production, for each repository. If a Git tag does, only tags count.
-    `read`: all repositories with pipelines, if `pipelines` contains only some of them."""
+    """Return the pushes that deploy the application to production, for each repository. If a Git tag does, only tags
+    count."""
     by_repository: dict[str, list[str]] = {}
     for identity in pipelines:
         by_repository.setdefault(repository_of(identity), []).append(identity)
@@ -39,7 +39,7 @@ def find_deployed_merges(
     for _, job in with_entries(jobs, "dispatches"):
         if job.dispatches:
             senders.setdefault(repository_of(job.pipeline), []).append(job)
-    merges = _find_possible_merges(pipelines, jobs, senders, neighbors, read or by_repository)
+    merges = _find_possible_merges(pipelines, jobs, senders, neighbors, by_repository)
     by_tag: dict[str, list[DeployedMerges]] = {}
     builders, versioned = cache(lambda: _find_commit_builders(jobs)), cache(lambda: _find_versioned_pipelines(jobs))
     for _, job in candidates(jobs, "verb", *_VERBS):

@@ -51,7 +51,7 @@ def repository_archive(repository: GithubRepository) -> Archive:
     is_for_worker = api.context.workers_download and not any(
         repository_key(place.remote) == repository_key(remote) for place in api.context.places
     )
-    if commit and not is_for_worker and f"{repository.name}@{commit}" not in api.context.reusable_commits:
+    if commit and not is_for_worker:
         if api.takes_shortcuts and not (api.context.answers.replay or api.context.answers.offline):
             _store_from_link(api.client, repository.name, commit)
         api.archive(repository.name, commit)

@@ -22,7 +22,6 @@ from auditor.collectors.github_actions.jobs.analyzed import AnalyzedJob, Reposit
 from auditor.evidence.context import CollectContext
 from auditor.model import Fact, Gap
 from auditor.model.configuration import Scope
-from auditor.readers import inputs
 from auditor.readers.text import files, memo
 
 JOB_BYTES = 60_000
@@ -84,7 +83,7 @@ class _Kept(Struct, frozen=True):
 def analyze_once(options: object, context: CollectContext, analyze: Callable[[], Analysis]) -> Analysis:
     """Return the result of `analyze`, or the one from which the scope was assumed. `options`: what `analyze` depends on
     besides the context."""
-    if inputs.state.recorder is not None or context.rule_paths.get("configuration"):  # a recorder must see each read
+    if context.rule_paths.get("configuration"):
         return analyze()
     key = _key(options, context)
     kept: _Kept | None = memo.take(key)

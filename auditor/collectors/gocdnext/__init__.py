@@ -105,12 +105,12 @@ def repositories(config: Config, root: Path) -> list[tuple[Path, bool]]:
     return [(files.repository_folder(path), is_named) for path in globs.expand_path(config.path, root)]
 
 
-def divide(config: Config, context: CollectContext) -> list[tuple[str, Config]]:
+def divide(config: Config, context: CollectContext) -> list[Config]:
     """Return the options for each folder that the path matches."""
     from auditor.readers.text import globs
 
     matches = globs.literal_paths(config.path, context.root)
-    return [(context.place_of(match).name, replace(config, path=path)) for match, path in matches] or [("", config)]
+    return [replace(config, path=path) for _, path in matches] or [config]
 
 
 def paths(config: Config) -> list[str]:

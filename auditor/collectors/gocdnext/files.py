@@ -41,7 +41,6 @@ def repository_folder(path: Path) -> Path:
 
 def read_pipeline_files(path: Path, version: Version, context: CollectContext) -> PipelineFiles:
     """Read the files that gocdnext loads from a path."""
-    # An audit that reuses all pipelines needs only `repository_folder`.
     from auditor.collectors.gocdnext import project
     from auditor.collectors.gocdnext.decode import decode
     from auditor.collectors.gocdnext.starts import normalize_url

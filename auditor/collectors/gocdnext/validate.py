@@ -9,7 +9,6 @@ from auditor.collectors.gocdnext import scalars
 from auditor.collectors.gocdnext.pipeline import UNCLEAR
 from auditor.collectors.gocdnext.schema import Either, KeyedMap, ListOf, MapOf, Shape
 from auditor.model.place import At
-from auditor.readers.inputs import identify
 from auditor.readers.text import yaml_mistakes
 from auditor.readers.text.located import Diagnostic, key_position, position, position_of
 from auditor.readers.text.scalars import resolve_tag
@@ -49,7 +48,7 @@ class _Validator:
         """Check a value. `path` is its path, "" for a job or the file; `job` is the name of the job that contains it,
         or ""."""
         if node.entries is not None or node.items is not None:
-            if (pair := (identify(node), identify(shape))) in self.seen:
+            if (pair := (id(node), id(shape))) in self.seen:
                 return  # a YAML alias: its value was already checked
             self.seen.add(pair)
         elif shape == "text" and node.tag == "str":

@@ -111,7 +111,7 @@ def _insert_examples(text: str) -> str:
     return text.replace(TAG, EXAMPLE_TAG).replace(DIGEST, EXAMPLE_DIGEST)
 
 
-def divide(config: Config, context: CollectContext) -> list[tuple[str, Config]]:
+def divide(config: Config, context: CollectContext) -> list[Config]:
     """Return the options for each chart."""
     from auditor.collectors.helm import collecting
 

@@ -10,7 +10,6 @@ import re
 import shutil
 import sys
 import tempfile
-import zlib
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -24,7 +23,6 @@ from auditor.collectors.helm import sdk_process, worker
 from auditor.collectors.helm.chart import ChartFiles
 from auditor.collectors.helm.sdk_process import HelmExited
 from auditor.installation import HELM_PROGRAM
-from auditor.readers import inputs
 from auditor.readers.text import memo, redact
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import shorten
@@ -37,9 +35,7 @@ HINT_EXECUTABLE = f"{HELM_PROGRAM}."
 _TEMPLATE_LINE = compile_lazily(
     r"(?P<template>[\w.+-]{1,200}(?:/[\w.+-]{1,200}){0,12}/templates/[\w./+-]{1,300}?):(?P<line>\d{1,7})\b"
 )
-_CLOCK = compile_lazily(rb"(?:^|[\s(|-])(?:now|ago)(?:$|[\s)|.])")
 _SHORTEST_PRIVATE = 4
-_MAX_SEARCHED = 32 * 1024 * 1024
 _SOURCE_COMMENT = compile_lazily(r"^---\n# Source: ([^\n]{1,500})\n", re.MULTILINE)
 
 
@@ -122,42 +118,18 @@ def render_ahead(processes: int) -> Iterator[Callable[[Request], None]]:
 
 def render(request: Request) -> RenderResult:
     """Render a chart, or return the result of an earlier equal request. Raises RenderError."""
-    inputs.depend_on("program", "helm")
-    if inputs.state.recorder is not None and any(_reads_clock(data) for _, data in request.chart.all_files()) | any(
-        _reads_clock(text.encode(errors="replace")) for text in request.values
-    ):
-        inputs.prevent_reuse()
     key = _cache_key(request)
-    try:
-        with inputs.unrecorded():  # the result depends only on the request and on the version of Helm
-            return memo.remember(
-                ("rendering", key),
-                _started.pop(key, lambda: _render_uncached(request)),
-                lambda rendering: sum(len(path) + len(text) for path, text in rendering.manifests),
-                _is_final,
-            )
-    except RenderError as error:
-        if not _is_final(error):
-            inputs.prevent_reuse()
-        raise
+    return memo.remember(
+        ("rendering", key),
+        _started.pop(key, lambda: _render_uncached(request)),
+        lambda rendering: sum(len(path) + len(text) for path, text in rendering.manifests),
+        _is_final,
+    )
 
 
 def _is_final(error: Exception) -> bool:
     """Return whether the same request would fail again. After a timeout, it may succeed."""
     return isinstance(error, RenderError) and bool(error.template or error.not_installed)
-
-
-def _reads_clock(data: bytes) -> bool:
-    """Return whether a template, or an archive of templates, may use the current time."""
-    if data.startswith(b"\x1f\x8b"):
-        decompressor = zlib.decompressobj(wbits=31)
-        try:
-            data = decompressor.decompress(data, _MAX_SEARCHED)
-        except zlib.error:
-            return False
-        if not decompressor.eof or b".tgz\0" in data:
-            return True
-    return any(_CLOCK.search(action.partition(b"}}")[0]) for action in data.split(b"{{")[1:])
 
 
 def _cache_key(request: Request) -> str:

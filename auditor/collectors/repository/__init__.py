@@ -101,7 +101,7 @@ def merge(configs: list[Config]) -> list[Config]:
     return [MergedConfig(path=paths, entries=configs)]
 
 
-def divide(config: Config, context: CollectContext) -> list[tuple[str, Part]]:
+def divide(config: Config, context: CollectContext) -> list[Part]:
     """Return the options for each repository."""
     from auditor.collectors.repository import dividing
 

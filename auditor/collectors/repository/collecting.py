@@ -98,7 +98,7 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
         yield from _collect_part(config, context)
         return
     searches = []
-    for _, part in divide(config, context):
+    for part in divide(config, context):
         for item in _collect_part(part, context):
             if isinstance(item, Search):
                 searches.append(item)

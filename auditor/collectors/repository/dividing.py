@@ -10,10 +10,10 @@ from auditor.collectors.repository import Config, MergedConfig, Part, repositori
 from auditor.evidence.context import CollectContext, RepositoryRoot
 
 
-def divide(config: Config, context: CollectContext) -> list[tuple[str, Part]]:
-    """Return a part for each repository below `config.path`, with its name."""
+def divide(config: Config, context: CollectContext) -> list[Part]:
+    """Return a part for each repository below `config.path`."""
     absent = list(_absent_folders(config, context))
-    parts = [("", Part(absent=absent))] if absent else []
+    parts = [Part(absent=absent)] if absent else []
     roots = {folder for folder, _ in repositories(config, context.root)}
     by_root = {place.root: place for place in context.places if place.root.is_dir() and _is_below(place.root, roots)}
     nested = _nested_repositories(context.places)
@@ -26,10 +26,10 @@ def divide(config: Config, context: CollectContext) -> list[tuple[str, Part]]:
     for root, place in by_root.items():
         applying = {number for folder in (root, *root.parents) for number in numbers.get(folder, ())} if numbers else ()
         declared = {str(number): declaring[number].migrations for number in sorted(applying)}
-        parts.append((place.name, Part(repository=place, nested=nested[root], entries=declared)))
+        parts.append(Part(repository=place, nested=nested[root], entries=declared))
     own = context.place_of(context.root)
     if own.root not in by_root and _is_below(context.root.absolute(), roots):
-        parts.append(("", Part(repository=own, nested=nested[own.root], only_rule_files=True)))
+        parts.append(Part(repository=own, nested=nested[own.root], only_rule_files=True))
     return parts
 
 

@@ -12,13 +12,11 @@ import re
 import shlex
 from binascii import unhexlify
 from collections.abc import Iterable, Iterator
-from contextlib import closing
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from msgspec import Struct
 
-from auditor.readers import inputs
 from auditor.readers.git.repository import (
     find_common_folder,
     find_git_folder,
@@ -105,7 +103,6 @@ class Commits:
             steps = sum(int(part or 1) for part in re.findall(r"~(\d+)|\^", match[2]))
         commit = self._find_reference(name)
         if not commit and _SHORT.fullmatch(name):
-            inputs.depend_on("objects", str(self.common_folder.absolute() / "objects"), name)
             candidates = [candidate.decode() for candidate in self._store.iter_prefix(name.encode())]
             commit = candidates[0] if len(candidates) == 1 else ""
         commit = self._peel_tag(commit) if commit else ""
@@ -159,12 +156,10 @@ class Commits:
             self.missing.add(identity)
             raise self._missing_object_error(identity) from None
         except Exception as error:  # dulwich raises various errors for a damaged repository
-            inputs.prevent_reuse()
             raise Unreadable(f"the object {identity[:12]} could not be read: {type(error).__name__}") from None
 
     def _missing_object_error(self, identity: str) -> Unreadable:
         """Return the error for an object that is not in this clone."""
-        inputs.prevent_reuse()
         hint = "Run `git fsck` to find missing objects."
         if self.partial:
             hint = f"This is a partial clone. Run `git fetch --refetch --no-filter {shlex.quote(self._promisor)}`."
@@ -274,17 +269,6 @@ class Parents:
             return []
         item: Any = commit if commit is not None else self.object_store[identity]
         return list(item.parents)
-
-
-def find_objects(folder: Path, prefix: str) -> list[str]:
-    """Return the IDs in an object folder that start with a prefix. Raises ValueError if the folder is damaged."""
-    from dulwich.object_store import DiskObjectStore
-
-    try:
-        with closing(DiskObjectStore(folder)) as store:
-            return sorted(identity.decode() for identity in store.iter_prefix(prefix.encode()))
-    except Exception as error:  # dulwich raises various errors for a damaged repository
-        raise ValueError(type(error).__name__) from None
 
 
 def to_object_id(commit: str) -> ObjectID:

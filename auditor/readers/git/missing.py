@@ -7,7 +7,6 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from auditor.model.record import parent_folders
-from auditor.readers import inputs
 from auditor.readers.git.remotes import remote_name
 from auditor.readers.git.repository import find_common_folder, find_git_folder, git_info, parse_config, read_text
 from auditor.readers.text.files import PRUNED, Unreadable, find_work_tree
@@ -111,7 +110,6 @@ def _index_time(root: Path) -> int:
         for folder in {git_folder, find_common_folder(git_folder)}:
             for name in ("config.worktree", "config"):
                 if (file := folder / name).is_file() and _enables_sparse_checkout(read_text(file, _MAX_CONFIG)):
-                    inputs.prevent_reuse()  # `_omitted_files` does not read the index each time
                     return (git_folder / "index").stat().st_mtime_ns
     except (Unreadable, OSError):
         pass

@@ -14,7 +14,6 @@ from msgspec import Struct, field
 from msgspec.structs import replace
 
 from auditor.model.place import At
-from auditor.readers.inputs import identify
 from auditor.readers.shell.tree import Item, Word
 from auditor.readers.text.recent_results import Memo
 from auditor.readers.text.references import split_words
@@ -447,9 +446,9 @@ class State(Struct):
     def estimate_bytes(self) -> int:
         """Return the approximate memory of the results. Commands share their variables and files until these change."""
         owners: list[Command | State] = [*self.commands, self]
-        variables = {identify(each.variables): each.variables for each in owners}.values()
-        files = {identify(each.files): each.files for each in owners}.values()
-        texts = {identify(text): text for each in files for text in each.values()}.values()
+        variables = {id(each.variables): each.variables for each in owners}.values()
+        files = {id(each.files): each.files for each in owners}.values()
+        texts = {id(text): text for each in files for text in each.values()}.values()
         size = 4000 + sum(200 + 30 * len(each) for each in (*variables, *files)) + sum(map(len, texts))
         size += sum(60 + len(value) for value in self.assigned_values)
         size += sum(300 + 8 * (len(arm.commands) + len(arm.values)) for each in self.choices for arm in each.arms)

@@ -11,7 +11,6 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from auditor.readers import inputs
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.unchanged_folder import get_unchanged_folder
 
@@ -143,17 +142,6 @@ def _read_from_disk(path: Path | str, root: Path | None, limit: int, *, is_track
             )
     except (OSError, RuntimeError, ValueError) as error:
         raise Unreadable(describe_error(error)) from None
-    if (recorder := inputs.state.recorder) is not None:
-        inputs.state.recorder = None  # the recorder gets the content, so that it does not read the file too
-        try:
-            data, inode = _read_regular_file(path, limit, is_tracked=is_tracked)
-        except Unreadable:
-            pass  # the second attempt is recorded like any other access
-        else:
-            recorder.add_result("content", str(path), data)
-            return data, inode
-        finally:
-            inputs.state.recorder = recorder
     return _read_regular_file(path, limit, is_tracked=is_tracked)
 
 
@@ -188,20 +176,8 @@ def _read_regular_file(path: Path | str, limit: int, *, is_tracked: bool) -> tup
 
 
 def list_folder(folder: Path | str) -> list[os.DirEntry[str]]:
-    """Return the entries of a folder. A recorder gets the same entries instead of listing it again. Raises OSError."""
-    name = str(folder)
-    recorder, inputs.state.recorder = inputs.state.recorder, None
-    try:
-        entries = list(os.scandir(folder))  # the iterator closes itself at its end and after an error
-    except OSError as error:
-        if recorder is not None:
-            recorder.add_result("list", name, error)
-        raise
-    finally:
-        inputs.state.recorder = recorder
-    if recorder is not None:
-        recorder.add_result("list", name, entries)
-    return entries
+    """Return the entries of a folder. Raises OSError."""
+    return list(os.scandir(folder))  # the iterator closes itself at its end and after an error
 
 
 def read_listed(path: Path | str, *, root: Path, limit: int = MAX_BYTES, is_tracked: bool = True) -> bytes:

@@ -10,8 +10,6 @@ from typing import Any
 
 from msgspec import Struct
 
-from auditor.readers import inputs
-
 MAX_FILE = 64 * 1024
 """Size of the largest file that is kept. For larger files, opening takes little of the time."""
 MAX_BYTES = 8 * 1024 * 1024
@@ -66,6 +64,6 @@ active: ContextVar[UnchangedFolder | None] = ContextVar("unchanged folder", defa
 
 
 def get_unchanged_folder() -> UnchangedFolder | None:
-    """Return the folder of `list_once`. None while inputs are recorded, because the recorder needs each access."""
+    """Return the folder of `list_once`, None outside of its context or after its end."""
     folder = active.get()
-    return None if folder is None or folder.has_ended or inputs.state.recorder is not None else folder
+    return None if folder is None or folder.has_ended else folder

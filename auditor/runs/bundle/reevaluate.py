@@ -83,27 +83,11 @@ class Reevaluation(Struct, frozen=True):
     """The values other than texts that differ in such runs."""
 
 
-class _Answers:
-    """The engine's answers for the previous run, because consecutive runs share nearly all documents.
-
-    This `RunCache` exists only in the memory of one verification. A bundle or a run store cannot add to it.
-    """
-
-    def __init__(self) -> None:
-        self._objects: dict[str, bytes] = {}
-
-    def load(self, name: str) -> bytes | None:
-        return self._objects.get(name)
-
-    def save(self, name: str, data: bytes) -> None:
-        self._objects[name] = data
-
-
 class _Evaluator:
     """Evaluates runs that have the same policies. A worker receives it before the first run."""
 
-    def __init__(self, library: Library, sizes: Mapping[str, int], answers: _Answers | None) -> None:
-        self._library, self._sizes, self._answers = library, sizes, answers
+    def __init__(self, library: Library, sizes: Mapping[str, int]) -> None:
+        self._library, self._sizes = library, sizes
         self.loaded = evaluation.LoadedPolicies()
 
     def in_worker(self, store: Store, run: Run) -> tuple[_Match, float]:
@@ -122,7 +106,6 @@ class _Evaluator:
             timeout=TIMEOUT,
             jobs=jobs,
             progress=functools.partial(progress, run),
-            cache=self._answers,
         )
         evidence, report = load_documents(store, run, self._sizes)
         try:
@@ -132,7 +115,7 @@ class _Evaluator:
                 raise
             with evaluation.LoadedPolicies() as unguarded:  # not every build guards the heads of custom rules
                 cast("EmbeddedEngine", unguarded.start("embedded")).guards_heads = False
-                _evaluate_again(run, evidence, report, functools.partial(evaluate, loaded=unguarded, cache=None))
+                _evaluate_again(run, evidence, report, functools.partial(evaluate, loaded=unguarded))
             return _Match("incomplete"), time.monotonic() - start
         if report.regressions is not None and new.fail_for:  # it depends on earlier runs, and changes no result
             new = replace(new, regressions=report.regressions)
@@ -168,7 +151,6 @@ def check(
         progress(f"run {run.number}{position}{': ' if part else ''}{part}")
 
     exact, failure_time = 0, 0.0
-    answers = _Answers() if len(selected) > 1 else None
     incomplete: list[int] = []
     custom_policies: set[str] = set()
     changed_policies: set[str] = set()
@@ -184,7 +166,7 @@ def check(
         changed_policies.update(() if library.release else _changed_policies(library.modules))
         identical = 0
         chosen = [run for run in same_policies if run.number in selected]
-        evaluator = _Evaluator(library, sizes, answers)
+        evaluator = _Evaluator(library, sizes)
         here = functools.partial(evaluator.evaluate, jobs=workers.jobs if workers else 0, progress=show)
         outcomes = parallel.check_runs(workers, store, chosen, evaluator.in_worker, here, show)
         with evaluator.loaded, closing(outcomes):
@@ -271,7 +253,6 @@ def _load_library(store: Store, run: Run) -> Library:
             f"Run {run.number}: its policies differ from those of the build of `auditor` in its record.",
             shorten_lines(changed),
         )
-    # answers are reused on another day only for built-in controls that are known not to read the time
     release = library.release
     if release and release.version == version and (changed or version != __version__):
         return replace(library, ours=frozenset(release.policies))

@@ -15,7 +15,6 @@ from msgspec import UNSET, Struct
 
 from auditor.analysis.questions.accepted_bypasses import add_exception, describe_number
 from auditor.errors import StoreError
-from auditor.evidence.earlier import results_by_part
 from auditor.model.control import PEOPLE_CONTROL, Key, Status
 from auditor.model.history import (
     IN_FORCE,
@@ -34,7 +33,7 @@ from auditor.model.history import (
 )
 from auditor.model.renames import resolve_renames
 from auditor.model.report import Report
-from auditor.model.run import Run, Tree
+from auditor.model.run import Run
 from auditor.readers.text.times import parse_time
 from auditor.reports.common.words import CONFIRMED
 from auditor.runs import provenance
@@ -134,20 +133,16 @@ def _renamed_controls(store: Store, entries: list[RunEntry], names: Names) -> Ma
     )
 
 
-def past(
-    store: Store, runs: Sequence[Run], report: Report, every: int, names: Names = NO_RENAMES, tree: Tree | None = None
-) -> Past | None:
+def past(store: Store, runs: Sequence[Run], report: Report, every: int, names: Names = NO_RENAMES) -> Past | None:
     """Return the states of each control in this report and the runs before it, or None if there are no earlier runs.
     Raises StoreError.
 
-    `every` is the interval between runs, as in `Run`. `tree` lists the parts of the report. Earlier runs share most of
-    them, and these are then not read.
+    `every` is the interval between runs, as in `Run`.
     """
     entries = [entry for entry in load_runs(store, runs) if entry.run.as_of <= report.as_of]
     if not entries:
         return None
-    known = None if tree is None else results_by_part(report, tree)
-    earlier = control_states(store, entries, _renamed_controls(store, entries, names), known)
+    earlier = control_states(store, entries, _renamed_controls(store, entries, names))
     current_run = {"number": runs[-1].number + 1, "as_of": report.as_of, "every": every, "lost": 0, "exit_code": 0}
     entries.append(RunEntry(msgspec.structs.replace(runs[-1], **current_run), {}))
     statuses: dict[str, set[Status]] = {}

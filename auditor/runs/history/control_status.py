@@ -13,7 +13,6 @@ from auditor.evidence.chunks import hash_content
 from auditor.model.control import Status
 from auditor.model.facts.services import AcceptedBypass
 from auditor.model.history import State
-from auditor.model.report import Result
 from auditor.runs.history.reading import SHOWN_STATUSES, RunEntry, show_status
 from auditor.runs.store import Store
 
@@ -36,15 +35,11 @@ _RESULTS = msgspec.json.Decoder(list[_Result])
 
 
 def control_states(
-    store: Store,
-    all_entries: Sequence[RunEntry],
-    aliases: Mapping[str, str],
-    known: Mapping[str, Sequence[Result]] | None = None,
+    store: Store, all_entries: Sequence[RunEntry], aliases: Mapping[str, str]
 ) -> dict[str, StateChanges]:
-    """Return the state changes of each control. `known`: hash of a content -> its results, so that it need not be read.
-    Raises StoreError."""
+    """Return the state changes of each control. Raises StoreError."""
 
-    def count(results: Sequence[Result | _Result]) -> Counter[tuple[str, Status]]:
+    def count(results: Sequence[_Result]) -> Counter[tuple[str, Status]]:
         return Counter([(aliases.get(result.control, result.control), show_status(result)) for result in results])
 
     changes: dict[str, StateChanges] = defaultdict(list)
@@ -59,7 +54,6 @@ def control_states(
         runs = [set((entry.pieces or {}).values()) for entry in entries]
         needed = set().union(*runs)
         pieces = {name: piece for name, piece in pieces.items() if name in needed or name in previous_names}
-        pieces |= {name: count(known[name]) for name in needed - pieces.keys() if known and name in known}
         missing = sorted(needed - pieces.keys())
         for name, data in zip(missing, store.contents(month, missing), strict=True):
             results = msgspec.json.decode(data, type=_Piece).results

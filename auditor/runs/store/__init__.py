@@ -7,7 +7,7 @@
     pruned/2025-11.json          marks a month whose contents were removed
     register/                    the readings for the register of changes (auditor/runs/register/storing.py)
     notifications/               messages to the webhook, and whether they were delivered (auditor/runs/outbox.py)
-    cache/                       intermediate results for the next audit, which no run refers to (cache.py)
+    cache/                       GitHub's responses for the next audit, which no run refers to (cache.py)
 
 A run exists as soon as its record exists. The record is written last and atomically, so an interrupted run leaves only
 unused contents. If two runs are written at the same time, the second one takes the next number. Contents are grouped by
@@ -31,7 +31,6 @@ from msgspec import Struct
 from auditor import package_data
 from auditor.errors import StoreError
 from auditor.evidence.chunks import Read, divide, hash_content, join_evidence, join_report
-from auditor.evidence.earlier import earlier_evidence, earlier_report
 from auditor.model.cause import Cause
 from auditor.model.evidence import SCHEMA_VERSION, Evidence
 from auditor.model.report import REPORT_VERSION, Report
@@ -41,8 +40,6 @@ from auditor.readers.text.excluded_store import FILE as FILE
 from auditor.readers.text.times import now
 from auditor.runs.store import answers, contents, objects, origin
 from auditor.runs.store.contents import CONTENTS as CONTENTS
-from auditor.runs.store.divided import Divided
-from auditor.workers import Workers
 
 D = TypeVar("D", Evidence, Report)
 
@@ -64,8 +61,6 @@ class NewRun(Struct, frozen=True, kw_only=True):
     """SHA-256 of the evidence as a file."""
     report_sha256: str = ""
     """SHA-256 of the report as a file."""
-    divided: Sequence[Divided] = ()
-    """Parts of the evidence and the report, if `Store.documents_before` has created them."""
     policies: Mapping[str, str]
     """Path -> text."""
     configuration: Mapping[str, str] = {}
@@ -217,11 +212,7 @@ class Store:
         writing = contents.ContentWriter(self.objects, self._contents_month(moment))
         documents = []
         for document, digest in ((new.evidence, new.evidence_sha256), (report, new.report_sha256)):
-            parts = next((divided.parts for divided in new.divided if divided.is_of(document)), None)
-            if parts is not None and writing.add_compressed(parts.contents):
-                tree, head = parts.tree_name, parts.head
-            else:
-                tree, head = divide(document, writing.add)
+            tree, head = divide(document, writing.add)
             documents.append(Document(sha256=digest, tree=tree, head=head))
         responses, left_out_count = (
             answers.keep_responses(new.answers, writing.add) if new.answers is not None else ("", 0)
@@ -300,29 +291,6 @@ class Store:
             return join_report(Tree(pieces={}, members=members, order={"gaps": [], "results": []}), head, read)
 
         return self._join_document(run, run.report, join, REPORT_VERSION)
-
-    def start_dividing(self, run: Run, evidence: Evidence, workers: Workers) -> Divided:
-        """Start to divide newer evidence for `documents_before`. Raises StoreError."""
-        try:
-            return Divided(evidence, self._tree(run, run.evidence), workers)
-        except msgspec.MsgspecError as error:
-            raise self._unreadable(run, error) from None
-
-    def documents_before(
-        self, run: Run, evidence: Evidence, report: Report, started: Sequence[Divided] = ()
-    ) -> tuple[Evidence, Report, list[Divided]]:
-        """Return the evidence and the report of a run, and the parts of the newer documents for `NewRun.divided`. Only
-        the parts that differ from the newer documents are read. Raises StoreError."""
-        divided: list[Divided] = []
-
-        def join(earlier: Callable[..., D], newer: D, tree: Tree, head: Mapping[str, Any], read: Read) -> D:
-            own = next((other for other in started if other.is_of(newer)), None) or Divided(newer, tree)
-            divided.append(own)
-            return earlier(tree, head, partial(own.read, read), newer, own.parts.tree)
-
-        old_report = self._join_document(run, run.report, partial(join, earlier_report, report), REPORT_VERSION)
-        old_evidence = self._join_document(run, run.evidence, partial(join, earlier_evidence, evidence), SCHEMA_VERSION)
-        return old_evidence, old_report, divided
 
     def _join_document(self, run: Run, stored: Document, join: Callable[..., D], version: str) -> D:
         """Assemble a document from its parts."""

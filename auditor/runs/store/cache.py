@@ -68,11 +68,10 @@ class HeldCache:
         """See RunCache."""
         self._held[name] = data
 
-    def release(self) -> StoreCache:
-        """Save what was held, and return the cache for further data."""
+    def release(self) -> None:
+        """Save what was held."""
         while self._held:
             self._cache.save(*self._held.popitem())
-        return self._cache
 
 
 def _path(name: str) -> str:

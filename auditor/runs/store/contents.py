@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import zlib
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 
 from auditor.evidence.chunks import hash_content
 from auditor.readers import deflate
@@ -40,22 +40,11 @@ class ContentWriter:
     def add(self, data: bytes) -> str:
         """Add a content and return its hash. It is written by `flush` at the latest."""
         name = hash_content(data)
-        if content_path(self.month, name) not in self._existing:
-            self._append(name, deflate.compress(data))
+        if (location := content_path(self.month, name)) not in self._existing:
+            self._append(location, deflate.compress(data))
         return name
 
-    def add_compressed(self, contents: Mapping[str, bytes | None]) -> bool:
-        """Add compressed contents by their hashes. None stands for one that should exist. If it does not, add nothing
-        and return False."""
-        new = {name: data for name, data in contents.items() if content_path(self.month, name) not in self._existing}
-        if None in new.values():
-            return False
-        for name, data in new.items():
-            self._append(name, data or b"")
-        return True
-
-    def _append(self, name: str, compressed: bytes) -> None:
-        location = content_path(self.month, name)
+    def _append(self, location: str, compressed: bytes) -> None:
         self._existing.add(location)
         self._batch.append((location, compressed))
         self._batch_size += len(compressed)

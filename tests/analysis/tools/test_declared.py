@@ -7,7 +7,6 @@ import pytest
 from auditor.runs.store.configuration import configuration_files
 from tests import auditing
 from tests.analysis.tools.own_tools import SETTINGS, SHIP, Collected, collect, describe
-from tests.collect.reuse.audits import Audits
 from tests.helpers.workflows import call, job, step, write, write_file
 
 DEPLOYED = ["deploy ./bin/ship production"]
@@ -349,12 +348,11 @@ def test_the_controls_evaluate_a_described_deployment(tmp_path, image, status):
     assert not [each for each in report.assumed if "/go" in each.what]
 
 
-def test_the_files_are_hashed_sources_that_no_cache_outlives(tmp_path):
-    audits, hashes, verbs = Audits(), set(), []
+def test_the_files_are_hashed_sources(tmp_path):
+    hashes, verbs = set(), []
     for description in (SHIP, NONE):
         collect(tmp_path, "./bin/ship --env production", description)
-        audits.compare(tmp_path)
-        evidence = audits.collect(tmp_path)
+        evidence = auditing.collect(tmp_path)
         hashes |= {source.sha256 for source in evidence.sources.values() if source.uri == "tools/ship.yaml"}
         verbs.append([touch.verb for each in evidence.job.values() for touch in each.touches])
     assert (len(hashes - {""}), verbs) == (2, [["deploy"], []])

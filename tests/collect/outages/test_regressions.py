@@ -283,14 +283,14 @@ def test_what_another_version_or_more_controls_show_is_no_regression(shop, next_
     next_night()
     edit("  - duties.*\n", "  - duties.*\n  - branches.*\n")
     assert next_night().exit_code == 0
-    read = Store.documents_before
+    read = Store.report
 
     def as_other_version(*arguments):
-        evidence, report, parts = read(*arguments)
+        report = read(*arguments)
         results = [replace(each, status="pass", findings=[]) for each in report.results]
-        return evidence, replace(report, results=results, regressions=replace(report.regressions, existing=[])), parts
+        return replace(report, results=results, regressions=replace(report.regressions, existing=[]))
 
-    monkeypatch.setattr(Store, "documents_before", as_other_version)
+    monkeypatch.setattr(Store, "report", as_other_version)
     monkeypatch.setattr(package_data, "build_hash", lambda: "0" * 64)
     report = next_night()
     assert (report.exit_code, bool(report.comparison.differences)) == (0, True)

@@ -1,15 +1,13 @@
-"""Consecutive runs reuse the engine's answers, and many runs are checked in several processes."""
+"""Each run is evaluated with its own evidence and policies, and many runs are checked in several processes."""
 
 from __future__ import annotations
 
 from collections import defaultdict
 from concurrent.futures import BrokenExecutor
-from unittest import mock
 
 import pytest
 from msgspec.structs import replace
 
-from auditor.policy.engine import embedded
 from auditor.runs.bundle import parallel, reevaluate
 from auditor.runs.bundle.archive import InvalidBundle
 from auditor.runs.store import Store
@@ -37,23 +35,7 @@ def forge(run):
     return evidence, replace(report, results=results)
 
 
-def test_the_next_day_evaluates_only_controls_that_read_the_time(tmp_path):
-    store, queries = save(tmp_path, making.daily_runs()[1:]), []
-    ask_many = embedded.EmbeddedPolicies.ask_many
-
-    def record(self, controls, documents, **options):
-        documents = list(documents)
-        queries.extend(control for control in controls for _ in documents)
-        return ask_many(self, controls, documents, **options)
-
-    with mock.patch.object(embedded.EmbeddedPolicies, "ask_many", record):
-        reevaluate.check(store, store.runs()[:1], defaultdict(int), 0, lambda _: None)
-        once = queries.count("duties.gate_quorum")
-        assert evaluate(store).exact == 2
-    assert queries.count("duties.gate_quorum") == 2 * once > 0
-
-
-def test_an_earlier_answer_does_not_confirm_a_forged_report(tmp_path):
+def test_a_report_with_the_results_of_the_previous_run_is_rejected(tmp_path):
     """The report of the second day has the results of the first day, although its evidence changed."""
     first, (evidence, report), _ = making.daily_runs()
     store = save(tmp_path, [first, (evidence, replace(report, results=first[1].results))])
@@ -61,7 +43,7 @@ def test_an_earlier_answer_does_not_confirm_a_forged_report(tmp_path):
         evaluate(store)
 
 
-def test_edited_policies_are_not_trusted_to_ignore_the_time(tmp_path):
+def test_edited_policies_are_not_built_in(tmp_path):
     modules = auditing.library().modules
     path = "policies/controls/duties/gate_quorum.rego"
     store = save(tmp_path, making.daily_runs()[:1])
@@ -71,7 +53,7 @@ def test_edited_policies_are_not_trusted_to_ignore_the_time(tmp_path):
 
 
 def test_a_module_with_the_path_of_a_built_in_test_is_not_built_in(tmp_path):
-    """Linking and the search for the time would overlook its indented rule."""
+    """Linking would overlook its indented rule."""
     library, store = auditing.library(), Store(str(tmp_path))
     path = min(path for path in library.test_files if path.startswith("policies/lib/"))
     making.save_run(

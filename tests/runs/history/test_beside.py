@@ -7,9 +7,8 @@ import pytest
 from auditor.api import Runtime
 from auditor.api.store.runs import Runs
 from auditor.model.configuration import StoreSettings
-from auditor.model.run import Tree
+from auditor.model.run import Provenance
 from auditor.runs.history import Names, past
-from auditor.runs.store.divided import Divided
 from tests import auditing
 from tests.reports import minimal
 from tests.runs.history.keeping import DAY, QUORUM, HistoryStore, days_by_state, gate
@@ -24,7 +23,7 @@ def test_unreadable_runs_do_not_stop_the_audit(tmp_path, caplog, lost):
     if lost == "contents":
         shutil.rmtree(tmp_path / "runs/contents")
     report = minimal.make([gate("fail")])
-    runs = Runs(kept.store, StoreSettings(place="runs"), kept.store.runs()[-1], Runtime())
+    runs = Runs(kept.store, StoreSettings(place="runs"), kept.store.runs()[-1], Runtime(), Provenance(), None)
     assert runs.with_earlier_runs(report, auditing.demo(), auditing.library()) == (report, None)
     assert "The report does not include earlier runs" in caplog.text
 
@@ -48,19 +47,3 @@ def test_report_and_history_show_the_same_days(tmp_path):
         == [("fail", 1), ("unknown", 1), ("not observed", 1), ("pass", 1), ("fail", 1)]
     )
     assert (result.controls[QUORUM].since, result.runs) == (history.since, 4) == ("2026-11-05", 4)
-
-
-def test_parts_that_the_report_shares_are_not_read(tmp_path, monkeypatch):
-    kept = HistoryStore(tmp_path / "runs")
-    kept.run("01", gate("pass"))
-    kept.run("02", gate("fail"))
-    report = minimal.make([gate("fail")], as_of="2026-11-03T02:00:00Z")
-    store, tree = kept.store, Divided(report, Tree(pieces={}, members={}, order={})).parts.tree
-    read, original = [], store.contents
-    monkeypatch.setattr(store, "contents", lambda month, names: read.extend(names) or original(month, names))
-    expected, shared = past(store, store.runs(), report, DAY), tree.pieces[report.results[0].container]
-    assert shared in read
-    read.clear()
-    assert past(store, store.runs(), report, DAY, tree=tree) == expected
-    assert expected.controls[QUORUM].days == [("pass", 1), ("fail", 2)]
-    assert shared not in read

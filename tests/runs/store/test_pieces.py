@@ -3,6 +3,7 @@
 import msgspec
 import pytest
 
+from auditor import evidence as documents
 from auditor.evidence import chunks
 from auditor.model.gap import Gap
 from tests import auditing
@@ -56,3 +57,10 @@ def test_resource_count_is_stored_separately(report):
     (before, _), (after, back) = _save(report), _save(changed)
     assert {name for name in before if before[name] != after[name]} == {""}
     assert back == changed
+
+
+def test_the_hash_of_the_evidence_file_matches_its_bytes(demo):
+    first, second = demo[0], msgspec.structs.replace(demo[0], as_of="2026-11-25T14:30:00Z")
+    hashes = [documents.sha256(evidence) for evidence in (first, second)]
+    assert documents.file_sha256(second, hashes[1]) == chunks.hash_content(documents.encode(second))
+    assert documents.file_sha256(first, hashes[0]) == chunks.hash_content(documents.encode(first))

@@ -20,7 +20,6 @@ from auditor.analysis.migrations.code_markers import BUILDER_SUFFIXES
 from auditor.analysis.migrations.releases.deployment_tags import find_other_tags, names_backup, names_test_environment
 from auditor.analysis.migrations.repository_reader import MAX_DUMP
 from auditor.analysis.vocabulary.stages import CLEAR_PRODUCTION_WORDS, names_other_environment
-from auditor.readers import inputs
 from auditor.readers.filter_patterns import selects_tag
 from auditor.readers.git.checkout import find_branch, find_default_branch
 from auditor.readers.git.tags import list_tags
@@ -500,12 +499,10 @@ class Releases:
         except Unreadable:
             raise
         except KeyError:
-            inputs.prevent_reuse()
             raise Unreadable(f"the object {identity[:12]} is missing, as in a partial clone") from None
         except Exception as error:  # dulwich raises various errors for a damaged repository
             if isinstance(error, zlib.error) and "maximum size" in str(error):
                 raise TooLarge(f"the object {identity[:12]} is larger than {MAX_OBJECT // 1024} KiB") from None
-            inputs.prevent_reuse()
             raise Unreadable(f"the object {identity[:12]} cannot be read: {type(error).__name__}") from None
         if kind and entry[0] != kind:
             raise Unreadable(f"the object {identity[:12]} is not a {_KINDS[kind]}")

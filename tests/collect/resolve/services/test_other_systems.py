@@ -15,7 +15,6 @@ from auditor.readers.http.response_store import ResponseStore
 from auditor.reports import access, html, markdown, text
 from auditor.reports.access.listing import list_access
 from tests import auditing
-from tests.collect.reuse.audits import Audits
 from tests.servers.github import compliant, history, platforms
 from tests.servers.github.environments import Environment
 from tests.servers.github.server import GitHub
@@ -226,8 +225,7 @@ def test_an_observed_system_passes_only_with_the_printed_entry(tmp_path, monkeyp
 
 
 @pytest.mark.slow
-def test_workers_and_reuse_give_the_same_evidence(github, tmp_path):
-    cache = Audits()
+def test_workers_give_the_same_evidence(github, tmp_path):
 
     def read(name, **settings):
         return documents.encode(auditing.collect(tmp_path, responses=ResponseStore(tmp_path / name), **settings))
@@ -235,8 +233,7 @@ def test_workers_and_reuse_give_the_same_evidence(github, tmp_path):
     for system in ("Vercel", "CircleCI"):
         configure(tmp_path, github, [f"my-org/*: {{deployed_by: {system}}}"], "my-org/re*, my-org/ci*")
         expected = read(f"{system}-plain", jobs=1)
-        assert read(f"{system}-workers", jobs=2, cache=cache) == expected
-    assert read("reused", cache=cache) == expected
+        assert read(f"{system}-workers", jobs=2) == expected
 
 
 def test_without_github_the_number_is_unknown_and_no_pipeline_is_required(tmp_path):

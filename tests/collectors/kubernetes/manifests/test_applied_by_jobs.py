@@ -7,7 +7,6 @@ from pathlib import Path
 import pytest
 
 from tests import auditing
-from tests.collect.reuse.audits import Audits
 
 DIGEST = "sha256:" + "9f2c4e6a" * 8
 PINNED, TAGGED = f"ghcr.io/my-org/shop@{DIGEST}", "ghcr.io/my-org/shop:1.0"
@@ -64,13 +63,6 @@ def test_unknown_files_give_a_gap_instead_of_a_namespace(tmp_path):
     evidence = auditing.collect(lay(tmp_path, "kubectl apply -n prod -l a=b -f k8s", {"k8s/app.yaml": workload()}))
     assert list(evidence.workload) == ["default/default/Deployment/shop"]
     assert [gap.kind for gap in evidence.gaps if "without a namespace to `prod`" in gap.reason] == ["workload"]
-
-
-def test_saved_manifests_are_read_again_if_the_job_changes_the_namespace(tmp_path):
-    audits = Audits()
-    audits.collect(lay(tmp_path, "kubectl apply -n prod -f k8s", {"k8s/app.yaml": workload()}))
-    evidence = audits.collect(lay(tmp_path, "kubectl apply -n prod-eu -f k8s", {}))
-    assert list(evidence.workload) == ["default/prod-eu/Deployment/shop"]
 
 
 def overlay(text: str, image: str = TAGGED, base: str = "") -> dict[str, str]:

@@ -16,7 +16,6 @@ from auditor.analysis.steps.options import Options
 from auditor.analysis.tools.hooks.helm import chart_values, helm_images, helm_settings
 from auditor.analysis.tools.hooks.helm.passed_values import describe_value, read_settings
 from auditor.model.installation import UNKNOWN, JobInstallation, Layer
-from auditor.readers import inputs
 from auditor.readers.shell.printed import BLANK
 from auditor.readers.shell.state import Command
 from auditor.readers.text import redact
@@ -39,8 +38,6 @@ def build_installation(
     if helm_images.has_unknown_options(arguments):
         layers.append(UNKNOWN)
     settings = read_settings(arguments, reader.describe, reader.read_text)
-    if arguments.has("--set-file"):  # such a file often contains a key, so no saved reading may contain it
-        inputs.prevent_reuse()
     namespace = arguments.last("--namespace") or context.actions.current.get("namespace", "")
     return JobInstallation(
         release=resolved_name(release) or "",
@@ -168,8 +165,6 @@ class _ValuesReader:
     def _read_changes(self, name: str, earlier: str) -> list[Layer]:
         """Return the values that change the text `earlier` to the current text of a file."""
         text = self.read_text(name)
-        # These values were not in a command line, and can contain secrets that `auditor` does not recognize.
-        inputs.prevent_reuse()
         try:
             old, new = _parse_mapping(earlier), _parse_mapping(text or "")
         except TextError:

@@ -6,14 +6,18 @@ import gzip
 
 from auditor.collect import github_responses
 from auditor.readers.http.response_store import ResponseStore, StoredResponse
-from tests.collect.reuse.audits import Audits
+from auditor.runs.store import Store
+from auditor.runs.store.cache import StoreCache
 
 SECRET = b"ghp_" + b"s" * 36
 CHECKPOINT = "CHECKPOINT https://api.github.com/my-org"
 
 
 def test_secrets_and_archives_do_not_reach_the_store(tmp_path):
-    cache, answers = Audits(), ResponseStore(tmp_path / "first", used={}, checkpoints={CHECKPOINT: True})
+    store = Store(str(tmp_path / "store"))
+    store.claim("my-org")
+    cache = StoreCache(store)
+    answers = ResponseStore(tmp_path / "first", used={}, checkpoints={CHECKPOINT: True})
     bodies = {
         "GET /repos/my-org/pay": b'{"id":1,"temp_clone_token":"ABCDEFGHIJKLMNOP"}',
         "GET /repos/my-org/pay/tags": b"[]",
