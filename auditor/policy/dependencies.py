@@ -7,7 +7,6 @@ from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
 
 from auditor.model.evidence import KINDS
-from auditor.readers.text.prepared import prepare
 from auditor.readers.text.regex import compile_lazily
 
 _PACKAGE = compile_lazily(r"\npackage\s+(\S+)")
@@ -22,10 +21,9 @@ _WORD = compile_lazily(r"(?<![.\w])[a-z_][a-z0-9_]*")
 
 class Rules:
     """The source text of all rules, by their full name. `modules` maps paths to source text. Each rule must start at
-    the left margin. With `sha256`, the hash of the modules, results are kept between runs."""
+    the left margin."""
 
-    def __init__(self, modules: Mapping[str, str], sha256: str = "") -> None:
-        self._sha256 = sha256
+    def __init__(self, modules: Mapping[str, str]) -> None:
         self._sources: dict[str, list[str]] = {}
         self._rules: dict[str, dict[str, str]] = {}
         self._references = cache(lambda rule: set(self._referenced_rules(rule)))
@@ -40,11 +38,7 @@ class Rules:
 
     def production_settings(self, control: str) -> set[str]:
         """Return the settings of `scope.production` that a control reads in the same way, such as `namespaces`."""
-
-        def find() -> list[str]:
-            return sorted({name for text in self._texts_of(control) for name in _PRODUCTION.findall(text)})
-
-        return set(prepare(__file__, (self._sha256, control), find) if self._sha256 else find())
+        return {name for text in self._texts_of(control) for name in _PRODUCTION.findall(text)}
 
     def is_used(self, source: str, control: str) -> bool:
         """Return whether a control uses the package of a module, directly or through other rules."""

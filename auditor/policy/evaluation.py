@@ -60,7 +60,7 @@ class LoadedPolicies:
         rego = self.start(engine)
         key = (engine, library.sha256, data)
         if key not in self._policies:
-            self._policies[key] = rego.load(library.modules, data, built_in=library.ours, sha256=library.sha256)
+            self._policies[key] = rego.load(library.modules, data, built_in=library.ours)
         return rego, self._policies[key]
 
     def __enter__(self) -> Self:

@@ -59,7 +59,7 @@ class Library(Struct, frozen=True, dict=True):
     @cached_property
     def rules(self) -> Rules:
         """Return the source text of all rules, to find what a control reads."""
-        return Rules(self.modules, self.sha256)
+        return Rules(self.modules)
 
     @cached_property
     def sha256(self) -> str:

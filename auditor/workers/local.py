@@ -19,7 +19,6 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any
 
-from auditor import importing
 from auditor.workers.calls import call
 
 _STARTING = threading.Lock()
@@ -93,7 +92,6 @@ def _prepare_process() -> None:
     signal.signal(signal.SIGINT, signal.SIG_DFL)
     gc.set_threshold(100_000, 10)  # frequent searches for cycles would take a tenth of the time
     atexit.register(gc.freeze)  # skip the last search
-    importing.install()
     parent = multiprocessing.parent_process()
 
     def watch() -> None:

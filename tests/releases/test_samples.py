@@ -39,7 +39,7 @@ def test_custom_controls_can_use_every_field(release):
 
 @pytest.mark.parametrize("release", WITH_PYTHON_NAMES)
 def test_each_documented_python_name_can_be_imported(release):
-    names = read_list(release, "python.txt") - {"auditor.readers.inputs"}  # 2.0 has removed it
+    names = read_list(release, "python.txt")
     assert [name for name in names if pkgutil.resolve_name(name) is None] == []
 
 

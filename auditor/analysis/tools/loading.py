@@ -14,7 +14,6 @@ from msgspec.structs import asdict, replace
 
 from auditor.analysis.tools.schema import INPUT_FIELDS, Description, Rows, Rule, Trait
 from auditor.analysis.tools.templates import list_names
-from auditor.readers.text.prepared import prepare
 from auditor.readers.text.word_lists import parse_table
 
 FOLDER = Path(__file__).with_name("catalog")
@@ -114,7 +113,7 @@ def _load_catalog() -> _Catalog:
         for key in _EXAMPLES:
             text = text.partition(key)[0]
         texts[path.rpartition("/")[2].removesuffix(".yaml")] = text
-    documents: Any = prepare(__file__, texts, lambda: {name: parse_table(text) for name, text in texts.items()})
+    documents: Any = {name: parse_table(text) for name, text in texts.items()}
     return _Catalog(documents)
 
 

@@ -99,14 +99,12 @@ class Engine(Protocol):
         """Return name, version and hash of the engine for the report: `executable_sha256` of OPA, or `module_sha256`,
         `wheel` and `wheel_sha256` of the embedded engine."""
 
-    def load(
-        self, modules: Mapping[str, str], data: bytes = b"{}", *, built_in: Collection[str] = (), sha256: str = ""
-    ) -> Policies:
+    def load(self, modules: Mapping[str, str], data: bytes = b"{}", *, built_in: Collection[str] = ()) -> Policies:
         """Compile the modules (path -> source text) and load the data document. Raises CompileError for the first error
         in a policy, and EngineError if the engine fails.
 
         `built_in`: paths of the modules that are part of `auditor`. An engine can load only those rules of them that
-        it needs, when it needs them. `sha256`: the hash of the modules, if it is known."""
+        it needs, when it needs them."""
 
 
 def open_engine(name: str, *, wait: bool = True) -> Engine:

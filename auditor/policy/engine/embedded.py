@@ -64,14 +64,11 @@ class EmbeddedEngine:
         data: bytes = b"{}",
         *,
         built_in: Collection[str] = (),
-        sha256: str = "",
         coverage: bool = False,
     ) -> EmbeddedPolicies:
         """Load policies, as described in `Engine.load`. `coverage`: record which lines are evaluated, for
         `EmbeddedPolicies.coverage`."""
-        policies = EmbeddedPolicies(
-            self, modules, data, built_in if self.links else (), sha256=sha256, coverage=coverage
-        )
+        policies = EmbeddedPolicies(self, modules, data, built_in if self.links else (), coverage=coverage)
         self.finish_self_test()
         try:
             if not built_in or not self.links or any(path not in built_in for path in modules):
@@ -136,7 +133,6 @@ class EmbeddedPolicies(Policies):
         data: bytes,
         built_in: Collection[str],
         *,
-        sha256: str,
         coverage: bool,
     ) -> None:
         check_loadable(modules, data)
@@ -149,7 +145,7 @@ class EmbeddedPolicies(Policies):
         self._all: set[Connection] = set()
         self._with_modules: weakref.WeakSet[Connection] = weakref.WeakSet()
         self._closed = False
-        self.linker = Linker(modules, built_in, sha256)
+        self.linker = Linker(modules, built_in)
 
     def ask(self, controls: Sequence[str], document: bytes, *, timeout: float) -> Answers:
         """See `Policies.ask`."""

@@ -9,15 +9,11 @@ from __future__ import annotations
 
 import contextlib
 import functools
-import hashlib
 import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from graphlib import CycleError, TopologicalSorter
 from itertools import product
 
-import msgspec
-
-from auditor.readers.text.prepared import prepare
 from auditor.readers.text.regex import compile_lazily
 
 PACKAGE = "l"
@@ -56,10 +52,9 @@ class NotLinkable(Exception):
 
 
 class Linker:
-    """Links the modules whose paths are in `built_in`. `modules` maps all paths to source text. `sha256`: their
-    hash, if it is known."""
+    """Links the modules whose paths are in `built_in`. `modules` maps all paths to source text."""
 
-    def __init__(self, modules: Mapping[str, str], built_in: Collection[str], sha256: str = "") -> None:
+    def __init__(self, modules: Mapping[str, str], built_in: Collection[str]) -> None:
         self._sources: dict[str, list[str]] = {}
         others = set()
         for path, source in modules.items():
@@ -70,8 +65,6 @@ class Linker:
                 others.add(package)
         if any(_overlaps(other, package) for other in others for package in self._sources):
             self._sources.clear()  # another module could add to a built-in rule
-        identity = (sha256, [path for path in modules if path in built_in]) if sha256 else self._sources
-        self._digest = hashlib.sha256(msgspec.msgpack.encode(identity)).digest()
         self._numbers = {package: number for number, package in enumerate(self._sources)}
         self._statements = functools.cache(self._split)
         self._renamed = dict[str, _Renamed]()
@@ -169,15 +162,11 @@ class Linker:
 
     def _rename_package(self, package: str) -> dict[str, _Renamed]:
         """Return the result of `_rename` for each rule of a package that can be linked, by its new name."""
-
-        def rename() -> dict[str, _Renamed]:
-            renamed = {}
-            for name in self._statements(package):
-                with contextlib.suppress(NotLinkable):
-                    renamed[self.name(package, name)] = self._rename(package, name)
-            return renamed
-
-        return prepare(__file__, (self._digest, package), rename)
+        renamed = {}
+        for name in self._statements(package):
+            with contextlib.suppress(NotLinkable):
+                renamed[self.name(package, name)] = self._rename(package, name)
+        return renamed
 
     def _rename(self, package: str, name: str) -> _Renamed:
         """Return the text of a rule without comments and with new names, and the rules to which it refers. A variable

@@ -78,11 +78,9 @@ class Opa:
             raise EngineError(f"{self.path}: cannot read the file: {error.strerror}", hint=_HINT) from None
         return {"name": self.name, "version": self.version(), "executable_sha256": digest}
 
-    def load(
-        self, modules: Mapping[str, str], data: bytes = b"{}", *, built_in: Collection[str] = (), sha256: str = ""
-    ) -> OpaPolicies:
+    def load(self, modules: Mapping[str, str], data: bytes = b"{}", *, built_in: Collection[str] = ()) -> OpaPolicies:
         """See `Engine.load`. OPA always loads all modules."""
-        policies = OpaPolicies(self, modules, data, Linker(modules, built_in, sha256))
+        policies = OpaPolicies(self, modules, data, Linker(modules, built_in))
         try:
             if not built_in or any(path not in built_in for path in modules) or not policies.start_server():
                 outcome = policies.query("true", b"{}", LOAD_TIMEOUT)  # rejects the forbidden built-in functions

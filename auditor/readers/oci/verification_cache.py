@@ -31,7 +31,6 @@ SOURCES = (
     "readers/git/remotes.py",
     "readers/git/ssh_aliases.py",
     "readers/text/__init__.py",
-    "readers/text/prepared.py",
     "readers/text/regex.py",
     "readers/text/times.py",
     "words.py",

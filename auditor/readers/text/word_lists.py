@@ -7,8 +7,6 @@ from pathlib import Path
 import msgspec
 import yaml
 
-from auditor.readers.text.prepared import prepare
-
 try:
     from yaml import CBaseLoader as _Loader
 except ImportError:  # PyYAML without libyaml
@@ -17,8 +15,7 @@ except ImportError:  # PyYAML without libyaml
 
 def load_table(file: Path) -> object:
     """Return the content of a YAML file of this package, without locations. All scalars are strings."""
-    data = file.read_bytes()
-    return prepare(__file__, data, lambda: parse_table(data))
+    return parse_table(file.read_bytes())
 
 
 def parse_table(data: bytes) -> object:

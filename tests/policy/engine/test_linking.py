@@ -16,7 +16,6 @@ from auditor.policy.engine.linking import ANSWERS, PACKAGE, Linker, write_compar
 from auditor.policy.engine.process import Process
 from auditor.policy.engine.queries import control_query
 from auditor.policy.lint.tree import parse
-from auditor.readers.text import prepared
 from tests import auditing
 from tests.policy.engines import BROKEN, ENDLESS, GREEDY, NAMED, PANICKING, TWO, control
 
@@ -227,15 +226,6 @@ def test_a_linked_module_contains_only_the_rules_that_it_needs():
     module = linker.link(["t.limited"])
     names = (linker.name("lib.a", "limit"), linker.name("lib.a", "unused"), "unnamed")
     assert [name in module for name in names] == [True, False, False]
-
-
-def test_kept_rules_depend_on_the_hash_and_the_order_of_the_modules(monkeypatch):
-    first = {"a.rego": LIBRARY, "limited.rego": LIMITED}
-    cases = [(first, "1"), (dict(reversed(first.items())), "1"), (first | {"a.rego": LIBRARY.replace("1", "2")}, "2")]
-    expected = [Linker(modules, modules).link(["t.limited"]) for modules, _ in cases]
-    kept = {}
-    monkeypatch.setattr(prepared, "values", prepared.Prepared(stored=kept, used=kept))
-    assert [Linker(modules, modules, sha256).link(["t.limited"]) for modules, sha256 in cases] == expected
 
 
 def both(modules, controls, timeout=60):
