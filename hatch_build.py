@@ -44,5 +44,5 @@ def _has_uncommitted_changes(root: Path) -> bool:
     command = [*git, "status", "--porcelain", "--", "auditor", "policies", "fixtures/demo", "pyproject.toml"]
     try:
         return bool(subprocess.run(command, cwd=root, capture_output=True, check=True).stdout)
-    except (OSError, subprocess.CalledProcessError):
+    except OSError, subprocess.CalledProcessError:
         return False

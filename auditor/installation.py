@@ -31,7 +31,7 @@ def is_installed(extra: str) -> bool:
     """Return whether the package of an extra is installed."""
     try:
         return find_spec(EXTRAS[extra][0]) is not None
-    except (ImportError, ValueError):
+    except ImportError, ValueError:
         return False
 
 
@@ -108,7 +108,7 @@ def _uv_tool_command(extras: list[str]) -> str:
         if "vcs_info" in origin:  # the same commit: a hint must not upgrade `auditor`
             source = f"git+{source}@{origin['vcs_info']['commit_id']}"
         is_plain = len(tool["requirements"]) == 1 and tool.keys() <= {"requirements", "entrypoints", "python"}
-    except (ImportError, KeyError, TypeError, ValueError):
+    except ImportError, KeyError, TypeError, ValueError:
         return ""
     may_have_secret = url.query or url.netloc.rpartition("@")[0] not in {"", "git"}
     is_gone = url.scheme == "file" and not Path(unquote(url.path)).exists()
@@ -123,5 +123,5 @@ def _read(name: str) -> str:
     """Return the text of a file in the virtual environment, or ""."""
     try:
         return Path(sys.prefix, name).read_text(encoding="utf-8").strip()
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return ""

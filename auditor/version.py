@@ -73,5 +73,5 @@ def _read(folder: str, name: str) -> str:
     try:
         with open(os.path.join(folder, name), encoding="utf-8") as file:
             return file.read().strip()
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return ""

@@ -77,7 +77,7 @@ def _read(path: Path, store: str | None, runtime: Runtime, beside: Report | None
             if {"containers", "readable"} <= keys:
                 return _Side(path, evidence=documents.decode(data))
             return _Side(path, decode_report(data, beside))
-        except (msgspec.DecodeError, RecursionError):
+        except msgspec.DecodeError, RecursionError:
             raise EvidenceError(
                 "neither a JSON report nor an evidence file",
                 "To create a report, run `auditor audit --format json=report.json`.",

@@ -146,7 +146,7 @@ def refuse_other(data: bytes, unexpected: str, hint: str) -> None:
     use instead."""
     try:
         keys = msgspec.json.decode(data, type=dict[str, msgspec.Raw]).keys()
-    except (msgspec.DecodeError, RecursionError):
+    except msgspec.DecodeError, RecursionError:
         return
     if _TYPICAL_KEYS[unexpected] <= keys:
         raise EvidenceError("this is a report" if unexpected == "report" else "this is an evidence file", hint)

@@ -9,7 +9,7 @@ from contextlib import ExitStack, contextmanager
 from datetime import UTC
 from functools import cached_property
 from pathlib import Path
-from typing import Self, TypeVar
+from typing import Self
 
 from msgspec import Struct
 
@@ -20,8 +20,6 @@ from auditor.readers.http.response_store import ResponseStore, default_folder
 from auditor.readers.text import times
 from auditor.workers import Workers
 from auditor.workers.limits import MAX_JOBS
-
-T = TypeVar("T")
 
 DEMO_AS_OF = "2026-11-24T14:30:00Z"
 _SCHEDULER = r"(tcp|tls)://([\w.-]+|\[[0-9a-fA-F:.]+\]):(\d{1,5})"
@@ -178,7 +176,7 @@ class Runtime(Struct, kw_only=True, dict=True):
         return workers
 
 
-def as_list(values: Sequence[T]) -> list[T]:
+def as_list[T](values: Sequence[T]) -> list[T]:
     """Return the values of an option that can be repeated. A single text is one value, not a list of characters."""
     return [values] if isinstance(values, str | Path) else list(values)  # type: ignore[list-item]
 

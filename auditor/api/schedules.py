@@ -204,7 +204,7 @@ def _find_action() -> str:
     """Return `OWNER/NAME@COMMIT` if `auditor` was installed from a repository on github.com, otherwise ""."""
     try:
         origin = json.loads(metadata.distribution("auditor").read_text("direct_url.json") or "{}")
-    except (metadata.PackageNotFoundError, ValueError):
+    except metadata.PackageNotFoundError, ValueError:
         return ""
     found = _GITHUB_COMMIT.fullmatch(f"{origin.get('url')} {origin.get('vcs_info', {}).get('commit_id')}")
     return f"{found[1]}@{found[2]}" if found and not origin.get("subdirectory") else ""

@@ -64,5 +64,5 @@ def _has_content(path: Path, text: str) -> bool:
     """Return whether a file has a text. Git can have changed its line endings."""
     try:
         return path.is_file() and path.read_text("utf-8-sig") == text
-    except (OSError, UnicodeError):
+    except OSError, UnicodeError:
         return False

@@ -37,7 +37,7 @@ def forget() -> None:
         gc.collect()
 
 
-def verify(folder: str, names: str, post: Callable[[str], None]) -> Generator[str, str, None]:
+def verify(folder: str, names: str, post: Callable[[str], None]) -> Generator[str, str]:
     """Verify a bundle, and post the messages. Yields signatures for WebCrypto, and receives whether each is valid.
 
     `folder` contains `bundle`, and optionally `key` and `authorities`. `names` maps these to the names of the files.

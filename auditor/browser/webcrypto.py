@@ -89,5 +89,5 @@ def _join_numbers(signature: bytes, size: int) -> bytes:
         if algos.DSASignature({name: numbers[name] for name in "rs"}).dump() != signature:
             return b""
         return b"".join(int.to_bytes(numbers[name], size) for name in "rs")
-    except (ValueError, TypeError, LookupError, OverflowError):
+    except ValueError, TypeError, LookupError, OverflowError:
         return b""

@@ -41,7 +41,7 @@ def _run(cli: click.Command, arguments: Sequence[str]) -> int:
         with contextlib.suppress(OSError):
             error.show()
         return 2
-    except (click.Abort, KeyboardInterrupt):
+    except click.Abort, KeyboardInterrupt:
         print_error("Interrupted.")
         return 128 + (received[0] if received else signal.SIGINT)
     except AuditorError as error:

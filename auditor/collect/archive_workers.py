@@ -6,7 +6,7 @@ import functools
 import logging
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import BrokenExecutor
-from typing import Any, TypeVar
+from typing import Any
 
 from msgspec.structs import replace
 
@@ -18,15 +18,13 @@ from auditor.evidence.context import CollectContext
 from auditor.readers.http.response_store import ResponseStore, StoredResponse, default_folder
 from auditor.workers import Workers
 
-R = TypeVar("R")
-
 ARCHIVES_PER_PROCESS = 10
 """Archives from which on it takes less time to start a process than it saves."""
 
 log = logging.getLogger("auditor")
 
 
-def process(
+def process[R](
     function: Callable[[CollectContext, Archive], R],
     archives: Sequence[Archive],
     context: CollectContext,

@@ -48,5 +48,5 @@ class SharedPaths(Struct):
 def _change_time(path: Path) -> int | None:
     try:
         return path.stat().st_ctime_ns
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None

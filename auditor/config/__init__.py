@@ -462,7 +462,7 @@ def _normalize_scope(written: _Scope, document: Node) -> dict[str, Any]:
     return fields
 
 
-def _expand_patterns(written: _Patterns, section: str, document: Node) -> _Patterns:
+def _expand_patterns[Patterns: (Production, Stage)](written: _Patterns, section: str, document: Node) -> _Patterns:
     """Return `scope.production` or `scope.stage` with each list of globs checked and expanded."""
     expanded = {
         key: expand_globs(patterns, key, document.get("scope", section, key) or document)

@@ -250,7 +250,7 @@ class File:
             return b""
         try:
             return data if data.isascii() else decode(data).encode()
-        except (TextError, UnicodeEncodeError):
+        except TextError, UnicodeEncodeError:
             return data if _SETTING.search(data) else None
 
     @property

@@ -98,7 +98,7 @@ def _list_submitted_builds(root: Path) -> Iterator[str]:
         try:
             data = files.read(root / _WORKFLOWS / name, root=root) if name.endswith((".yml", ".yaml")) else b""
             workflows = parse(data) if b"builds submit" in data else []
-        except (files.Unreadable, TextError):
+        except files.Unreadable, TextError:
             continue
         for script in (script for workflow in workflows for script in _list_root_scripts(workflow)):
             for command in _SUBMIT.findall(_CHANGES_FOLDER.split(script.replace("\\\n", " "))[0]):
@@ -169,7 +169,7 @@ def _list_files(root: Path, folder: str, unread: dict[str, str]) -> list[str]:
     """Return the files in a folder, or an empty list if it does not exist."""
     try:
         return [entry.name for entry in files.list_folder(root / folder) if not entry.is_dir()]
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return []
     except OSError as error:
         unread[folder] = (error.strerror or "cannot be listed").lower()

@@ -218,33 +218,35 @@ class PackedRecords(Mapping[str, R]):
         return len(self._block_of)
 
 
-def has_same_record(first: Mapping[str, R], second: Mapping[str, R], identity: str) -> bool:
+def has_same_record[R: msgspec.Struct](first: Mapping[str, R], second: Mapping[str, R], identity: str) -> bool:
     """Return whether both mappings contain the same record with this ID."""
     if isinstance(first, PackedRecords) and isinstance(second, PackedRecords):
         return first.has_same(second, identity)
     return identity in first and first[identity] == second.get(identity)
 
 
-def list_different(first: Mapping[str, R], second: Mapping[str, R]) -> list[str]:
+def list_different[R: msgspec.Struct](first: Mapping[str, R], second: Mapping[str, R]) -> list[str]:
     """Return the sorted IDs for which two mappings do not contain the same record."""
     identities = sorted({*first, *second})  # in this order, consecutive records are in the same block
     return [identity for identity in identities if not has_same_record(first, second, identity)]
 
 
-def candidates(records: Mapping[str, R], field: str, *values: str | None) -> Iterator[tuple[str, R]]:
+def candidates[R: msgspec.Struct](records: Mapping[str, R], field: str, *values: str | None) -> Iterator[tuple[str, R]]:
     """Yield the records that may have one of these values in a field of this name, at any depth. This only avoids
     decoding the others: the caller must still check the field."""
     return _select(records, [b"%s:%s" % (encode(field), encode(value)) for value in values])
 
 
-def with_entries(records: Mapping[str, R], *fields: str, single: str = "") -> Iterator[tuple[str, R]]:
+def with_entries[R: msgspec.Struct](
+    records: Mapping[str, R], *fields: str, single: str = ""
+) -> Iterator[tuple[str, R]]:
     """Yield the records that may have a list of records in one of these fields, or one record in the field `single`, at
     any depth, like `candidates`. The caller can replace records meanwhile."""
     marks = [b"%s:[{" % encode(field) for field in fields] + ([b"%s:{" % encode(single)] if single else [])
     return _select(records, marks)
 
 
-def _select(records: Mapping[str, R], marks: list[bytes]) -> Iterator[tuple[str, R]]:
+def _select[R: msgspec.Struct](records: Mapping[str, R], marks: list[bytes]) -> Iterator[tuple[str, R]]:
     if isinstance(records, PackedRecords):
         return records.select(marks)
     return ((identity, records[identity]) for identity in list(records))

@@ -106,7 +106,7 @@ def _are_clean(texts: list[str]) -> bool:
     return list(map(_remove_secrets, texts)) == texts
 
 
-def without_secrets(record: T) -> T:
+def without_secrets[T](record: T) -> T:
     """Return a record without the secrets that its own texts show."""
     redacted: T = _map_texts(record, _remove_secrets)
     return redacted

@@ -76,7 +76,7 @@ def _narrow(field: str, before: str, after: str) -> tuple[str, str, str]:
     """Return the key and the values of the only difference between two JSON objects, or the arguments."""
     try:
         old, new = json.decode(before), json.decode(after)
-    except (DecodeError, UnicodeError):  # a missing, shortened or invalid value
+    except DecodeError, UnicodeError:  # a missing, shortened or invalid value
         return field, before, after
     if isinstance(old, list) and isinstance(new, list) and len(old) == len(new) == 1:
         old, new = old[0], new[0]

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping
-from typing import Any, TypeVar
+from typing import Any
 
 from msgspec import UNSET
 from msgspec.structs import replace
@@ -22,8 +22,6 @@ from auditor.model.facts.services import OtherSystem
 from auditor.model.gap import Gap
 from auditor.model.report import AskedControl, Finding, Report
 from auditor.words import join_quoted
-
-T = TypeVar("T")
 
 _SCANS = {
     "exit_code": ("no exit code is ", "the exit code for findings is 0", "the exit code is ", "exit code 0: "),
@@ -62,7 +60,7 @@ _UNMODELED = {
 }
 
 
-def upgrade_fact(fact: T) -> T:
+def upgrade_fact[T](fact: T) -> T:
     """Return a stored fact with the fields that its messages imply. Facts of this version do not change."""
     changes = _missing_fields(fact)
     return replace(fact, **changes) if changes else fact  # type: ignore[type-var]

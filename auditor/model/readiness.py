@@ -170,12 +170,12 @@ class Readiness(Record, frozen=True, kw_only=True):
         """Return the rows that reports show: `services`, or `rows` if an earlier release wrote the report."""
         return self.rows if self.services is UNSET else self.services
 
-    def with_rows(self, change: Callable[[ReadinessRow], ReadinessRow]) -> "Readiness":
+    def with_rows(self, change: Callable[[ReadinessRow], ReadinessRow]) -> Readiness:
         """Return the table with `change` applied to each entry of `rows` and `services`."""
         services = self.services if self.services is UNSET else list(map(change, self.services))
         return replace(self, rows=list(map(change, self.rows)), services=services)
 
-    def with_cells(self, change: Callable[[ReadinessCell], ReadinessCell]) -> "Readiness":
+    def with_cells(self, change: Callable[[ReadinessCell], ReadinessCell]) -> Readiness:
         """Return the table with `change` applied to each cell."""
         return self.with_rows(
             lambda row: replace(row, prerequisites={name: change(cell) for name, cell in row.prerequisites.items()})

@@ -61,7 +61,7 @@ def parent_folders(path: str) -> list[str]:
     return [path[:position] for position, character in enumerate(path) if character == "/"]
 
 
-def group_by(items: Iterable[_T], key: Callable[[_T], _K]) -> dict[_K, list[_T]]:
+def group_by[T, K](items: Iterable[_T], key: Callable[[_T], _K]) -> dict[_K, list[_T]]:
     """Return the items for each key. Keys and items keep their order."""
     groups: dict[_K, list[_T]] = {}
     for item in items:

@@ -115,7 +115,7 @@ def _parse_modules(modules: Mapping[str, str]) -> list[Module]:
             raise tree
         try:
             parsed.append(parse(path, modules[path], tree))
-        except (LookupError, TypeError, ValueError):
+        except LookupError, TypeError, ValueError:
             raise EngineError(
                 f"{path}: cannot parse the file", "To find the cause, run `auditor policy check`."
             ) from None

@@ -170,7 +170,7 @@ def _find_account() -> str:
     """Return the account of this process. In a container, it can have only a number."""
     try:
         return _printable(getpass.getuser())
-    except (KeyError, ImportError, OSError):
+    except KeyError, ImportError, OSError:
         return f"user ID {os.getuid()}" if hasattr(os, "getuid") else ""
 
 
@@ -184,7 +184,7 @@ def _remove_credentials(url: str) -> str:
     return f"{parts.scheme}://{parts.netloc.rpartition('@')[2]}{parts.path}" if is_valid else ""
 
 
-def read_github_event(kind: type[_Kind]) -> _Kind:
+def read_github_event[Kind: msgspec.Struct](kind: type[_Kind]) -> _Kind:
     """Return the event that started a run of GitHub Actions, decoded as `kind`. Return its defaults if the event cannot
     be read."""
     path = Path(os.environ.get("GITHUB_EVENT_PATH", "").strip())
@@ -192,5 +192,5 @@ def read_github_event(kind: type[_Kind]) -> _Kind:
         if not path.is_file() or path.stat().st_size > _MAX_EVENT:
             return kind()
         return msgspec.json.decode(path.read_bytes(), type=kind)
-    except (OSError, msgspec.DecodeError):
+    except OSError, msgspec.DecodeError:
         return kind()

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from itertools import chain, islice
 from operator import attrgetter
 from pathlib import Path
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from auditor.readers.git.missing import missing_parts
 from auditor.readers.text import excluded_store, unchanged_folder
@@ -22,8 +22,6 @@ from auditor.readers.text.files import (
 )
 from auditor.readers.text.text_cache import cache_by_text
 from auditor.readers.text.unchanged_folder import ListedFile
-
-T = TypeVar("T")
 
 _PACKAGE_FILES = ("go.mod", "go.work", "composer.json", "Gemfile", "Cargo.toml")
 """Beside one of these files, a folder `vendor` contains dependencies. Elsewhere, it can be the name of a service."""
@@ -52,7 +50,7 @@ def list_once(root: Path) -> Iterator[Callable[[], None]]:
         unchanged_folder.active.reset(token)
 
 
-def search_once(search: Callable[[Path], T], folder: Path) -> T:
+def search_once[T](search: Callable[[Path], T], folder: Path) -> T:
     """Return `search(folder)`, or its earlier result if the files cannot have changed since then."""
     unchanged = unchanged_folder.get_unchanged_folder()
     if unchanged is None or not folder.is_relative_to(unchanged.root) or is_tracking_opened_files():

@@ -9,7 +9,6 @@ import codecs
 import re
 from collections.abc import Iterator, Sequence
 from pathlib import Path
-from typing import TypeVar
 from urllib.parse import unquote, urlsplit
 
 import msgspec
@@ -20,8 +19,6 @@ from auditor.model.report import SARIF_LEVELS, ImportedFinding, ImportedRun, Sar
 from auditor.readers.text.redact import remove_secrets
 from auditor.readers.text.regex import compile_lazily
 from auditor.words import shorten
-
-T = TypeVar("T")
 
 MAX_FINDINGS = 25_000
 """Maximum number of findings in a file. Code scanning has the same limit."""
@@ -204,7 +201,7 @@ def _find_rule(tool: _Tool, result: _Result) -> _Rule:
     return rule or next((rule for rule in component.rules if rule.id == identity), None) or _Rule(id=identity)
 
 
-def _item_at(items: Sequence[T], index: int) -> T | None:
+def _item_at[T](items: Sequence[T], index: int) -> T | None:
     return items[index] if 0 <= index < len(items) else None
 
 

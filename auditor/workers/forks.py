@@ -11,14 +11,13 @@ import weakref
 from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
-from typing import Any, Generic, TypeVar
+from typing import Any, TypeVar
 
-R = TypeVar("R")
 T = TypeVar("T")
 _Second = Callable[[Any], object]
 
 
-class Fork(Generic[R]):
+class Fork[R]:
     """Calls a function in a copy of this process. If that fails for any reason, `result` calls it in this process, so
     errors are raised as usual. The copy ends when this object is no longer used.
 

@@ -275,7 +275,7 @@ def left() -> set[str]:
 def _parent(process: Path) -> int:
     try:
         return int((process / "stat").read_text().rpartition(")")[2].split()[1])
-    except (OSError, IndexError):
+    except OSError, IndexError:
         return 0
 
 
@@ -424,7 +424,7 @@ def _busy(process: str) -> bool:
     """It has worked for a second: more than loading takes."""
     try:
         return int(Path("/proc", process, "stat").read_text().rpartition(")")[2].split()[11]) > os.sysconf("SC_CLK_TCK")
-    except (OSError, IndexError):
+    except OSError, IndexError:
         return False
 
 

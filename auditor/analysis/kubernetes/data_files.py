@@ -47,7 +47,7 @@ def is_json_stream(data: bytes) -> bool:
 def _decode(data: bytes) -> list[dict[str, msgspec.Raw] | list[msgspec.Raw]] | None:
     try:
         return _TOP_LEVEL.decode_lines(data)
-    except (ValueError, RecursionError, msgspec.DecodeError):
+    except ValueError, RecursionError, msgspec.DecodeError:
         return None
 
 

@@ -138,7 +138,7 @@ def _files(git: Node, home: Path, known: Parameters) -> Iterator[Parameters]:
             folder = _path_parameters(file.parent.relative_to(home).as_posix()) | {"path.filename": file.name}
             try:
                 documents = parse(files.read(file, root=home))
-            except (files.Unreadable, TextError):
+            except files.Unreadable, TextError:
                 yield folder
                 continue
             for document in documents:
@@ -151,7 +151,7 @@ def _glob(home: Path, pattern: str) -> Iterator[Path]:
         return iter(())
     try:
         return iter(list(islice(home.glob(pattern), MAX_PARAMETERS)))
-    except (ValueError, NotImplementedError, OSError):
+    except ValueError, NotImplementedError, OSError:
         return iter(())
 
 

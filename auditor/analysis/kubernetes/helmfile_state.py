@@ -124,7 +124,7 @@ class State:
                 list(self._load(self._read(base.text)))
                 if self.error is not error:
                     raise Unreadable("it is invalid")
-            except (Unreadable, TextError):
+            except Unreadable, TextError:
                 self._values, self._is_read, self._has_other_keys, self.error = {}, False, True, error
         self.declared |= dict.fromkeys(name for name, _ in node.pairs("environments"))
         self._defaults = self._merge_entries(self._defaults, node)
@@ -138,7 +138,7 @@ class State:
             try:
                 for mapping in [entry] if entry.kind == "map" else self._read_values(entry.text):
                     values = _merge(values, mapping.plain()) if mapping.kind == "map" else values
-            except (Unreadable, TextError):
+            except Unreadable, TextError:
                 self._has_other_keys = True
                 if holder.text_at("missingFileHandler") not in SKIPPING or "*" in entry.text:
                     values, self._defaults, self._is_read = {}, {}, False

@@ -93,7 +93,7 @@ def _operand(token: str, variables: Variables) -> Any:
         return token[1:-1]
     try:
         return _CONSTANTS[token] if token in _CONSTANTS else json.loads(token)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return UNKNOWN
 
 
@@ -107,7 +107,7 @@ def _call(function: str, arguments: list[Any], variables: Variables) -> Any:
         return UNKNOWN
     try:
         result = (partial or _EXACT[function])(*arguments)
-    except (TypeError, ValueError, AttributeError, IndexError):  # arguments of the wrong type or number
+    except TypeError, ValueError, AttributeError, IndexError:  # arguments of the wrong type or number
         return UNKNOWN
     return UNKNOWN if isinstance(result, str) and len(result) > MAX_TEXT else result
 

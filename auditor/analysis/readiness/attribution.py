@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
-from typing import TypeVar
 
 from auditor.analysis.readiness.footprint import Deployment, Footprint
 from auditor.analysis.readiness.images import ImageGroup
@@ -12,7 +11,6 @@ from auditor.analysis.readiness.inventory import Inventory
 from auditor.model.ids import prefixes
 
 Names = set[str]
-Key = TypeVar("Key")
 
 
 class Attribution:
@@ -95,6 +93,6 @@ class Attribution:
             yield folder, containing | unknown if containing else services
 
 
-def unite(rows: Mapping[Key, Names], keys: Iterable[Key]) -> Names:
+def unite[Key](rows: Mapping[Key, Names], keys: Iterable[Key]) -> Names:
     """Return the names of all these keys."""
     return {name for key in keys for name in rows.get(key, ())}

@@ -68,7 +68,7 @@ def _read_offer(question: Question) -> list[ConfirmationSpec]:
     try:
         root = parse(text)[0]
         entries = decode_node(list[DeclaredConfirmation], root.get("confirmations") or root)
-    except (TextError, Mismatch, IndexError):
+    except TextError, Mismatch, IndexError:
         raise EvidenceError(
             f"The report has an invalid answer to `{one_line(question.id)}`.", "Download or create the report again."
         ) from None

@@ -195,7 +195,7 @@ def _decode(data: bytes) -> Baseline:
     """Return the content of an earlier file. It is empty if the file is invalid."""
     try:
         return baseline.decode(data)
-    except (TextError, Mismatch):
+    except TextError, Mismatch:
         return Baseline()
 
 

@@ -46,7 +46,7 @@ class FileStates:
                 if (absolute := str(Path(path).absolute())) not in self._states:
                     self.paths.append(absolute)
                     self._walk(absolute)
-        except (OSError, RuntimeError, Unreadable):
+        except OSError, RuntimeError, Unreadable:
             self.is_reliable = False
 
     def refresh(self, files: Iterable[Path]) -> None:

@@ -76,7 +76,7 @@ def _parse_start(text: str, until: str) -> str:
         else:
             start = f"{date.fromisoformat(text)}T00:00:00Z"
         parse_time(start)
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         raise UsageError(
             f"--since {clip(text)}: not a valid date or duration", "Use a date such as 2026-08-20, or 90d."
         ) from None

@@ -8,7 +8,6 @@ import shutil
 import sys
 import textwrap
 from collections.abc import Callable, Sequence
-from typing import TypeVar
 
 import click
 from msgspec.structs import replace
@@ -22,9 +21,6 @@ from auditor.model.control import Process
 from auditor.readers.text.decode import did_you_mean
 from auditor.reports.common.words import one_line
 from auditor.words import capitalize, clip, inflect, join_quoted, plural
-
-T = TypeVar("T")
-Word = TypeVar("Word", bound=str)
 
 MOST_PROMPTS = 5
 """With more repositories, the user first decides whether to go through them."""
@@ -176,7 +172,7 @@ def _parse_part(part: str, proposal: Proposal, words: Sequence[str]) -> Sequence
     raise UsageError(f"`{clip(part)}` is not in the list.", hint)
 
 
-def _choose(label: str, choices: dict[Word, str], default: Word) -> Word:
+def _choose[Word: str](label: str, choices: dict[Word, str], default: Word) -> Word:
     """Print the choices, and return the one whose word the user enters. The beginning of a word is enough."""
     width = max(map(len, choices))
     for word, text in choices.items():
@@ -190,7 +186,7 @@ def _choose(label: str, choices: dict[Word, str], default: Word) -> Word:
     return _ask(label, default, parse)
 
 
-def _ask(label: str, default: str, parse: Callable[[str], T]) -> T:
+def _ask[T](label: str, default: str, parse: Callable[[str], T]) -> T:
     """Repeat a prompt until the answer is valid. Raises click.Abort at the end of the input."""
     while True:
         click.echo(f"{label} [{default}]: " if default else f"{label}: ", nl=False)

@@ -26,7 +26,7 @@ class TextFile:
         self.path = path
         try:
             self.text = yaml.decode(path.read_bytes())
-        except (OSError, yaml.TextError):
+        except OSError, yaml.TextError:
             hint = "Run the command in a clone of the repository, or in the folder that contains your clones."
             raise UsageError(f"{path}: cannot read the file.", hint) from None
         self.lines = yaml.split_lines(self.text) or [""]

@@ -212,5 +212,5 @@ def _extract_member(tar: tarfile.TarFile, member: tarfile.TarInfo, folder: Path)
         return
     try:
         tar.extract(member, folder, filter="data")
-    except (tarfile.AbsoluteLinkError, tarfile.LinkOutsideDestinationError):
+    except tarfile.AbsoluteLinkError, tarfile.LinkOutsideDestinationError:
         (folder / member.name).symlink_to(__file__)  # a link to another outside file, which is not read either

@@ -76,7 +76,7 @@ class Attempt:
 def _version(settings: StoredResponse) -> _Version | bytes:
     try:
         return msgspec.json.decode(settings.body, type=_Version)
-    except (msgspec.MsgspecError, RecursionError):
+    except msgspec.MsgspecError, RecursionError:
         return settings.body
 
 

@@ -44,7 +44,7 @@ class GithubLabels:
             return list(_read_events(self._api(owner, context), repository, number))
         except UsageError:  # the collector `github` reports the details
             raise RequestError("The credentials for GitHub are invalid.") from None
-        except (KeyError, TypeError, ValueError):
+        except KeyError, TypeError, ValueError:
             raise RequestError("GitHub returned incomplete events.") from None
 
     def _api(self, owner: str, context: CollectContext) -> Api:

@@ -129,5 +129,5 @@ def _is_personal(owner: str, responses: ResponseStore) -> bool | None:
     stored = responses.find_with_audience(f"GET /users/{owner}")
     try:
         return bool(json.loads(stored[0].body)["type"] == "User") if stored else None
-    except (ValueError, LookupError, TypeError):
+    except ValueError, LookupError, TypeError:
         return None

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import logging
 from collections.abc import Callable, Iterable, Iterator
-from typing import TypeVar
 
 from auditor.analysis.scope.services import is_non_production
 from auditor.collectors.github import (
@@ -31,7 +30,6 @@ from auditor.readers.http.errors import RequestError
 from auditor.readers.text.files import Unreadable
 
 log = logging.getLogger("auditor")
-T = TypeVar("T")
 
 Content = tuple[str, list[Item | Output] | None]
 """The current name of a repository, and what was read; None if the repository is empty."""
@@ -165,7 +163,7 @@ def find_repository(api: Api, configured: ConfiguredRepository, *, files: bool) 
     return GithubRepository(api, name, response, configured.exactly, files)
 
 
-def check_format(read: Callable[[], T]) -> T:
+def check_format[T](read: Callable[[], T]) -> T:
     """Call `read`, and raise RequestError if GitHub's response does not have the documented format."""
     try:
         return read()

@@ -27,5 +27,5 @@ def without_values(path: str, body: bytes) -> bytes:
         return body
     try:
         return msgspec.json.encode(msgspec.json.decode(body, type=_Page))
-    except (msgspec.MsgspecError, RecursionError):
+    except msgspec.MsgspecError, RecursionError:
         return b""

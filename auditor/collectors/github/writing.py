@@ -53,7 +53,7 @@ class GithubWriter:
 def _decode_response(response: StoredResponse) -> Any:
     try:
         value = msgspec.json.decode(response.body) if response.body.strip() else None
-    except (msgspec.DecodeError, RecursionError):
+    except msgspec.DecodeError, RecursionError:
         value = None
     if 200 <= response.status < 300:
         return value

@@ -161,7 +161,7 @@ def find_external_schema(chart: ChartFiles) -> str:
             continue
         try:
             url = _find_external_reference(data)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             return f"{path} is not valid JSON"
         if url is not None:
             return f"{path} refers to {clip(url)}, which is not downloaded"

@@ -43,7 +43,7 @@ def changes_output(request: Request, rendering: RenderResult, template: str) -> 
             or len(changed_requests) > MAX_TRIES
             or any(relevant_output(render(changed)) != expected for changed in changed_requests)
         )
-    except (RenderError, TextError):
+    except RenderError, TextError:
         return True
 
 

@@ -273,7 +273,7 @@ def parse_file(path: Path) -> list[Node]:
     """Parse a file of a chart. Return an empty list if it cannot be read; the chart's own gap reports that."""
     try:
         return parse(files.read(path, root=path.parent, limit=MAX_VALUES_SIZE))
-    except (files.Unreadable, TextError):
+    except files.Unreadable, TextError:
         return []
 
 

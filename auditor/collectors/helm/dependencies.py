@@ -106,7 +106,7 @@ def may_affect_chart(request: Request, rendering: RenderResult | None, names: Co
     add_placeholders(changed_chart, names, sorted(used_values))
     try:
         return relevant_output(render(replace(request, chart=changed_chart))) != relevant_output(rendering)
-    except (RenderError, TextError):
+    except RenderError, TextError:
         return True
 
 

@@ -81,7 +81,7 @@ def find_sdk() -> Path | None:
     """Return the folder that contains the package of the SDK, or None."""
     try:
         spec = importlib.util.find_spec("helm_python")
-    except (ImportError, ValueError):
+    except ImportError, ValueError:
         return None
     folders = list(spec.submodule_search_locations or ()) if spec is not None else []
     return Path(folders[0]).parent if folders else None

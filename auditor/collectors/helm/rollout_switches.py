@@ -69,7 +69,7 @@ def find_omitted_switches(
         texts = tuple(read_values(layer, request.chart, context) for layer in configured.values)
         enabled = replace(request, values=texts, settings=settings)
         found = find_rollout_switches(replace(configured, set=switches), enabled, render(enabled), context)
-    except (ChartError, RenderError):
+    except ChartError, RenderError:
         return None
     return found if any(found) else None
 

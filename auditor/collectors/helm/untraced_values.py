@@ -87,7 +87,7 @@ def _find_image_parts(request: Request, others: dict[str, str]) -> dict[str, str
     marks = {key: f"{_OTHER_TEXT}{number}" for number, key in enumerate(others) if others[key] == _OTHER_TEXT}
     try:
         images = _list_images(render(_with_settings(request, marks))) if marks else []
-    except (RenderError, TextError):
+    except RenderError, TextError:
         return {}
     examples = {"@": EXAMPLE_DIGEST, "@sha256:": PLACEHOLDER_DIGEST, ":": EXAMPLE_TAG, ":v": EXAMPLE_TAG}
     found: dict[str, str] = {}
@@ -130,7 +130,7 @@ def _changes_result(rendering: RenderResult, request: Request, settings: dict[st
         other = render(_with_settings(request, settings))
         ends_image = any(image.endswith(_OTHER_TEXT) for image in _list_images(other))
         return ends_image or _summarize(other) != _summarize(rendering)
-    except (RenderError, TextError):
+    except RenderError, TextError:
         return None
 
 

@@ -36,7 +36,7 @@ def set_limits() -> None:
     ):
         try:
             resource.setrlimit(resource_type, (maximum, resource.getrlimit(resource_type)[1]))
-        except (ValueError, OSError):
+        except ValueError, OSError:
             continue
 
 
@@ -100,7 +100,7 @@ def serve() -> None:
         try:
             with open(os.path.join(folder, "out"), "w", encoding="utf-8") as file:  # noqa: PTH118, PTH123
                 json.dump(answer(request), file)
-        except (OSError, MemoryError):
+        except OSError, MemoryError:
             os._exit(EXIT_TOO_MUCH)  # exit without flushing again
         replies.write(b"\n")
         replies.flush()

@@ -87,7 +87,7 @@ def _read_text(source: str, context: CollectContext) -> str | None:
         return None
     try:
         return decode(files.read(path, root=context.root))
-    except (files.Unreadable, TextError):
+    except files.Unreadable, TextError:
         return None
 
 

@@ -131,7 +131,7 @@ class ListedItems:
                 return []
             document = self._context.document(Path(normpath(path)))
             return [with_source(node, document.source) for node in parse(document.data)]
-        except (OSError, ValueError, Unreadable, TextError):
+        except OSError, ValueError, Unreadable, TextError:
             return []
 
     def _list_in_delivery(self, delivery: Decided, files: set[str]) -> Iterator[Unaccounted]:

@@ -242,6 +242,6 @@ class ProductionFolders:
                 ]
                 parse = parse_kustomization_file if path.name in KUSTOMIZATIONS else parse_manifest
                 self._documents[path] = [node for text in texts for node in parse(text)]
-            except (files.Unreadable, TextError):  # reported when the manifests are read
+            except files.Unreadable, TextError:  # reported when the manifests are read
                 self._documents[path] = []
         return self._documents[path]

@@ -46,7 +46,7 @@ def read_dependency_values(release: Release, chart: Path, context: CollectContex
     layers = Layers(Manifests(), context)
     try:
         metadata = layers.file(chart / CHART) if exists(chart / CHART) else None
-    except (Unreadable, TextError):
+    except Unreadable, TextError:
         return
     defaults = [("inside", build_node("values.yaml", release.object.node))] if exists(chart / "values.yaml") else []
     given = [layer for layer in release.layers if layer[0] != "lost" or layer[1].get("path") is None]  # it is `chart`

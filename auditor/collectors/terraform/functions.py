@@ -19,7 +19,7 @@ def call_collection_function(name: str, arguments: list[Any]) -> Any:
     """Return the result of a function. Raises UnsupportedArguments, also for other functions."""
     try:
         return _FUNCTIONS[name](*arguments)
-    except (LookupError, TypeError, ValueError, ZeroDivisionError):
+    except LookupError, TypeError, ValueError, ZeroDivisionError:
         raise UnsupportedArguments from None
 
 

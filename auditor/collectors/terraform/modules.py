@@ -121,7 +121,7 @@ def read_folder(
     def read_text(name: str) -> str | None:
         try:
             return decode(context.document(folder / name).data)
-        except (Unreadable, TextError):
+        except Unreadable, TextError:
             return None
 
     result, errors = Folder(folder, text=read_text), list[tuple[Path, str, int]]()

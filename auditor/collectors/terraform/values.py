@@ -448,7 +448,7 @@ def parse_json(value: str) -> Any:
     """Parse a JSON text."""
     try:
         return json.loads(value)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return Unknown("it is not JSON")
 
 

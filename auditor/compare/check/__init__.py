@@ -117,7 +117,7 @@ def _compare_by_target_rules(change: Change, sides: CheckedSides, target: Side, 
     rules.copy_paths(edited, edited_copy, sides.new.top)
     try:
         return compare_sides(change, sides, evaluator)
-    except (ConfigurationError, PolicyError):
+    except ConfigurationError, PolicyError:
         return None
 
 

@@ -126,7 +126,7 @@ def load_deciding_policies(before: Rules, after: Rules, evaluator: Evaluator) ->
     except (ConfigurationError, PolicyError) as error:
         try:
             return str(error), _load_policies(after, evaluator)
-        except (ConfigurationError, PolicyError):
+        except ConfigurationError, PolicyError:
             raise error from None
 
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import suppress
-from typing import TypeVar
 
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, nodes
 from auditor.analysis.vocabulary.stages import ends_with_other_environment, names_production
@@ -16,8 +15,6 @@ from auditor.readers.git.trees import Tree
 from auditor.readers.text import files
 from auditor.readers.text.kustomization_keys import parse_kustomization_file
 from auditor.readers.text.yaml import TextError
-
-T = TypeVar("T")
 
 
 class Overlays:
@@ -75,7 +72,7 @@ def _list_values(tree: Tree, path: str) -> Iterator[tuple[str, str]]:
                     yield from ((key, node.text) for node in nodes(value) if node.text)
 
 
-def _follow(start: Mapping[str, T], references: Mapping[str, list[str]]) -> dict[str, T]:
+def _follow[T](start: Mapping[str, T], references: Mapping[str, list[str]]) -> dict[str, T]:
     """Return `start` and all files to which its references lead, each with the value of its origin."""
     found, pending = dict(start), list(start)
     for path in pending:  # grows

@@ -178,7 +178,7 @@ def _hides_whole_file(gap: Gap, collector: str, path: Path, evidence: Evidence) 
         return not any(fact.at.source == gap.source for kind in KINDS for fact in getattr(evidence, kind).values())
     try:
         parse(files.read(path))
-    except (files.Unreadable, TextError):
+    except files.Unreadable, TextError:
         return True
     return False
 

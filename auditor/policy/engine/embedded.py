@@ -259,7 +259,7 @@ class _DocumentSession:
             return QueryFailure(error)
         except (CompileError, EngineError) as error:  # from loading the policies again after a crash
             return QueryFailure(error)
-        except (ValueError, RecursionError, AttributeError):
+        except ValueError, RecursionError, AttributeError:
             return QueryFailure(EngineError("The embedded Rego engine returned an invalid response."))
         return QueryValue(result[0]["expressions"][0]["value"]) if result else NoValue()
 
@@ -279,7 +279,7 @@ class _DocumentSession:
             finally:
                 self._policies.put_back(process)
             return NoValue() if reply else QueryValue(json.loads(body))
-        except (EngineError, ValueError, RecursionError):
+        except EngineError, ValueError, RecursionError:
             return NoValue()
 
     def _evaluate_linked(self, process: Connection, name: str, module: str) -> tuple[dict[str, Any], bytes]:
@@ -383,7 +383,7 @@ def _installed_version(library: Path) -> str:
 
     try:
         return importlib.metadata.version(DISTRIBUTION)
-    except (importlib.metadata.PackageNotFoundError, ValueError):
+    except importlib.metadata.PackageNotFoundError, ValueError:
         return ""
 
 
@@ -405,7 +405,7 @@ def _syntax(process: Connection, path: str, source: str, timeout: float) -> dict
                 return EngineError(str(error))
             return error
         tree: dict[str, Any] = json.loads(answer)[0]["ast"]
-    except (ValueError, RecursionError, LookupError, TypeError):
+    except ValueError, RecursionError, LookupError, TypeError:
         return EngineError("its syntax tree cannot be read")
     except ProcessDied as error:
         return error

@@ -117,7 +117,7 @@ class Linker:
                 {name: [each for each in self._renamed[name][1] if each != name] for name in texts}
             )
             return [references[name] for name in order.static_order() if name in references]
-        except (NotLinkable, CycleError):  # a variable with the name of a rule can look like a cycle
+        except NotLinkable, CycleError:  # a variable with the name of a rule can look like a cycle
             return []
 
     def _find_used(self, rules: Iterable[Rule]) -> dict[str, str]:

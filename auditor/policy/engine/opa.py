@@ -99,7 +99,7 @@ class Opa:
         try:
             capabilities = json.loads(finished.stdout)
             builtins = [builtin for builtin in capabilities["builtins"] if _is_allowed(builtin)]
-        except (ValueError, LookupError, TypeError):
+        except ValueError, LookupError, TypeError:
             raise EngineError(
                 f"{self.path}: `opa capabilities` failed ({describe_exit(finished.code)})", hint=_HINT
             ) from None
@@ -208,7 +208,7 @@ class OpaPolicies(Policies):
                 return QueryFailure(self._error(errors[0], timeout))
             if finished.code == 0:
                 return QueryValue(answer["result"][0]["expressions"][0]["value"]) if answer.get("result") else NoValue()
-        except (ValueError, RecursionError, LookupError, TypeError, AttributeError):
+        except ValueError, RecursionError, LookupError, TypeError, AttributeError:
             pass
         return QueryFailure(_no_answer(finished))
 

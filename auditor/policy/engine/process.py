@@ -74,7 +74,7 @@ class Process:
             with self.server.time_limit(timeout):
                 self._send(marshal.dumps(dict(header)), payload)
                 return json.loads(self._receive()), self._receive()
-        except (OSError, EOFError, ValueError):
+        except OSError, EOFError, ValueError:
             raise ProcessDied(self._cause(timeout), hint=_HINT) from None
         finally:
             if not self.server.alive:

@@ -7,15 +7,12 @@ import functools
 import sys
 import threading
 from collections.abc import Callable, Iterable, Iterator
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 from auditor.workers.limits import usable_jobs
 
 if TYPE_CHECKING:
     from concurrent.futures import Future, ThreadPoolExecutor
-
-A = TypeVar("A")
-B = TypeVar("B")
 
 
 def default_jobs(jobs: int) -> int:
@@ -23,7 +20,7 @@ def default_jobs(jobs: int) -> int:
     return jobs if jobs > 0 else usable_jobs()
 
 
-def in_background(work: Callable[[], B]) -> Callable[[], B]:
+def in_background[B](work: Callable[[], B]) -> Callable[[], B]:
     """Start `work` in a thread, and return a function that waits for its result. After an error, and in a browser, which
     has no threads, this function calls `work` itself."""
     cached = functools.cache(work)
@@ -43,7 +40,7 @@ def in_background(work: Callable[[], B]) -> Callable[[], B]:
     return result
 
 
-def in_order(work: Callable[[A], B], items: Iterable[A], jobs: int, stop: Callable[[], None]) -> Iterator[B]:
+def in_order[A, B](work: Callable[[A], B], items: Iterable[A], jobs: int, stop: Callable[[], None]) -> Iterator[B]:
     """Yield `work(item)` for each item, in the order of the items. An item is read when a thread is available.
 
     If the caller stops early or an error occurs, `stop` is called. It must end all running work immediately.
@@ -62,7 +59,7 @@ def in_order(work: Callable[[A], B], items: Iterable[A], jobs: int, stop: Callab
             raise
 
 
-def _results(work: Callable[[A], B], source: Iterator[A], jobs: int, pool: ThreadPoolExecutor) -> Iterator[B]:
+def _results[A, B](work: Callable[[A], B], source: Iterator[A], jobs: int, pool: ThreadPoolExecutor) -> Iterator[B]:
     from concurrent.futures import FIRST_COMPLETED, wait
 
     running: dict[Future[B], int] = {}

@@ -127,7 +127,7 @@ def limit_memory(idle: int, additional: int | None) -> None:
             import resource
 
             resource.setrlimit(resource.RLIMIT_AS, (idle + additional, resource.getrlimit(resource.RLIMIT_AS)[1]))
-        except (ImportError, ValueError, OSError):
+        except ImportError, ValueError, OSError:
             pass
 
 
@@ -136,7 +136,7 @@ def address_space() -> int:
     try:
         with open("/proc/self/statm", "rb") as file:  # noqa: PTH123
             return int(file.read().split()[0]) * os.sysconf("SC_PAGE_SIZE")
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return 1 << 31
 
 
@@ -153,7 +153,7 @@ def die_with_parent(lifeline: int) -> None:
         resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
         fcntl.fcntl(lifeline, fcntl.F_SETOWN, os.getpid())
         fcntl.fcntl(lifeline, fcntl.F_SETFL, fcntl.fcntl(lifeline, fcntl.F_GETFL) | os.O_ASYNC)
-    except (ImportError, AttributeError, ValueError, OSError):
+    except ImportError, AttributeError, ValueError, OSError:
         pass  # on all systems, an idle process ends with its input
 
 

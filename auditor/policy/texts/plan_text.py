@@ -48,7 +48,9 @@ def limit_question(question: Question, evidence: Evidence) -> Question:
     return replace(question, answers=sorted(answers, key=lambda answer: is_missing(answer.plan_limit)))
 
 
-def _limit(fix: _Instruction, repositories: list[str], evidence: Evidence) -> _Instruction:
+def _limit[Instruction: (ProvenFix, Answer)](
+    fix: _Instruction, repositories: list[str], evidence: Evidence
+) -> _Instruction:
     if not fix.needs:
         return fix
     limit = select_limit(find_limit(evidence.hosted_repository.get(name), fix.needs) for name in repositories)

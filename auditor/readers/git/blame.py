@@ -214,5 +214,5 @@ def _format_time(seconds: int) -> str:
     """Return a time of Git in RFC 3339, "" if it is invalid."""
     try:
         return datetime.fromtimestamp(seconds, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
-    except (OverflowError, OSError, ValueError):
+    except OverflowError, OSError, ValueError:
         return ""

@@ -111,7 +111,7 @@ def _index_time(root: Path) -> int:
             for name in ("config.worktree", "config"):
                 if (file := folder / name).is_file() and _enables_sparse_checkout(read_text(file, _MAX_CONFIG)):
                     return (git_folder / "index").stat().st_mtime_ns
-    except (Unreadable, OSError):
+    except Unreadable, OSError:
         pass
     return 0
 

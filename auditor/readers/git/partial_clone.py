@@ -30,7 +30,7 @@ def require_read_files(commits: Commits, revisions: Sequence[str]) -> Iterator[N
     with record_readings(commits.missing) as readings:
         try:
             yield
-        except (AuditorError, Unreadable):  # an unreadable configuration or policy ends the comparison early
+        except AuditorError, Unreadable:  # an unreadable configuration or policy ends the comparison early
             _require(commits, revisions, readings)
             raise
     _require(commits, revisions, readings)

@@ -31,7 +31,7 @@ def add_files(root: Path, old: Tree, new: Tree, *, is_work_tree: bool) -> None:
             with closing(Commits(root / path)) as commits:
                 checked_out = commits.resolve("HEAD") if is_copy else ""
                 written = _write_sides(commits, old, new, path, checked_out)
-        except (Unreadable, OSError):  # if it has changed, `list_changed` returns it
+        except Unreadable, OSError:  # if it has changed, `list_changed` returns it
             for tree in (old, new):
                 shutil.rmtree(tree.folder / path, ignore_errors=True)
             continue

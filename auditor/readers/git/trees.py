@@ -278,7 +278,7 @@ def _create_hard_link(source: str, target: str) -> bool:
     """Create a hard link. Return False if the file system does not support it."""
     try:
         os.link(source, target, follow_symlinks=False)
-    except (OSError, NotImplementedError):
+    except OSError, NotImplementedError:
         return False
     return True
 

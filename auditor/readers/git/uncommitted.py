@@ -36,7 +36,7 @@ def list_uncommitted(folder: Path, paths: Iterable[Path]) -> Iterator[Uncommitte
         try:
             with closing(Commits(root)) as commits:
                 yield from _compare_with_head(commits, files)
-        except (Unreadable, OSError):
+        except Unreadable, OSError:
             yield Uncommitted(root, "unreadable")
 
 

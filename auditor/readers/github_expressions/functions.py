@@ -159,7 +159,7 @@ def from_json(text: Value) -> Value:
         return ANYTHING
     try:
         value: Value = json.loads(source if '"' in source else source.replace("'", '"'), parse_int=float)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return ANYTHING
     return value if _fits(value, MAX_JSON_DEPTH) else ANYTHING
 

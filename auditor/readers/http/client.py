@@ -289,7 +289,7 @@ class Client:
         """Return the decoded JSON of a response. Raises RequestError for invalid JSON."""
         try:
             return msgspec.json.decode(answer.body)
-        except (msgspec.DecodeError, RecursionError):
+        except msgspec.DecodeError, RecursionError:
             error = RequestError(
                 f"The response to {_path_of(answer.request)} is not JSON.",
                 f"Check that `{self.server.option}` is the API URL of {self.server.name}.",

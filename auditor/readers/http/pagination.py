@@ -42,5 +42,5 @@ def may_have_new_successor(page: StoredResponse, page_size: int) -> bool:
         return True
     try:
         return len(msgspec.json.decode(page.body, type=list[msgspec.Raw])) >= page_size
-    except (msgspec.MsgspecError, RecursionError):  # in a mapping, the number of all entries is part of the body
+    except msgspec.MsgspecError, RecursionError:  # in a mapping, the number of all entries is part of the body
         return False

@@ -148,7 +148,7 @@ class ResponseStore(Struct, frozen=True):
             entry = _decode(_read(path))
             body = _read(self._body_path(entry.sha256))
             received = entry.given or _format_time(os.stat(path).st_mtime)
-        except (OSError, ValueError, msgspec.MsgspecError):
+        except OSError, ValueError, msgspec.MsgspecError:
             return None
         answer = StoredResponse(request, entry.status, body, entry.headers, entry.follows, received)
         if answer.sha256 != entry.sha256 and b"\r\n" in body:  # git can change line ends at a checkout on Windows
@@ -219,7 +219,7 @@ class ResponseStore(Struct, frozen=True):
         try:
             entry = _decode(_read(self._request_path(request)))
             has_size = os.stat(self._body_path(entry.sha256)).st_size == size
-        except (OSError, ValueError, msgspec.MsgspecError):
+        except OSError, ValueError, msgspec.MsgspecError:
             return False
         is_same = has_size and (entry.request, entry.audience, entry.follows) == (request, audience, digest)
         if not is_same or f"sha256:{entry.sha256}" != digest:

@@ -150,7 +150,7 @@ def _read_source(name: str, path: Path) -> _Source:
 def _parse_source(name: str, data: bytes) -> _Source:
     try:
         return _Source(name, msgspec.json.decode(data or b"{}"))
-    except (msgspec.DecodeError, RecursionError):
+    except msgspec.DecodeError, RecursionError:
         return _Source(name, problem=f"{capitalize(name)} is not valid JSON.")
 
 
@@ -195,7 +195,7 @@ def _read_entry(entry: Any, source: str) -> Account:
     if encoded := get_text(entry, "auth"):
         try:
             user, _, secret = base64.b64decode(encoded, validate=True).decode().partition(":")
-        except (binascii.Error, ValueError):
+        except binascii.Error, ValueError:
             return Account(problem=f"The credentials in {source} are invalid.")
     return Account(user, secret.rstrip("\0")) if secret else NO_ACCOUNT
 

@@ -86,7 +86,7 @@ def read_identity(certificate: Any, root: TrustedRoot, moment: datetime) -> Cert
             _check_certificate_log(certificate, authority.chain[0], root)
         names, issuer = _read_names(certificate), _read_issuer(certificate)
         return CertificateIdentity(names, issuer, authority.signatures_are_logged, _read_run(certificate))
-    except (x509.ExtensionNotFound, x509.DuplicateExtension, ValueError):
+    except x509.ExtensionNotFound, x509.DuplicateExtension, ValueError:
         raise InvalidContent("its certificate lacks the extensions for code signing") from None
 
 
@@ -109,7 +109,7 @@ def is_issued_by(certificate: Any, chain: list[Any], moment: datetime) -> bool:
             return False
         try:
             issued.verify_directly_issued_by(issuer)
-        except (ValueError, TypeError, InvalidSignature):
+        except ValueError, TypeError, InvalidSignature:
             return False
         issued = issuer
     return bool(chain)

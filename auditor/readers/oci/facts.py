@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 import logging
 from collections.abc import Callable, Iterator
-from typing import Any, TypeVar
+from typing import Any
 
 from msgspec import UNSET
 from msgspec.structs import replace
@@ -46,7 +46,6 @@ HINT = (
 )
 _WITHOUT_SIGNERS = Topic(id="", part_of=join_id(ORGANIZATION, "signer"), answers=(Answer(type="source", text=HINT),))
 """Joins the question about the signers that the policies of a cluster are compared with."""
-T = TypeVar("T")
 Locate = Callable[[Attachment], At]
 """Returns the location of an attachment for reports."""
 
@@ -199,7 +198,7 @@ def _check_alternatives(bundle: dict[str, Any]) -> None:
             raise InvalidContent(f"it contains both `{present_names[0]}` and `{present_names[1]}`")
 
 
-def _parse_or_skip(parse: Callable[[Any], list[T]], value: Any) -> list[T]:
+def _parse_or_skip[T](parse: Callable[[Any], list[T]], value: Any) -> list[T]:
     """Return log entries or timestamps. Invalid ones are treated like missing ones."""
     try:
         return parse(value)

@@ -155,7 +155,7 @@ class Login:
         if response.status == 200:
             try:
                 answer = msgspec.json.decode(response.body)
-            except (msgspec.DecodeError, RecursionError):
+            except msgspec.DecodeError, RecursionError:
                 answer = None
         token = get_text(answer, "token") or get_text(answer, "access_token")
         if not token or not token.isascii() or not token.isprintable() or " " in token:

@@ -37,7 +37,7 @@ def parse_json(data: bytes) -> Any:
         return json.loads(data.decode("utf-8"), object_pairs_hook=_build_object, parse_constant=_reject_number)
     except UnicodeDecodeError:
         raise InvalidContent("it is not UTF-8") from None
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise InvalidContent("it is not JSON") from None
 
 
@@ -81,7 +81,7 @@ def decode_base64(text: Any, *, url_safe: bool = False) -> bytes:
             return msgspec.convert(text, bytes)  # stricter than the standard library, and four times as fast
         try:
             return base64.b64decode(text, validate=True)
-        except (binascii.Error, ValueError):
+        except binascii.Error, ValueError:
             pass
     raise InvalidContent("it contains invalid base64")
 

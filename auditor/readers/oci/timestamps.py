@@ -123,7 +123,7 @@ def _is_for_timestamps(certificate: Any) -> bool:
 
     try:
         usages = certificate.extensions.get_extension_for_class(x509.ExtendedKeyUsage).value
-    except (x509.ExtensionNotFound, x509.DuplicateExtension, ValueError):
+    except x509.ExtensionNotFound, x509.DuplicateExtension, ValueError:
         return False
     return x509.oid.ExtendedKeyUsageOID.TIME_STAMPING in usages
 

@@ -120,7 +120,7 @@ def _parse_number(value: Any, name: str) -> int:
         return 0  # bundles omit fields with the value 0
     try:
         number = int(raw)
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         number = -1
     if number < 0:
         raise InvalidContent(f"its log entry has no valid {name}")

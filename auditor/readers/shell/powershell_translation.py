@@ -55,7 +55,7 @@ def translate(
     try:
         text = translator.block(read_tokens(re.sub(r"\r\n?", "\n", script.text.removeprefix("\ufeff")))) + "\n:"
         translator.handle_exit_code(_EXIT if is_step else "")
-    except (Unsupported, RecursionError):
+    except Unsupported, RecursionError:
         return None
     while _SLOT.search(text) and len(text) < _MAX_WORK:
         text = _SLOT.sub(lambda match: translator.slots[int(match[1])], text)

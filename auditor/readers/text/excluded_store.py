@@ -44,7 +44,7 @@ def _belongs_to(path: Path, store: Path) -> bool:
         if not stat.S_ISREG(state.st_mode) or state.st_size > MAX_RECORD:
             return False
         msgspec.json.decode(path.read_bytes(), type=kind)
-    except (OSError, msgspec.MsgspecError, UnicodeDecodeError):
+    except OSError, msgspec.MsgspecError, UnicodeDecodeError:
         return False
     return True
 

@@ -252,7 +252,7 @@ def find_work_tree(resolved: Path) -> Path | None:
             if stat.S_ISDIR(os.stat(git).st_mode):  # noqa: PTH116
                 os.stat(f"{git}/HEAD")  # noqa: PTH116
             return folder
-        except (FileNotFoundError, NotADirectoryError):
+        except FileNotFoundError, NotADirectoryError:
             continue
         except OSError:
             return folder

@@ -228,7 +228,7 @@ def _list_dates(written: str, configured: str = "") -> Mapping[str, str]:
         named = [number for number, name in enumerate(_MONTHS, 1) if len(month) > 2 and name.startswith(month)]
         try:
             found = date(int(year) + 2000 * (len(year) == 2), named[0] if named else int(month), int(day))
-        except (ValueError, OverflowError):
+        except ValueError, OverflowError:
             continue
         days |= {order: found.isoformat()} if found.year >= 1970 else {}
     return days

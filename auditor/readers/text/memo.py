@@ -9,9 +9,7 @@ import copy
 from collections.abc import Callable, Hashable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from typing import Any, TypeVar
-
-T = TypeVar("T")
+from typing import Any
 
 MAX_BYTES = 64 * 1024 * 1024
 """Approximate memory for the results."""
@@ -83,7 +81,7 @@ def contains(key: tuple[Hashable, ...]) -> bool:
     return (cache := _active.get()) is not None and key in cache.entries
 
 
-def remember(
+def remember[T](
     key: tuple[Hashable, ...],
     compute: Callable[[], T],
     measure: Callable[[T], int],

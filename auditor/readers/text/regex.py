@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 from functools import cached_property
-from typing import Any, AnyStr, Generic, cast
+from typing import Any, AnyStr, cast
 
 
 class _CopiedAttribute:
@@ -22,7 +22,7 @@ class _CopiedAttribute:
         return attribute
 
 
-class _LazyPattern(Generic[AnyStr]):
+class _LazyPattern[AnyStr: (bytes, str)]:
     """A regular expression that is compiled on first use."""
 
     match, fullmatch, search, findall, finditer, scanner = (_CopiedAttribute() for _ in range(6))
@@ -45,7 +45,7 @@ def join_alternatives(words: Iterable[str]) -> str:
     return "(?:" + "|".join(f"{initial}(?:{'|'.join(rest)})" for initial, rest in endings.items()) + ")"
 
 
-def compile_lazily(text: AnyStr, flags: int = 0) -> re.Pattern[AnyStr]:
+def compile_lazily[AnyStr: (bytes, str)](text: AnyStr, flags: int = 0) -> re.Pattern[AnyStr]:
     """Like re.compile, but compile the pattern on first use. Call its methods: the functions of `re` do not accept
     it."""
     return cast("re.Pattern[AnyStr]", _LazyPattern(text, flags))

@@ -26,7 +26,7 @@ def parse_scalar(tag: str, text: str) -> Any:
             return _parse_integer(text)
         if tag == "float":
             return _parse_float(text)
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return text
     return text
 

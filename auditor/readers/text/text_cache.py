@@ -13,7 +13,6 @@ from typing import Any, TypeVar, cast
 
 K = TypeVar("K")
 T = TypeVar("T")
-Function = TypeVar("Function", bound=Callable[..., object])
 
 MAX_BYTES = 64 * 1024 * 1024
 """Approximate memory for the arguments and results of all functions."""
@@ -63,17 +62,17 @@ class _Results(dict[str, T]):
         return result
 
 
-def cache_by_text(function: Callable[[str], T]) -> Callable[[str], T]:
+def cache_by_text[T](function: Callable[[str], T]) -> Callable[[str], T]:
     """Cache a function of one text. Do not modify its results."""
     return _Results(function, _PLAIN_BYTES).__getitem__
 
 
-def cache_syntax_trees(parse: Callable[[str], T]) -> Callable[[str], T]:
+def cache_syntax_trees[T](parse: Callable[[str], T]) -> Callable[[str], T]:
     """Like `cache_by_text`, for results that are much larger than their text."""
     return _Results(parse, _TREE_BYTES).__getitem__
 
 
-def cache_by_arguments(function: Function) -> Function:
+def cache_by_arguments[Function: Callable[..., object]](function: Function) -> Function:
     """Like `cache_by_text`, for several arguments. `_measure` must cover the arguments and the result."""
 
     @functools.cache
@@ -102,7 +101,7 @@ class _SeparateResults(dict[K, T]):
         return self.setdefault(key, result)
 
 
-def cache_separately(function: Callable[[K], T], *, mebibytes: int = 2) -> Callable[[K], T]:
+def cache_separately[K, T](function: Callable[[K], T], *, mebibytes: int = 2) -> Callable[[K], T]:
     """Cache a function with its own limit, until the returned function is freed. `repr` must show a whole result."""
     return _SeparateResults(function, mebibytes * 1024 * 1024).__getitem__
 

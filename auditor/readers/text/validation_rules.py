@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from typing import Generic, TypeVar
 
 from msgspec import Struct
 
@@ -13,10 +12,9 @@ from auditor.words import clip
 Version = tuple[int, int]
 Violations = Iterator[tuple[str, Node]]
 """(message, invalid node)."""
-T = TypeVar("T")
 
 
-class ValidationRule(Struct, Generic[T], frozen=True):
+class ValidationRule[T](Struct, frozen=True):
     """A rule by which a product rejects an object."""
 
     field: str
@@ -31,7 +29,7 @@ class ValidationRule(Struct, Generic[T], frozen=True):
     """The first version of the product with this rule."""
 
 
-def find_violations(
+def find_violations[T](
     rules: Iterable[ValidationRule[T]], node: Node, context: T, version: Version | None = None
 ) -> Violations:
     """Yield the violations of an object in a version. None means any version.

@@ -88,7 +88,7 @@ def _github(uri: str) -> str:
     try:
         variables = json.loads(request["path"][request["path"].index("{") :])
         return urlsplit(f"https://{host}/{variables['owner']}/{variables['repository']}").geturl()
-    except (KeyError, ValueError):
+    except KeyError, ValueError:
         return ""
 
 

@@ -98,7 +98,7 @@ def is_keyless(signature: bytes) -> bool:
     """Return whether this is a keyless signature."""
     try:
         return msgspec.json.decode(signature, type=_MediaType).mediaType.startswith(MEDIA_TYPE)
-    except (msgspec.MsgspecError, UnicodeDecodeError, RecursionError):
+    except msgspec.MsgspecError, UnicodeDecodeError, RecursionError:
         return False
 
 

@@ -69,7 +69,7 @@ def renamed_resources(tables: Iterable[bytes]) -> set[str]:
     for data in tables:
         try:
             rows = _csv_rows(data)
-        except (ValueError, csv.Error):
+        except ValueError, csv.Error:
             continue
         names |= {name for row in rows[1:] if len(row) > 3 and row[3] for name in (row[2], *row[3].split("\n"))}
     return names

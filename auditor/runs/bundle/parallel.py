@@ -8,7 +8,6 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import BrokenExecutor
-from typing import TypeVar
 
 from auditor.model.run import Run
 from auditor.runs.bundle.archive import InvalidBundle
@@ -16,8 +15,6 @@ from auditor.runs.bundle.selection import ReadOnlyObjects
 from auditor.runs.store import FILE, Store
 from auditor.runs.store.references import referenced_paths
 from auditor.workers import Workers
-
-T = TypeVar("T")
 
 RUNS_PER_PROCESS = 10
 """Number of runs from which another process saves time. It must load the policies and evaluate its first run fully."""
@@ -39,14 +36,14 @@ class _Contents(ReadOnlyObjects):
         return (path for path in self._objects if path.startswith(f"{folder}/"))
 
 
-def check_runs(
+def check_runs[T](
     workers: Workers | None,
     store: Store,
     runs: Sequence[Run],
     check: Callable[[Store, Run], T],
     check_here: Callable[[Store, Run], T],
     starting: Callable[[Run], None],
-) -> Generator[T, None, None]:
+) -> Generator[T]:
     """Yield the outcome of each run, in order. Raises the InvalidBundle of the first invalid run.
 
     Each worker calls its own copy of `check`. If there are few runs, or if the workers fail, this process calls
@@ -75,7 +72,7 @@ def _contents(store: Store, run: Run) -> _Contents:
     return _Contents(store.objects.name, dict(zip(paths, store.objects.read_all(paths), strict=True)))
 
 
-def _check(check: Callable[[Store, Run], T], task: tuple[_Contents, Run]) -> T | InvalidBundle:
+def _check[T](check: Callable[[Store, Run], T], task: tuple[_Contents, Run]) -> T | InvalidBundle:
     """Return the error instead of raising it, so that a later run cannot overtake an earlier one."""
     try:
         return check(Store(task[0]), task[1])

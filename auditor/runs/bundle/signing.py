@@ -99,7 +99,7 @@ def sign_with_key(data: bytes, name: str) -> Signer:
             if passphrase is None:
                 raise BundleError(f"{name}: the key is encrypted", f"Set {PASSPHRASE} to its passphrase.") from None
             private = serialization.load_pem_private_key(data, passphrase)
-    except (ValueError, UnsupportedAlgorithm):
+    except ValueError, UnsupportedAlgorithm:
         if b" SIGSTORE PRIVATE KEY" in data or b" COSIGN PRIVATE KEY" in data:
             raise BundleError(
                 f"{name}: only cosign can read this key",

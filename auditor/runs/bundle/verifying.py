@@ -146,7 +146,7 @@ def verify(
 
 def verify_in_steps(
     path: Path, name: str, trusted: TrustAnchors, primitives: Primitives, most: int, progress: Progress
-) -> Generator[Check | VerifiedBundle | None, None, None]:
+) -> Generator[Check | VerifiedBundle | None]:
     """Yield each check as soon as it is done, and then the bundle. Raises BundleError, which contains `name`.
 
     None means that the primitives are waiting for results. The bundle can be read until the iterator ends.

@@ -75,7 +75,7 @@ def show_status(result: _Outcome) -> Status:
     return "waived" if result.accepted_bypass else CONFIRMED if result.confirmed_by else result.status
 
 
-def record_state(state: _T) -> _T | Status:
+def record_state[T](state: _T) -> _T | Status:
     """Return a state as JSON has it. A confirmation is no evidence, so `confirmed` is `unknown` there."""
     return "unknown" if state == CONFIRMED else state
 
@@ -179,7 +179,7 @@ def controls_in(store: Store, entry: RunEntry) -> set[str]:
     return set(members if is_separate else msgspec.json.decode(members["controls"], type=dict[str, msgspec.Raw]))
 
 
-def load_member(
+def load_member[T](
     store: Store, runs: Iterable[RunEntry], name: str, kind: type[_T]
 ) -> Iterator[tuple[RunEntry, _T | None]]:
     """Yield each run with a member of its report, or with None if the report lacks it. Raises StoreError."""

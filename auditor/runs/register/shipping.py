@@ -5,7 +5,7 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
-from typing import Generic, NamedTuple, TypeVar
+from typing import NamedTuple, TypeVar
 
 from auditor.model.readings import Base, ReleaseRecord, Topic, Unread
 from auditor.runs.register import intervals
@@ -17,7 +17,7 @@ MAX_UNCERTAIN = 50
 """Maximum number of events that are kept for a change that they may or may not contain."""
 
 
-class Event(NamedTuple, Generic[T]):
+class Event[T](NamedTuple):
     """A release or a deployment."""
 
     when: str
@@ -26,7 +26,7 @@ class Event(NamedTuple, Generic[T]):
     value: T
 
 
-class Route(Generic[T]):
+class Route[T]:
     """The events up to the first successful one that contains a change."""
 
     def __init__(self) -> None:

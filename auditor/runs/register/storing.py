@@ -69,7 +69,7 @@ def decode_reading(data: bytes | None) -> StoredReading:
         record = msgspec.json.decode(data, type=StoredReading)
     except msgspec.ValidationError as error:
         raise StoreError(f"is not a valid record for this version: {error}", UPGRADE_HINT) from None
-    except (msgspec.DecodeError, UnicodeDecodeError):
+    except msgspec.DecodeError, UnicodeDecodeError:
         raise StoreError("is incomplete", VERIFY_HINT) from None
     if (record.format, record.reading.format) != (STORE_VERSION, READING_VERSION):
         raise StoreError("has a format that this version does not support", UPGRADE_HINT)

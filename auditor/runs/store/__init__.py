@@ -114,7 +114,7 @@ class Store:
                     f"its format is {version}, but this version supports only {STORE_VERSION}", UPGRADE_HINT
                 )
             return msgspec.json.decode(data, type=StoreFile).organization
-        except (msgspec.MsgspecError, UnicodeDecodeError):
+        except msgspec.MsgspecError, UnicodeDecodeError:
             raise self.error(
                 f"{FILE} is incomplete or does not belong to a store",
                 "Restore it from a backup, or use another location.",

@@ -26,13 +26,13 @@ def configuration_files(configuration: Configuration) -> dict[str, str]:
         if hashlib.sha256(data).hexdigest() != configuration.resolved.sha256:
             return {}
         saved = {NAME: redact_configuration(data.decode(), configuration.scope)}
-    except (Unreadable, UnicodeDecodeError):
+    except Unreadable, UnicodeDecodeError:
         return {}
     hashes = {file.name: file.source.sha256 for file in configuration.tools if file.source is not None}
     for name in dict.fromkeys((*referenced_files(configuration), *hashes)):
         try:
             text = files.read(configuration.root / name, root=configuration.root, limit=MAX_FILE_SIZE).decode()
-        except (Unreadable, UnicodeDecodeError):
+        except Unreadable, UnicodeDecodeError:
             continue
         if name in hashes and hashlib.sha256(text.encode()).hexdigest() == hashes[name]:
             saved[name] = redact.remove_secrets(text)

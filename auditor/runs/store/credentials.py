@@ -79,7 +79,7 @@ def _read_profile(name: str) -> dict[str, str]:
         parser = configparser.RawConfigParser()
         try:
             parser.read(file, encoding="utf-8")
-        except (configparser.Error, ValueError):
+        except configparser.Error, ValueError:
             raise StoreError(f"{file}: this is not a valid AWS configuration file") from None
         if parser.has_section(section):
             settings |= dict(parser.items(section))

@@ -33,7 +33,7 @@ class Folder:
         """See Objects."""
         try:
             return (self.root / path).read_bytes()
-        except (FileNotFoundError, NotADirectoryError):
+        except FileNotFoundError, NotADirectoryError:
             return None
         except OSError as error:
             raise self._store_error(error) from None

@@ -40,7 +40,7 @@ def _credential_type(file: Path) -> str:
             f"Cannot read the Google credentials in {file}: {error.strerror}.",
             "Correct the variable GOOGLE_APPLICATION_CREDENTIALS.",
         ) from None
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         content = None
     kind = content.get("type") if isinstance(content, dict) else None
     if not isinstance(kind, str):

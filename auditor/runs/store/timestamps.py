@@ -44,7 +44,7 @@ def read_time(stamp: bytes, record: bytes) -> str:
         info = _find_element(stamp, *_TST_INFO)
         algorithm, digest = _find_element(info, 2, 0, 0), _find_element(info, 2, 1)
         time = datetime.strptime(_find_element(info, 4)[:14].decode(), "%Y%m%d%H%M%S").replace(tzinfo=UTC)
-    except (IndexError, ValueError):
+    except IndexError, ValueError:
         raise ValueError("is not a valid timestamp") from None
     if algorithm != _SHA256 or digest != hashlib.sha256(record).digest():
         raise ValueError("belongs to another record")
@@ -59,7 +59,7 @@ def sort_certificates(stamp: bytes) -> bytes:
     try:
         content = _find_element(stamp, *_CERTIFICATES)
         certificates = [value.whole for value in islice(split_der(content), _MAX_CERTIFICATES)]
-    except (IndexError, InvalidDer):
+    except IndexError, InvalidDer:
         return stamp
     return stamp.replace(b"".join(certificates), b"".join(sorted(certificates)), 1)
 

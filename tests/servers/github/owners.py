@@ -271,7 +271,7 @@ def signer(call: Call) -> App:
     try:
         claims = json.loads(base64.urlsafe_b64decode(call.secret.split(".")[1] + "=="))
         return next(one for one in call.world.apps.values() if str(one.id) == str(claims["iss"]))
-    except (IndexError, ValueError, KeyError, StopIteration):
+    except IndexError, ValueError, KeyError, StopIteration:
         raise Refused(401, "A JSON web token could not be decoded") from None
 
 

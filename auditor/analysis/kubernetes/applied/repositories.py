@@ -58,5 +58,5 @@ def find_folder(path: str, home: Path | None) -> Path | None:
     try:
         folder = Path(normpath(home.absolute() / path.lstrip("/")))
         return folder if folder.is_relative_to(home.absolute()) and folder.is_dir() else None
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None

@@ -5,15 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable, Container, Iterable
 from os.path import isfile
 from pathlib import Path
-from typing import TypeVar
 
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS
 from auditor.readers.folders import parents_of
 
-T = TypeVar("T")
 
-
-def find_reachable(roots: Iterable[T], neighbors: Callable[[T], Iterable[T]]) -> set[T]:
+def find_reachable[T](roots: Iterable[T], neighbors: Callable[[T], Iterable[T]]) -> set[T]:
     """Return the roots, and everything that they lead to."""
     reached, pending = set[T](), list(roots)
     while pending:

@@ -64,7 +64,7 @@ def read_migration(
             _add_operations(step, calls.operations, dialect)
         except InvalidCode as error:
             step.errors = [("the code cannot be parsed", error.args[0])]
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             step.errors = [("the code is too large or too complex", 1)]
     else:
         step.errors.append(("the file uses no supported migration framework", 1))

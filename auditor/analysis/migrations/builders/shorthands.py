@@ -22,7 +22,7 @@ def read_shorthands(texts: Mapping[str, str]) -> dict[str, object]:
         if path.rpartition(".")[2] in framework.suffixes and _DEFINED.search(text):
             try:
                 found[path] = Calls(framework).read_shorthands(parse_file(path, text))
-            except (ValueError, RecursionError):
+            except ValueError, RecursionError:
                 found[path] = EXTERNAL
     return {path: shorthands for path, shorthands in found.items() if shorthands}
 

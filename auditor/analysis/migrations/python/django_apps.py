@@ -14,7 +14,7 @@ def app_label(text: str) -> str:
     try:
         with warnings.catch_warnings(action="ignore"):
             tree = ast.parse(text)
-    except (SyntaxError, ValueError, RecursionError, MemoryError):
+    except SyntaxError, ValueError, RecursionError, MemoryError:
         return ""
     classes = [_literals(node) for node in tree.body if isinstance(node, ast.ClassDef) and _is_configuration(node)]
     configurations = [values for values in classes if values.get("default") is not False]

@@ -72,7 +72,7 @@ def read(text: str, app: str = "") -> Script:
         with warnings.catch_warnings(action="ignore"):
             tree = ast.parse(text)
         _module(bind(tree, constants(tree)), script, app)
-    except (SyntaxError, ValueError, RecursionError, MemoryError):
+    except SyntaxError, ValueError, RecursionError, MemoryError:
         script.errors.append(("it is not valid Python", 0))
     return script
 

@@ -40,7 +40,7 @@ def literal(node: ast.AST | None) -> Any:
     """Return the value of a literal, None for any other expression."""
     try:
         return ast.literal_eval(node) if isinstance(node, ast.expr) else None
-    except (ValueError, TypeError, SyntaxError, MemoryError, RecursionError):
+    except ValueError, TypeError, SyntaxError, MemoryError, RecursionError:
         return None
 
 

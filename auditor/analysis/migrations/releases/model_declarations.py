@@ -116,7 +116,7 @@ def _python(text: str) -> Iterator[ModelDeclaration]:
     try:
         with warnings.catch_warnings(action="ignore"):
             tree = ast.parse(text)
-    except (SyntaxError, ValueError, RecursionError, MemoryError):
+    except SyntaxError, ValueError, RecursionError, MemoryError:
         return
     lines = [0]
     for line in text.split("\n"):

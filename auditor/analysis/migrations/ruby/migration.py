@@ -103,7 +103,7 @@ def read(text: str, dialect: str = "postgres") -> Script:
     script = Script()
     try:
         _Migration(parse(text, tree_sitter_ruby.language()), script).run()
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         script.errors.append(("it is not a valid Active Record migration", 0))
     if dialect in {"mysql", "sqlite"}:
         script.actions = [

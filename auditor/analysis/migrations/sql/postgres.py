@@ -760,7 +760,7 @@ def _dynamic(text: str, *, lenient: bool) -> Iterator[Action]:
 
     try:
         value = pgparse.parse(f"SELECT {text}")[0]["stmt"]["SelectStmt"]["targetList"][0]["ResTarget"]["val"]
-    except (pgparse.PGQueryError, KeyError):
+    except pgparse.PGQueryError, KeyError:
         value = {}
     sql = _text(value)
     if sql is None:

@@ -38,7 +38,7 @@ def parse(text: str, dialect: str) -> list[Any]:
     log.disabled = True
     try:
         return [tree for tree in sqlglot.parse(text, read=dialect) if tree is not None]
-    except (sqlglot.errors.SqlglotError, ValueError, RecursionError):
+    except sqlglot.errors.SqlglotError, ValueError, RecursionError:
         return []
     finally:
         log.disabled = was_disabled

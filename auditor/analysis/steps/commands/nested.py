@@ -206,7 +206,7 @@ def evaluate_script(
     try:
         run(text[:MAX_TEXT], state)
         is_complete = len(text) <= MAX_TEXT
-    except (ShellError, Unreadable):
+    except ShellError, Unreadable:
         is_complete = False
     actions.evaluated_commands = state.steps
     if state.steps > MAX_COMMANDS:

@@ -103,7 +103,7 @@ def read_script(
             ):
                 return []
             files.append(replace(file, imports=packages))
-    except (Unreadable, ValueError, SyntaxError, RecursionError, MemoryError):
+    except Unreadable, ValueError, SyntaxError, RecursionError, MemoryError:
         return []
     return files
 
@@ -123,7 +123,7 @@ def read_program(path: str, command: Command, context: JobContext) -> list[str] 
                 if not found and module.startswith("."):
                     return None
                 paths += [each for each in found if each not in paths and not each.endswith(".json")]
-    except (Unreadable, ValueError, SyntaxError, RecursionError, MemoryError):
+    except Unreadable, ValueError, SyntaxError, RecursionError, MemoryError:
         return None
     return texts
 

@@ -264,7 +264,7 @@ def list_jobs(name: str, command: Command, context: JobContext) -> list[Node]:
         text = _manifest_text(name, command, context) or ""
         lines = (_REFERENCE.sub("$VALUE", line) for line in text.splitlines() if _REFERENCE.sub("", line).strip())
         documents = parse("\n".join(lines)) if "Job" in _KIND.findall(text) else []
-    except (TextError, Unreadable):
+    except TextError, Unreadable:
         return []
     return [document for document in documents if document.text_at("kind") == "Job"]
 
@@ -352,7 +352,7 @@ def parse_kustomization(folder: str, command: Command, context: JobContext) -> N
     text = next((each for each in texts if each is not None), None)
     try:
         return parse_kustomization_file(text, documents=1)[0] if text else None
-    except (TextError, IndexError):
+    except TextError, IndexError:
         return None
 
 

@@ -213,7 +213,7 @@ class Workspace(Struct):
         try:
             start = self.folder(name)
             entries = list(os.scandir(start)) if start is not None else None
-        except (OSError, Unreadable):
+        except OSError, Unreadable:
             return None
         if entries is None:
             return None

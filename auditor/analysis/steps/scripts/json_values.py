@@ -34,7 +34,7 @@ def _read_json(text: str) -> dict[str, str] | None:
 
     try:
         values = list(_flatten(json.loads(text), ""))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
     return {restore(path): restore(value) for path, value in values} if len(values) <= MAX_VALUES else None
 

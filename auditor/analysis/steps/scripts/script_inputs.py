@@ -115,7 +115,7 @@ class ScriptInputs(Struct, kw_only=True):
         """Add the inputs of a script to the job. Return the origins that it checks, so that it fails for free text."""
         try:
             self._run_items(parse(text), EMPTY)
-        except (tree.ShellError, RecursionError):
+        except tree.ShellError, RecursionError:
             self.record_unknown(map(self.read_variable, set(_NAME.findall(text))), explain_input("unevaluated-script"))
             self.code.note_command(self.folder)
             self.code.note_run("", [], self.folder, self.locate(0))

@@ -64,7 +64,7 @@ def _record_script(command: Command, credentials: list[str], context: JobContext
     actions.current.pop(_WAITS, None)
     try:
         script = _read_script(command, context)
-    except (RecursionError, Unreadable, ValueError):
+    except RecursionError, Unreadable, ValueError:
         return False
     files = server_files.ServerFiles("", context, written=command.files)
     commands = nested.evaluate_script(

@@ -28,7 +28,7 @@ class GithubPatches:
             pages = self._open_api(owner).pages(f"/repos/{repository}/pulls/{number}/files", needs=NEEDS)
             # GitHub omits the patch of a binary, a large or an only renamed file.
             return {file["filename"]: file.get("patch") or "" for page in pages for file in page.value}
-        except (RequestError, UsageError, KeyError, TypeError):
+        except RequestError, UsageError, KeyError, TypeError:
             return None
 
     def _open_api(self, owner: str) -> Api:

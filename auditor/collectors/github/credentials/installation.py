@@ -98,7 +98,7 @@ def _authenticate_installation(url: str, credentials: Credentials) -> Auth.AppIn
         auth.token  # noqa: B018 - creates the token before several threads need it
     except UnknownObjectException:
         raise TransportError(f"the GitHub App {credentials.app} is not installed for {credentials.owner}") from None
-    except (jwt.PyJWTError, ValueError):
+    except jwt.PyJWTError, ValueError:
         raise UsageError(
             f"{credentials.name} is not a valid private key in PEM format.",
             "Create a private key on the settings page of the GitHub App.",

@@ -55,7 +55,7 @@ def errors(response: bytes | Any) -> list[dict[str, Any]]:
     if isinstance(response, bytes):
         try:
             response = msgspec.json.decode(response)
-        except (msgspec.DecodeError, RecursionError):
+        except msgspec.DecodeError, RecursionError:
             return []
     entries = response.get("errors") if isinstance(response, dict) else None
     return [error for error in entries if isinstance(error, dict)] if isinstance(entries, list) else []

@@ -94,7 +94,7 @@ def mark_environments(repository: GithubRepository, items: list[Item]) -> list[I
     ]
 
 
-def _select(items: Iterable[Item], kind: type[_F]) -> dict[str, _F]:
+def _select[F](items: Iterable[Item], kind: type[_F]) -> dict[str, _F]:
     return {item[0]: item[1] for item in items if isinstance(item, tuple) and isinstance(item[1], kind)}
 
 

@@ -175,7 +175,7 @@ class Runs:
             people = {user["login"]: user.get("id") or 0 for user in collaborators.users if user.get("type") == "User"}
             for login in collaborators.with_permission(ADMIN).values():
                 people.pop(login, None)
-        except (RequestError, ValueError):
+        except RequestError, ValueError:
             people = {}
         reviews = [
             Review(login, False, environment, "approved", at, people.get(login, 0))

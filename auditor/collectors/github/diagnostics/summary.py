@@ -53,7 +53,7 @@ class RequestSummary:
             return
         try:
             value = msgspec.json.decode(response.body)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             value = None
         self.requests.append((kind, str(response.status), _describe_outcome(route, response, value)))
         self._setup |= set(_describe_access(route, response, value))

@@ -134,6 +134,6 @@ def is_notification(action: str, inputs: Mapping[str, Text], script: str, env: M
     )
     try:
         run(script, state)
-    except (ShellError, Unreadable):
+    except ShellError, Unreadable:
         return False
     return any(is_message([str(word) for word in command.words]) for command in state.commands)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Mapping
-from typing import TypeVar
 
 from msgspec import Struct, field
 from msgspec.structs import replace
@@ -37,7 +36,6 @@ from auditor.readers.text.text_cache import cache_by_text
 MAX_LEVELS = 20
 """Inputs and variables can refer to each other to this depth."""
 Path = tuple[str, ...]
-T = TypeVar("T")
 PATH = compile_lazily(r"[A-Za-z_][\w-]*(?:\.[\w/ -]+)*")
 """An expression that only reads a context value, such as `needs.build.outputs.digest`."""
 _STEP_OUTPUT = compile_lazily(r"\$\{\{ steps\.([^{}]+)\.outputs\.([\w-]+) \}\}")
@@ -427,7 +425,7 @@ def _measure_global_text(text: str) -> int | None:
     return sum((end - start) // _OPERATION_LENGTH for start, end, _ in expressions) if is_global else None
 
 
-def _find(items: Mapping[str, T], name: str) -> T | None:
+def _find[T](items: Mapping[str, T], name: str) -> T | None:
     """Return an item by its name, without regard to upper and lower case."""
     if name in items:
         return items[name]

@@ -56,7 +56,7 @@ def rewrite_outputs(body: str, lookup: Contexts) -> str | None:
         return None
     try:
         texts = list(dict.fromkeys(_list_texts(parse(body), lookup.descend(LEVELS))))
-    except (ExpressionError, _UnsupportedExpression):
+    except ExpressionError, _UnsupportedExpression:
         return None
     texts = [text for text in texts if text]
     if not any(".outputs." in text for text in texts) or any("\n" in text for text in texts):

@@ -144,7 +144,7 @@ def _always_exits(step: Step, script: str, failed: str) -> bool:
     state = State(lambda _: step.at, lambda _: None, str, variables=values, constants=Constants(environment=values))
     try:
         run(fill(script), state)
-    except (ShellError, Unreadable):
+    except ShellError, Unreadable:
         return False
     return has_always_failed(state, script)
 

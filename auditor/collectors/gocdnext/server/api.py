@@ -78,7 +78,9 @@ def too_many_pages(path: str) -> Missing:
     return Missing(f"{_name(path)} has more than {MAX_PAGES} pages.", "Set a shorter `sources.gocdnext.since`.")
 
 
-def entries_of(document: ResponseDocument, path: str, key: str, record: type[E], show: str = "name") -> list[E]:
+def entries_of[E: Entry](
+    document: ResponseDocument, path: str, key: str, record: type[E], show: str = "name"
+) -> list[E]:
     """Return the list under `key` of a response, each entry with its location. Raises Missing."""
     values = document.value.get(key, False) if isinstance(document.value, dict) else False
     if values is None:  # an empty list in Go
@@ -93,7 +95,7 @@ def entries_of(document: ResponseDocument, path: str, key: str, record: type[E],
     return entries
 
 
-def _convert(value: Any, record: type[T], path: str, document: ResponseDocument) -> T:
+def _convert[T](value: Any, record: type[T], path: str, document: ResponseDocument) -> T:
     try:
         return msgspec.convert(value, record)
     except msgspec.ValidationError as error:
@@ -196,7 +198,7 @@ class Api(Responses):
             clock = parsedate_to_datetime(answer.headers.get("date", ""))
             own = [parse_time(time) for time in (answer.given or self.context.answers.now or now(), self.context.as_of)]
             return min((int((clock - time).total_seconds()) for time in own), key=abs)
-        except (ValueError, TypeError):
+        except ValueError, TypeError:
             return 0
 
 

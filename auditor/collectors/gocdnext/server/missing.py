@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Generic, Literal, TypeVar
+from typing import Literal, TypeVar
 
 from auditor.model.gap import Gap
 from auditor.readers.text.files import Unreadable
@@ -54,7 +54,7 @@ class Fields:
         self.gaps.append(error.gap(f"{self.kind}.{name}", self.identity))
 
 
-class Once(Generic[T]):
+class Once[T]:
     """Reads a value when it is first needed. Later calls return the same value, or raise the same Missing."""
 
     def __init__(self, reader: Callable[[], T]) -> None:

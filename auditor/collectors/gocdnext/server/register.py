@@ -169,7 +169,7 @@ class _Bases:
                 if base not in self._parents:
                     self._parents[base] = history.resolve(f"{base}^")
                 base = self._parents[base]
-        except (Missing, Unreadable):
+        except Missing, Unreadable:
             return {}
         return {branch: Base(commit=base, since=when if commit != base == head else "")}  # the clone can be outdated
 

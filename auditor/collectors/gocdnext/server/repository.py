@@ -73,7 +73,7 @@ class Repository:
         """Return whether the clone is known to contain a commit."""
         try:
             return self.history().contains(commit)
-        except (Missing, Unreadable):
+        except Missing, Unreadable:
             return False
 
     def parse(self, document: Document, path: str) -> Definition:
@@ -112,7 +112,7 @@ class Repository:
                 self._merged = {self.head(), *(entry.id for entry in history.between(self.head(), since=since))}
             is_merged = commit in self._merged or not history.between(commit, [self.head()])
             return self._read_commit(commit) if is_merged else self.pipelines()
-        except (Missing, Unreadable):
+        except Missing, Unreadable:
             return None
 
     def writers(self, commits: Sequence[AuthoredCommit]) -> list[Writer]:

@@ -36,5 +36,5 @@ def render_deliveries(chart: Path, installation: Installation, root: Path) -> Ou
         manifests = render(Request(loaded, texts, settings, release, namespace)).manifests
         templates = ((charts.template_file(loaded, name), text.encode()) for name, text in manifests)
         return [(loaded.locate(file)[0], data) for file, data in templates if file and renders_deliveries(data)]
-    except (files.Unreadable, ChartError, RenderError, TextError):
+    except files.Unreadable, ChartError, RenderError, TextError:
         return None

@@ -147,7 +147,7 @@ def _read_file_parameters(source: AppliedSource) -> Iterator[installation.Layer]
         try:
             text = decode(files.read(source.repository / name, root=source.repository, limit=MAX_VALUES_SIZE))
             document = build_text(parameter.text_at("name"), text)
-        except (files.Unreadable, TextError):
+        except files.Unreadable, TextError:
             document = None
         yield document or f"{UNREAD_VALUES}{name}, which `fileParameters` names"
 
@@ -169,7 +169,7 @@ def _apply_argocd_overrides(layers: list[Layer], chart: Path, name: str) -> tupl
     for file in list_override_files(chart, name):
         try:
             overrides = [document.get("helm") for document in parse(files.read(file, root=chart))[:1]]
-        except (files.Unreadable, TextError):
+        except files.Unreadable, TextError:
             return layers, [f"$values of {file.name}, which is unread"]
         for kind, key in (("set", "parameters"), ("inside", "valueFiles")):
             override = overrides[0].get(key) if overrides and overrides[0] is not None else None

@@ -39,7 +39,7 @@ def render_values(template: Path, release: Release, root: Path) -> Node | None:
         data = replace(environment, name=environment.name or "default").template_data(release.object.node)
         output = "<no value>" if _UNAVAILABLE.search(text) else _render(text, data, template.parent)
         return None if "<no value>" in output else parse_mapping(template.name, output.encode())
-    except (files.Unreadable, TextError, RenderError, ValueError):
+    except files.Unreadable, TextError, RenderError, ValueError:
         return None
 
 

@@ -57,7 +57,7 @@ def _read_text(reference: Node, manifests: Mapping[Path, bytes], root: Path) -> 
             for document in parse(data)
             for text in _find_texts(reference, document, path.parent, root)
         }
-    except (files.Unreadable, TextError):
+    except files.Unreadable, TextError:
         return None
     return texts.pop() if len(texts) == 1 else None
 

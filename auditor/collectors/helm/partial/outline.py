@@ -82,7 +82,7 @@ def outline_chart(spec: ChartSpec, folder: Path, context: CollectContext, *, lac
             chart.files.pop("values.yaml", None)
         local_dependencies.add_local_dependencies(chart, context.place_of(folder).codeowners_root)
         return _build_outline(spec, chart, context, lacks_values=lacks_values)
-    except (Unreadable, TextError, RecursionError):
+    except Unreadable, TextError, RecursionError:
         return None
 
 

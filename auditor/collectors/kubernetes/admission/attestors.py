@@ -97,7 +97,7 @@ def _decode_value(text: str, *, plain: bool) -> str | None:
         return text
     try:
         return base64.b64decode(text, validate=True).decode()
-    except (binascii.Error, ValueError):
+    except binascii.Error, ValueError:
         return None
 
 

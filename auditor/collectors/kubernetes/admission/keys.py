@@ -70,7 +70,7 @@ def _key(label: str, body: str, end: str) -> Key:
             if label == end == "CERTIFICATE"
             else b""
         )
-    except (binascii.Error, ValueError, IndexError):
+    except binascii.Error, ValueError, IndexError:
         info = b""
     if not info:
         return Key("placeholder" if _PLACEHOLDER.search(body) or not encoded else "broken")

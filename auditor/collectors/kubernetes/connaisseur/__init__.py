@@ -90,7 +90,7 @@ class Connaisseur:
             )
             try:
                 compared = Rules([rule.pattern for rule in configuration.rules])
-            except (TooComplex, ValueError):
+            except TooComplex, ValueError:
                 compared, doubts = (
                     Rules([]),
                     [*doubts, "the patterns of the Connaisseur rules are invalid or too complex to compare"],

@@ -116,7 +116,7 @@ def _configuration_defects(root: Node, *, complete: bool) -> Iterator[tuple[str,
             yield "a rule has no `pattern`", rule
         try:
             expand(pattern)
-        except (ValueError, TooComplex):
+        except ValueError, TooComplex:
             yield f"`{clip(pattern)}` is not a valid pattern", rule
         for key, allowed in (
             ("mode", {"mutate", "insecureValidateOnly"}),

@@ -195,7 +195,7 @@ class Contents:
     def _read(self, path: Path) -> Node | None:
         try:
             return self._layers.file(path) if exists(path) else None
-        except (Unreadable, TextError):
+        except Unreadable, TextError:
             return None
 
 

@@ -58,7 +58,7 @@ def _read_file(path: Path, context: CollectContext) -> tuple[str, list[Node]]:
     """Return the ID and the documents of a values file, none if it is missing or invalid."""
     try:
         document = context.document(path) if path.is_file() else None
-    except (Unreadable, OSError, ValueError):
+    except Unreadable, OSError, ValueError:
         return "", []
     try:
         return (document.source, parse(document.data)) if document else ("", [])

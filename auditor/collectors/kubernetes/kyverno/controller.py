@@ -126,6 +126,6 @@ def parse_json(text: str) -> Node | None:
     try:
         json.loads(text)
         documents = parse(text)
-    except (ValueError, RecursionError, TextError):
+    except ValueError, RecursionError, TextError:
         return None
     return documents[0] if documents else None

@@ -128,7 +128,7 @@ class Api:
         """Return the version of Kubernetes, None if it cannot be read."""
         try:
             version = _VERSION.match(self._get("/version").value["gitVersion"])
-        except (RequestError, LookupError, TypeError):
+        except RequestError, LookupError, TypeError:
             return None
         return (int(version[1]), int(version[2])) if version else None
 
@@ -184,7 +184,7 @@ class Api:
             raise self._build_request_error(response, value, path.partition("?")[0], source)
         try:
             recorded = self.context.answered(response, select_fields(value), uri=uri)
-        except (LookupError, TypeError, AttributeError, RecursionError):
+        except LookupError, TypeError, AttributeError, RecursionError:
             raise RequestError(f"The response to {path.partition('?')[0]} is not a list.") from None
         self.given[recorded.source] = _response_time(response) or self.context.as_of
         return recorded

@@ -40,7 +40,7 @@ def _select_connaisseur_configuration(text: str) -> str:
     try:
         [root] = parse(text)
         configuration = select(root.plain(), _CONNAISSEUR) if root.kind == "map" else None
-    except (TextError, ValueError):
+    except TextError, ValueError:
         configuration = None
     if configuration is None:
         return _INVALID if "validators" in text else ""

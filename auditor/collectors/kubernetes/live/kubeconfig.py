@@ -39,5 +39,5 @@ def _read_lists(path: str) -> dict[str, list[dict[str, Any]]]:
         raise InvalidKubeconfig(f"{start} is not valid YAML{f' in line {mark.line + 1}' if mark else ''}.") from None
     try:
         return {key: [entry for entry in content.get(key) or () if entry.get("name")] for key in _LISTS}
-    except (AttributeError, TypeError):
+    except AttributeError, TypeError:
         raise InvalidKubeconfig(f"{start} does not consist of lists of clusters, contexts and users.") from None

@@ -155,7 +155,7 @@ def _run_client(context: str, subject: str) -> Login:
             f"{subject} provided no credentials within {PATIENCE:.0f} seconds. The login program may wait for input."
         )
         raise RequestError(reason, _advise_login(context)) from None
-    except (programs.ProgramError, msgspec.MsgspecError):
+    except programs.ProgramError, msgspec.MsgspecError:
         raise RequestError(f"{subject} provides no credentials: the Kubernetes client stopped unexpectedly.") from None
 
 

@@ -54,7 +54,7 @@ def without_values(response: Response) -> Response:
             {"cells": row["cells"][:3], "object": {"metadata": _secret_metadata(row)}} for row in table["rows"] or ()
         ]
         table = {"kind": {TABLE: TABLE}[table["kind"]], "metadata": table["metadata"], "rows": rows}
-    except (msgspec.DecodeError, RecursionError, LookupError, TypeError, AttributeError):
+    except msgspec.DecodeError, RecursionError, LookupError, TypeError, AttributeError:
         table = {"kind": WITHHELD}
     return response._replace(body=msgspec.json.encode(table))
 

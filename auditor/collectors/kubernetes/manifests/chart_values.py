@@ -46,7 +46,7 @@ class Layers:
         for how, node in layers:
             try:
                 values = merge_values(values, self._layer(how, node, obj, chart)) or values
-            except (Unreadable, TextError):
+            except Unreadable, TextError:
                 values, complete = build_node({}, obj.node), False
         return Values(values, complete)
 

@@ -22,5 +22,5 @@ def expand(pattern: str, root: Path) -> Iterator[Path]:
     try:
         relative = pattern.removeprefix("./")
         yield from sorted(root.glob(relative)) or globs.find(relative, root, hidden=True, recursive=True)
-    except (ValueError, NotImplementedError, OSError):
+    except ValueError, NotImplementedError, OSError:
         return

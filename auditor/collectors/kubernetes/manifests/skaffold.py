@@ -49,7 +49,7 @@ def read_configuration(file: Path, context: CollectContext) -> Configuration | N
     try:
         document = context.document(file)
         contents = [with_source(content, document.source) for content in parse(document.data)]
-    except (Unreadable, TextError):
+    except Unreadable, TextError:
         return None
     all_nodes = [node for content in contents for node in nodes(content)]
     images = {

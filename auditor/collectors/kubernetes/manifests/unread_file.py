@@ -49,7 +49,7 @@ def read_without_bulk(path: Path, root: Path) -> bytes:
         with path.open("rb") as file:
             is_manifest = b"apiVersion" in file.read(_BEGINNING)
         documents = SEPARATOR.split(files.read(path, root=root, limit=MAX_BYTES)) if is_manifest else []
-    except (files.Unreadable, OSError):
+    except files.Unreadable, OSError:
         return b""
     return b"---".join(text for text in documents if not _BULK.issuperset(TOP_LEVEL_KIND.findall(text) or [b""]))
 
@@ -58,7 +58,7 @@ def facts_hidden_by_text(data: bytes) -> frozenset[str] | None:
     """Return the kinds of fact that may be missing because a text cannot be parsed. None means any."""
     try:
         text = decode(data).encode()
-    except (TextError, UnicodeEncodeError):
+    except TextError, UnicodeEncodeError:
         return None
     hidden = [_facts_hidden_by_document(document) for document in SEPARATOR.split(text)] if b"kind" in text else [None]
     facts = [facts for facts in hidden if facts is not None]

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
-from typing import TypeVar
 
 from msgspec import Struct
 
@@ -116,9 +115,6 @@ def matches(pattern: str, text: str) -> bool:
     return bool(patterns.read(patterns.start(), text) & final)
 
 
-State = TypeVar("State", bound=Hashable)
-
-
 class Move(Struct, frozen=True):
     """A transition for one of these characters. It writes the character to the tapes whose bits are set in `on`."""
 
@@ -126,7 +122,7 @@ class Move(Struct, frozen=True):
     on: int = -1
 
 
-def search(
+def search[State: Hashable](
     starts: Iterable[tuple[State, Sequence[str]]],
     moves: Callable[[State], Iterator[tuple[Move, State]]],
     accepting: Callable[[State], bool],

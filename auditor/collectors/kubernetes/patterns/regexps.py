@@ -19,7 +19,7 @@ def globs(expression: str) -> list[str]:
     """Return the globs that an expression matches. [] if it is not anchored at both ends, or not supported."""
     try:
         texts, end = _choice(expression, 0, 0)
-    except (ValueError, IndexError):
+    except ValueError, IndexError:
         return []
     inner = {text.removeprefix(_BEGIN).removesuffix(_END) for text in texts}
     if (
@@ -35,7 +35,7 @@ def search_globs(expression: str) -> list[str]:
     """Return the globs of the texts in which an expression finds a match. [] if it is not supported."""
     try:
         texts, end = _choice(expression, 0, 0)
-    except (ValueError, IndexError):
+    except ValueError, IndexError:
         return []
     padded = {re.sub(f"^.*{_BEGIN}|{_END}.*$", "", f"{_OPEN}{text}{_OPEN}") for text in texts}
     return sorted({re.sub(r"\*+", _OPEN, text) for text in padded}) if end == len(expression) else []
@@ -45,7 +45,7 @@ def is_unanchored(expression: str) -> bool:
     """Return whether an expression is certainly not anchored at both ends."""
     try:
         return _choice(expression, 0, 0)[1] == len(expression)
-    except (ValueError, IndexError):
+    except ValueError, IndexError:
         return not expression.startswith(("^", r"\A", "(")) or not expression.endswith(("$", r"\z", r"\Z", ")"))
 
 

@@ -72,7 +72,7 @@ def _explain_unusable(status: Node, read_at: str) -> str:
         return "Argo CD could not compare it with its source"
     try:
         age = datetime.fromisoformat(read_at) - datetime.fromisoformat(status.text_at("reconciledAt"))
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         return "it does not show when Argo CD compared it with its source"
     return "Argo CD has not compared it with its source for more than an hour" if age > STALE_AFTER else ""
 

@@ -50,7 +50,7 @@ def read_tasks(call: Call) -> list[Task] | None:
         target = msgspec.convert(project.settings["targets"][key], _Target)
         variant = variant or "".join(values_of(options, "--configuration", "-c")) or target.default_configuration
         run = msgspec.convert(target.options | target.configurations.get(variant, {}), _Options)
-    except (KeyError, TypeError, msgspec.ValidationError):
+    except KeyError, TypeError, msgspec.ValidationError:
         return None
     lines = [each if isinstance(each, str) else each.command for each in run.commands or [run.command or target]]
     if "$" in variant or not target.executor.endswith(":run-commands") or not all(lines) or "{args" in "".join(lines):

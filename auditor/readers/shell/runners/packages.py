@@ -44,7 +44,7 @@ def parse_package(folder: str, file: Script) -> Package | None:
     """Return a package, None if its file is invalid."""
     try:
         settings = json.loads(file.text.removeprefix("\ufeff"))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
     return Package(folder, file, settings) if isinstance(settings, dict) else None
 

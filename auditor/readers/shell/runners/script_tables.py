@@ -147,7 +147,7 @@ def parse_settings(name: str, text: str) -> object:
 def _parse_json(text: str) -> object:
     try:
         return json.loads(_TRAILING_COMMA.sub(r"\1", _COMMENT.sub(r"\1 ", text.removeprefix("\ufeff"))))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
 
 
@@ -157,7 +157,7 @@ def _parse_toml(text: str) -> object:
 
     try:
         return tomllib.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
 
 

@@ -46,7 +46,7 @@ def _parse_escape(c: Cursor) -> str:
         digits = c.text[c.pos + 2 : c.pos + 2 + length]
         try:
             character = chr(int(digits, 16))
-        except (ValueError, OverflowError):
+        except ValueError, OverflowError:
             raise c.fail("invalid escape sequence") from None
         c.pos += 2 + length
         return character

@@ -35,7 +35,7 @@ def _problems(text: str) -> Iterator[tuple[str, str]]:
     """Yield the name of the check and a message for each problem."""
     try:
         log = json.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         yield "json", "not a JSON document"
         return
     size = len(gzip.compress(text.encode("utf-8", "replace"), mtime=0))

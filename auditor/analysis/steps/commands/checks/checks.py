@@ -188,7 +188,7 @@ def _runs_unread_script(command: Command, context: JobContext) -> bool:
         return False
     try:
         json.loads((context.read_text("package.json", command.files) or "{}").removeprefix("\ufeff"))
-    except (RecursionError, Unreadable, ValueError):
+    except RecursionError, Unreadable, ValueError:
         return True
     return words[0] == "run"
 

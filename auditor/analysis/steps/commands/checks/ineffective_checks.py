@@ -165,7 +165,7 @@ def parse_settings(name: str, text: str) -> Any:
             return tomllib.loads(text)
         documents = parse(text, documents=1)
         return documents[0].plain() if documents else None
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise Unreadable(f"{name}: invalid TOML") from None
     except TextError as error:
         raise Unreadable(f"{name}: {error.message}") from None

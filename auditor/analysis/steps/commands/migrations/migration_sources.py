@@ -62,7 +62,7 @@ def find_image_direction(image: str, command: Command, context: JobContext) -> s
         paths = filter(_DOCKERFILE.search, context.workspace.all_files())
         stages = [(path, each) for path in paths for each in _list_starts(path, context.workspace.text(path, {}) or "")]
         text = _read_start(stages[0][1]) if len(stages) == 1 else ""
-    except (Unreadable, ValueError, TypeError, RecursionError):
+    except Unreadable, ValueError, TypeError, RecursionError:
         return None
     return _Sources(command, context, posixpath.dirname(stages[0][0])).read(text) if text else None
 
@@ -112,7 +112,7 @@ class _Sources:
         try:
             verbs = self._read_script(text, "", 0)
             _check_defaults("\n".join(self._texts))
-        except (Unreadable, ValueError, RecursionError):
+        except Unreadable, ValueError, RecursionError:
             verbs = [None]
         self._job.evaluated_commands = actions.evaluated_commands
         if None in verbs or not verbs:

@@ -47,7 +47,7 @@ def find_direction(name: str, settings: Options, command: Command, context: JobC
         return migration_sources.find_image_direction(settings.last("--image"), command, context)
     try:
         texts = set(_list_commands(context.workspace))
-    except (Unreadable, TextError, ValueError, TypeError, RecursionError):
+    except Unreadable, TextError, ValueError, TypeError, RecursionError:
         return None
     if len(texts) > 1:
         return None

@@ -42,7 +42,7 @@ def _read_components(path: str, context: JobContext) -> list[Node]:
     paths = [path] if path else [file for file in files if not names_other_environment(file)]
     try:
         documents = [each for file in paths for each in parse(context.workspace.text(file, {}) or "")]
-    except (TextError, Unreadable):
+    except TextError, Unreadable:
         return []
     apps = [[each for key in ("jobs", "services", "workers") for each in app.children(key)] for app in documents]
     apps = list(filter(None, apps))

@@ -47,7 +47,7 @@ def runs_only_on_schedule(path: str, command: Command, context: JobContext) -> b
     """Return whether a schedule starts each function and task of a template, and nothing else in it does."""
     try:
         documents = parse(context.read_text(path, command.files) or "") if path else []
-    except (TextError, Unreadable):
+    except TextError, Unreadable:
         return False
     resources = {name: node for document in documents for name, node in document.pairs("Resources")}
     code = {name for name, node in resources.items() if node.text_at("Type") in _CODE}

@@ -65,7 +65,7 @@ def _record_dockerfile(command: Command, context: JobContext) -> None:
     try:
         build = tomllib.loads(context.read_text(path, command.files) or "").get("build", {})
         settings = convert(build, _BuildSettings) if "$" not in path else None
-    except (RecursionError, Unreadable, ValidationError, ValueError):
+    except RecursionError, Unreadable, ValidationError, ValueError:
         settings = None
     if settings is None:
         context.actions.fetched.unlocated_builds.append(command.at)

@@ -59,7 +59,7 @@ def _list_images(words: list[str], context: JobContext) -> list[tuple[Node, Node
     names = options.parse(words, _CONFIG).all(*sorted(_CONFIG)) or ["serverless.yml", "serverless.yaml"]
     try:
         documents = [document for name in names for document in parse(context.read_text(name, {}) or "", documents=1)]
-    except (TextError, Unreadable):
+    except TextError, Unreadable:
         return None
     images = []
     for document in documents:

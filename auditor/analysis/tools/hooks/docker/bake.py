@@ -46,7 +46,7 @@ def list_images(files: Sequence[str], targets: Sequence[str], command: Command, 
             targets = list(services)
         definition = _Definition(blocks, services, command, has_defaults=not context.actions.unread_code)
         return list(dict.fromkeys(tag for name in targets or ["default"] for tag in definition.list_tags(name)))
-    except (HclError, RecursionError, Unreadable, _UnknownError, yaml.TextError):
+    except HclError, RecursionError, Unreadable, _UnknownError, yaml.TextError:
         return []
 
 

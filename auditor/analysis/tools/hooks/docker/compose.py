@@ -110,7 +110,7 @@ def _read_services(
     try:
         texts = [context.read_text(name, command.files) for name in arguments.all("-f", "--file") or defaults]
         return [pair for text in texts for file in parse(text or "") for pair in file.pairs("services")]
-    except (TextError, Unreadable):
+    except TextError, Unreadable:
         return []
 
 

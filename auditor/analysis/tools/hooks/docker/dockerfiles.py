@@ -58,7 +58,7 @@ def record_checks(command: Command, context: JobContext, folder: str, file: str,
         values = _read_variables(dockerfile, command) if scripts else {}
         found = [each for script in scripts for each in _evaluate(script, folder, values, command, context)]
         found = [each for each in found if _ANY_VALUE not in (*each.words, *list_added_words(each, context))]
-    except (ShellError, Unreadable):
+    except ShellError, Unreadable:
         return
     why = command.weakness
     kinds = dict.fromkeys(kind for each in found for kind in checks.list_effective_checks(each, context))

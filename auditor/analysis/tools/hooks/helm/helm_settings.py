@@ -43,7 +43,7 @@ def _parse_values(name: str, workspace: Workspace) -> list[Node] | None:
             if not (root / relative).is_file():
                 continue
             return parse(workspace.context.document(root / relative, within=root, limit=MAX_FILE).data)
-        except (OSError, Unreadable, TextError):
+        except OSError, Unreadable, TextError:
             return None
     return None
 

@@ -88,7 +88,7 @@ def read_settings(arguments: Options, describe: Describe, read_file: Callable[[s
                 settings.layers.append(build_document(json.loads(assignment)))
             else:
                 settings.add_document(key, json.loads(text))
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             settings.layers.append(UNKNOWN)
     for option in ("--set", "--set-string", "--set-file", "--set-literal"):
         for word in arguments.all(option):

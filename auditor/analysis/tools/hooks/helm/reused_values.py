@@ -38,7 +38,7 @@ def keeps_images(command: Command, arguments: Options, context: JobContext, char
             and all(_is_setting(key, value, images) for key, value in settings)
             and not _chart_selects_image(chart, arguments.positional[1], context)
         )
-    except (Unreadable, TextError):
+    except Unreadable, TextError:
         return False
 
 

@@ -95,7 +95,7 @@ def parse_toml(name: str, text: str) -> dict[str, Any]:
 
     try:
         return tomllib.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise Unreadable(f"{name}: invalid TOML") from None
 
 

@@ -36,7 +36,7 @@ def find_images(
     try:
         texts = _read_files(names, commands, context)
         services = [pair for text in texts for file in parse(text) for pair in file.pairs("services")]
-    except (TextError, Unreadable):
+    except TextError, Unreadable:
         services = []
     services = _select(services, arguments)
     named = {name: service.text_at("image") for name, service in services if service.text_at("image")}

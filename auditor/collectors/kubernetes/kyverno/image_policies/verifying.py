@@ -50,7 +50,7 @@ def image_policy_rules(
         if not policy.references or policy.by_expression is not None:  # an expression may select any image
             tokens = [[STAR]]
         claims.append(Claim(tokens, [], at, at))
-    except (TooComplex, ValueError):
+    except TooComplex, ValueError:
         doubts.append("a glob in `matchImageReferences` is invalid")
     if policy.by_expression is not None:
         doubts.append("a CEL expression selects which images are verified")

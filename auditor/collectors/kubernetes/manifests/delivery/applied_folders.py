@@ -45,7 +45,7 @@ def list_possible_deliveries(build: Build) -> list[Path]:
     def is_plain(path: Path) -> bool:
         try:
             return not may_deliver(path, files.read(path, root=build.context.root, is_tracked=False))
-        except (files.Unreadable, TextError):
+        except files.Unreadable, TextError:
             return False
 
     files.add_opened({may_deliver})

@@ -134,7 +134,7 @@ class DeliveredFolders(AppliedFolders):
                 document = build.context.document(path)
                 self._commented |= find_commented_folders(data, build.context.place_of(path).root.absolute())
                 objects = [obj for node in parse_manifest(data) for obj in read_objects(node, document)]
-            except (files.Unreadable, TextError):  # reported when the file is read
+            except files.Unreadable, TextError:  # reported when the file is read
                 self._record_unread(path, data)
                 continue
             for obj in objects:

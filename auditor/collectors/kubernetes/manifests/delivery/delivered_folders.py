@@ -109,9 +109,9 @@ def _with_overrides(kustomize: Node | None, folder: Path, name: str, context: Co
         try:
             document = context.document(file)
             overrides = [with_source(content, document.source).get("kustomize") for content in parse(document.data)[:1]]
-        except (OSError, ValueError):
+        except OSError, ValueError:
             continue
-        except (Unreadable, TextError):
+        except Unreadable, TextError:
             unread_file = Node(0, 0, "", "str", context.uri(file), source=context.mention(file).source)
             overrides = [_mapping(options, {UNREAD: unread_file})]
         options = merge_values(options, overrides[0] if overrides else None) or options

@@ -97,7 +97,7 @@ def read_selection(source: AppliedSource) -> FileSelection | None:
         try:
             for override in parse(files.read(file, root=source.repository))[:1]:
                 node = (merge_values(node, override) if override.entries else None) or node
-        except (files.Unreadable, TextError):
+        except files.Unreadable, TextError:
             omission = omission or Omission(f"`{file.name}` could not be read", is_certain=False)
     recurse, include, exclude = (
         fill(node.text_at("directory", key), source.parameters) for key in ("recurse", "include", "exclude")
@@ -144,5 +144,5 @@ def _compile(glob: str) -> _Glob | None:
     patterns = Patterns()
     try:
         return patterns, sum(map(patterns.add, globs.expand(glob)))
-    except (TooComplex, ValueError):
+    except TooComplex, ValueError:
         return None

@@ -130,7 +130,7 @@ def _objects(path: Path, context: CollectContext) -> list[Object] | None:
             return []
         document = Document("", context.uri(path), data)
         return [obj for node in parse_manifest(data) for obj in read_objects(node, document)]
-    except (files.Unreadable, TextError):
+    except files.Unreadable, TextError:
         hidden = facts_hidden_by_file(path, context.root)
         return None if hidden is None or not hidden.isdisjoint(_ADMISSION) else []
 

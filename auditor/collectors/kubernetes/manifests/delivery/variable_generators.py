@@ -27,7 +27,7 @@ def generated_objects(
             for entry in items(content, key):
                 try:
                     data = dict(_values(entry, path.parent, context))
-                except (files.Unreadable, TextError):
+                except files.Unreadable, TextError:
                     continue
                 if entry.text_at("behavior") in {"", "create"}:
                     node = build_node({"data": data}, entry)

@@ -99,7 +99,7 @@ class VariableSources:
                     continue
                 document = self._context.document(path)
                 file_objects = [obj for node in parse(data) for obj in read_objects(node, document)]
-            except (files.Unreadable, TextError):  # reported when the file is read
+            except files.Unreadable, TextError:  # reported when the file is read
                 continue
             file_objects += generated_objects(parse_kustomization_file(data), document, path, self._context)
             for obj in file_objects:

@@ -220,7 +220,7 @@ class Build(Struct, dict=True):
         try:
             data = self.context.document(path).data
             text = decode(data).encode()
-        except (files.Unreadable, TextError, UnicodeEncodeError):
+        except files.Unreadable, TextError, UnicodeEncodeError:
             self.lost[self.context.root] = self.found.unread[-1]
             return
         manifest_gap = (

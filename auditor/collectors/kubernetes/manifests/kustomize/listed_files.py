@@ -58,7 +58,7 @@ class ListedFiles:
             document = self.context.document(path)
             contents = parse_kustomization_file(document.data)
             return [with_source(content, document.source) for content in contents if not content.is_null]
-        except (Unreadable, TextError):
+        except Unreadable, TextError:
             return [_empty_mapping(entry)]
 
 
@@ -70,7 +70,7 @@ def exists(path: Path) -> bool:
     """Return whether a path exists. Invalid paths do not."""
     try:
         return path.exists()
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return False
 
 
