@@ -1,7 +1,5 @@
 """Build hook that records the commit in wheels and source archives. An editable installation reads it from Git."""
 
-from __future__ import annotations
-
 import os
 import runpy
 import subprocess

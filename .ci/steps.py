@@ -1,7 +1,5 @@
 """The steps of `.ci/run`. A failed step does not stop the others, so that one run shows all problems."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

@@ -1,7 +1,5 @@
 """Entry point of the command `auditor` and of `python -m auditor`."""
 
-from __future__ import annotations
-
 import atexit
 import gc
 import sys

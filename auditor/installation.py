@@ -4,8 +4,6 @@ No hint installs `auditor` by its name, because a package index can contain anot
 keeps the installed extras. A command can contain local paths, so evidence and reports contain only `stored_hint`.
 """
 
-from __future__ import annotations
-
 import os
 import shlex
 import sys

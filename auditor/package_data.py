@@ -3,8 +3,6 @@
 In a checkout, it is in folders of the repository. In a wheel, it is in the package.
 """
 
-from __future__ import annotations
-
 import functools
 import hashlib
 import os

@@ -3,8 +3,6 @@
 Collectors are plug-ins: the name of a module in `auditor/collectors` is its registration, so it is loaded by this name.
 """
 
-from __future__ import annotations
-
 import importlib
 import pkgutil
 from collections.abc import Mapping

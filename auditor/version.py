@@ -6,8 +6,6 @@ loaded. `hatch_build.py` uses it, too, and records the commit in wheels and sour
 
 # ruff: noqa: PTH112, PTH118, PTH120, PTH123 - importing pathlib would slow down `--version`
 
-from __future__ import annotations
-
 import functools
 import os
 

@@ -3,8 +3,6 @@
 Numbers have commas (`1,000`). `commas=False` is for messages that stored evidence and reports contain without them.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 

@@ -6,8 +6,6 @@
 What registries answer is made from registry.yaml (tests/readers/oci/recipes.py).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Audits in this process, with the engines kept between tests: loading policies once is most of what an audit costs."""
 
-from __future__ import annotations
-
 import atexit
 import functools
 import shutil

@@ -1,7 +1,5 @@
 """The options, environment and fixtures of all tests."""
 
-from __future__ import annotations
-
 import gc
 import os
 import signal

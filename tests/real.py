@@ -1,7 +1,5 @@
 """The real programs that tests run against: found, or the test is skipped, or it fails where they are required."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from pathlib import Path

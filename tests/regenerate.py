@@ -1,8 +1,6 @@
 """Writes the committed generated files anew:
 `python -m tests.regenerate docs|tutorial|schemas|demo|answers|reports|picture|all`."""
 
-from __future__ import annotations
-
 import io
 import os
 import re

@@ -1,7 +1,5 @@
 """Waivers for single changes, such as a hotfix. They stay in `auditor.yaml` for the register of changes."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable
 
 from auditor.model.configuration import REGISTER, WaiverSpec

@@ -3,8 +3,6 @@
 Such an entry has a `count`, or an item that now has parts. It accepts as much as before, until it is narrowed.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple

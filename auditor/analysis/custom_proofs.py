@@ -1,7 +1,5 @@
 """Results and marks that rest on a custom control instead of a built-in one: what they cover, and their sentences."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from auditor.model.control import is_built_in

@@ -1,7 +1,5 @@
 """Compare findings by their fields with what a waiver, a baseline entry or an earlier report accepts."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import Any, NamedTuple, Protocol, Self

@@ -1,7 +1,5 @@
 """The values of Helm charts that the evidence can contain, because they cannot be secrets."""
 
-from __future__ import annotations
-
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "helm_values.yaml")

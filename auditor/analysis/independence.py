@@ -1,7 +1,5 @@
 """Decide whether a pull request was approved independently. The audit and the register of changes both use this."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from fnmatch import fnmatchcase

@@ -1,7 +1,5 @@
 """Build the documents in which Helm gets inline values. Secrets are replaced first, so that no output can contain them."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Groups of fact types and of Kubernetes kinds. Every audit needs them, also without manifests or charts."""
 
-from __future__ import annotations
-
 ROLLOUT_KINDS = ("rollout", "analysis", "analysis_template")
 ADMISSION_KINDS = (
     "admission_policy",

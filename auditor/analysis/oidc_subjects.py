@@ -5,8 +5,6 @@ A subject is a list of `CLAIM:VALUE` pairs. By default, these are the repository
 """
 # upstream: github/docs content/actions/reference/security/oidc.md, up to 2026
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Decide which results a transient gap can hide or improve, even if their status is not unknown."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from auditor.model.gap import Gap

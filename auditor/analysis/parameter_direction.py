@@ -1,7 +1,5 @@
 """Whether another value of a parameter makes a control stricter."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

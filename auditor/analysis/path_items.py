@@ -4,8 +4,6 @@ A name contains no line, sentence or example person. It contains the pipeline an
 all jobs of a pipeline that are reached in the same way.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """Determine whether the GitHub plan of a repository offers a fix, and word the fixes that it may not offer."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from msgspec import UNSET, UnsetType

@@ -1,8 +1,6 @@
 """What a team has postponed: the prerequisites whose controls only give advice. Lists for people leave out their
 findings and questions. Formats for programs keep them."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.model.control import PREREQUISITE_FAMILIES

@@ -1,7 +1,5 @@
 """Determine whether a commit is on a production branch of an audited repository."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import closing, suppress
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Recognize a promotion: a pull request that changes only which versions of images or charts are deployed."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from auditor.readers.text import images

@@ -1,7 +1,5 @@
 """Select the results that fail a run with `fail_for: regressions`."""
 
-from __future__ import annotations
-
 from auditor.model.control import SEVERITIES, Key
 from auditor.model.ids import prefixes
 from auditor.model.regressions import Regression

@@ -3,8 +3,6 @@
 A new audit would use their own token, and thus show other problems and questions than those that fail the job.
 """
 
-from __future__ import annotations
-
 import shlex
 
 from msgspec import UnsetType

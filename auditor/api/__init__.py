@@ -9,8 +9,6 @@ docs/reference/python.md is the manual. Only the names in `__all__` are stable. 
 command loads only the code that it needs.
 """
 
-from __future__ import annotations
-
 import importlib
 from typing import TYPE_CHECKING
 

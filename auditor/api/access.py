@@ -1,7 +1,5 @@
 """List who can change production."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.api.collection import collect_project

@@ -1,7 +1,5 @@
 """Collect the responses that only an administrator of a server can read."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The notifications of an audit: what changed since the previous run, or why the audit could not run."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 from pathlib import Path

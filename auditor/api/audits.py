@@ -1,7 +1,5 @@
 """A complete audit: collect, evaluate, save the run, and send its results."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from pathlib import Path
 

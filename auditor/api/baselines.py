@@ -1,7 +1,5 @@
 """Record existing findings in the baseline."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Mapping
 from contextlib import closing, suppress

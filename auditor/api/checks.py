@@ -1,7 +1,5 @@
 """Find the regressions of a change in a Git repository."""
 
-from __future__ import annotations
-
 import os
 import tempfile
 from collections.abc import Callable, Iterator, Sequence

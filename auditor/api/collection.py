@@ -1,7 +1,5 @@
 """Collect the evidence of a project."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path

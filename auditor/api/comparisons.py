@@ -1,7 +1,5 @@
 """Compare two reports, two evidence files or two runs."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import msgspec

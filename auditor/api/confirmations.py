@@ -1,7 +1,5 @@
 """Add confirmations to `auditor.yaml`, and renew them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from datetime import date
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Read and write evidence files, reports and the findings of other tools."""
 
-from __future__ import annotations
-
 import codecs
 import sys
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Edit a file that people and other commands also edit, without losing their changes."""
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import os

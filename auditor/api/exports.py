@@ -1,7 +1,5 @@
 """Write an evidence bundle that an assessor can verify."""
 
-from __future__ import annotations
-
 import tempfile
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager

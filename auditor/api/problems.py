@@ -1,7 +1,5 @@
 """Find the problem or question that a command names, and describe what the command did with it."""
 
-from __future__ import annotations
-
 import difflib
 import re
 from collections.abc import Iterable, Sequence

@@ -1,7 +1,5 @@
 """What a run evaluates: the configuration, its policies, and the assumptions that replace missing settings."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Sequence
 from pathlib import Path

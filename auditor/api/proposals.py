@@ -1,7 +1,5 @@
 """Collect the proposals of `auditor init`, and apply the user's answers to them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Send a report to GitHub, if this was requested."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Render a report in one of the formats of `auditor.reports`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor import reports

@@ -1,7 +1,5 @@
 """Start an access review, and provide the stored runs with which reviews and leavers are checked."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator

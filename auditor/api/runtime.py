@@ -1,7 +1,5 @@
 """The options and resources that all steps of a run share."""
 
-from __future__ import annotations
-
 import logging
 import re
 from collections.abc import Callable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Create the files of scheduled jobs."""
 
-from __future__ import annotations
-
 import io
 import json
 import os

@@ -1,7 +1,5 @@
 """Plan a step of the starter for a project, and write its files."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Mapping
 from pathlib import Path

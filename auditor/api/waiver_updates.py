@@ -10,8 +10,6 @@ bypass of administrators then also covers a team that gets the bypass next month
 Both evaluate the audit first, and return the lines to print. A waiver has the same index in the report and in the file.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Container, Iterable, Mapping, Sequence
 from typing import Any
 

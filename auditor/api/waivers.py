@@ -20,8 +20,6 @@ the job, the reason, two people and the date. Its *bounds* (`items`, `amount` or
 The audit is either a new one, or a *saved* one: a stored run or a JSON report. `waiver_updates` edits existing waivers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from datetime import date, timedelta

@@ -4,8 +4,6 @@ The command line uses OpenSSL for this. A chain that OpenSSL rejects must never 
 forms are supported. Everything else raises NotCheckedHere.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from datetime import datetime

@@ -1,7 +1,5 @@
 """The workbook with the conclusions of the assessor. Its cells are texts, so a note cannot become a formula."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
 

@@ -6,8 +6,6 @@ from a valid Ed25519ph signature. `tests/browser/test_ed25519.py` compares the r
 All values are public, so the arithmetic does not need to take constant time.
 """
 
-from __future__ import annotations
-
 import hashlib
 
 KEY_PREFIX = bytes.fromhex("302a300506032b6570032100")

@@ -1,7 +1,5 @@
 """Verify the signatures of images in a browser, for the replay of the source `registry`."""
 
-from __future__ import annotations
-
 import base64
 import re
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Read public keys without `cryptography`, which is not available in a browser."""
 
-from __future__ import annotations
-
 import base64
 import re
 

@@ -3,8 +3,6 @@
 The build stores these modules as bytecode. A module that is missing here is compiled when it is first used.
 """
 
-from __future__ import annotations
-
 import importlib
 
 from auditor import collectors

@@ -1,7 +1,5 @@
 """The operations that the page replaces, and its wording. The checks themselves are those of `auditor verify`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """What the page reads after a verification. The page calls the public methods of `Reading` by name."""
 
-from __future__ import annotations
-
 import base64
 from functools import cached_property
 

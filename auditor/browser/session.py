@@ -1,7 +1,5 @@
 """The functions that the Web Worker of the page calls. They exchange JSON with it, as `page/worker.js` describes."""
 
-from __future__ import annotations
-
 import contextlib
 import gc
 import shlex

@@ -1,7 +1,5 @@
 """The summary of a verification, which the page shows above the checks and writes to the exported workbook."""
 
-from __future__ import annotations
-
 import hashlib
 
 from msgspec import Struct

@@ -1,8 +1,6 @@
 """The tables that the page shows after a verification. They are derived from the runs and the register, and are never
 read from the pages and tables in the bundle."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from datetime import date, datetime

@@ -3,8 +3,6 @@
 A timestamp that the command line rejects must never be accepted here. Anything unusual raises NotCheckedHere.
 """
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import re

@@ -4,8 +4,6 @@ WebCrypto is asynchronous, and the checks are not. A new signature is therefore 
 collects all its signatures at once. The result of that check is discarded, and the check is repeated with the results.
 """
 
-from __future__ import annotations
-
 import msgspec
 from asn1crypto import algos
 from msgspec import Struct

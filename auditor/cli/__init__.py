@@ -1,7 +1,5 @@
 """The command line. Each command is imported only when it is called, so that `--version` and `--help` are fast."""
 
-from __future__ import annotations
-
 import importlib
 import itertools
 

@@ -1,7 +1,5 @@
 """`auditor access`: list who can change production."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

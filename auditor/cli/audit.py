@@ -1,7 +1,5 @@
 """`auditor audit`: evaluate a folder and report the findings."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

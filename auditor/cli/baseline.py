@@ -1,7 +1,5 @@
 """`auditor baseline`: record existing findings, so that only new or worse ones fail the audit."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

@@ -1,7 +1,5 @@
 """`auditor doctor --report`: describe the requests to GitHub for a public bug report."""
 
-from __future__ import annotations
-
 import contextlib
 import io
 import logging

@@ -1,7 +1,5 @@
 """`auditor changes`: read the changes to production, keep them in the run store, and write the register."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import click

@@ -1,7 +1,5 @@
 """`auditor check`: report the regressions of a change."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

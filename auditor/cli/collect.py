@@ -1,7 +1,5 @@
 """`auditor collect`: collect evidence without evaluating it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Options that commands share, messages on stderr, and exit codes. Tracebacks are only printed with -vv."""
 
-from __future__ import annotations
-
 import contextlib
 import logging
 import os

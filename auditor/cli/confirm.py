@@ -1,7 +1,5 @@
 """`auditor confirm`: show statements, and add those that two people attest to `auditor.yaml`."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator, Sequence
 from pathlib import Path

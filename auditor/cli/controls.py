@@ -1,7 +1,5 @@
 """`auditor controls`: list the controls."""
 
-from __future__ import annotations
-
 import click
 
 from auditor.api.projects import load_policies, policy_folders

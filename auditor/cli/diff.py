@@ -1,7 +1,5 @@
 """`auditor diff`: compare two reports, two evidence files or two runs."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

@@ -1,7 +1,5 @@
 """`auditor doctor`: check the installation and the access to sources."""
 
-from __future__ import annotations
-
 import platform
 import posixpath
 import re

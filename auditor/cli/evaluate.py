@@ -1,7 +1,5 @@
 """`auditor evaluate`: evaluate collected evidence offline."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Runs the command line, and turns exceptions and signals into messages and exit codes."""
 
-from __future__ import annotations
-
 import contextlib
 import errno
 import os

@@ -1,7 +1,5 @@
 """`auditor export`: write an evidence bundle that an assessor can verify."""
 
-from __future__ import annotations
-
 import shlex
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """`auditor history`: show when each control passed and failed."""
 
-from __future__ import annotations
-
 import click
 import msgspec
 

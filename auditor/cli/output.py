@@ -1,7 +1,5 @@
 """Writes reports: at most one format to stdout, and the others to files. A file is written completely or not at all."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 

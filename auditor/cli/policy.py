@@ -1,7 +1,5 @@
 """`auditor policy`: create, check and test controls."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -4,8 +4,6 @@ There is no timer, because an audit copies its process only while no other threa
 step begins or a file is read.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 import sys

@@ -1,7 +1,5 @@
 """`auditor report`: convert a report to other formats."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

@@ -1,7 +1,5 @@
 """`auditor init` for schedulers: creates the files of scheduled jobs."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any

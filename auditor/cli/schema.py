@@ -1,7 +1,5 @@
 """`auditor schema`: print a JSON Schema."""
 
-from __future__ import annotations
-
 import click
 
 from auditor import schemas

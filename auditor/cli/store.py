@@ -1,7 +1,5 @@
 """`auditor store`: list, verify, search and prune the runs in a run store."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """The terminal for a report, and the command that shows more details."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import shlex

@@ -1,7 +1,5 @@
 """`auditor trace`: trace an image, or the images of a workload, to the change that they were built from."""
 
-from __future__ import annotations
-
 import re
 from difflib import SequenceMatcher
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`auditor verify`: verify an evidence bundle offline."""
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`auditor waive`: add the waivers for problems to `auditor.yaml`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import reduce
 from pathlib import Path

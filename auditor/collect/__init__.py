@@ -11,8 +11,6 @@ as audits of its clones.
 The collector `repository` runs in a second round, because the pipelines show whether each merge is a release.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Process archives on workers. Local ones read them from the recorded responses, Dask workers from the server."""
 
-from __future__ import annotations
-
 import functools
 import logging
 from collections.abc import Callable, Iterator, Sequence

@@ -4,8 +4,6 @@ Each archive is unpacked, audited like a folder without `auditor.yaml`, and dele
 repositories are read, because collectors evaluate them together, such as the manifests of a cluster.
 """
 
-from __future__ import annotations
-
 import contextlib
 import json
 import logging

@@ -1,7 +1,5 @@
 """A cache of what the collectors of files yielded, for `auditor check`, which reads two similar folders."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable
 from contextlib import nullcontext

@@ -1,7 +1,5 @@
 """What `auditor init` proposes for `changes`: the ticket pattern and the bots that the merged pull requests show."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 
 from msgspec import Struct

@@ -1,8 +1,6 @@
 """Assumptions in a folder without auditor.yaml, each with the line that configures it, and the auditor.yaml that
 `auditor init` creates from them."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Mapping, Sequence

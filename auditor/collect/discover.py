@@ -1,7 +1,5 @@
 """Find the sources in a folder without `auditor.yaml`. Each collector selects the files that it can read."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Build the evidence document from the collected facts, gaps and sources."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from fnmatch import fnmatchcase
 from itertools import chain

@@ -3,8 +3,6 @@
 Check results outrank files, so no other cause of unread results is settled in this way.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

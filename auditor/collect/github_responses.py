@@ -4,8 +4,6 @@ With them, the next run sends conditional requests, and continues a run that rea
 can read a store than a repository, so archives and responses with secrets are omitted, and requested again.
 """
 
-from __future__ import annotations
-
 import contextlib
 import gzip
 import io

@@ -1,7 +1,5 @@
 """Find the actions and called workflows whose tag cannot be moved, because it belongs to an immutable release."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping

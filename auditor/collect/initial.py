@@ -1,7 +1,5 @@
 """The text of a new auditor.yaml. Values that were not found in the repository appear only in comments."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 

@@ -1,7 +1,5 @@
 """Decide which further settings on GitHub the jobs depend on, and read them after all files."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from functools import partial
 from typing import Any

@@ -3,8 +3,6 @@
 Only the main process requests such files, because it limits the requests and must use one version of each file.
 """
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from auditor.evidence.context import CollectContext, FileServer, HostedFile

@@ -1,7 +1,5 @@
 """Give all gaps that result from one missing path in `auditor.yaml` the same reason and fix."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Mapping
 

@@ -1,7 +1,5 @@
 """Find the branches that the files connect with production, so that their rules and lists are read."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any

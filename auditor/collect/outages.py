@@ -5,8 +5,6 @@
 error, but keep it unchanged in the reason of the gap, and for a replay at its start.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping
 from functools import cache
 

@@ -1,7 +1,5 @@
 """Move a small folder from a worker to the main process, with its links and its placeholders for large files."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -4,8 +4,6 @@ Each process reads a part of the repositories. The result is the same as with on
 any error in a part, one process reads everything again, so that error messages do not depend on the parts.
 """
 
-from __future__ import annotations
-
 import itertools
 import logging
 import threading

@@ -1,7 +1,5 @@
 """The collectors that an audit runs, and those that an earlier document replaces."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Connect the files of platforms, such as `vercel.json`, with the entries of `services`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec.structs import replace

@@ -15,8 +15,6 @@ A job *counts* if the audit treats it as a production job. It has an *open quest
 changes production. A job with a matrix has several *variants*.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple, get_args

@@ -1,7 +1,5 @@
 """Run the collectors of an audit, and decide what is cached or read in parallel."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from contextlib import nullcontext
 from typing import TYPE_CHECKING

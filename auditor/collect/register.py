@@ -1,7 +1,5 @@
 """Run the collectors that read for the register of changes."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Callable, Iterator
 

@@ -1,7 +1,5 @@
 """Give checkouts the current names of their repositories, and tell the user what to update."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Find the repositories in the configured folders. A file belongs to the innermost repository that contains it."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterable, Sequence
 from functools import cache

@@ -1,7 +1,5 @@
 """Run collectors, and build the evidence from their output."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Callable, Collection, Container, Iterable, Mapping, Sequence
 from typing import Any, Literal

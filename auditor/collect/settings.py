@@ -1,7 +1,5 @@
 """The settings that decide what is collected, and evidence that is evaluated with other settings."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import date
 from pathlib import Path

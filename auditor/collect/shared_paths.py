@@ -1,7 +1,5 @@
 """Check that a worker on another machine reads the same files as the main process."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from pathlib import Path
 

@@ -18,8 +18,6 @@ A step is imported and run only if the evidence has a fact or a gap that the ste
 the reason for the imports inside functions. `resolve.NAME` also imports its module on first use.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 

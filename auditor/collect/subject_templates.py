@@ -1,7 +1,5 @@
 """Read the format of OIDC subjects where it decides which trust policies accept a job, or where a fix needs it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Give the gaps of jobs their topics, so that one unknown step is one question, whatever it makes unknown."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from functools import lru_cache
 

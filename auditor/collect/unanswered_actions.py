@@ -4,8 +4,6 @@ An action that the token may never read is evaluated by its name. One that the n
 steps can be a path to production, and its release can be immutable.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from auditor.model.facts.pipelines import Job

@@ -1,8 +1,6 @@
 """List files that affect production, but that no collector reads: pipelines of other CI systems, and files of other
 deployment tools."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from pathlib import Path
 from types import MappingProxyType

@@ -1,7 +1,5 @@
 """Find the sources that could not be read, unlike single settings or files that are only unknown."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec import Struct

@@ -5,8 +5,6 @@ lists what such a module can define, with the defaults. The rest of the product 
 collector is imported to read these definitions, so functions import expensive modules themselves.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Literal

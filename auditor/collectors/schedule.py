@@ -4,8 +4,6 @@
 the control is not evaluated.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

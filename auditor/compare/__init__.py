@@ -19,8 +19,6 @@ longer evaluated. A *service* is a repository that changes production, and a *ga
 7. Decide which removed findings count as fixed, and compute the exit code.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing

@@ -1,7 +1,5 @@
 """Find the edited line that causes each regression and each opened path, to show it in the diff of a pull request."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from difflib import get_close_matches
 from functools import cached_property

@@ -1,7 +1,5 @@
 """What a change of `services` or `process` in `auditor.yaml` means for the repositories of an audit."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 from typing import NamedTuple

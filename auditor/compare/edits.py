@@ -1,7 +1,5 @@
 """Compare two versions of a file line by line."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterator
 from difflib import SequenceMatcher

@@ -1,7 +1,5 @@
 """Find the facts that differ between two evidence documents, and those that a result depends on."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import ChainMap, Counter
 from collections.abc import Iterable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Find the services whose changes need fewer people than before, and describe why."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from msgspec.structs import replace

@@ -3,8 +3,6 @@
 A passed result that ends with its file is no difference. Only the table of services shows that it is still needed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from functools import cached_property
 

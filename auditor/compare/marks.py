@@ -1,7 +1,5 @@
 """Compare the tables of services of two reports."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 

@@ -16,8 +16,6 @@ resource (`subject`). Results with the same key match. However, an ID contains n
 In this module, `before` and `after` map keys to the older and the newer results. Steps 2 to 5 change `before` in place.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from itertools import compress
 from typing import NamedTuple

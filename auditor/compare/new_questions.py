@@ -1,7 +1,5 @@
 """Find the open questions that are new, or whose subject changed. They are regressions, whatever the results were."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Keep an outage from looking like an improvement."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.outages import ReportOutages

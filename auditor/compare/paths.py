@@ -1,8 +1,6 @@
 """Find the dangerous paths to production that were opened or closed: those of outsiders, and those that too few people
 can take, or may be able to take."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Mapping
 
 from msgspec import UNSET

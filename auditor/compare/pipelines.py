@@ -1,7 +1,5 @@
 """Match the pipelines of a workflow that got or lost an event: `deploy.yml` becomes `deploy.yml (push)`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 
 from auditor.model.facts.pipelines import Pipeline, is_untrusted

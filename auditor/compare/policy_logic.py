@@ -1,7 +1,5 @@
 """Distinguish changes of a policy that can change its results from changes of its descriptions."""
 
-from __future__ import annotations
-
 from auditor.readers.text.regex import compile_lazily
 
 _METADATA = compile_lazily(r"(?m)^# METADATA[ \t]*\n(?:#.*\n)*(?=package\s)")

@@ -1,7 +1,5 @@
 """Distinguish a removed danger, which is a fix, from a removed protection and from something that is no longer read."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 

@@ -1,7 +1,5 @@
 """Explain why a result no longer exists. If its resource still exists, the finding was not fixed."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping
 from functools import cached_property
 

@@ -1,7 +1,5 @@
 """Match facts that were renamed: a removed fact and a new one with nearly the same content."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any

@@ -12,8 +12,6 @@ then make it `worse` or `newly unknown`. For example, a result that is unknown o
 the change edits the evidence that it depends on.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from msgspec import UNSET

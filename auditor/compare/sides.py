@@ -7,8 +7,6 @@ An *upgrade* means that different versions or builds of `auditor` created the re
 be read, and a *question* is a cause of unknown results, which two people can settle with a *confirmation*.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from functools import cached_property
 from pathlib import Path

@@ -1,8 +1,6 @@
 """Find unknown results that the change may affect: the evidence of the live systems is too old to decide, a changed
 file cannot be evaluated, or a job loses an environment whose settings were not read."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 
 from auditor.compare.facts import Changes

@@ -1,7 +1,5 @@
 """Apply to a comparison what its causes state about another version of `auditor` (`causes/upgrade.py`)."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence, Sized
 
 from msgspec import UNSET

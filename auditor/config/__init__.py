@@ -16,8 +16,6 @@ Loading has three steps:
 The *baseline* is a second file, with existing findings that do not fail the audit.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

@@ -1,7 +1,5 @@
 """Adapt suggested settings to an `auditor.yaml` that has `scope`, where a second `scope` would be a duplicate key."""
 
-from __future__ import annotations
-
 from collections.abc import Container
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """The baseline: the file with existing findings that `auditor baseline` writes and every audit reads."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re

@@ -1,7 +1,5 @@
 """Check `company_controls` in `auditor.yaml`: the controls that the company has agreed with its assessor."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from msgspec.structs import replace

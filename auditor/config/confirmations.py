@@ -1,7 +1,5 @@
 """Check `confirmations` in `auditor.yaml`. Whether a confirmation is valid depends on the results of the audit."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

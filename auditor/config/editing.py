@@ -1,7 +1,5 @@
 """Add or replace entries of a list in a YAML file, and keep its comments, layout, line endings and encoding."""
 
-from __future__ import annotations
-
 import codecs
 import contextlib
 import json

@@ -1,7 +1,5 @@
 """Copy the waivers and confirmations of an `auditor.yaml` to the file that replaces it."""
 
-from __future__ import annotations
-
 import contextlib
 import re
 from collections.abc import Iterator

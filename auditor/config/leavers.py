@@ -1,7 +1,5 @@
 """Check the leavers in `auditor.yaml`."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from auditor.config.baseline import is_date

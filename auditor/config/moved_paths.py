@@ -1,7 +1,5 @@
 """Find the new location of a file or folder that is no longer where `auditor.yaml` expects it."""
 
-from __future__ import annotations
-
 import hashlib
 import posixpath
 from collections import Counter

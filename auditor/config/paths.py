@@ -1,7 +1,5 @@
 """The files and folders that `auditor.yaml` refers to."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 

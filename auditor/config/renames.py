@@ -1,7 +1,5 @@
 """Apply the configuration of a renamed repository to its new name."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Check `responses` in `auditor.yaml`: management's responses to deviations."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from msgspec.structs import asdict

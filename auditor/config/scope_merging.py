@@ -4,8 +4,6 @@
 without a location has its default, or was inferred from the audited files.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec import UNSET

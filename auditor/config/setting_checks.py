@@ -5,8 +5,6 @@ It raises `Mismatch` with a message, the YAML node to point at, and a hint. For 
 must be one of …". Larger parts of the file, such as `waivers` and `services`, have their own modules.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 from pathlib import Path

@@ -3,8 +3,6 @@
 An index counts the waivers or confirmations as `shared_entries.py` expands them, not the entries of the file.
 """
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from pathlib import Path

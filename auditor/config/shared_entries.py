@@ -3,8 +3,6 @@
 After the file is read, each waiver and confirmation is a separate record with its own line.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """Read the descriptions under `tools` in `auditor.yaml`. `analysis.tools.validation` checks their content."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

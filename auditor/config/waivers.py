@@ -1,7 +1,5 @@
 """Check `waivers` in `auditor.yaml`. Whether a waiver is valid depends on the day and the results of the audit."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import get_args
 

@@ -4,8 +4,6 @@ Each collector has a subclass of `Discovery`. All subclasses get each file once.
 names, `owns` and `options` are sufficient.
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Mapping
 from contextlib import suppress

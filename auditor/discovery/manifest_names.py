@@ -1,7 +1,5 @@
 """Recognize likely manifests without opening them."""
 
-from __future__ import annotations
-
 from auditor.discovery.base import File
 from auditor.readers.text.regex import compile_lazily
 

@@ -1,7 +1,5 @@
 """Find the files of systems that can deploy a repository without a workflow. A file does not prove that they do."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from auditor.discovery import unsupported_ci, unsupported_deployments

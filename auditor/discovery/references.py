@@ -1,7 +1,5 @@
 """Search a repository for anything that may deploy a folder: its name, or a pattern that matches it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Find pipelines of CI systems that this version cannot read, so that reports can list them as not evaluated."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from contextlib import suppress
 from pathlib import Path

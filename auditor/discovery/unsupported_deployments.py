@@ -1,8 +1,6 @@
 """Find files that deploy something, but that `auditor` does not read. Reports list them, so that readers do not assume
 that they were evaluated."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -4,8 +4,6 @@ Decoding is strict. It rejects unknown fields, missing fact types, duplicate IDs
 `consistency` reports.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Iterator, Mapping

@@ -6,8 +6,6 @@ in each run, so a part contains a placeholder: AS_OF for the time of the run, an
 Only one part at a time is in memory in addition to the document.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """What a collector yields besides facts and gaps."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Keep records by ID as compressed JSON, which takes a tenth of the memory of the objects."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any, TypeVar
 

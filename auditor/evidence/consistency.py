@@ -1,7 +1,5 @@
 """Find contradictions and unknown names in an evidence document."""
 
-from __future__ import annotations
-
 from collections import ChainMap
 from collections.abc import Iterator
 from datetime import date, datetime

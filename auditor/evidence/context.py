@@ -1,7 +1,5 @@
 """What a collector receives: the configuration, the repositories that it can read, and functions to read them."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

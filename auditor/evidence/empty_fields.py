@@ -4,8 +4,6 @@ Up to 1.2.0, some records were written without the fields that had their default
 sees these fields, so that the run could no longer be verified.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cache
 from typing import Any

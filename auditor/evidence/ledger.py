@@ -1,7 +1,5 @@
 """The sources that collectors have read, with the lines that facts refer to."""
 
-from __future__ import annotations
-
 import hashlib
 from array import array
 from collections.abc import Iterable, Iterator

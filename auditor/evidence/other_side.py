@@ -1,7 +1,5 @@
 """Let a collector reuse a part of its work on the older side of a change in `auditor check`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar

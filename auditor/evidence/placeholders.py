@@ -1,7 +1,5 @@
 """Find the placeholders of fixes, such as `FILL_IN_HOST`. A fact with a placeholder causes no passed result."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 
 import msgspec

@@ -3,8 +3,6 @@
 Texts that are shortened first, or that also go to the register or the terminal, are redacted where they are read.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from fnmatch import fnmatchcase
 from itertools import compress

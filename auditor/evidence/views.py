@@ -1,7 +1,5 @@
 """Select the facts that a control evaluates if files and a live system describe the same resources."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

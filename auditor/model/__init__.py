@@ -2,8 +2,6 @@
 
 `Evidence` contains facts, gaps and the sources that they come from. Each `Control` evaluates it and returns a `Result`
 for each resource. A `Report` contains all results.
-
-The modules do not use `from __future__ import annotations`, because msgspec would compile each annotation at each start.
 """
 
 from auditor.model.control import Control

@@ -1,7 +1,5 @@
 """Compare the names and reasons that people write in waivers, confirmations and reviews."""
 
-from __future__ import annotations
-
 import unicodedata
 
 PENDING = frozenset({"pending", "pendingapproval", "pendingreview", "tbc", "tobeconfirmed"})

@@ -4,8 +4,6 @@ their fingerprints covered.
 The texts are frozen copies: do not change them when you reword a message, and add only those of a release.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from typing import Any

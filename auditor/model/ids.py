@@ -15,8 +15,6 @@ The text before `#` is the *parent*, and the text after it the *local name*. Oth
 instead of `split("#")` or `partition("#")`, and `tests/project/test_architecture.py` checks this.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator
 from functools import cache

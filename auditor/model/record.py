@@ -4,8 +4,6 @@ A value has one of three states. It is known. It is known to be absent: then it 
 False). Or it is unknown: then it is None, and a `Gap` contains the reason.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import Literal, TypeVar
 

@@ -1,7 +1,5 @@
 """Mark the results that depend on a job that is only assumed to deploy production."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from msgspec.structs import replace

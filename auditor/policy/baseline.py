@@ -1,7 +1,5 @@
 """Compare the report with the baseline: find out which existing findings are fixed, unchanged or worse."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
 from typing import TYPE_CHECKING

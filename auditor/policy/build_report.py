@@ -1,7 +1,5 @@
 """Build the report from the results of the controls."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import partial
 from typing import Any

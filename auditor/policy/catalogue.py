@@ -1,7 +1,5 @@
 """Render the controls from their METADATA: lists, `auditor explain`, and docs/reference/controls.md."""
 
-from __future__ import annotations
-
 import json as json_module
 import re
 import textwrap

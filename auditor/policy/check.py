@@ -1,8 +1,6 @@
 """Check policies for `auditor policy check`: they must use the part of Rego that both engines support, and their
 METADATA must match their code."""
 
-from __future__ import annotations
-
 import functools
 import json
 import re

@@ -1,7 +1,5 @@
 """Find the fact types and settings that a control reads, directly or through library rules."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache

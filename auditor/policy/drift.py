@@ -1,7 +1,5 @@
 """Compare the result of manifests with the result of the cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 import msgspec

@@ -1,7 +1,5 @@
 """Evaluate evidence: the second half of an audit, from the evidence document to the report."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import TYPE_CHECKING, Self

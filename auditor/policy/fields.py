@@ -3,8 +3,6 @@
 A misspelled field is undefined in Rego: the control would pass every resource, and no engine reports an error.
 """
 
-from __future__ import annotations
-
 import functools
 import re
 import types

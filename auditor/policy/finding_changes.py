@@ -1,7 +1,5 @@
 """Determine whether a failed result is worse than an earlier one: by its fields, or else by its messages."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from typing import Literal

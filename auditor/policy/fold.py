@@ -15,8 +15,6 @@ Each resource has exactly one status. If facts are replaced by gaps, no addition
 `not_applicable`.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from functools import cache, cached_property

@@ -4,8 +4,6 @@ An ID can be from an earlier version of `auditor`, from before a workflow got or
 in `store.renamed`. It can also name one variant of a resource (`model/ids.py`).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Load the editions of compliance frameworks from `frameworks.yaml`, and find the clauses that controls refer to."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from functools import cache
 from pathlib import Path

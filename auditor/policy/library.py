@@ -1,7 +1,5 @@
 """Load the built-in policies and those of the user, with the METADATA of their controls."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Find the Kubernetes objects of findings. A location in a recorded response is an entry of a list and has no name."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 

@@ -1,8 +1,6 @@
 """The parts of a report that depend only on the evidence, so that another process can derive them during the
 evaluation."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 import msgspec

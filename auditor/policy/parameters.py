@@ -1,8 +1,6 @@
 """Determine the parameters of controls: defaults from METADATA, and values from auditor.yaml that match their
 schema."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

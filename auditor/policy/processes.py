@@ -1,7 +1,5 @@
 """Apply `processes` in METADATA: a control is not applicable to the resources of services with another process."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from functools import cache, partial
 

@@ -1,7 +1,5 @@
 """Decide which branch and tag rules an administrator's run can vouch for, for runs whose token cannot read them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from glob import has_magic
 

@@ -1,7 +1,5 @@
 """Evaluate controls: select them, run them in the order in which they depend on each other, and apply waivers."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Collection, Mapping
 from datetime import date

@@ -1,7 +1,5 @@
 """Run the policies of controls in groups that need the same evidence, and determine the status of each resource."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterator, Mapping
 

@@ -1,7 +1,5 @@
 """Run controls for each container, and check the subjects and failures that they return."""
 
-from __future__ import annotations
-
 import sys
 from collections import defaultdict
 from collections.abc import Iterator, Sequence

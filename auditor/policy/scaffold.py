@@ -1,7 +1,5 @@
 """Create a control from templates. They pass `auditor policy check` and `test`, and the tests of this project."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Determine which controls and aspects are evaluated, and which of them affect the exit code."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 from fnmatch import fnmatchcase
 from typing import Any, Literal

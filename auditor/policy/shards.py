@@ -1,8 +1,6 @@
 """Split the evidence into one document for each repository or cluster, so that a policy sees only related facts and
 memory use stays low."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from itertools import groupby

@@ -1,7 +1,5 @@
 """Name the change from one status of a result to another, for comparisons and for the history of runs."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.model.control import Status

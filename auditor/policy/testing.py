@@ -1,7 +1,5 @@
 """Run the tests of policies (the `test_` rules in `NAME_test.rego`), and measure which lines they cover."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Combine the results of the variants of a resource (`model/ids.py`) into one result."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.model.control import STATUSES

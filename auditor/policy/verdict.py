@@ -1,7 +1,5 @@
 """Summarize results: the status of each prerequisite, the number of results by status, and the exit code."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 
 from auditor.analysis import outages

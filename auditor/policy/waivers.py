@@ -3,8 +3,6 @@
 `model/configuration.py` defines the keys of a waiver, and `policy/run_controls.py` selects the waivers of a control.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import date, timedelta
 from fnmatch import fnmatchcase

@@ -1,7 +1,5 @@
 """Run other programs with limits: `run` for one call, and `Server` for many requests to one process."""
 
-from __future__ import annotations
-
 import contextlib
 import math
 import os

@@ -1,7 +1,5 @@
 """A running program that responds to many requests, each with a time limit."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import signal

@@ -1,7 +1,5 @@
 """Call a function when a request exceeds its time limit, without starting a thread for each request."""
 
-from __future__ import annotations
-
 import math
 import threading
 import time

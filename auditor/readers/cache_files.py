@@ -4,8 +4,6 @@ Each file starts with a checksum, which detects damage. It is no signature: only
 from other users. All errors are ignored, because the content can be computed again.
 """
 
-from __future__ import annotations
-
 import hashlib
 import sys
 from contextlib import suppress

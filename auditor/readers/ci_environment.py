@@ -1,7 +1,5 @@
 """Read the environment of a CI run: base branch, job, URL of the run, and the event of GitHub Actions."""
 
-from __future__ import annotations
-
 import getpass
 import os
 from pathlib import Path

@@ -3,8 +3,6 @@
 ISA-L is faster than zlib. Without it, as in a browser, zlib reads and writes the same format.
 """
 
-from __future__ import annotations
-
 import zlib
 from functools import cache
 from types import ModuleType

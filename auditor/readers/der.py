@@ -1,7 +1,5 @@
 """Split DER data (ITU-T X.690) into its values, without an optional package."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec import Struct

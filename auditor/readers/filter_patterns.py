@@ -4,8 +4,6 @@
 characters. A backslash escapes these characters. A pattern that starts with `!` excludes what earlier patterns match.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING

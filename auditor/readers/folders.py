@@ -1,7 +1,5 @@
 """List the files below a folder, with limits on their number and depth."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

@@ -1,8 +1,6 @@
 """Create the git history of an example project from a list of its releases, because git cannot store a `.git`
 folder."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

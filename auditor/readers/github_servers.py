@@ -3,8 +3,6 @@
 A remote never selects the server that gets a token, because anyone can offer a repository to clone.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager

@@ -3,8 +3,6 @@
 Only findings are read: no passed or suppressed results, and none that a tool marks as fixed.
 """
 
-from __future__ import annotations
-
 import codecs
 import re
 from collections.abc import Iterator, Sequence

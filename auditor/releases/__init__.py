@@ -3,8 +3,6 @@
 Each release is one JSON file in this folder. The files are read on first use, so an audit does not read them.
 """
 
-from __future__ import annotations
-
 import functools
 import hashlib
 from collections.abc import Mapping

@@ -1,8 +1,6 @@
 """Report formats. Each module or package except `access` and `common` is a format, with `suffix` and
 `render(report) -> str`. `sarif_github` is the format `sarif-github`."""
 
-from __future__ import annotations
-
 import importlib
 import pkgutil
 from collections.abc import Sequence

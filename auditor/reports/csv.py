@@ -12,8 +12,6 @@ Text that a spreadsheet would interpret as a formula begins with an apostrophe, 
 still convert text that looks like a number or a date; the format `xlsx` prevents that.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 import re

@@ -10,8 +10,6 @@ For a comparison, only regressions are shown, at the line that the change edits.
 the locations of the others. Without regressions, there is no output.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator
 from functools import partial

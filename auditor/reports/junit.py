@@ -14,8 +14,6 @@ For a comparison, only regressions are failures or errors. Unchanged findings ar
 same cases.
 """
 
-from __future__ import annotations
-
 from html import escape
 
 from auditor.analysis.regressions import list_tolerated

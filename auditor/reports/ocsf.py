@@ -4,8 +4,6 @@ JSON object a line.
 Each result is an event of the class `compliance_finding` (2003). `finding_info.uid` is the same in every run.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from datetime import datetime

@@ -8,8 +8,6 @@ finding, and the remarks name it. A waived finding is `not-satisfied` and has a 
 The observation of a service states its number of people, cheapest path, limits and administrators as properties.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import uuid

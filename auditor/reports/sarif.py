@@ -4,8 +4,6 @@ Unknown results are `kind: open` with a notification, waived findings have a `su
 taxonomies. Findings of other tools are separate runs. For code scanning, which ignores kinds and suppressions, see `sarif_github`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.model.report import Report

@@ -6,8 +6,6 @@ An upload replaces the previous one of its category and closes the alerts that i
 `sarif_model.preflight` checks each file.
 """
 
-from __future__ import annotations
-
 from auditor.model.report import Report
 from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.sarif_model import preflight, results, run, serialize, upload_check

@@ -13,8 +13,6 @@ one with `merged_by: person-1a2b3c` and without the title. Each person has the s
 If people are numbered, the order of the replacements determines the numbers. Changing it changes the output.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple, TypeVar

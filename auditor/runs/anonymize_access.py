@@ -1,7 +1,5 @@
 """Remove the names of people from the facts about who can change production."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import cache
 

@@ -12,8 +12,6 @@ derived from a random salt that is not saved, so it cannot be found by trying na
 together, people are numbered instead, in the order in which their names are first replaced.
 """
 
-from __future__ import annotations
-
 import hashlib
 import hmac
 import re

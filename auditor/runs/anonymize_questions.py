@@ -1,7 +1,5 @@
 """Remove names from the topics of questions, and keep the confirmations of these questions valid."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from msgspec import UNSET

@@ -1,7 +1,5 @@
 """Remove the names of people from the facts about access reviews and leavers."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """Remove the names of people from the paths and fixes of a service."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection
 

@@ -9,8 +9,6 @@ the `writer` of the run. It is ignored unless this run exists, because the next 
 Files are never changed, because a store may not allow it. They are no evidence, and are pruned with their runs.
 """
 
-from __future__ import annotations
-
 import contextlib
 import re
 import secrets

@@ -3,8 +3,6 @@
 The result depends only on the record of the run and its timestamp, so a store and a bundle give the same description.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 

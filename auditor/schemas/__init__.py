@@ -4,8 +4,6 @@ The descriptions are the docstrings of the records and the texts below their fie
 are read from the source code.
 """
 
-from __future__ import annotations
-
 import ast
 import inspect
 import json

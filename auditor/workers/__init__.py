@@ -14,8 +14,6 @@ Reading and evaluating are divided by repository. The main process combines the 
 processes changes no byte of the evidence or the report.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager
 from functools import partial

@@ -2,8 +2,6 @@
 
 # ruff: noqa: S301 - only the main process of the audit creates the pickles
 
-from __future__ import annotations
-
 import functools
 import pickle
 import threading

@@ -1,7 +1,5 @@
 """Workers of a Dask scheduler. The scheduler runs the tasks of a lost worker again."""
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import logging

@@ -1,7 +1,5 @@
 """What runs on a Dask worker: check its installation, get the shared data from the scheduler, and run the task."""
 
-from __future__ import annotations
-
 import functools
 import importlib.metadata
 import pickle

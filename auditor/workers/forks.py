@@ -1,7 +1,5 @@
 """Compute values in copies of this process. A copy shares the evidence, so only its result is transferred."""
 
-from __future__ import annotations
-
 import gc
 import os
 import pickle

@@ -1,7 +1,5 @@
 """Submit tasks as workers become available, and return their results in order."""
 
-from __future__ import annotations
-
 import itertools
 import pickle
 from collections.abc import Callable, Iterable, Iterator

@@ -1,7 +1,5 @@
 """The repository of the example organization that has deliberate gaps."""
 
-from __future__ import annotations
-
 from tests.collect.resolve.scope.gitops import deployment
 
 JOB = "on: workflow_dispatch\njobs: {deploy: {runs-on: a, steps: [{run: 'helm upgrade shop ./chart -n prod -f %s'}]}}\n"

@@ -1,7 +1,5 @@
 """The same input says the same, byte for byte, in whatever order Python keeps its sets."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """The ID of a result does not depend on other deployments of the resource, or on the folder that is audited."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

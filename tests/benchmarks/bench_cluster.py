@@ -1,8 +1,6 @@
 """What an audit costs where many repositories deploy to one cluster: each has a pipeline with one job, and the cluster
 a rollout of each."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 CONFIGURATION = """\

@@ -4,8 +4,6 @@ The command prints the section of reports/bench.md, and fails if a limit is exce
 process lists the objects, so its processor time is not counted.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 import tempfile

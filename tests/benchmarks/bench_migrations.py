@@ -4,8 +4,6 @@ Each release adds the same number of migrations. Of ten, one creates a table, se
 one drops a column of an earlier release.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Iterable, Iterator

@@ -4,8 +4,6 @@ Each service is a Git repository with the four pipelines and the CODEOWNERS of `
 One cluster contains the rollouts of all services.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -3,8 +3,6 @@
 It has no auditor.yaml. Argo CD deploys its kustomizations and charts, and its workflows use nested composite actions.
 """
 
-from __future__ import annotations
-
 import shutil
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Count what the first audit of an organization takes from GitHub's rate limit, with the simulated server."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections import Counter

@@ -3,8 +3,6 @@
 python -m tests.benchmarks.bench_services
 """
 
-from __future__ import annotations
-
 import tempfile
 import time
 from collections.abc import Iterator

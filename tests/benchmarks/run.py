@@ -4,8 +4,6 @@ With `--services COUNT`, only an organization of this size is measured, and the 
 `--quota`, only the section about GitHub's rate limit is measured and written.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

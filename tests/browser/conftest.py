@@ -1,7 +1,5 @@
 """Fixtures for the tests of `verify.html`."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Exchange messages with the Web Worker of `verify.html`, without the user interface."""
 
-from __future__ import annotations
-
 import base64
 import contextlib
 import json

@@ -1,7 +1,5 @@
 """Timestamps with good and bad certificate chains."""
 
-from __future__ import annotations
-
 import functools
 import hashlib
 from datetime import UTC, datetime, timedelta

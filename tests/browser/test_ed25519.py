@@ -1,7 +1,5 @@
 """The page verifies Ed25519ph signatures like libsodium, which the command line uses."""
 
-from __future__ import annotations
-
 import hashlib
 
 import pytest

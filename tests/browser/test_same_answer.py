@@ -4,8 +4,6 @@ Evaluating a run takes seconds. Tests of signatures and timestamps therefore use
 the manipulations that need an evaluation run by default. AUDITOR_ALL_MANIPULATIONS=1 selects all.
 """
 
-from __future__ import annotations
-
 import base64
 import contextlib
 import functools

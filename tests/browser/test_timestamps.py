@@ -1,7 +1,5 @@
 """The page never accepts a timestamp that the command line rejects. `cryptography` replaces WebCrypto here."""
 
-from __future__ import annotations
-
 import os
 import ssl
 import subprocess

@@ -4,8 +4,6 @@ What a source cannot tell is a gap and leaves the others judged; what the run it
 file and line. Never a traceback, nothing half-written, no process left behind.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 import os

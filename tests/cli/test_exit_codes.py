@@ -1,7 +1,5 @@
 """Exit codes as somebody meets them who has files only: a sound repository, one change to it, and what then happens."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import msgspec

@@ -1,7 +1,5 @@
 """A new collector is one folder. Its sources are detected, read, evaluated and reported without other changes."""
 
-from __future__ import annotations
-
 import json
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Audit a cluster with the objects of canary.yaml, and search everything that `auditor` writes for their secret."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import zipfile

@@ -1,8 +1,6 @@
 """The running cluster of the demo: its manifests and what its pipelines deployed, with what controllers made of them,
 and what people changed by hand (demo.yaml)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any

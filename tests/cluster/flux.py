@@ -1,7 +1,5 @@
 """Minimal definitions of the kinds of Flux. The API server accepts any field in their objects."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator
 from typing import Any

@@ -6,8 +6,6 @@ metadata, as it differs from one server to the next, what discovery says beside 
 every cluster has from the beginning.
 """
 
-from __future__ import annotations
-
 import os
 import tempfile
 from collections.abc import Iterable

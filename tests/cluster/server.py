@@ -2,8 +2,6 @@
 Argo Rollouts, Flagger and Sigstore's policy-controller add. No controller runs: what one would make or say of an
 object, a test applies."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import re

@@ -1,7 +1,5 @@
 """`auditor init` proposes the ticket pattern and the bots that the merged pull requests show."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

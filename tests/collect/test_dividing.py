@@ -1,7 +1,5 @@
 """Several processes read what one would have read."""
 
-from __future__ import annotations
-
 import functools
 import os
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The responses of GitHub in the cache of a run store."""
 
-from __future__ import annotations
-
 import gzip
 
 from auditor.collect import github_responses

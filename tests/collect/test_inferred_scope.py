@@ -1,7 +1,5 @@
 """An `auditor.yaml` that declares neither sources nor production keeps the inferred scope."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor import evidence

@@ -1,7 +1,5 @@
 """The `auditor.yaml` that `auditor init` creates."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The files that `auditor init` creates for scheduled audits."""
 
-from __future__ import annotations
-
 import functools
 import json
 import os

@@ -1,7 +1,5 @@
 """A cluster with the real Kyverno, Argo Rollouts, Prometheus and a registry, as processes on free loopback ports."""
 
-from __future__ import annotations
-
 from contextlib import ExitStack
 from pathlib import Path
 from typing import Any, Self

@@ -1,7 +1,5 @@
 """The input of one run of a release pipeline."""
 
-from __future__ import annotations
-
 import shutil
 import tempfile
 from dataclasses import dataclass

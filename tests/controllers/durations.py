@@ -1,7 +1,5 @@
 """Shorten the pauses and analyses of a Rollout, and the timeout of its watch."""
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Iterable

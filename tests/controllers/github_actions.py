@@ -1,7 +1,5 @@
 """Run the release workflow as GitHub Actions does. Each job begins in an empty folder."""
 
-from __future__ import annotations
-
 import itertools
 import re
 import shutil

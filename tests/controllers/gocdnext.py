@@ -1,7 +1,5 @@
 """Run the pipelines `release` and `prod` as gocdnext does. Each job has its own checkout and only its own secrets."""
 
-from __future__ import annotations
-
 import re
 import shlex
 import shutil

@@ -1,7 +1,5 @@
 """A substitute for the kubelet and the application: each Pod becomes ready and counts requests, or ends its Job."""
 
-from __future__ import annotations
-
 import re
 import threading
 import time

@@ -1,7 +1,5 @@
 """Change the files of a repository for an offline release. docs/contributing/release-tests.md lists all replacements."""
 
-from __future__ import annotations
-
 import base64
 import json
 import re

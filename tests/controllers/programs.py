@@ -3,8 +3,6 @@
 Variables with the prefix `TEST_` come from `shell.py`. A command without a substitute fails.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

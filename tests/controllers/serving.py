@@ -1,7 +1,5 @@
 """A small HTTP server on loopback."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress

@@ -1,7 +1,5 @@
 """Run the scripts of jobs with only the listed programs, and without the variables of this machine."""
 
-from __future__ import annotations
-
 import shlex
 import subprocess
 import sys

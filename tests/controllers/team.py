@@ -1,7 +1,5 @@
 """A team that releases its repository to a cluster with real controllers."""
 
-from __future__ import annotations
-
 import itertools
 import json
 import shutil

@@ -1,7 +1,5 @@
 """Search for sources in a folder without `auditor.yaml`."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """What is found without auditor.yaml, and what becomes of it where one of the files cannot be read."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

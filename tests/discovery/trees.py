@@ -1,7 +1,5 @@
 """Write a folder for discovery to search."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 POLICY = "apiVersion: kyverno.io/v1\nkind: ClusterPolicy\nmetadata: {name: p}\nspec: {rules: []}\n"

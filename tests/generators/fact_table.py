@@ -1,7 +1,5 @@
 """Generate docs/reference/facts.md, the reference of the data that policies evaluate, from the records and their docstrings."""
 
-from __future__ import annotations
-
 import inspect
 import json
 import re

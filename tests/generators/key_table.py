@@ -1,7 +1,5 @@
 """Generate docs/reference/configuration.md from the schema of auditor.yaml."""
 
-from __future__ import annotations
-
 import json
 import pkgutil
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Generate the table in policies/README.md that lists the controls of the five prerequisites."""
 
-from __future__ import annotations
-
 import re
 
 from auditor.model.control import PARTS, PREREQUISITE_FAMILIES, Control

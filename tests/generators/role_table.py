@@ -1,7 +1,5 @@
 """Which token gives the number of people. tests/policies/test_roles_and_plans.py checks each cell on each plan."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Write fixtures/traps/README.md, and policies/traps.json for `auditor explain` and reports, from the folders and the catalogue."""
 
-from __future__ import annotations
-
 import functools
 import json
 import re

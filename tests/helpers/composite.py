@@ -5,8 +5,6 @@ Known are what such an action uses here: `inputs.X`, `github.X`, `steps.X.output
 `success()`, `failure()` and `always()`.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

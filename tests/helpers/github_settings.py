@@ -1,7 +1,5 @@
 """Commands that change settings of GitHub, run with the real `gh` on recorded answers."""
 
-from __future__ import annotations
-
 import json
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from threading import Thread

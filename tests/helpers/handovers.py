@@ -1,7 +1,5 @@
 """Audit an organization in which `my-org/pay` deploys through `my-org/gitops`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from textwrap import dedent, indent
 

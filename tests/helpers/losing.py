@@ -1,7 +1,5 @@
 """What an audit says once something cannot be read."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator
 from contextlib import contextmanager
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Mutations of evidence: every value that a control reads, taken away and broken in each way its type allows."""
 
-from __future__ import annotations
-
 import itertools
 import types
 import typing

@@ -1,8 +1,6 @@
 """Says for each folder what an audit of it finds, as a hash: `python -m tests.helpers.ordering FOLDER...`, and for the demo.
 Python orders sets in another way in each process, or as PYTHONHASHSEED says."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import sys

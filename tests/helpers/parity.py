@@ -1,8 +1,6 @@
 """Compare the answers of the linked modules with those of the original modules and of OPA. Nothing else of an engine
 enters a report."""
 
-from __future__ import annotations
-
 import functools
 import hashlib
 import os

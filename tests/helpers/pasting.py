@@ -1,8 +1,6 @@
 """What a remediation says to paste, laid over a file as a reader would: maps are merged, lists of named things by name,
 everything else is replaced."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from pathlib import Path

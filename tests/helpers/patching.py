@@ -9,8 +9,6 @@ rules go beyond the RFC:
     {exit 1: exit 0}                 # replaces a part of a text with several lines; `null` removes it
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 from collections.abc import Mapping

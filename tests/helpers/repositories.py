@@ -1,7 +1,5 @@
 """Git as tests use it, whatever the machine has configured."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Write a repository with an entry in `services`, and read what the entry makes of its jobs."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

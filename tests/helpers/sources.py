@@ -1,7 +1,5 @@
 """The modules of `auditor`, parsed once for all tests that scan them."""
 
-from __future__ import annotations
-
 import ast
 import functools
 from dataclasses import dataclass, field

@@ -5,8 +5,6 @@ comment such as `<!-- test: apply the list -->` calls the method of `Reader` wit
 `<!-- test: for one repository -->` or `<!-- test: for an organization -->` is skipped by the other kind of reader.
 """
 
-from __future__ import annotations
-
 import contextlib
 import io
 import os

@@ -1,7 +1,5 @@
 """Write workflows of GitHub Actions, and read the jobs and statuses of their audit."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Serve the public actions that the workflows of a team use."""
 
-from __future__ import annotations
-
 import re
 
 from tests.journeys.clone import Clone

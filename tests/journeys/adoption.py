@@ -1,7 +1,5 @@
 """The first days: earlier work, the comments in auditor.yaml, the generated workflows and their App."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from urllib.parse import parse_qsl

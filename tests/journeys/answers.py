@@ -1,7 +1,5 @@
 """Answer questions with the text that `auditor` prints."""
 
-from __future__ import annotations
-
 import shutil
 from textwrap import indent
 

@@ -1,7 +1,5 @@
 """A clone with real commits, and the same commits, pull requests and deployments on the simulated GitHub."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from collections.abc import Iterator, Mapping

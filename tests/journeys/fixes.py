@@ -1,7 +1,5 @@
 """Fix the problems that `auditor audit -v` lists besides the plan."""
 
-from __future__ import annotations
-
 from tests.journeys import printed
 from tests.journeys.journey import Journey
 from tests.journeys.terminal import Output

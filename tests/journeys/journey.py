@@ -1,7 +1,5 @@
 """A team with its GitHub, its clone, the terminal of its owner, and the runner of its workflows."""
 
-from __future__ import annotations
-
 import os
 import socket
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Run the generated nightly audit, and export its runs."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import zipfile

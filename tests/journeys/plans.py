@@ -1,7 +1,5 @@
 """Follow the plan that `auditor explain SERVICE` prints."""
 
-from __future__ import annotations
-
 import re
 from textwrap import indent
 

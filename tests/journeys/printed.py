@@ -1,7 +1,5 @@
 """Extract commands and text to paste from the output of `auditor`, as a reader would."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from textwrap import dedent

@@ -1,7 +1,5 @@
 """Check pull requests with the generated workflow."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

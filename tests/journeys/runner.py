@@ -4,8 +4,6 @@ The script of action.yml runs in Bash. It starts a substitute for Python that re
 which `auditor` then runs in this process. The upload of the store and its download by the next run are a copy.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

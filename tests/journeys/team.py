@@ -1,7 +1,5 @@
 """The description of a team. Its files are in `fixtures/journeys/NAME`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path

@@ -4,8 +4,6 @@ The terminal shows what github.com would cause: the address of the simulated ser
 Every command and its output also go to stdout, so that pytest shows the whole journey if a test fails, or with `-s`.
 """
 
-from __future__ import annotations
-
 import contextlib
 import io
 import os

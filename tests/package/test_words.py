@@ -1,7 +1,5 @@
 """Plurals, lists and shortened texts."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

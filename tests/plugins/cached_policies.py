@@ -1,7 +1,5 @@
 """Evaluate equal documents only once. A misconfiguration changes few of the documents of its base."""
 
-from __future__ import annotations
-
 import hashlib
 from collections import OrderedDict
 from collections.abc import Iterable, Iterator, Sequence

@@ -3,8 +3,6 @@
 `python -m tests.plugins.durations OUTPUT RECORD...` writes that file from runs of `pytest --record=RECORD`.
 """
 
-from __future__ import annotations
-
 import json
 import math
 import statistics

@@ -1,7 +1,5 @@
 """A pytest plugin that assigns each test to one group of `.ci/run`, and marks the tests that are not quick as `slow`."""
 
-from __future__ import annotations
-
 import math
 import zlib
 from collections import Counter

@@ -1,7 +1,5 @@
 """A pytest plugin that records which tests exist and how each one ended, for `.ci/run` and `make durations`."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Generator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Decide which tests `make test-short` leaves out, and print them."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from typing import Any

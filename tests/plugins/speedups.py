@@ -1,7 +1,5 @@
 """A pytest plugin that removes costs that are the same in many tests: loading policies, templates and charts, and `fsync`."""
 
-from __future__ import annotations
-
 import atexit
 import functools
 import os

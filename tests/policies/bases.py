@@ -1,7 +1,5 @@
 """The compliant bases of the misconfigurations, and their reports."""
 
-from __future__ import annotations
-
 import functools
 import tempfile
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Remove evidence, and find the results that improve although they must not."""
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Generate policies/data.json: what plain OPA needs of the METADATA of the controls."""
 
-from __future__ import annotations
-
 import json
 
 from auditor.model.evidence import KINDS

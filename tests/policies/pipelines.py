@@ -1,7 +1,5 @@
 """Parts of pipelines for tests of false passes and false alarms."""
 
-from __future__ import annotations
-
 from tests.helpers.repositories import git
 from tests.helpers.workflows import job, step
 

@@ -1,7 +1,5 @@
 """The admission policy must accept the subject and the builder that the release writes."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 

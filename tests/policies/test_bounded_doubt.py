@@ -1,7 +1,5 @@
 """An unknown command makes only those results unknown that would change if it changed production."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests import auditing

@@ -1,7 +1,5 @@
 """Results that the files decide are not unknown."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests import auditing

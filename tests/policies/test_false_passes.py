@@ -1,7 +1,5 @@
 """Evidence that conflicts or is not resolved gives a failure or an unknown result, and never a pass."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests import auditing

@@ -1,7 +1,5 @@
 """A workload gets the same marks as a plain manifest, in a kustomization and in a chart."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """The laws: replacing a fact by its gap, or making an input unreadable, adds no pass, no waived, no not_applicable and no fail."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

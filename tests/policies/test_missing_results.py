@@ -1,7 +1,5 @@
 """Controls have a result, and no false pass, if an image, a credential or a workflow is only partly known."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests import auditing

@@ -1,8 +1,6 @@
 """Over the compliant service of the demo: every value that a control reads, taken away (unknown) and broken in each way
 its type allows (fail)."""
 
-from __future__ import annotations
-
 import functools
 
 import pytest

@@ -1,7 +1,5 @@
 """Rules that remove a result or a finding apply only where the files justify it."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

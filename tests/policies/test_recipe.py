@@ -9,8 +9,6 @@ parameter `unfixed` of pipelines.scan_blocks allows; `*` in CODEOWNERS is a team
 Where the documentation has a placeholder for the public key, the fixture has a real key, which auditor.yaml trusts.
 """
 
-from __future__ import annotations
-
 import functools
 import tempfile
 import textwrap

@@ -1,7 +1,5 @@
 """What a pipeline file that the server refuses does to an audit: it can fail a control, and nothing passes because of it."""
 
-from __future__ import annotations
-
 import msgspec
 import pytest
 

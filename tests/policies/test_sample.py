@@ -1,7 +1,5 @@
 """The laws on the sample that policy tests change: they hold whether or not a collector can read such a repository yet."""
 
-from __future__ import annotations
-
 import functools
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A policy that requires several signers at once is not satisfied by one of them."""
 
-from __future__ import annotations
-
 import json
 import re
 

@@ -1,7 +1,5 @@
 """A policy accepts a proof only from its Sigstore instance, with a required log entry, and beside the running image."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

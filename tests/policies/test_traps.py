@@ -1,8 +1,6 @@
 """Each misconfiguration (trap) changes exactly the controls that it names, in a base that is otherwise compliant. To add
 one, see docs/contributing/misconfigurations.md."""
 
-from __future__ import annotations
-
 import functools
 import os
 import shutil

@@ -1,7 +1,5 @@
 """A signature or an attestation counts only for the released digest, and in a format that the admission policy reads."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

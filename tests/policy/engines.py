@@ -1,7 +1,5 @@
 """What the tests of policies share: both engines, and modules in few words."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 OPA omits such an entry. If it is the last one, the embedded engine omits all entries of this definition.
 """
 
-from __future__ import annotations
-
 import re
 
 from auditor.policy.engine.embedded import open_embedded

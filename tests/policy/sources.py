@@ -1,7 +1,5 @@
 """The source of a small control."""
 
-from __future__ import annotations
-
 SOURCE = """# METADATA
 # title: Every job is named
 # description: Why.

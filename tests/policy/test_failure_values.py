@@ -1,7 +1,5 @@
 """The `values` of a failure identify it in a fingerprint, and change no finding."""
 
-from __future__ import annotations
-
 from msgspec import UNSET
 from msgspec.structs import replace
 

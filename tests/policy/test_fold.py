@@ -1,7 +1,5 @@
 """The fold and its laws, over generated evidence."""
 
-from __future__ import annotations
-
 import msgspec
 import pytest
 from hypothesis import given, settings

@@ -1,7 +1,5 @@
 """METADATA with the keys of earlier versions."""
 
-from __future__ import annotations
-
 import json
 
 import msgspec

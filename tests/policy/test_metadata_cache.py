@@ -1,7 +1,5 @@
 """METADATA is parsed once, and what is remembered of it never counts for another text."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

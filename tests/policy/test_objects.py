@@ -1,7 +1,5 @@
 """The Kubernetes objects behind locations in lists."""
 
-from __future__ import annotations
-
 from auditor.model.configuration import Resolved, Scope
 from auditor.model.evidence import Evidence, Facts
 from auditor.model.facts.kubernetes import Namespace

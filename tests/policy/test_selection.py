@@ -1,7 +1,5 @@
 """Which controls are asked, which aspects are assessed, and what is enforced."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor.errors import ConfigurationError

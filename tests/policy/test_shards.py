@@ -1,7 +1,5 @@
 """What a document for the policies holds: what its subjects refer to, and how often it is asked about."""
 
-from __future__ import annotations
-
 import msgspec
 import pytest
 from msgspec import inspect

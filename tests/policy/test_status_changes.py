@@ -1,7 +1,5 @@
 """The table of status changes."""
 
-from __future__ import annotations
-
 from auditor.policy.status_changes import status_change
 
 

@@ -1,7 +1,5 @@
 """Tests of policies: run one by one, and which lines they reach."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor.errors import CompileError

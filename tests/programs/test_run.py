@@ -1,7 +1,5 @@
 """A program gets its input and its environment, and ends at its limits."""
 
-from __future__ import annotations
-
 import os
 import signal
 import sys

@@ -1,7 +1,5 @@
 """The watchdog applies the time limit of the current request only."""
 
-from __future__ import annotations
-
 import threading
 from types import SimpleNamespace
 

@@ -1,7 +1,5 @@
 """The builder of docs/guides/release-workflow.md."""
 
-from __future__ import annotations
-
 GENERATOR = (
     "https://github.com/slsa-framework/slsa-github-generator/.github/workflows/generator_container_slsa3.yml"
     "@refs/tags/v2.1.0"

@@ -1,7 +1,5 @@
 """`.ci/run` runs the same groups for every commit, and fails if a selected test did not run."""
 
-from __future__ import annotations
-
 import importlib
 import json
 import os

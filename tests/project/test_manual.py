@@ -1,7 +1,5 @@
 """The manual is ordered and complete, and its links work on GitHub. `make site` checks those of the site."""
 
-from __future__ import annotations
-
 import functools
 import html
 import re

@@ -1,7 +1,5 @@
 """The workflows of this repository comply with its own controls."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

@@ -1,8 +1,6 @@
 """What docs/guides/pull-requests.md says to paste: pipelines that pass our own controls, and a workflow with pinned actions
 and no more rights than it needs."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

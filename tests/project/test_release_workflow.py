@@ -1,7 +1,5 @@
 """The service of docs/guides/release-workflow.md passes the audit, and the programs that read its files accept them."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

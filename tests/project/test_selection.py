@@ -1,7 +1,5 @@
 """The quick tests, the short tests and the parts of `core` are as docs/contributing/tests.md describes them."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """The tutorial works as it is written."""
 
-from __future__ import annotations
-
 import zipfile
 from pathlib import Path
 

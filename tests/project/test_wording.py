@@ -1,7 +1,5 @@
 """Texts that users read contain standard terms: a private word, and what to write instead, is one line below."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

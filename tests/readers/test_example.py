@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from dulwich.repo import Repo
 
 from auditor.readers import git_example

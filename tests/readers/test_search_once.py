@@ -1,7 +1,5 @@
 """A search of a folder is shared only while its result cannot change."""
 
-from __future__ import annotations
-
 from contextlib import nullcontext
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A repository with changes by coding agents, and with approvals by the second account of an author."""
 
-from __future__ import annotations
-
 from tests.servers.github import checks, deployments, history, year
 from tests.servers.github.world import App, Repository, World
 

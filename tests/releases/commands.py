@@ -1,7 +1,5 @@
 """Run the commands that write the samples of a release."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

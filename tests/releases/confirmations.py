@@ -7,8 +7,6 @@ Each case is a folder:
     answers      the recorded responses, if the project reads a server
 """
 
-from __future__ import annotations
-
 import contextlib
 import shutil
 import sys

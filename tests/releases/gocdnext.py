@@ -1,7 +1,5 @@
 """Write the sample of a project that audits a gocdnext server with the file of an administrator."""
 
-from __future__ import annotations
-
 import contextlib
 import shutil
 import tempfile

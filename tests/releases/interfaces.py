@@ -1,7 +1,5 @@
 """List the fields and names that the manual offers to custom controls and programs. A later release must keep them."""
 
-from __future__ import annotations
-
 import json
 
 from auditor import api, schemas

@@ -1,7 +1,5 @@
 """Write the sample of a nightly job with timestamps, notifications and a pruned month, and its evidence bundles."""
 
-from __future__ import annotations
-
 import contextlib
 import shutil
 import tempfile

@@ -4,8 +4,6 @@ The command sets the version, records the hashes of the policies, and writes the
 the release is published, you can run it again.
 """
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

@@ -5,8 +5,6 @@
 Each file gets its own filler word, so a text also stops matching a copy of it in another file.
 """
 
-from __future__ import annotations
-
 import functools
 import re
 import runpy

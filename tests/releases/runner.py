@@ -1,7 +1,5 @@
 """The checkout and the variables of the nightly workflow of `my-org/pay` in GitHub Actions."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

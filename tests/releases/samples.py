@@ -1,8 +1,6 @@
 """Write a sample of each stored format with this version, by running its commands against the simulated GitHub
 and a real API server of Kubernetes."""
 
-from __future__ import annotations
-
 import contextlib
 import gzip
 import json

@@ -1,7 +1,5 @@
 """The confirmations that a release has printed stay valid when this version collects the same projects."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

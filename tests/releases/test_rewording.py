@@ -1,7 +1,5 @@
 """Other words in the messages change no status, exit code, new confirmation or entry of a baseline."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """33 sample controls for reports. Their texts are examples; the real ones are in the METADATA of the policies."""
 
-from __future__ import annotations
-
 from auditor.model.control import Link, Parameter
 from auditor.model.framework import Clause, Framework
 from auditor.model.report import AskedControl, Population

@@ -1,8 +1,6 @@
 """Reports with a comparison: `report()` has a result for each type of change, and `many(n)` has n new findings on
 different lines."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

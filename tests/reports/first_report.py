@@ -1,7 +1,5 @@
 """The first report of a repository with workflows."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from auditor.model.report import Report

@@ -1,8 +1,6 @@
 """A report in which names contain commands and markup. Each name is used as a repository, resource, file, person and
 message."""
 
-from __future__ import annotations
-
 from auditor.model.evidence import Assumed, Unsupported
 from auditor.model.gap import Gap
 from auditor.model.place import At

@@ -1,7 +1,5 @@
 """The smallest report that contains every status, with all types of locations and texts, and functions to change it."""
 
-from __future__ import annotations
-
 import hashlib
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Reports with services whose paths are written by hand."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from auditor.model.control import PEOPLE_CONTROL

@@ -1,7 +1,5 @@
 """Registers of changes for the tests of their formats."""
 
-from __future__ import annotations
-
 from datetime import date, timedelta
 from typing import Any
 

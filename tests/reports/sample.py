@@ -2,8 +2,6 @@
 an organization with n repositories. `hostile()` has names that contain HTML, terminal escape sequences and direction
 overrides."""
 
-from __future__ import annotations
-
 import hashlib
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Validates SARIF 2.1.0 (errata 01) with the original schema of OASIS, which a package contains."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from importlib.resources import files

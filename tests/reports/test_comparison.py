@@ -1,7 +1,5 @@
 """Comparisons in every format. Regressions come first, other results are counted, and untrusted names are escaped."""
 
-from __future__ import annotations
-
 import csv as table
 import importlib
 import io

@@ -1,7 +1,5 @@
 """Names with commands and markup in every format, read by the programs that people use for it."""
 
-from __future__ import annotations
-
 import csv as plain_csv
 import importlib
 import io

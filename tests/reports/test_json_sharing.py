@@ -1,7 +1,5 @@
 """Decoded reports share equal values, to save memory."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.reports import json

@@ -1,7 +1,5 @@
 """Time and memory for large reports, extrapolated from small ones."""
 
-from __future__ import annotations
-
 import importlib
 import tracemalloc
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """All formats for people list the same problems, and mark the prerequisites alike."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

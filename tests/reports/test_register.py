@@ -1,7 +1,5 @@
 """The formats of the register of changes."""
 
-from __future__ import annotations
-
 import csv
 import io
 import json

@@ -1,7 +1,5 @@
 """Results that repeat in many repositories are shown once to people, and completely to programs."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The commands for settings, run with the real `gh`: each changes only what it names."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from copy import deepcopy
 from dataclasses import replace

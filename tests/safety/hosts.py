@@ -1,7 +1,5 @@
 """Servers on this machine that record what they receive, and the user's files with credentials for them."""
 
-from __future__ import annotations
-
 import base64
 import json
 import threading

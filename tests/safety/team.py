@@ -1,7 +1,5 @@
 """A team with a clone of `my-org/pay`, a simulated GitHub, and the people and jobs that run `auditor` there."""
 
-from __future__ import annotations
-
 import csv
 import hashlib
 import io

@@ -1,7 +1,5 @@
 """Start a Dask scheduler and workers on 127.0.0.1, for tests and benchmarks."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os

@@ -1,7 +1,5 @@
 """Decide whether files show how a running workload names its image, if admission may have added the digest."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
 from typing import Any

@@ -3,8 +3,6 @@
 The chart `argocd-apps` takes their `spec`. Many other charts take complete objects, such as in `extraObjects`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.analysis.kubernetes import embedded_applications

@@ -1,7 +1,5 @@
 """Find migrations in the `command` and `args` of a Kubernetes container."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

@@ -3,8 +3,6 @@
 `kubectl`, Kustomize, Argo CD and Flux apply only documents with a `kind` at their top level. They reject arrays.
 """
 
-from __future__ import annotations
-
 import msgspec
 
 from auditor.analysis.kubernetes.applications_in_values import may_have_applications

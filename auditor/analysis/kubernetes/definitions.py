@@ -1,7 +1,5 @@
 """Parse manifests without their CustomResourceDefinitions, which are most of the text in many repositories."""
 
-from __future__ import annotations
-
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, parse
 

@@ -1,7 +1,5 @@
 """Converts the values of a chart to the Applications and ApplicationSets of Argo CD that it creates."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

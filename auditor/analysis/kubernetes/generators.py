@@ -1,7 +1,5 @@
 """Determines the parameters that the generators of an ApplicationSet produce."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from itertools import islice

@@ -1,7 +1,5 @@
 """Reads `helm_release` resources of Terraform. Expressions are not evaluated: their values are OPEN."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.analysis.kubernetes.installation import HELM_RELEASE

@@ -1,7 +1,5 @@
 """Reads the releases that a helmfile installs in production. Values from unknown expressions are OPEN."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from os.path import normpath
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Renders a helmfile and its bases with the values of an environment."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Determine when Argo CD, Flux and Helm run a Job, compared with a workload of the same delivery."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from auditor.model.facts.migrations import MigrationOrder, SyncTool

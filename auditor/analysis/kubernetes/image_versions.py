@@ -1,7 +1,5 @@
 """Separate the tags and digests in `images` from the rest of a kustomization. A release often changes nothing else."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS

@@ -1,7 +1,5 @@
 """Recognizes files that install an admission controller, Argo Rollouts or Flagger."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container, Iterator
 from pathlib import Path

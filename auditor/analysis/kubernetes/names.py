@@ -1,7 +1,5 @@
 """Finds the files that kustomizations and tests refer to, without building them."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from os.path import isfile, normpath

@@ -1,7 +1,5 @@
 """Kubernetes objects, and the parts of manifests or clusters that could not be read."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING

@@ -3,8 +3,6 @@
 An unknown value becomes OPEN. If a condition is unknown, all of its branches are kept.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Finds the charts that objects of delivery tools install, and the values in the order in which they apply."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Evaluates the expressions of Go templates as far as their data is known. Other results are UNKNOWN."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Parses Go templates into texts, actions and blocks."""
 
-from __future__ import annotations
-
 import re
 
 from msgspec import Struct

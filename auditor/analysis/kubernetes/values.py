@@ -1,7 +1,5 @@
 """Reads typed values of an object. A value of the wrong type is a defect, because the API server rejects the object."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import TypeGuard
 

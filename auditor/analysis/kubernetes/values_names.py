@@ -1,7 +1,5 @@
 """Recognize the values files of a Helm chart by their paths."""
 
-from __future__ import annotations
-
 from posixpath import splitext
 
 from auditor.analysis.vocabulary.stages import CLEAR_PRODUCTION_WORDS

@@ -1,7 +1,5 @@
 """Build the facts of the migrations in a namespace or chart: their commands, their workloads and their order."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 
 from msgspec import UNSET, Struct

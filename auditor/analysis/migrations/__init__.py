@@ -1,8 +1,6 @@
 """Analyze the migrations of a repository: their folders and changelogs, their destructive changes, and the documents
 that describe the migration policy."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.model.record import Record

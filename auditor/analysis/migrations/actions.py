@@ -1,7 +1,5 @@
 """The effects of a statement on a schema, in the same form for every migration language."""
 
-from __future__ import annotations
-
 import re
 from typing import Literal
 

@@ -1,7 +1,5 @@
 """Describe the assumptions about migrations, each with the line that corrects it, usually in auditor.yaml."""
 
-from __future__ import annotations
-
 import json
 import posixpath
 import re

@@ -1,7 +1,5 @@
 """Recognize migrations in programming languages by the library that they use. Their files can have any name."""
 
-from __future__ import annotations
-
 from auditor.analysis.migrations.presence import LANGUAGES, is_test
 from auditor.readers.text.regex import compile_lazily
 

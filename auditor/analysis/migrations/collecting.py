@@ -1,7 +1,5 @@
 """Collect the facts about the migrations of a repository."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 
 from auditor.analysis.migrations import KINDS, MADE

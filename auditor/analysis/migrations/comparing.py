@@ -1,7 +1,5 @@
 """Compare two schemas to find what code can do with the first, but not with the second."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec import Struct

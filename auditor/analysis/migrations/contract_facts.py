@@ -1,7 +1,5 @@
 """Create facts about destructive schema changes, their declared expand migrations and the releases between the two."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 

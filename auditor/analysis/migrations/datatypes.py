@@ -1,7 +1,5 @@
 """Column types with the same names for all databases, and their compatibility with existing code."""
 
-from __future__ import annotations
-
 import re
 
 from auditor.analysis.migrations.actions import Column, Type

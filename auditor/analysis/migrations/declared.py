@@ -1,7 +1,5 @@
 """Apply the migration declarations in auditor.yaml: their paths, tools and databases."""
 
-from __future__ import annotations
-
 import glob
 import posixpath
 from collections.abc import Collection, Iterable, Iterator, Mapping

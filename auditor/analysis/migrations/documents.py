@@ -1,7 +1,5 @@
 """Find migration policies in documentation."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Decode migrations that are saved in different encodings."""
 
-from __future__ import annotations
-
 import codecs
 
 from auditor.analysis.migrations.sql.dumps import remove_rows

@@ -1,8 +1,6 @@
 """Find the migrations of a repository, and the tool and folder that they belong to. `presence.py` must accept
 each path that is recognized here."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable
 

@@ -1,7 +1,5 @@
 """Collect the facts about the migrations that were found in a repository: folders, migrations and schema changes."""
 
-from __future__ import annotations
-
 import os
 from collections import Counter
 from collections.abc import Callable, Collection, Generator, Iterator

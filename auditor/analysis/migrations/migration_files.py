@@ -1,7 +1,5 @@
 """The migration files of a repository, by tool and folder."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from typing import Literal, NamedTuple
 

@@ -1,7 +1,5 @@
 """Mentions of the schema outside the migrations that can be parsed."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

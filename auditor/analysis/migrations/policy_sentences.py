@@ -1,7 +1,5 @@
 """Find the sentences that state a migration policy."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

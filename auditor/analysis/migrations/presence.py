@@ -1,7 +1,5 @@
 """Decide by its path whether a file needs the search for migrations, which is slow to import."""
 
-from __future__ import annotations
-
 import re
 
 from auditor.readers.text.regex import compile_lazily

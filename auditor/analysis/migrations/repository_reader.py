@@ -1,7 +1,5 @@
 """Read the files of a repository that can be migrations, within a limit for their total size."""
 
-from __future__ import annotations
-
 import hashlib
 
 from auditor.evidence.context import CollectContext, RepositoryRoot

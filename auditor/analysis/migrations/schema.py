@@ -1,7 +1,5 @@
 """A model of a database schema. It applies the statements of migrations in order."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from msgspec import Struct

@@ -3,8 +3,6 @@
 Tools with plain folders are golang-migrate, dbmate, sqlx, Diesel, Prisma and Atlas.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

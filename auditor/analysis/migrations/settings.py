@@ -1,7 +1,5 @@
 """Read the settings of migration tools: their folders, the order of their files, and their SQL dialects."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Iterable
 

@@ -1,7 +1,5 @@
 """Migrations in the order in which their tools run them, before they are converted to facts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec import Struct

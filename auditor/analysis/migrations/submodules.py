@@ -1,7 +1,5 @@
 """Determine which submodules that are not checked out may contain migrations."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 

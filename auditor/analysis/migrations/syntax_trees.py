@@ -1,7 +1,5 @@
 """Parse source code with tree-sitter, within limits for size and time."""
 
-from __future__ import annotations
-
 import time
 from typing import TYPE_CHECKING
 

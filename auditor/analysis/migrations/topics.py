@@ -1,7 +1,5 @@
 """Decide by its words whether a text may document a migration policy."""
 
-from __future__ import annotations
-
 import re
 
 from auditor.readers.text.regex import compile_lazily

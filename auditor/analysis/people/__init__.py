@@ -15,8 +15,6 @@ bounds in the fact `service`, which also has all paths. The control `duties.two_
 with its parameter. The report contains a copy of the fact, so that a stored report can show every path.
 """
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from auditor.analysis.people.apps import with_answers

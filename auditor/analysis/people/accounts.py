@@ -4,8 +4,6 @@ Each person has one bit. A person can have several accounts, so a set has one ma
 on GitHub, the second accounts on GitHub, and so on. An account with several holders is a layer of its own.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 from functools import lru_cache

@@ -3,8 +3,6 @@
 The count needs only one such person. This search fills all roles with one seat in every way, and keeps the masks.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from functools import cache, reduce
 from operator import or_

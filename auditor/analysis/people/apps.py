@@ -1,7 +1,5 @@
 """Find the answers with which a team keeps its Apps. Each is proven by counting again with all Apps together."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from msgspec import UNSET

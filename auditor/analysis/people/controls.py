@@ -1,7 +1,5 @@
 """The controls that close paths, and what they apply to."""
 
-from __future__ import annotations
-
 from auditor.analysis.people.permissions import Branch, Gate
 from auditor.model.control import APPROVAL_CONTROL
 

@@ -1,7 +1,5 @@
 """Count the people for routes, in the closed and the open run."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from auditor.analysis.people.accounts import directory_of

@@ -1,7 +1,5 @@
 """Count the people of a service again, without the bypasses of the actors in `scope.bypass_actors`."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.people import Count, count_people

@@ -1,7 +1,5 @@
 """Changes to permissions, each with the instruction that a person follows to make it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """Find a short list of fixes that make a service need more people, and prove it by counting again."""
 
-from __future__ import annotations
-
 from itertools import filterfalse
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Describe a path in a few words that follow "by". They name no person."""
 
-from __future__ import annotations
-
 from auditor.analysis.people.counter import Solution
 from auditor.analysis.people.permissions import ADMINISTRATOR, DirectAccess, Job, JobInput
 from auditor.analysis.people.routes import Change, Path

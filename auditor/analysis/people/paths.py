@@ -1,7 +1,5 @@
 """Describe the paths of a service. Paths that differ only in a job of the same pipeline file become one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec import UNSET

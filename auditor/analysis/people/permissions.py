@@ -4,8 +4,6 @@ The count runs twice. In the open run, everything that could not be read permits
 run, it permits nothing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Literal
 

@@ -1,7 +1,5 @@
 """Turn a route into roles: the actions that people must take from the last edit on."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import product
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Propose changes that close a path or make it need more people. `fixes.py` keeps those that work."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec.structs import replace

@@ -13,8 +13,6 @@
 Not modeled: members' pull requests from forks, and a workflow that a writer adds in order to push to a pull request.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Literal
 

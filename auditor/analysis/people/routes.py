@@ -1,7 +1,5 @@
 """List the paths to production that the permissions allow, before any people are chosen."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import lru_cache
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The assumptions of one run about evidence that could not be read."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.analysis.people.accounts import Accounts, Directory, intersect, share, subtract, system_of, unite

@@ -5,8 +5,6 @@ the permissions for its roles. It tries one seat, then two, and so on. Each try 
 accounts can be combined in too many orders. That number of people is then neither proven nor ruled out.
 """
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from auditor.analysis.people.accounts import ANYBODY, Accounts, Layer, bits_of, count_accounts

@@ -1,7 +1,5 @@
 """Add people to groups that would be too small to approve a deployment after a fix."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.analysis.people import controls

@@ -1,7 +1,5 @@
 """Describe the actions of a solution, with example people."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from string import ascii_uppercase
 

@@ -3,8 +3,6 @@
 The weaknesses of a required review, such as a bypass, are not among them. They affect only the number of people.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Parts of sentences."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

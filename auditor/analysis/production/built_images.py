@@ -1,7 +1,5 @@
 """Find the names of the images that scripts, Compose files and skaffold build."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.readers.text.images import split

@@ -1,7 +1,5 @@
 """Describe one change of a job: whether it deploys, and with which access."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from msgspec import Struct

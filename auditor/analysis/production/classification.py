@@ -1,7 +1,5 @@
 """Read the sign of each change: what the declarations and the names in its job show about its stage."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import pairwise

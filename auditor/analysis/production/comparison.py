@@ -1,7 +1,5 @@
 """Compare a change with the other changes of its repository."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import cached_property
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Find the changes whose sign is contradicted by another name in their job or pipeline."""
 
-from __future__ import annotations
-
 from auditor.analysis.production.changes import (
     Change,
     has_declared_targets,

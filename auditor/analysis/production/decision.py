@@ -4,8 +4,6 @@
 what remains unknown. `unread_records.py` has added the deployments of unknown commands before.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from msgspec import UNSET

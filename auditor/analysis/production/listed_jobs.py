@@ -1,7 +1,5 @@
 """Count each job that an entry of `services` lists, also if its steps show no change of production."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from auditor.analysis.production.changes import Change

@@ -1,8 +1,6 @@
 """Guess which namespaces and environments are production or staging if `scope` does not declare them, based on names in
 files and the deployments of jobs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from msgspec import Struct, field

@@ -1,7 +1,5 @@
 """Find the deployment of a job that only copies files or runs commands on a server, from the names around them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import pairwise
 from typing import Literal

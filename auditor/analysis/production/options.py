@@ -4,8 +4,6 @@ An option is production if its name indicates this, or if a production job or a 
 of its list are then other environments, also in the lists of other jobs.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

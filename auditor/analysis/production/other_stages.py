@@ -1,7 +1,5 @@
 """Recognize deployments that only resemble those of production, by comparing them with the production jobs."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from itertools import pairwise
 

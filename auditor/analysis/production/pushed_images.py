@@ -1,7 +1,5 @@
 """Find the deployments of images that a run pushes, if no command names them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import islice
 

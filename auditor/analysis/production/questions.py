@@ -4,8 +4,6 @@ The question is a gap of the kind `job.touches.production`. Only the controls th
 the job. The other controls have no result for it if another job deploys.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Sequence
 
 from auditor.analysis.production.changes import PAGES_TOOLS, Change, has_declared_targets

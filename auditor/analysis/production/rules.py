@@ -26,8 +26,6 @@ This file contains `apply_rules`, then the longer conditions, and then the table
 generated from the table.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from itertools import chain
 from typing import NamedTuple

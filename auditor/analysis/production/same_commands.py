@@ -1,7 +1,5 @@
 """Find the changes that repeat the command of a listed job for the same target, with any credential."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 
 from auditor.analysis.production.changes import Change, has_access

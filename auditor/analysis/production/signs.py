@@ -1,7 +1,5 @@
 """Describe a job by what shows whether it changes production, independent of the CI system."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ A push, known or possible, of a job for another environment is no release unless
 production names the image, follows in the same pipeline, or has no build of its own.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 from msgspec.structs import replace

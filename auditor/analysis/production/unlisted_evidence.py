@@ -1,7 +1,5 @@
 """Compare the jobs that an entry of `services` does not list with those that it lists."""
 
-from __future__ import annotations
-
 from auditor.analysis.production.changes import Change, list_credentials
 from auditor.analysis.production.comparison import Repository, find_application
 from auditor.analysis.production.signs import JobSigns, Word, find_word

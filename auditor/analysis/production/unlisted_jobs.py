@@ -1,7 +1,5 @@
 """Replace the guesses and questions about the jobs that an entry of `services` does not list."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from msgspec import UNSET

@@ -1,7 +1,5 @@
 """Determine the purpose of an unknown command or action from its words and the names around it."""
 
-from __future__ import annotations
-
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.commands.migrations.migration_names import requests_migration
 from auditor.analysis.steps.context import Clues

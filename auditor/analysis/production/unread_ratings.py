@@ -1,7 +1,5 @@
 """Determine whether one unknown command or action deploys or may do so, from its credentials and its purpose."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from auditor.analysis.production.signs import JobSigns

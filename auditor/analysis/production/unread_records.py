@@ -1,7 +1,5 @@
 """Record unknown commands and actions as changes of their job, or as its open question."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from auditor.analysis.production.named_deployments import mark_named_deployment

@@ -1,7 +1,5 @@
 """Select the unknown commands and actions of a job that deploy or may do so, unless its known changes explain them."""
 
-from __future__ import annotations
-
 from auditor.analysis.production.changes import is_byproduct, list_credentials
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.unread_purposes import (

@@ -30,8 +30,6 @@ these decisions read messages:
 - The first screen takes the names of unread branches and environments from texts.
 """
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.questions.assumptions import list_assumed

@@ -4,8 +4,6 @@ A run that reads the bypass lists proves it with a second count (`service.declar
 takes the actors from confirmations.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from fnmatch import fnmatchcase
 

@@ -1,7 +1,5 @@
 """The configuration files of Apps, which a confirmation about an App covers. Only their hashes are compared."""
 
-from __future__ import annotations
-
 from auditor.model.facts.repository import AppFile, Repository
 
 PATHS = {

@@ -1,7 +1,5 @@
 """List what a report assumes, and what it does not cover although no result is unknown."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Combine the gaps or assumptions that have the same topic into one question."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple

@@ -4,8 +4,6 @@ Each token is refused other requests, so its questions have fingerprints of thei
 repository or to the organization instead, and their fingerprints cover only what every token can read.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator
 from functools import cached_property
 

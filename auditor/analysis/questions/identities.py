@@ -1,7 +1,5 @@
 """The parts of the IDs of questions. They stay the same if lines move, or if a workflow gets another event."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Container, Iterable, Sequence
 

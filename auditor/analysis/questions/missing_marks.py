@@ -1,7 +1,5 @@
 """Ask each question once. If a mark is a ? because of an open question, the result for this mark joins that question."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from msgspec.structs import replace

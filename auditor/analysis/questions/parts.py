@@ -5,8 +5,6 @@ Each part keeps its own confirmation, because a run with another token can raise
 confirmation must not cover a job that is added later.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from msgspec.structs import replace

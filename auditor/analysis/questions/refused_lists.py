@@ -1,7 +1,5 @@
 """Add the gaps that follow from a cluster's refused lists to the question about the account's role."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.questions.identities import is_about_role

@@ -1,7 +1,5 @@
 """State what two people must check before they confirm an open question, and the entry that they paste."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Mapping
 from fnmatch import fnmatchcase

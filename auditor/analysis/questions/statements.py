@@ -1,7 +1,5 @@
 """Find the narrower statements that two people can confirm instead of a question."""
 
-from __future__ import annotations
-
 from auditor.analysis.questions.doubts import MAX_DAYS_IF_HIDDEN, hash_texts
 from auditor.model.ids import local_name
 from auditor.model.question import Question

@@ -1,7 +1,5 @@
 """Build the question about an unknown command, action or called workflow, which one description settles for all jobs."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from auditor.analysis.questions.identities import build_id, join_as_name

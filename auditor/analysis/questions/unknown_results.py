@@ -1,7 +1,5 @@
 """Find the causes of unknown results, and the open points in the number of people."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 from msgspec import UNSET

@@ -14,8 +14,6 @@ The table is built as the last step of an evaluation, and the report stores it. 
 the parts that a control proves, and `safeguard` decides between ✕ and `!`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from functools import cached_property
 from typing import TYPE_CHECKING

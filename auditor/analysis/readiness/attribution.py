@@ -1,7 +1,5 @@
 """Decide which services the jobs, deployments and migration folders of a repository concern."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 

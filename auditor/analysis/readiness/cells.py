@@ -1,7 +1,5 @@
 """Decide the mark of each prerequisite from the results and the requirements of a row."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator
 from sys import intern

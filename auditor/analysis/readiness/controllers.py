@@ -1,7 +1,5 @@
 """Find the controllers that a passed result rests on, and whether a source installs them."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Find the deliveries of Argo CD or Flux that apply the workloads of a service."""
 
-from __future__ import annotations
-
 import posixpath
 from collections import defaultdict
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """Turn the table of services into facts for the controls that read it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 from typing import get_args
 

@@ -1,7 +1,5 @@
 """What a row of the table builds, deploys and runs in production."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from typing import NamedTuple, cast
 

@@ -1,7 +1,5 @@
 """The IDs of the `readiness` facts. Waivers and baselines contain them, so they must not depend on other services."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Container
 

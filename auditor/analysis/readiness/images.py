@@ -1,7 +1,5 @@
 """Group the first-party images that run in production into services, and name these."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import chain

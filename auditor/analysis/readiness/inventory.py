@@ -1,7 +1,5 @@
 """Join pipelines, workloads, images and namespaces to their repositories, by the fields of facts."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping
 

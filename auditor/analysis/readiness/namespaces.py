@@ -1,7 +1,5 @@
 """Find the admission coverage of an image in a namespace."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection
 

@@ -1,7 +1,5 @@
 """Decide which rows of the table a result belongs to."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from itertools import filterfalse, product

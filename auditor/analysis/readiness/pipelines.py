@@ -1,7 +1,5 @@
 """Record what the jobs of each repository build, deploy and migrate."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from msgspec import UNSET

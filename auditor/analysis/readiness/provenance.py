@@ -1,7 +1,5 @@
 """Find the repositories from which images were built, according to their trusted provenance."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from fnmatch import fnmatchcase
 

@@ -1,7 +1,5 @@
 """Ask for what the table of services lacks, although no result is unknown: code, and namespaces of running clusters."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.analysis.questions.doubts import Doubt, combine

@@ -1,7 +1,5 @@
 """The sentences that explain a mark by its results."""
 
-from __future__ import annotations
-
 from msgspec import UNSET
 
 from auditor.model.control import Part

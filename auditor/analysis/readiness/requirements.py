@@ -1,7 +1,5 @@
 """List what must have passed for each essential part of a service, and what to do if the evidence is missing."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from fnmatch import fnmatchcase
 from typing import Literal, NamedTuple

@@ -1,7 +1,5 @@
 """Build the rows of the table from footprints, and those of the repositories from the rows of their services."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Mapping
 from functools import partial

@@ -1,8 +1,6 @@
 """State which commits each service runs, how they were approved, what Argo CD or Flux has synced, and what differs
 from Git."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 

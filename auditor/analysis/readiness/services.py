@@ -4,8 +4,6 @@ A service is a first-party image that runs in production. It gets the builds, de
 concern it, from all repositories. What concerns no known service belongs to all services of its repository.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 
 from msgspec.structs import replace

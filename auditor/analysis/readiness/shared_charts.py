@@ -3,8 +3,6 @@
 A report has one result for all variants of a chart (`model/ids.py`). The results of the single variants are its shares.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping
 

@@ -4,8 +4,6 @@ The location of a finding shows its image: it is a step that builds, signs, atte
 A finding at any other location counts for all services of the result.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Container, Iterator
 from functools import cached_property

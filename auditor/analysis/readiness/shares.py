@@ -4,8 +4,6 @@ A report has one result for a chart, a pipeline or a job, so that its ID does no
 from the shares, and the cells refer to the results of the report. `shared_charts` and `shared_findings` find the shares.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Find the repositories from which Argo CD or Flux deploys a chart, and the sources of deliveries that were not read."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 
 from auditor.analysis.readiness.inventory import Inventory

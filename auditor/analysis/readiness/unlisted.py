@@ -1,7 +1,5 @@
 """State why something that seems to deploy has no row in the table of services."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.analysis.readiness.services import Services

@@ -1,7 +1,5 @@
 """Find the settings in auditor.yaml that weaken a prerequisite, and therefore prevent its ✓."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """List the production workloads of manifests, charts and running clusters in one form."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 

@@ -1,7 +1,5 @@
 """Look up what `exemptions.yaml` lists."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Iterator

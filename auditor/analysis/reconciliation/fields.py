@@ -1,7 +1,5 @@
 """Find the fields of deliveries and kustomizations that are neither modeled nor harmless."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from functools import cache
 

@@ -1,7 +1,5 @@
 """List the items in one production object of any kind."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Search a YAML document for the names of images, without knowing its kind."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator
 
 from auditor.analysis.reconciliation.exemptions import hash_content, list_words

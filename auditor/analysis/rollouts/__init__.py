@@ -3,8 +3,6 @@
 This module only recognizes objects. `evaluation` returns their facts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Evaluate past analysis runs: an analysis without valid measurements did not check the release."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Iterable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Build the facts of a Rollout (Argo Rollouts 1.9) and its analyses."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec import UNSET

@@ -1,7 +1,5 @@
 """Determine from the text of a condition whether it has the same value for every measurement."""
 
-from __future__ import annotations
-
 import math
 import re
 

@@ -1,7 +1,5 @@
 """Turn the objects of Argo Rollouts and Flagger into facts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 import msgspec

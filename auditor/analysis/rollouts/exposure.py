@@ -1,8 +1,6 @@
 """Compute the share of traffic that a canary receives without traffic routing: its share of the Pods (Argo Rollouts
 1.9, `utils/replicaset/canary.go`)."""
 
-from __future__ import annotations
-
 
 def canary_pods(replicas: int, weight: int, *, max_weight: int = 100, surge: bool = True) -> tuple[int, int]:
     """Return the number of canary Pods and of all Pods at a weight. `surge`: whether additional Pods can run during the

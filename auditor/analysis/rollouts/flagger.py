@@ -1,7 +1,5 @@
 """Build the facts of a Canary (Flagger, `flagger.app/v1beta1`) and its analysis."""
 
-from __future__ import annotations
-
 import math
 
 from msgspec import UNSET, UnsetType

@@ -1,7 +1,5 @@
 """Mark fields of a rollout as unknown if a file that could not be read may change them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import msgspec

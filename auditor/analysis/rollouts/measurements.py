@@ -1,7 +1,5 @@
 """Determine what a PromQL query measures: its namespaces, and the error rate that its limits tolerate."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable
 

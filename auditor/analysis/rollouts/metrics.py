@@ -1,8 +1,6 @@
 """Determine whether a metric of Argo Rollouts can fail (version 1.9: `analysis/analysis.go`, `metricproviders`,
 `utils/evaluate`)."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 

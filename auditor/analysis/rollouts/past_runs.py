@@ -1,7 +1,5 @@
 """The records of the analysis runs in a cluster."""
 
-from __future__ import annotations
-
 from msgspec import UNSET, Struct, UnsetType
 
 from auditor.model.place import At

@@ -1,7 +1,5 @@
 """Describe how the Pods of a Deployment are scaled, so that a new Rollout can take them over."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from msgspec import UNSET

@@ -1,7 +1,5 @@
 """Find the containers that skip the steps of a Rollout with `promote --full`, such as those of hooks."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Determine the range of the results of a PromQL query from its text."""
 
-from __future__ import annotations
-
 import math
 import re
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Rules for which the API server or a controller rejects Rollouts and Canaries. A rejected object performs no steps."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 from auditor.analysis.rollouts import find_node

@@ -1,7 +1,5 @@
 """Find objects that change the number of Pods of a rollout: autoscalers, and the Deployment whose template it uses."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import cached_property
 

@@ -1,7 +1,5 @@
 """Read the steps of a canary in Argo Rollouts: their weights, pauses, and the traffic of the first one."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from auditor.analysis.rollouts import find_node

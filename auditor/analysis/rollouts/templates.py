@@ -1,7 +1,5 @@
 """Find analysis templates, and resolve templates that refer to others."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

@@ -1,8 +1,6 @@
 """Read typed values of rollout objects like the API server and the controllers, and collect the values that they
 reject."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from msgspec import UNSET, Struct

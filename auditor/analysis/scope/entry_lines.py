@@ -1,7 +1,5 @@
 """Write entries of `services` as lines that fit the existing `auditor.yaml`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 

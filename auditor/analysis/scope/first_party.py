@@ -1,7 +1,5 @@
 """Determine which images an organization builds, from `scope`, the owner of the repository and the images in use."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from functools import cache

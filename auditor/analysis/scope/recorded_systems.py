@@ -1,7 +1,5 @@
 """Decide which of GitHub's deployment records concern production, and which of them `services` explains."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from auditor.analysis.scope.declared import matches_any

@@ -1,7 +1,5 @@
 """Look up the entries of `services` in `auditor.yaml`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from fnmatch import fnmatchcase
 from typing import NamedTuple

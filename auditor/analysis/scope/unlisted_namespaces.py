@@ -1,7 +1,5 @@
 """Namespaces that auditor.yaml assigns to no stage, and the answers to a question about them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from auditor.analysis.scope.declared import matches_any

@@ -4,8 +4,6 @@ GitHub can reset the settings that a request omits. A command therefore reads th
 `--jq`, and writes them only if the read succeeded.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """Choose the one rule of a branch that all its fixes change, in plans and in findings."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from msgspec.structs import replace

@@ -5,8 +5,6 @@ command, `${{ ... }}` for an expression of the CI product. The collector of the 
 (`references`, `resolves_in_scripts`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Literal, NamedTuple
 

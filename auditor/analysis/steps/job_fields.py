@@ -1,7 +1,5 @@
 """Convert the actions of a job to fields of its fact, and to gaps for unknown ones."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Mapping
 from operator import attrgetter

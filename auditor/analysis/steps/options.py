@@ -1,7 +1,5 @@
 """Parse the arguments of a command."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Mapping
 
 from msgspec import Struct

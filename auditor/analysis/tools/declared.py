@@ -1,7 +1,5 @@
 """Find the descriptions that users list under `tools` in `auditor.yaml`, and record how a job uses them."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase

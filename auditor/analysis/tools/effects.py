@@ -1,7 +1,5 @@
 """Record the effect that the row of a description gives to a command or action."""
 
-from __future__ import annotations
-
 from msgspec import UNSET, Struct, UnsetType
 from msgspec.structs import replace
 

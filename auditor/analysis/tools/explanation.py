@@ -1,7 +1,5 @@
 """Determine which rows apply to a command, for `auditor explain --command` and for the examples of users."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path

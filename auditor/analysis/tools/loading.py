@@ -1,7 +1,5 @@
 """Load the descriptions in `catalog/`, and find the tool of a program or action."""
 
-from __future__ import annotations
-
 import functools
 import os
 from collections.abc import Callable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Find the row of a description that applies to a command or action."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from functools import partial
 from itertools import dropwhile

@@ -1,7 +1,5 @@
 """Write a description for an unknown command or action, which the user completes and adds to `tools` in auditor.yaml."""
 
-from __future__ import annotations
-
 import json
 import posixpath
 from collections.abc import Iterable, Mapping, Sequence

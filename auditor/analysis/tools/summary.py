@@ -1,7 +1,5 @@
 """List the effects of a script with the words of a description, for `auditor explain --command` and for examples."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from auditor.analysis.steps.context import Actions, JobContext, find_variables

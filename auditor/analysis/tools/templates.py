@@ -1,7 +1,5 @@
 """Evaluate the templates and conditions of a description. `schema.py` describes their syntax."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """Return what descriptions state about commands and actions whose effect is unknown, in case they deploy."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from itertools import pairwise
 

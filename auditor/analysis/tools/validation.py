@@ -1,7 +1,5 @@
 """Check the descriptions that `auditor.yaml` lists under `tools`. Each error has a file, a line and a next step."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterable, Iterator
 from typing import get_args

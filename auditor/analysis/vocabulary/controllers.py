@@ -1,7 +1,5 @@
 """The admission controllers and rollout controllers that `auditor` supports."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 KYVERNO, POLICY_CONTROLLER, CONNAISSEUR = "kyverno", "policy-controller", "connaisseur"

@@ -3,8 +3,6 @@
 Unlike the name of a namespace, such a text also describes work: "Test and deploy" and `npm ci` name no environment.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from itertools import takewhile, zip_longest

@@ -3,8 +3,6 @@
 A name never shows that a secret is for production. `secrets.yaml` has the words.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 from pathlib import Path

@@ -6,8 +6,6 @@ environment. `stages.yaml` has the words. Only whole words count: `product` and 
   therefore not production, and the effects of jobs there are unknown until it is declared.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable
 

@@ -1,7 +1,5 @@
 """The reasons why the origin of an input is unknown. Fingerprints cover their names, so a name must not change."""
 
-from __future__ import annotations
-
 import re
 
 _REASONS = {

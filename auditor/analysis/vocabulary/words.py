@@ -1,7 +1,5 @@
 """Split names into words, and search them for the groups of words in the YAML files of this package."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from msgspec import Struct

@@ -8,8 +8,6 @@ evaluated again with these entries, as the next run will be. Without evidence, `
 `reported_statements` work on the results and answers in the report.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple

@@ -4,8 +4,6 @@ Only the evidence shows which questions a token can confirm, and with which acto
 entries that its answers offer to paste, so the drafts are these entries.
 """
 
-from __future__ import annotations
-
 from msgspec.structs import asdict, replace
 
 from auditor.analysis.questions import build_questions

@@ -1,7 +1,5 @@
 """Apply the waivers of `auditor.yaml` to a report whose evidence is not available."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import date
 

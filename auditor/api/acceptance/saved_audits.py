@@ -1,7 +1,5 @@
 """Read a JSON report or a stored run, and check that its results belong into this `auditor.yaml`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import timedelta
 from pathlib import Path

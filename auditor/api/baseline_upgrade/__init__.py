@@ -4,8 +4,6 @@ The commits are evaluated in copies, without servers, and with their own `audito
 only if files alone prove it both there and now. The Git history of the baseline shows what `--update` removed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Evaluate earlier commits of the audited clones with this version, in copies and without servers."""
 
-from __future__ import annotations
-
 import os
 import tempfile
 from collections.abc import Iterator, Mapping

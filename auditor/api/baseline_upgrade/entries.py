@@ -17,8 +17,6 @@ messages. Findings that are not in the baseline have the same form here. An entr
 `PEOPLE_CONTROL` are compared by the number of people who can change production, so a lower number is worse.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Container, Mapping
 

@@ -1,7 +1,5 @@
 """Determine the commits for which a baseline was written, and what was removed from it since then."""
 
-from __future__ import annotations
-
 import os
 import shlex
 from collections import Counter

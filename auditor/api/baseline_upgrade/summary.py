@@ -1,7 +1,5 @@
 """Describe an upgrade of the baseline: its commits, its changes, and the problems that remain."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Container, Iterator, Mapping
 from pathlib import Path

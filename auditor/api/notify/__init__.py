@@ -3,8 +3,6 @@
 Anyone with the URL of a webhook can post to it. The URL is therefore a secret, and no message contains a part of it.
 """
 
-from __future__ import annotations
-
 import os
 
 from auditor.api.notify import forms, posting

@@ -1,7 +1,5 @@
 """Find the people who can change a service alone since this run."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 

@@ -1,8 +1,6 @@
 """Decide which changes since the previous run need a notification, and describe them: one line for each problem,
 each new question, and each cause of other changes."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Prepare texts and links for a notification: short, on one line, and without secrets."""
 
-from __future__ import annotations
-
 import os
 import re
 

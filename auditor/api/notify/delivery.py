@@ -1,7 +1,5 @@
 """Deliver notifications, and keep them in the run store until the webhook has accepted them."""
 
-from __future__ import annotations
-
 import contextlib
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Find what a notification says about the audit itself, and what it needs from earlier runs."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator, Sequence
 

@@ -3,8 +3,6 @@
 Names come from other systems. In no format can they mention people, add links or change the formatting.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The notifications of `auditor store check`. A job that no longer starts cannot report that itself."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Send a request to a secret URL, with a time limit."""
 
-from __future__ import annotations
-
 import queue
 import re
 import threading

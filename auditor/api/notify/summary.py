@@ -1,7 +1,5 @@
 """Create a notification from the changes of a report and the events of the audit itself."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 

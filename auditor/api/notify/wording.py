@@ -1,7 +1,5 @@
 """The lines of a notification for people, as text, code and links. `forms` escapes them for each service."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Literal

@@ -1,7 +1,5 @@
 """Publish a report on GitHub. Errors are reported and do not affect the exit code."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Publish a check run with annotations for the latest commit. GitHub only accepts check runs from GitHub Apps."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from auditor.api.publish.destination import Server, Target

@@ -1,8 +1,6 @@
 """Publish a comment on the pull request, which each run updates. The comment is identified by a hidden marker and its
 author, because anyone can copy the marker."""
 
-from __future__ import annotations
-
 import hashlib
 from typing import Any
 

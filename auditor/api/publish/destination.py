@@ -1,7 +1,5 @@
 """Find the commit and the pull request of a run in the variables of the CI system."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator

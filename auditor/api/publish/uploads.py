@@ -1,8 +1,6 @@
 """Upload the report to code scanning. For a pull request, GitHub then shows the findings that its base does not
 have."""
 
-from __future__ import annotations
-
 import base64
 import gzip
 import time

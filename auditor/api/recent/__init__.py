@@ -6,8 +6,6 @@ on servers cannot be noticed without requests, so a report is used only for MAX_
 kept report, and `explain` audits again.
 """
 
-from __future__ import annotations
-
 import os
 import time
 from collections.abc import Iterable

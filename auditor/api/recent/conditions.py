@@ -1,7 +1,5 @@
 """What the report of an audit depends on, apart from servers: settings, and the paths of files."""
 
-from __future__ import annotations
-
 import hashlib
 import itertools
 import os

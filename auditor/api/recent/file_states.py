@@ -1,7 +1,5 @@
 """Notice changed, new and deleted files without reading them, from their sizes and times."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import stat

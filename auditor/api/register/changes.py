@@ -1,7 +1,5 @@
 """Read the changes to production into the run store, and return their register."""
 
-from __future__ import annotations
-
 import tempfile
 from pathlib import Path
 

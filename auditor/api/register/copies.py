@@ -1,7 +1,5 @@
 """Copy the register of changes to another run store, so that a change of the store loses no readings."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The register of changes of the example organization, which is read from its recorded responses."""
 
-from __future__ import annotations
-
 from auditor.api.register.updates import Update
 from auditor.api.runtime import DEMO_AS_OF, Runtime
 from auditor.collect.register import ChangeSources

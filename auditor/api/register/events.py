@@ -1,7 +1,5 @@
 """Find the changes of the register that `auditor waive` names."""
 
-from __future__ import annotations
-
 import difflib
 from collections.abc import Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The configuration and the run store of `auditor changes`, also for users who have set up neither."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from msgspec import Struct

@@ -1,8 +1,6 @@
 """The file with readings next to `auditor.yaml`. It brings them to a store that the reader cannot write, such as an
 artifact of the nightly workflow. Each line is one reading as JSON."""
 
-from __future__ import annotations
-
 import codecs
 import os
 from collections.abc import Iterator, Mapping, Sequence

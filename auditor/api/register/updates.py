@@ -1,7 +1,5 @@
 """Add readings to the register of changes, for `auditor changes` and `auditor audit`."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 

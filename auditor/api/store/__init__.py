@@ -1,7 +1,5 @@
 """The run store of an audit. Its code is imported only if there is a store."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from auditor.api.alerts import Alerts

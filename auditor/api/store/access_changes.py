@@ -1,7 +1,5 @@
 """Add the changes in the run store to the list of who can change production (`auditor access --since`)."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import date, timedelta
 from pathlib import Path

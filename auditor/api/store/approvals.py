@@ -1,7 +1,5 @@
 """Find the stored runs that read the approvals of changes before an approver's account was deleted."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """The location of the run store for users who have configured none."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 from pathlib import Path

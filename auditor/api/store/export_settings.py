@@ -5,8 +5,6 @@ The file of the last official run therefore applies, unless `-c` names another. 
 There, your working copy replaces the file of the latest run if it has the same sources.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Callable, Mapping
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Report where the first run of a store is saved. A mistyped path or a missing volume also causes a first run."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The steps of an audit with a run store."""
 
-from __future__ import annotations
-
 import os
 
 from msgspec.structs import replace

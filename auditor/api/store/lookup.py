@@ -1,7 +1,5 @@
 """The run store that a command reads, and the names of its runs: `42`, `latest`, `previous` or a date."""
 
-from __future__ import annotations
-
 import os
 import re
 from datetime import date

@@ -1,7 +1,5 @@
 """Find the requests that GitHub refuses now, but answered for the same token in a stored run."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from contextlib import suppress
 from itertools import islice

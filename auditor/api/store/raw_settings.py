@@ -1,7 +1,5 @@
 """Read single settings from a version of auditor.yaml that may be invalid elsewhere."""
 
-from __future__ import annotations
-
 import os
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Compare a run with the previous one, and save it in the run store."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Mapping
 from pathlib import Path

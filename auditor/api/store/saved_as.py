@@ -1,7 +1,5 @@
 """Record in a report where people find the run that a job has saved."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.model.report import Report

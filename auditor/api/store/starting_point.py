@@ -3,8 +3,6 @@
 Each run passes the starting point and the open regressions to the next one. In a store with official runs, only they count.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator
 from functools import partial
 

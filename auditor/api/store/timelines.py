@@ -1,7 +1,5 @@
 """Load the history of the controls from a run store."""
 
-from __future__ import annotations
-
 from datetime import date
 
 import msgspec

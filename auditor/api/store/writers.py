@@ -1,7 +1,5 @@
 """Decide whether an audit may change its run store. Only official runs change the team's store."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Write `verify.html`, and `verify.html.sha256` in the format of `sha256sum`."""
 
-from __future__ import annotations
-
 import hashlib
 import sys
 from pathlib import Path

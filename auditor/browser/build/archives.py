@@ -1,7 +1,5 @@
 """Read and write ZIP archives in memory."""
 
-from __future__ import annotations
-
 import io
 import zipfile
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Keep the inputs of the page in the folder of `.ci/tools`."""
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import os

@@ -8,8 +8,6 @@ STYLE_HASHES          the same for `<style>` elements
 <!-- PARTS -->        the files for the Web Worker, compressed with gzip and encoded as Base64
 """
 
-from __future__ import annotations
-
 import base64
 import gzip
 import hashlib

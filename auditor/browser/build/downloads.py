@@ -1,7 +1,5 @@
 """Download Pyodide and the Python packages of the page, and check them against their pinned hashes."""
 
-from __future__ import annotations
-
 import hashlib
 import io
 import tarfile

@@ -1,7 +1,5 @@
 """Compile the policy engine to WebAssembly, and collect the licenses of its crates."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

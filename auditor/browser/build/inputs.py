@@ -3,8 +3,6 @@
 `.ci/tools verify-page` runs this module. It needs only the standard library.
 """
 
-from __future__ import annotations
-
 import sys
 
 from auditor.browser.build import downloads, engine, licenses

@@ -1,7 +1,5 @@
 """Collect the licenses of everything that the page contains."""
 
-from __future__ import annotations
-
 import html
 import re
 from collections.abc import Mapping

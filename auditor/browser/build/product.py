@@ -1,7 +1,5 @@
 """Select the files of `auditor` that the page contains."""
 
-from __future__ import annotations
-
 import os
 from pathlib import PurePosixPath
 

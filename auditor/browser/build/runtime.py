@@ -4,8 +4,6 @@ The modules that a verification imports are stored as bytecode, because compilin
 small bundle. All other modules are stored as source text, which is smaller.
 """
 
-from __future__ import annotations
-
 import json
 import tempfile
 from collections.abc import Mapping

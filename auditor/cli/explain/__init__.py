@@ -1,7 +1,5 @@
 """`auditor explain`: explain a service, a numbered problem, a control, or the findings of a resource or a location."""
 
-from __future__ import annotations
-
 import os
 import posixpath
 import re

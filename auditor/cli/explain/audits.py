@@ -1,7 +1,5 @@
 """The audit that `auditor explain` answers from: a saved report, the audit that has just run, or a new one."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 from typing import NamedTuple

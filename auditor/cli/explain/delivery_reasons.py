@@ -1,7 +1,5 @@
 """The sentences of `auditor explain production` about the deliveries of Argo CD and Flux."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.model.evidence import ProductionFacts

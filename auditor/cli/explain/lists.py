@@ -1,7 +1,5 @@
 """`auditor explain --edits` and `--settings`: print the team's edits of files, or the owner's settings on GitHub."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.analysis.settings.commands import find_site

@@ -1,7 +1,5 @@
 """`auditor explain NUMBER`: print a problem on two screens, or with `-v` completely."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 import click

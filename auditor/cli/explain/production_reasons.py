@@ -1,7 +1,5 @@
 """The part of `auditor explain` that shows why a job or a delivery counts as production, or why it does not."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from rich.text import Text

@@ -1,7 +1,5 @@
 """`auditor explain Q1`: print a question, the results that it affects, and its answers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from rich.text import Text

@@ -1,7 +1,5 @@
 """The guide to the release workflow, which fixes refer to as `auditor explain release-workflow SECTION`."""
 
-from __future__ import annotations
-
 import re
 
 from auditor.errors import UsageError

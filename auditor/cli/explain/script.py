@@ -1,7 +1,5 @@
 """`auditor explain --command`: print the descriptions that apply to a command, and its effects."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor import config

@@ -1,7 +1,5 @@
 """`auditor explain SERVICE` and `auditor explain PREREQUISITE`: print a row or a column of the table of services."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from auditor.cli import terminal

@@ -1,7 +1,5 @@
 """`auditor init`: create auditor.yaml, and the files of scheduled jobs."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from fnmatch import fnmatchcase
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The parts of `auditor init --context`: questions about signers, their key files, and the read-only role."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from pathlib import Path
 

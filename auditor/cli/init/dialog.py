@@ -1,7 +1,5 @@
 """The questions of `auditor init` in a terminal."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """The people who have left, from `--leaver` or from an answer in a terminal."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from auditor.config.baseline import is_date

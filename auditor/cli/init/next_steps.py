@@ -1,7 +1,5 @@
 """The commands with which `auditor init --github-workflow` ends. They lead to the first evidence bundle."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """`auditor init --starter`: write the files of one step, and print the edits that remain."""
 
-from __future__ import annotations
-
 import os
 import textwrap
 from collections.abc import Callable, Iterator, Mapping, Sequence

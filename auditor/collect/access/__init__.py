@@ -5,8 +5,6 @@
 a person in one run, and `spelling` suggests a name for a mistyped one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.collect.access.leavers import describe_leavers, is_list_unread

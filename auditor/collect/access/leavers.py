@@ -1,7 +1,5 @@
 """Derive the fact `leaver`: follow the accounts of each person who has left through the stored runs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Derive the fact `access_removal`: whether the access that a review ordered to remove is gone."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 

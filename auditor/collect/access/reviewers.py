@@ -1,7 +1,5 @@
 """Find out whom the key `by` of a decision names."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from auditor.model.access import AccessRecord

@@ -1,7 +1,5 @@
 """Derive the fact `access_review`: check each file in `access-reviews` against the stored run that it names."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import unicodedata

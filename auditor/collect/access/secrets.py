@@ -1,7 +1,5 @@
 """Find the production secrets that a leaver could read, and that were not changed since."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import UTC
 from functools import cache

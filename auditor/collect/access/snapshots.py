@@ -1,7 +1,5 @@
 """Look up the accounts and permissions of a person in one run, and follow them from run to run."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from datetime import date

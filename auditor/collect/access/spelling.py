@@ -1,7 +1,5 @@
 """Suggest the correct spelling of a name, also if thousands of names are missing among thousands of accounts."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterable
 

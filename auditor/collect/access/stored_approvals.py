@@ -1,7 +1,5 @@
 """Take the approvals of a change from a stored run if GitHub now attributes one of them to a deleted account."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 
 from msgspec.structs import replace

@@ -3,8 +3,6 @@
 `auditor check --evidence` uses it for servers, clusters and other repositories, which it does not read.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from datetime import timedelta
 from typing import Any

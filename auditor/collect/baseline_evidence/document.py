@@ -1,7 +1,5 @@
 """Select the facts of an earlier evidence document that local files cannot replace."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Connect the deliveries of all running clusters with their workloads, the files and the history in Git."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.scope.declared import on_production

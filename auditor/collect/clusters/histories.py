@@ -1,7 +1,5 @@
 """Open the histories against which the commits that run in production are checked."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 
 from auditor.analysis.production_branches import ProductionBranches

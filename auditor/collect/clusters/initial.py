@@ -1,7 +1,5 @@
 """Write the proposals for clusters as lines of a new auditor.yaml."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from auditor.collect.clusters.proposals import ClusterProposal

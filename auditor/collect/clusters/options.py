@@ -1,7 +1,5 @@
 """Add the clusters of `--context` and the registries of `--registry` to the sources of a configuration."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Collection, Sequence

@@ -1,7 +1,5 @@
 """Take the production namespaces and the first-party images from the running clusters."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 

@@ -4,8 +4,6 @@ An admission policy cannot vouch for itself: everyone who can change it can add 
 therefore comments until a person accepts them.
 """
 
-from __future__ import annotations
-
 import re
 import textwrap
 from collections.abc import Iterator, Sequence

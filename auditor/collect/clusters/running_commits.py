@@ -1,7 +1,5 @@
 """Follow each running image through its trusted provenance to a production branch."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec import UNSET

@@ -4,8 +4,6 @@ A cluster has each object rendered and applied. It therefore settles whether a p
 runs. It does so only if each cluster that the files describe was read, and only for a delivery whose workloads it has.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 

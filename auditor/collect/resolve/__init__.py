@@ -1,8 +1,6 @@
 """Connect facts of different sources, one module for each reference: deployed charts, image overrides, cloud trust
 policies and others."""
 
-from __future__ import annotations
-
 from importlib import import_module
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Find the ClusterAnalysisTemplates of a rollout in other sources."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 
 import msgspec

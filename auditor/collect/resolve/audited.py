@@ -1,7 +1,5 @@
 """Find the repositories of an audit by the names that workflows use, and the files in them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cached_property
 

@@ -1,7 +1,5 @@
 """Find whom a stricter branch rule would block: jobs that push to the branch, and teams with too few writers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

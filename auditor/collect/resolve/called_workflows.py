@@ -1,7 +1,5 @@
 """Find the reusable workflows that were evaluated as part of their callers in other repositories, or that nothing calls."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 

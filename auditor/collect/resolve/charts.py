@@ -1,7 +1,5 @@
 """Find the Helm charts that jobs deploy, and how they deploy them to production."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping

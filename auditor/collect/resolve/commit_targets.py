@@ -3,8 +3,6 @@
 Production workloads in the changed files decide. Otherwise, the names of files, branch, repository and job do.
 """
 
-from __future__ import annotations
-
 import posixpath
 from bisect import bisect_left
 from collections.abc import Iterator, Mapping

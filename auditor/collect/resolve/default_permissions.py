@@ -1,7 +1,5 @@
 """Find the workflows that GitHub rejects because the repository gives them only a read-only token."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Find the repositories whose pipelines deploy each merge or Git tag to production. These are their releases."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Mapping
 from functools import cache, lru_cache
 

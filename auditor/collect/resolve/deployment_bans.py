@@ -1,7 +1,5 @@
 """Compare the bans on Deployments with the Deployments that manifests and charts put into each namespace."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 

@@ -4,8 +4,6 @@ The receiving workflow is evaluated in its own repository. It gets a trigger tha
 the values that it receives. If it was not read, the names around the dispatch decide, or its effect is unknown.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from fnmatch import fnmatchcase
 from typing import Any

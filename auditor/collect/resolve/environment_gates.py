@@ -3,8 +3,6 @@
 A workflow only names an environment. Whether it requires reviewers is a setting on GitHub.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 
 import msgspec

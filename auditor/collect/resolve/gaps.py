@@ -1,7 +1,5 @@
 """Look up, remove and create the gaps of jobs and branches."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from auditor.model.facts.pipelines import Job

@@ -1,7 +1,5 @@
 """Follow jobs to the repositories in which their deployments continue, and find their gates."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

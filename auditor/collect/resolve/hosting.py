@@ -1,7 +1,5 @@
 """Explain why the settings of environments on GitHub are unknown, and how to read them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 
 from msgspec import Struct

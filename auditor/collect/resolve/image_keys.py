@@ -1,7 +1,5 @@
 """Find the secrets and roles with which jobs publish the images that production can run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Literal
 

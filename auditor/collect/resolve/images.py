@@ -1,7 +1,5 @@
 """Find the images that pipelines set when they apply manifests. These run instead of the images in the files."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from posixpath import basename

@@ -5,8 +5,6 @@ The result is None if it depends on something that the files do not contain, suc
 """
 # upstream: github/docs content/actions/reference/security/oidc.md, up to 2026
 
-from __future__ import annotations
-
 import glob
 import re
 from collections.abc import Iterable, Iterator

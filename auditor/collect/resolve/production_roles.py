@@ -1,7 +1,5 @@
 """Find the cloud roles that reach a deployment or publish its image, although no tool names them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production, names_reader

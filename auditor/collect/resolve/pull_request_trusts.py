@@ -1,7 +1,5 @@
 """Find cloud trust policies that also accept pull requests, because they only compare the name of the branch."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 
 import msgspec

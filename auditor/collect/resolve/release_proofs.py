@@ -1,7 +1,5 @@
 """Find the signatures and attestations of unprotected images, so that the advised admission policy accepts them."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from fnmatch import fnmatchcase

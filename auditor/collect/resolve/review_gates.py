@@ -4,8 +4,6 @@ Auto-merge waits for the approvals. Approvals and merges in later jobs of the sa
 pipelines are not detected. The review does not protect images or releases that the same job publishes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

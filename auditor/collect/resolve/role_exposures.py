@@ -3,8 +3,6 @@
 Each check changes one property in a token of the job, such as its branch, and tests whether the policy still accepts it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 

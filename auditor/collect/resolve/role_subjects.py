@@ -1,7 +1,5 @@
 """Find the OIDC subjects that a trust policy must accept, and the production jobs that their role rejects."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from os.path import commonprefix
 from typing import Any

@@ -4,8 +4,6 @@ A job uses a role if its login step names the role, and a trust policy of the ro
 workflow or Terraform does not show the name, the job may use each role that accepts its token.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase

@@ -1,7 +1,5 @@
 """State the assumption that environments have different roles in a secret or variable with the same name."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from auditor.collect.resolve.production_roles import list_assumed_roles, list_stored_parts

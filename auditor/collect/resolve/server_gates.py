@@ -1,7 +1,5 @@
 """Decide with the approver groups on the gocdnext server whether the gates in pipeline files exclude authors."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from msgspec.structs import replace

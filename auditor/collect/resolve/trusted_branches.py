@@ -5,8 +5,6 @@ decides: `release/1.4` is probably protected, a branch for one change (`feature/
 the result is unknown.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Mapping
 from fnmatch import fnmatchcase

@@ -4,8 +4,6 @@ This applies only if `scope.production` is not configured, and only to neutral n
 `prod` or `staging` are clear without that file.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Find images whose workflow stores attestations only at GitHub, if these were not read."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Ask for the charts that production gets from the organization's own registry, but that no audited repository has."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

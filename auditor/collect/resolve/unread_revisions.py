@@ -1,7 +1,5 @@
 """Withdraw the passed results of files that production gets from another revision."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

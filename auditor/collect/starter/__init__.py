@@ -9,8 +9,6 @@ writes a file. After each step, all Pods can be replaced, and a release works.
 - `signers`, `policies` and `configuration` add the admission policies, and declare whom they trust.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from types import ModuleType
 

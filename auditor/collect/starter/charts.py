@@ -3,8 +3,6 @@
 Templates are no YAML, so this module reads their lines. It copies expressions as they are written.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from pathlib import Path

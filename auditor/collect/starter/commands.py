@@ -1,7 +1,5 @@
 """Rewrite the lines of the commands that deploy: a digest instead of a tag, and Helm without waiting."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from fnmatch import fnmatchcase

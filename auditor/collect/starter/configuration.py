@@ -1,7 +1,5 @@
 """Declare the signers and builders of the starter in auditor.yaml."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Mapping, Sequence
 from fnmatch import fnmatchcase

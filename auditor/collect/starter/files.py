@@ -1,7 +1,5 @@
 """Describe changes to the lines of a team's file. If the layout is unusual, an edit is an instruction instead."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Add the starter to the workflows of GitHub Actions."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterator, Sequence

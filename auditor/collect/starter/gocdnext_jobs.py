@@ -3,8 +3,6 @@
 Each new job joins an existing stage, and `needs` orders it there.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterator, Sequence

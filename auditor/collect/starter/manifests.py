@@ -1,7 +1,5 @@
 """Add Rollouts to kustomizations and plain manifests, and later take the Pods from their Deployments."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Write the admission policies of the starter, and the delivery that applies them."""
 
-from __future__ import annotations
-
 import posixpath
 import shlex
 import textwrap

@@ -1,7 +1,5 @@
 """Work out who signs each image after step 1."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """What a step of the starter consists of, and what it asks for."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from pathlib import Path

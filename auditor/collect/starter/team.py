@@ -1,7 +1,5 @@
 """Find the images that a team releases, and the workloads that run them in production."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Sequence
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Fill the templates of the starter. `__NAME__` is a slot."""
 
-from __future__ import annotations
-
 import re
 from importlib.resources import files
 

@@ -1,7 +1,5 @@
 """Try the edits of a step in memory, so that none is printed that would damage a file."""
 
-from __future__ import annotations
-
 import itertools
 import os
 import re

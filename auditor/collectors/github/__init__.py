@@ -1,8 +1,6 @@
 """Collector `github`: read the settings of repositories on GitHub, the rules of their production branches and
 environments with all bypasses, merged changes and deployments."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Collection, Iterator, Mapping

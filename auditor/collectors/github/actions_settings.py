@@ -3,8 +3,6 @@
 GitHub documents them in REST, "Actions": "Permissions", "Policies" and "OIDC", and in "Deployments": "Protection rules".
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import partial
 from typing import Any

@@ -2,8 +2,6 @@
 permission."""
 # ruff: noqa: SLF001 - an API passes requests to the API of other credentials
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field

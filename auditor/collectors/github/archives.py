@@ -6,8 +6,6 @@ GitHub creates archives with `git archive`, which omits files with the attribute
 repository does not contain.
 """
 
-from __future__ import annotations
-
 import gzip
 import hashlib
 import io

@@ -1,7 +1,5 @@
 """One attempt to read a repository with one credential: what it costs, and which stored responses it reuses."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator
 from contextvars import ContextVar

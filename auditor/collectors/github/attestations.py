@@ -4,8 +4,6 @@ GitHub documents them in "List attestations" (REST). A list contains each bundle
 Such a link is a credential, so it is recorded without its query.
 """
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Remember which repositories were read before a rate limit, so that the next run continues with the others."""
 
-from __future__ import annotations
-
 import contextlib
 
 import msgspec

@@ -5,8 +5,6 @@ GitHub documents them in "List environments" (REST) and in "Deployments and envi
 They are read after the branches, because the option "Protected branches only" depends on which branches are protected.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
 from typing import Any

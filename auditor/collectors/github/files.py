@@ -1,7 +1,5 @@
 """Read single files of any repository on GitHub, such as the workflows and actions that a repository uses."""
 
-from __future__ import annotations
-
 import base64
 from fnmatch import fnmatchcase
 from itertools import islice

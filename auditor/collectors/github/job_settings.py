@@ -1,8 +1,6 @@
 """Read the settings on which the jobs of a repository depend: the names of secrets and variables, installed Apps, deploy
 keys and runners (GitHub Docs, REST, "Actions" and "List app installations for an organization")."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import cached_property, partial
 from typing import Any

@@ -1,7 +1,5 @@
 """Read when the labels of a pull request were added and removed, for the collectors of CI servers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import UTC, datetime
 from fnmatch import fnmatchcase

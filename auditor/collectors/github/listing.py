@@ -1,7 +1,5 @@
 """List the repositories of an owner with every credential, because each of them may be able to read other ones."""
 
-from __future__ import annotations
-
 import contextlib
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Read the errors that GitHub finds in CODEOWNERS (GitHub Docs, REST, "List CODEOWNERS errors")."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec import UNSET

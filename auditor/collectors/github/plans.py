@@ -1,8 +1,6 @@
 """Determine the plan of the owner of a private repository. GitHub returns its name only to owners and to tokens with the
 permission Plan (GitHub Docs, REST, "Get an organization"), but other responses can prove it."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.collectors.github.repository import GithubRepository

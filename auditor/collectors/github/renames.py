@@ -1,8 +1,6 @@
 """Find the repositories that a Git remote or `services` names by a former name. GitHub redirects such a name until
 another repository takes it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from auditor.analysis.scope.services import is_glob

@@ -1,8 +1,6 @@
 """Determine which repositories are read: those that are configured by name, and those that match a glob. Globs do not
 include archived repositories, forks and excluded ones; these are listed with the reason."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass

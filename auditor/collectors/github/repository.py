@@ -1,7 +1,5 @@
 """A repository on GitHub with its requests, and gaps for failed requests."""
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass

@@ -1,8 +1,6 @@
 """Tell how long GitHub keeps checks, which the register of changes needs as evidence of tests (GitHub Docs, REST, "Get
 artifact and log retention settings for a repository")."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from urllib.parse import urlsplit
 

@@ -1,7 +1,5 @@
 """Read the repositories of an owner in parallel, in the order that makes the most of the rate limit."""
 
-from __future__ import annotations
-
 import sys
 import time
 from collections import Counter

@@ -1,8 +1,6 @@
 """Read the settings of a repository (GitHub Docs, REST, "Get a repository"). REST returns merge methods only to
 accounts with write access, but GraphQL to all readers."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Help to set up the source `github`: its lines in auditor.yaml, and links to GitHub's forms for credentials."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Iterator
 from typing import Any

@@ -5,8 +5,6 @@ A shortcut is taken only for a complete and ordinary response. In every other ca
 earlier recording, the REST request is sent. Other owners keep these requests, because they are more direct evidence.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import msgspec

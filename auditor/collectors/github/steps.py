@@ -1,7 +1,5 @@
 """Read a repository step by step. If a step fails, its facts become gaps."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Callable, Iterable, Iterator
 

@@ -1,7 +1,5 @@
 """Send requests to GitHub. Import this module only to send requests, because importing `requests` is slow."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass

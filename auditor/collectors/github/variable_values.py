@@ -1,7 +1,5 @@
 """Remove the values from GitHub's lists of variables, before a response is stored or quoted."""
 
-from __future__ import annotations
-
 import msgspec
 
 from auditor.readers.text.regex import compile_lazily

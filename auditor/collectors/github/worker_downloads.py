@@ -1,7 +1,5 @@
 """Download archives on a worker, with the credentials in its own environment."""
 
-from __future__ import annotations
-
 from auditor.collectors.github.api import Api
 from auditor.collectors.github.credentials.auth import APP, KEY, TOKENS, Credentials, read_credentials
 from auditor.errors import UsageError, WorkerError

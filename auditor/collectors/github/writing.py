@@ -1,7 +1,5 @@
 """Publish reports and comments on GitHub. These responses are not evidence and are not recorded."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

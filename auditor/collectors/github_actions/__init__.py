@@ -16,8 +16,6 @@ Approval gates are settings on GitHub, and a deployment can continue in another 
 `collect/resolve/handovers.py` connects the jobs with their gates, commits and dispatches.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path

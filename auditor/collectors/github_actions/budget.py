@@ -3,8 +3,6 @@
 The work is counted and not timed, so that every machine gives the same report.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from msgspec import Struct, field

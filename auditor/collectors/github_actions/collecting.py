@@ -1,7 +1,5 @@
 """Collect the facts of the workflows in each configured folder."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial

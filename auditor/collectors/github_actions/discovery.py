@@ -1,7 +1,5 @@
 """Find workflows in a folder without auditor.yaml."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Estimate the work for the remaining steps of a workflow from the evaluated ones."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 MIN_SAMPLE = 100

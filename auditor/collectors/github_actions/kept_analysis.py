@@ -4,8 +4,6 @@ Without auditor.yaml, the scope is assumed from the facts of the jobs. The audit
 same analysis, with that scope. The steps are analyzed again only if the scope changes their effects.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterator
 from typing import Any
 

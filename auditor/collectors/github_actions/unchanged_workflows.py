@@ -5,8 +5,6 @@ therefore analyzed again if one of these files changes, or if an edited workflow
 of each script is still reused, if everything that it has read is the same.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 
 from msgspec import Struct

@@ -13,8 +13,6 @@ describes. `0.131` is `0.93` with the changes in the changelog. It also stands f
 merely unknown is no finding.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator

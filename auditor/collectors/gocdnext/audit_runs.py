@@ -1,7 +1,5 @@
 """List the runs of `auditor` in a pipeline."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from msgspec import UNSET, UnsetType

@@ -1,8 +1,6 @@
 """Build records from a parsed document. Values of a wrong type are interpreted as their author probably meant them, and
 unknown keys are kept in `own_nodes`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Read the manifests of the plugins from `auditor/analysis/tools/catalog/general/gocdnext.yaml`."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Mapping
 from functools import cache

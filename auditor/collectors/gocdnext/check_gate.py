@@ -1,7 +1,5 @@
 """Checks for approval gates: errors for which gocdnext rejects the file."""
 
-from __future__ import annotations
-
 from auditor.collectors.gocdnext import Version, scalars
 from auditor.collectors.gocdnext.pipeline import Job, text_of
 from auditor.model.place import At

@@ -1,7 +1,5 @@
 """Checks for jobs, after `extends` is resolved: errors other than wrong types for which gocdnext rejects the file."""
 
-from __future__ import annotations
-
 import re
 
 from auditor.collectors.gocdnext import NEWEST, Version, scalars

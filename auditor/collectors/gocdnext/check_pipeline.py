@@ -1,7 +1,5 @@
 """Checks for pipelines: errors in names, events, materials, services, notifications and the order of jobs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.collectors.gocdnext import scalars

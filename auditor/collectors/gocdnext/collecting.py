@@ -1,7 +1,5 @@
 """Collect the facts of the pipelines in each configured folder."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator
 from functools import partial

@@ -1,7 +1,5 @@
 """The context in which the steps of a job are analyzed: its pipeline, variables, secrets and artifacts."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import cached_property
 

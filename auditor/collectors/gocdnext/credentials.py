@@ -1,7 +1,5 @@
 """The credentials that a job uses, and secrets that leak through the inputs of its plugin."""
 
-from __future__ import annotations
-
 import string
 from collections.abc import Callable, Iterable
 from typing import Literal

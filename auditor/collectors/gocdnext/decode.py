@@ -1,7 +1,5 @@
 """Parse one pipeline file, and list what gocdnext rejects and ignores in it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from auditor.collectors.gocdnext import NEWEST, Version, build, check_job, check_pipeline, no_effect

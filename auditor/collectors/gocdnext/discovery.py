@@ -1,7 +1,5 @@
 """Find pipelines in a folder without auditor.yaml."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 

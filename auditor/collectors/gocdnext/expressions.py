@@ -4,8 +4,6 @@ a matrix cell), `${VAR}` and `$VAR`.
 The time is linear in the length of the text: no pattern can backtrack.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Literal
 

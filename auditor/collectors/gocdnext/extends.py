@@ -4,8 +4,6 @@ gocdnext starts with the parent, and the child can override only some keys. Othe
 `cluster` and `outputs`, are ignored without a message. The `environment` of the parent is never inherited.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Find and parse the pipeline files of a configured path."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

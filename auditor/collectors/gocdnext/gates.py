@@ -1,7 +1,5 @@
 """Build the facts of approval gates and their label overrides."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec import UNSET

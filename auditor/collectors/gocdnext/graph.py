@@ -3,8 +3,6 @@
 A job precedes another one if its stage is earlier, or if the other one needs it, directly or through other jobs.
 """
 
-from __future__ import annotations
-
 from functools import cached_property
 
 from auditor.collectors.gocdnext.pipeline import Job, Pipeline

@@ -1,7 +1,5 @@
 """List the inputs that the definition of a job shows: its plugin or image, other jobs, and caches."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from auditor.analysis.steps.context import JobContext

@@ -1,7 +1,5 @@
 """Build the facts of jobs: their effects, images, secrets and order."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Callable, Iterator, Mapping
 

@@ -1,7 +1,5 @@
 """Derive deployments from the keys `deploy`, `environment` and `cluster` of a job."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from auditor.analysis.steps.context import JobContext

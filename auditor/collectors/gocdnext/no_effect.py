@@ -1,7 +1,5 @@
 """Find keys and values that gocdnext accepts, but that have no effect or another one than it seems."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.collectors.gocdnext import NEWEST, Version

@@ -4,8 +4,6 @@
 written. Files that gocdnext rejects are parsed as far as possible.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Literal
 

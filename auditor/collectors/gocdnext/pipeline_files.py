@@ -5,8 +5,6 @@ configured path of the project has such a name, it reads only that file. It fetc
 MAX_FILE_SIZE bytes each and MAX_TOTAL_SIZE bytes in total, and does not follow links.
 """
 
-from __future__ import annotations
-
 import os
 import stat
 from collections.abc import Iterable

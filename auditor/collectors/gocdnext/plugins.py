@@ -5,8 +5,6 @@ References to the same plugin differ (`gocdnext/cosign@v1`, `ghcr.io/klinux/gocd
 the job override. An empty value selects the default of the plugin.
 """
 
-from __future__ import annotations
-
 import functools
 import re
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Checks that need all pipeline files of a repository: duplicate names, and materials and checks that never match."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.collectors.gocdnext.pipeline import Pipeline, PipelineFile, Plugin

@@ -3,8 +3,6 @@
 A string accepts the raw text of any scalar. A number must not be quoted.
 """
 
-from __future__ import annotations
-
 from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.scalars import resolve_tag
 from auditor.readers.text.yaml import Node

@@ -4,8 +4,6 @@ A shape is the name of a scalar type (`text`, `integer`, `number`, `boolean`, `a
 `KeyedMap` or an `Either`. Null is valid everywhere and means absent.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cache
 

@@ -1,7 +1,5 @@
 """Determine how a pipeline can start: from `when` or from `materials`."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from msgspec.structs import replace

@@ -1,8 +1,6 @@
 """Find references that gocdnext cannot resolve: to undeclared outputs, to jobs outside of `needs`, from one variable
 to another, and in unsupported keys."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.collectors.gocdnext import NEWEST, Version

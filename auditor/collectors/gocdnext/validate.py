@@ -3,8 +3,6 @@
 `build` reads wrong values as far as possible, so a diagnostic never hides a value.
 """
 
-from __future__ import annotations
-
 from auditor.collectors.gocdnext import scalars
 from auditor.collectors.gocdnext.pipeline import UNCLEAR
 from auditor.collectors.gocdnext.schema import Either, KeyedMap, ListOf, MapOf, Shape

@@ -3,8 +3,6 @@
 gocdnext has no variables of a manual run or of a project: all other variables come from the pipeline file.
 """
 
-from __future__ import annotations
-
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.inputs.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.scripts.script_inputs import ScriptInputs

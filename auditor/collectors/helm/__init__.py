@@ -1,8 +1,6 @@
 """Collector `helm`: render charts with Helm and the values that they are deployed with, and read their containers and
 rollouts."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from importlib.util import find_spec

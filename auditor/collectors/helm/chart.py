@@ -1,8 +1,6 @@
 """Read a chart folder completely and within limits, so that the files that are hashed are the files that are
 rendered."""
 
-from __future__ import annotations
-
 import contextlib
 import io
 import json

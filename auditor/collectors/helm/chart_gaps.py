@@ -1,7 +1,5 @@
 """The gaps of a chart whose values or output are not all known."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 

@@ -1,8 +1,6 @@
 """Determine whether information about the cluster changes what a chart renders: its API versions, existing objects, and
 whether the release is an upgrade."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec.structs import replace

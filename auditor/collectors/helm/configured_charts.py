@@ -1,7 +1,5 @@
 """Find the charts that the entries in auditor.yaml name, and add the deliveries that install them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from os.path import normpath
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Complete what a job or delivery passes to a chart with the values of its entry in auditor.yaml."""
 
-from __future__ import annotations
-
 from os.path import normpath
 from pathlib import Path
 

@@ -6,8 +6,6 @@ names no environment, or its own values with a file for production beside it. Se
 result.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from os.path import normpath, relpath
 from pathlib import Path

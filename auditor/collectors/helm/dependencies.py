@@ -1,8 +1,6 @@
 """Dependencies that a chart declares, but that charts/ does not contain. The objects of the chart itself can still be
 rendered; the objects of the missing dependencies are unknown."""
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import json

@@ -24,8 +24,6 @@ The caller runs these steps of `Charts`:
 4. `sources`, `initial_sources` and `complete` return the entries, and `notes` returns the assumptions.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Collection, Iterable, Iterator

@@ -14,8 +14,6 @@ The *owner* is the organization of the chart's repository. Its images are first-
 are third-party.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator

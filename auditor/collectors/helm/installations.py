@@ -4,8 +4,6 @@ What a job or delivery passes outranks `auditor.yaml`, and `auditor.yaml` outran
 delivery replaces is rendered as it is. So is one with `production: false`, which excludes the chart.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Pass the objects that a chart renders to `analysis/reconciliation`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from msgspec.structs import replace

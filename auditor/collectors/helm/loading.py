@@ -1,7 +1,5 @@
 """Load the charts with their values, and let Helm render the next ones while the current one is read."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterator, Sequence
 

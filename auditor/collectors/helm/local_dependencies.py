@@ -1,8 +1,6 @@
 """Dependencies from another folder of the repository (`repository: file://../common`). Helm copies them into charts/
 before it deploys the chart."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from fnmatch import fnmatchcase
 from os.path import normpath

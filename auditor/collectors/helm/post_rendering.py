@@ -1,7 +1,5 @@
 """Replace the output of Helm with the objects that the cluster gets after post-renderers and kustomizations."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import yaml

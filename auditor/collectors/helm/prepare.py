@@ -1,7 +1,5 @@
 """Check a chart and its values, and build the requests to render it."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Decide whether a folder needs the discovery of charts, which is slow to import."""
 
-from __future__ import annotations
-
 from auditor.discovery.base import MANIFEST_SUFFIXES, Discovery, File, Presence
 from auditor.readers.text.files import TERRAFORM
 from auditor.readers.text.kustomization_keys import may_render_charts

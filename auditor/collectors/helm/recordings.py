@@ -4,8 +4,6 @@ The first lines contain a hash of the inputs: the files of the chart, values, se
 recording is used only for exactly these inputs. If Helm is installed, it is used instead.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 

@@ -1,8 +1,6 @@
 """Render a chart with Helm in a process with limits: with the SDK if it is installed, otherwise with the `helm`
 executable."""
 
-from __future__ import annotations
-
 import hashlib
 import importlib.util
 import json

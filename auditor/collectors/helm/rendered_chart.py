@@ -1,7 +1,5 @@
 """What is known about a chart after it was rendered, or after this failed."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Render all objects of a chart for other collectors, with the locations of their templates."""
 
-from __future__ import annotations
-
 from os.path import normpath
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Find the workloads, migrations, rollouts, analyses and analysis templates that a chart renders."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import cache
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Obtain the rendering of a prepared chart: from Helm, or from a recording if Helm is not installed."""
 
-from __future__ import annotations
-
 import contextlib
 
 from auditor.collectors.helm import (

@@ -1,8 +1,6 @@
 """Determine which settings make a chart render a Rollout: render it again without each setting, and with the opposite
 value."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

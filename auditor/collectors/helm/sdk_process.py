@@ -1,8 +1,6 @@
 """The processes in which the Helm SDK renders charts. They are reused, because loading Helm takes a hundred
 times as long as rendering."""
 
-from __future__ import annotations
-
 import atexit
 import contextlib
 import json

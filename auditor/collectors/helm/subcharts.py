@@ -1,7 +1,5 @@
 """Find the direct subcharts of a chart, and whether values enable them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec import Struct

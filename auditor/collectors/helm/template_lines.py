@@ -1,7 +1,5 @@
 """Estimate which line of a template produced an image or another rendered line."""
 
-from __future__ import annotations
-
 import difflib
 
 from auditor.readers.text.globs import matches_pieces

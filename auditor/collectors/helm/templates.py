@@ -5,8 +5,6 @@ them can render differently in the cluster. It is reported unless it cannot cont
 includes also count.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Tell apart what an organization builds itself, and charts and images of other publishers."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from auditor.collectors.helm import dependencies

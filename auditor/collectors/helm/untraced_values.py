@@ -5,8 +5,6 @@ other values. If a workload, a digest or the steps of a rollout differ, the resu
 that the templates put after `:` or `@` in an image counts as a tag or a digest.
 """
 
-from __future__ import annotations
-
 import re
 
 from msgspec.structs import replace

@@ -5,8 +5,6 @@ reads names of folders from stdin, one JSON string per line. For each, it proces
 result to FOLDER/out, and prints an empty line. `worker.py run ARGUMENTS` executes a command.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import sys

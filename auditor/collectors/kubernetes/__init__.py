@@ -28,8 +28,6 @@ people/: finds the people who can change production workloads directly.
 patterns/: compares sets of image references and names exactly.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Literal, NamedTuple

@@ -3,8 +3,6 @@
 Only in the first case does a missing policy mean that the cluster has none.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 from pathlib import PurePosixPath

@@ -1,7 +1,5 @@
 """Collects the facts of a cluster's manifests."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import partial
 from typing import TYPE_CHECKING, NamedTuple

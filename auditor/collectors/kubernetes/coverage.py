@@ -4,8 +4,6 @@ A rule counts if it rejects every Pod in the namespace whose images fail verific
 and the worst case are both computed. The result is known where they agree.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from itertools import product
 

@@ -1,7 +1,5 @@
 """Turns coverage and exemptions into facts: which images the policies verify in each production namespace."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from msgspec import UNSET

@@ -1,7 +1,5 @@
 """Locations for values that no file contains: declarations of the scope, and defaults."""
 
-from __future__ import annotations
-
 from auditor.analysis.vocabulary.controllers import ENGINES, KYVERNO
 from auditor.evidence.context import CollectContext
 from auditor.model.place import At, source_id

@@ -23,8 +23,6 @@ The caller runs these steps of `Manifests`:
 4. `sources` returns the paths, and `notes` returns the assumptions.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Iterator
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The admission controllers: which are supported, and how to recognize their Deployments and webhooks."""
 
-from __future__ import annotations
-
 from auditor.analysis.kubernetes.installation import controller_of_address
 from auditor.analysis.kubernetes.objects import VALUES, Manifests, Object
 from auditor.analysis.kubernetes.values import items

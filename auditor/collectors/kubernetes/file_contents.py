@@ -7,8 +7,6 @@ Discovery passes most files of a repository through these functions, and parsing
 only if it contains a *mark*: a text, such as an API group, that every file of the wanted type contains.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from typing import Literal

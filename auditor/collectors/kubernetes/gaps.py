@@ -1,8 +1,6 @@
 """Gaps that concern a cluster as a whole: objects that could not be read, and unknown settings of admission
 controllers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec.structs import replace

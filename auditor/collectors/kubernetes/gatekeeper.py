@@ -1,8 +1,6 @@
 """Constraints of Gatekeeper. `auditor` does not evaluate their templates, so a constraint may reject anything that it
 matches."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.objects import Object

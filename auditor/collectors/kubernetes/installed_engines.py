@@ -1,7 +1,5 @@
 """The admission controllers of a cluster, with their settings."""
 
-from __future__ import annotations
-
 from functools import cached_property
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Pass the production objects, deliveries and kustomizations of a cluster to `analysis/reconciliation`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 from os.path import normpath

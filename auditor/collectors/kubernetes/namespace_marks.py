@@ -1,7 +1,5 @@
 """Decide without parsing whether a manifest or template may use a production namespace."""
 
-from __future__ import annotations
-
 from auditor.readers.text.regex import compile_lazily
 
 _PRODUCTION = compile_lazily(rb"(?:pr(?<![a-z]pr)(?:od|d|oduction)|live(?<![a-z]live))(?![a-z])")

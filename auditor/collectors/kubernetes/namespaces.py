@@ -1,7 +1,5 @@
 """The namespaces in manifests."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.analysis.kubernetes.objects import VALUES, Manifests, Object

@@ -1,7 +1,5 @@
 """Assigns IDs to objects."""
 
-from __future__ import annotations
-
 from pathlib import PurePosixPath
 
 from auditor.analysis import rollouts

@@ -1,7 +1,5 @@
 """The record that describes one kind of admission policy."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any, Literal
 

@@ -1,7 +1,5 @@
 """Every kind of admission policy that `auditor` reads."""
 
-from __future__ import annotations
-
 from auditor.collectors.kubernetes.builtin.kinds import KINDS as BUILTIN
 from auditor.collectors.kubernetes.kyverno.kinds import KINDS as KYVERNO
 from auditor.collectors.kubernetes.policy_kind import PolicyKind

@@ -1,7 +1,5 @@
 """Decide whether a folder needs the discovery of manifests, which is slow to import."""
 
-from __future__ import annotations
-
 from auditor.collectors.kubernetes.namespace_marks import may_name_production_namespace
 from auditor.discovery.base import MANIFEST_SUFFIXES, Discovery, File, Presence
 from auditor.discovery.manifest_names import is_named_like_manifest

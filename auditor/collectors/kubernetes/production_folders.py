@@ -1,7 +1,5 @@
 """Finds the namespaces that production gets from folders such as `overlays/prod`, and from Argo CD and Flux."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import cached_property
 from pathlib import Path

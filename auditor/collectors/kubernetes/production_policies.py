@@ -1,7 +1,5 @@
 """Evaluates the policies of a production cluster, and combines them into facts about verified images and exemptions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec.structs import replace

@@ -5,8 +5,6 @@ server rejects it, so the report must say that it has no effect. Workloads with 
 because their images are meant for production.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.analysis.kubernetes.applications_in_values import applications_in_document

@@ -1,7 +1,5 @@
 """Merges the values of a release, as far as they can be read."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from os.path import normpath
 from pathlib import Path

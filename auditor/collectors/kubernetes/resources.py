@@ -1,7 +1,5 @@
 """The Kubernetes resources that `auditor` reads, and the facts that depend on each of them."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from auditor.analysis.kinds import ADMISSION_KINDS, ROLLOUT_KINDS

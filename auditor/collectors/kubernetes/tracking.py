@@ -1,7 +1,5 @@
 """Reads the marks with which Argo CD and Flux track the objects that they apply."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.analysis.kubernetes.objects import Object

@@ -1,7 +1,5 @@
 """Finds the namespaces in which manifests run something, deploy something, or restrict with a policy what may run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.analysis.kubernetes.definitions import DEFINITION, SEPARATOR

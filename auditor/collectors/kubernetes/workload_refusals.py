@@ -1,8 +1,6 @@
 """Determines whether policies reject plain Deployments in production, so that workloads must use progressive
 delivery."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import partial
 

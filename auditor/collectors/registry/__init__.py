@@ -1,7 +1,5 @@
 """Collector `registry`: reads the images that production uses, with their signatures and attestations."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import msgspec

@@ -4,8 +4,6 @@ The threads only read and verify. The main thread adds the results in the order 
 deterministic.
 """
 
-from __future__ import annotations
-
 import logging
 import sys
 import threading

@@ -1,7 +1,5 @@
 """Read from the configuration which images to read, which registries may be accessed, and which signers are trusted."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterable, Iterator
 

@@ -1,7 +1,5 @@
 """Add the attestations that are stored only at GitHub to an image whose registry lacks an SBOM or provenance."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterator
 from typing import Literal

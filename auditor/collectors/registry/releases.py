@@ -7,8 +7,6 @@ of the tagged commit is accepted too, because a release may commit its version n
 newest 40 tags on GitHub are compared.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from fnmatch import fnmatchcase

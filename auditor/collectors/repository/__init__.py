@@ -1,8 +1,6 @@
 """Collector `repository`: read what a checkout shows without its pipelines: remote, default branch, CODEOWNERS, risk
 paths, migrations, and the configuration files of the audit."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from pathlib import Path

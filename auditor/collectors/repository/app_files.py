@@ -1,7 +1,5 @@
 """Find the configuration files of GitHub Apps. Their content is hashed, and not interpreted."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterator
 from pathlib import Path

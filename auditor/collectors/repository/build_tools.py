@@ -1,7 +1,5 @@
 """Find the package manager of a repository, so that fixes can contain its commands."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 _TOOLS = {

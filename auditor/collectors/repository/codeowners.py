@@ -5,8 +5,6 @@ The rules are those in GitHub Docs, "About code owners". Lines whose meaning is 
 are kept with the widest possible meaning, and the owners of files that they match are unknown.
 """
 
-from __future__ import annotations
-
 import string
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Collect the facts of each repository."""
 
-from __future__ import annotations
-
 import os
 import posixpath
 from collections.abc import Collection, Iterable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Find risk paths by the content of files. Names in `<>` stand for such a content."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable
 from pathlib import Path

@@ -1,8 +1,6 @@
 """Find repositories in a folder without auditor.yaml: the folder itself, those that contain files of other
 sources, and the checkouts in a folder without Git."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

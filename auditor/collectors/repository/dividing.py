@@ -1,7 +1,5 @@
 """Divide the options into parts that each read one repository."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Find the teams in CODEOWNERS that belong to another organization than the repository, and so have no write access."""
 
-from __future__ import annotations
-
 import re
 
 from auditor.collectors.repository.codeowners import CodeOwners, Note

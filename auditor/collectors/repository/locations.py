@@ -1,8 +1,6 @@
 """Find CODEOWNERS, and files that look like it. GitHub uses the first that exists of `.github/`, the root and `docs/`
 (GitHub Docs, "About code owners")."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable
 from pathlib import Path

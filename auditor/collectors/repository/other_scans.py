@@ -1,7 +1,5 @@
 """Determine whether the pipelines of unsupported CI products may scan for secrets or vulnerabilities."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from pathlib import Path
 

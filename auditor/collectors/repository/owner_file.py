@@ -1,7 +1,5 @@
 """Convert a file named CODEOWNERS to a fact."""
 
-from __future__ import annotations
-
 import stat
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Find the owners of many files quickly: rules that cannot match below a folder are not compared there."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from msgspec import Struct

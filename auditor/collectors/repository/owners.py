@@ -1,7 +1,5 @@
 """Find the files named CODEOWNERS in a repository."""
 
-from __future__ import annotations
-
 from auditor.collectors.repository import locations, owner_file
 from auditor.collectors.repository.ownerships import HINT_READABLE, RepositoryOwners
 from auditor.evidence.context import CollectContext, RepositoryRoot

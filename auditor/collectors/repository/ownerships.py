@@ -1,7 +1,5 @@
 """The owners of the files of a repository, with or without CODEOWNERS."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from msgspec import Struct

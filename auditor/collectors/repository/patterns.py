@@ -5,8 +5,6 @@ set of states is an integer with one bit for each, so that the set of a folder c
 The time is at most the product of the lengths of pattern and path.
 """
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from auditor.readers.text.globs import matches_pieces

@@ -1,7 +1,5 @@
 """Determine whether Renovate merges its own pull requests."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from msgspec import UNSET, UnsetType

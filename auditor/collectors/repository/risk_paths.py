@@ -1,7 +1,5 @@
 """Find the existing files and folders that match the globs of risk paths."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from msgspec import Struct

@@ -9,8 +9,6 @@ Terraform is not run, and remote modules are not downloaded. The steps:
 5. `entries` gives each instance its ID.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import msgspec

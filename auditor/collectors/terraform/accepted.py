@@ -1,7 +1,5 @@
 """List the tokens that a condition accepts, so that they can be compared with the tokens of jobs."""
 
-from __future__ import annotations
-
 import glob
 from itertools import islice, product
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Find AWS roles that identities of an OIDC provider can assume."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from fnmatch import fnmatchcase

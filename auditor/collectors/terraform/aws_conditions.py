@@ -1,7 +1,5 @@
 """Convert the conditions of AWS statements into formulas over the claims of a token."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from auditor.collectors.terraform.aws_policies import as_list

@@ -1,7 +1,5 @@
 """Read the statements of AWS policies from JSON, objects and data sources."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from auditor.collectors.terraform.instances import expand_dynamic_blocks, instances_by_key

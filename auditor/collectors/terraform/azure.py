@@ -1,7 +1,5 @@
 """Find federated credentials of Azure applications and managed identities."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

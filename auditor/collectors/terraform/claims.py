@@ -1,7 +1,5 @@
 """Determine what the claims of a token require of the CI run, depending on the product that issues the token."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Collect the trust policies of all Terraform folders."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Iterator
 from dataclasses import replace

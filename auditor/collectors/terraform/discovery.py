@@ -1,7 +1,5 @@
 """Discover Terraform folders with external trust policies, for projects without auditor.yaml."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from auditor.discovery.base import Discovery, File

@@ -4,8 +4,6 @@ The configured folders alone determine the IDs, so that waivers and baselines do
 files or outside module calls produce several instances of such a policy, the worst one has its ID.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from itertools import product

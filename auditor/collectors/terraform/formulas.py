@@ -5,8 +5,6 @@ always required, a term below `||` only if the other side also requires it. Nega
 do not pin a single value.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from auditor.collectors.terraform.values import has_placeholder

@@ -1,8 +1,6 @@
 """The functions of Terraform that build and read collections. The elements can be unknown, but not the collections."""
 # upstream: hashicorp/terraform internal/lang/functions.go, up to 1.13
 
-from __future__ import annotations
-
 import itertools
 import math
 from collections.abc import Callable

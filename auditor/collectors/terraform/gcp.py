@@ -1,7 +1,5 @@
 """Find Google Cloud workload identity pools, their providers, and the role bindings of their identities."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any, NamedTuple

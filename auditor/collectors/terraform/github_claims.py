@@ -4,8 +4,6 @@ Each alternative of the condition must fix them, but it can use any claim that c
 `repository_id`, `workflow_ref`, or a subject with any template.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from typing import NamedTuple

@@ -5,8 +5,6 @@ Only the names of the claims are known. A text is represented as a sequence of c
 that depend on a condition have several cases. Everything else is a requirement without a certain value.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from itertools import islice

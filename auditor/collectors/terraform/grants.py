@@ -1,7 +1,5 @@
 """Determine which identity a trust policy gives access to, and whether it belongs to production, judging by names."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Literal

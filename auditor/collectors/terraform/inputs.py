@@ -1,8 +1,6 @@
 """Find the files in a repository that set the variables of a folder: variable files in other folders, and module calls
 outside of the configured paths. Only their values are used."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Expand `for_each`, `count` and `dynamic` blocks, as far as the files determine their values."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Determine which product issues a token, from the URL of the issuer or the format of the required subjects."""
 
-from __future__ import annotations
-
 import re
 
 from auditor.analysis.oidc_subjects import parse_subject

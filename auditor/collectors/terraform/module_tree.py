@@ -4,8 +4,6 @@ A role and its permissions, or a pool and its bindings, can be in different modu
 of the other modules to a folder, so that they are evaluated like its own. Their names end in `@MODULE`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Read Terraform folders, and combine the files of each folder like Terraform."""
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Callable
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Find the permission with which the identity of a trust policy administers its cloud account."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
 from typing import Any

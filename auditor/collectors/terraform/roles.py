@@ -1,7 +1,5 @@
 """Determine the names by which a login step selects the identity of a trust policy."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from auditor.collectors.terraform.grants import IDENTITY_ARGUMENTS

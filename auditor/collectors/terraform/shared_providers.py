@@ -1,8 +1,6 @@
 """Find the role bindings of Google Cloud that share a provider. A narrower condition of such a provider would lock out
 the jobs of its other accounts, so each binding must be narrowed instead."""
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import Literal, NamedTuple
 

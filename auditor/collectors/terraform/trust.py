@@ -1,7 +1,5 @@
 """The trust that the modules for AWS, Azure and Google Cloud return."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Literal
 

@@ -5,8 +5,6 @@ A value is a text, number, Boolean, None, list or dict; `Ref` for a reference to
 reason.
 """
 
-from __future__ import annotations
-
 import contextlib
 import json
 import operator

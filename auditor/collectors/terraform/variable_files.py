@@ -4,8 +4,6 @@ Each variable file is a possible input, and so are the defaults if they are comp
 variables is combined with files that set only other variables.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from dataclasses import replace

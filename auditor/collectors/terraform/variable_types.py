@@ -1,7 +1,5 @@
 """Apply the type of a variable to its value, which adds the defaults of `optional` attributes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

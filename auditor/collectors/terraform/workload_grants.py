@@ -1,7 +1,5 @@
 """Find the permissions that change workloads without administering an account: those for EKS, GKE, AKS and Cloud Run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

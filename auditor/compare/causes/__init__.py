@@ -6,8 +6,6 @@ version explains it. `changed_inputs` lists the files, settings and events that 
 change. A run stores this decision in its causes.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 

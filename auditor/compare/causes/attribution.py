@@ -1,7 +1,5 @@
 """Assign each difference to one cause. If several causes are possible, the cause is `unknown`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import islice

@@ -4,8 +4,6 @@ Facts then also differ because of the version, and responses of servers differ a
 only if both its source and a fact that the control reads changed. In doubt, it counts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 from typing import Any

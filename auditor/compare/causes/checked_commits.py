@@ -3,8 +3,6 @@
 Of the files, this only covers the repository of `auditor.yaml`. It requires the older commit of that repository.
 """
 
-from __future__ import annotations
-
 from functools import cached_property
 
 from msgspec import Struct

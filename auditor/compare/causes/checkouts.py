@@ -1,7 +1,5 @@
 """Find the commits behind causes in the Git checkouts of the audited folder. Without a checkout, they stay unknown."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import posixpath

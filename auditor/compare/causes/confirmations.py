@@ -1,7 +1,5 @@
 """Changes of confirmations, and the results that they explain."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 

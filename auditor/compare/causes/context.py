@@ -1,7 +1,5 @@
 """What the search for causes knows about the two audits."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Collection, Mapping, Sequence
 from functools import cached_property

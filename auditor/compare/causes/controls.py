@@ -1,7 +1,5 @@
 """Changes of parameters, and of the settings that select which controls and results count."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

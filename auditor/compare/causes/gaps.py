@@ -1,7 +1,5 @@
 """Sources that can no longer be read, or can be read again."""
 
-from __future__ import annotations
-
 from collections import Counter
 from functools import cached_property
 

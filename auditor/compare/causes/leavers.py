@@ -1,7 +1,5 @@
 """Changes of the list of leavers. Reports contain only the leavers whose last day has passed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.compare.causes.context import Audits, RuleChange, format_names

@@ -1,7 +1,5 @@
 """Sources that are no longer where `auditor.yaml` expects them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import cached_property
 

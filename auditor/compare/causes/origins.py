@@ -1,7 +1,5 @@
 """Find the file, setting or event that a changed fact comes from."""
 
-from __future__ import annotations
-
 from functools import cached_property
 
 from msgspec import Struct

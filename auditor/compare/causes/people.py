@@ -1,7 +1,5 @@
 """Find the cause of a changed number of people. The number summarizes other controls, so it shares their cause."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from auditor.compare.causes.attribution import Attribution, Case, Explanation

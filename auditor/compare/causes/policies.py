@@ -1,8 +1,6 @@
 """Changes of the policies and of `auditor` itself. The direction of changed logic cannot be determined, so it may weaken
 the rules."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Collection, Iterator

@@ -4,8 +4,6 @@ An added bypass actor cannot repair a CODEOWNERS file, so it must not cast doubt
 facts that depend on a setting, and METADATA names the facts that a control reads. In doubt, an edit reaches a control.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from auditor.model.cause import Cause

@@ -1,7 +1,5 @@
 """Changes of what is audited and trusted: `scope` and `sources`."""
 
-from __future__ import annotations
-
 import posixpath
 from collections import Counter
 from collections.abc import Iterator

@@ -4,8 +4,6 @@ This is the only such decision. A run stores it in its causes, from which `histo
 evidence bundle take it. "Upgrade" stands for any other version or build, also an earlier one.
 """
 
-from __future__ import annotations
-
 from msgspec import Struct
 from msgspec.structs import replace
 

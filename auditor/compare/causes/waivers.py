@@ -1,7 +1,5 @@
 """Changes of waivers."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 

@@ -6,8 +6,6 @@ previous versions are therefore restored before the newer side is evaluated. Ser
 (`servers.py`).
 """
 
-from __future__ import annotations
-
 from functools import partial
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Describe the waivers and confirmations that a change adds or edits, for the people who review it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec import UNSET

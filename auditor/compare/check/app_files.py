@@ -3,8 +3,6 @@
 The token of a workflow cannot list Apps. Its reports therefore lack these questions, and show no lapse.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Find the commits before and after a change."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from auditor.errors import UsageError

@@ -1,7 +1,5 @@
 """Read the files on both sides of a change. Paths are relative to the root of the repository."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Find the changed files that an unrendered chart uses. Paths are relative to the root of the repository."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Collection
 

@@ -1,7 +1,5 @@
 """Compare the evaluations of both sides of a change."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from msgspec import UNSET, Struct

@@ -3,8 +3,6 @@
 The release had this finding before the change. With the policy, it stops production.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
 

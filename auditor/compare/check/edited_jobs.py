@@ -1,7 +1,5 @@
 """Decide whether the edit of a workflow can affect a job whose effects are unknown."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from auditor.compare.check.changed_files import read_file

@@ -1,7 +1,5 @@
 """Set aside the rules that a change edits, and evaluate separately what they would change."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 

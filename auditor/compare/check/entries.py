@@ -6,8 +6,6 @@ name. Each side gets only the jobs that exist there, unless its own entry lists 
 that the change adds to `excluded_jobs` is excluded at once, which is a weakened rule.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Collect and evaluate the evidence of both sides of a change."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from pathlib import Path
 

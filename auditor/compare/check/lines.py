@@ -1,7 +1,5 @@
 """Find the lines that the change edits."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 

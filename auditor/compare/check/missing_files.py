@@ -1,7 +1,5 @@
 """Require the files that a partial clone lacks and that were only searched, if they could change the comparison."""
 
-from __future__ import annotations
-
 import posixpath
 from pathlib import Path
 

@@ -1,8 +1,6 @@
 """Find the changes that only move secrets into environments. Such a secret was available to every branch before, so the
 question where it is stored now is no new risk."""
 
-from __future__ import annotations
-
 from auditor.analysis.questions.identities import MISSING_PERMISSION
 from auditor.model.evidence import Evidence
 from auditor.model.facts.pipelines import Job

@@ -4,8 +4,6 @@ A team introduces an admission policy or a Rollout in steps, because doing so at
 findings, but the workloads are not less protected than without the safeguard.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from functools import cached_property
 

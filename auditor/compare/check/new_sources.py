@@ -6,8 +6,6 @@ state that the scheduled audit evaluates the source. Mutable code of third parti
 out, because they have questions of their own.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Find the files that can change the workloads of a kustomization that was not built completely."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import suppress

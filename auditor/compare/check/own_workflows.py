@@ -3,8 +3,6 @@
 Each run before the change needs a run after it that is at least as strict, in any file of the repository.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Find out whether the target branch of a change requires the review of code owners."""
 
-from __future__ import annotations
-
 from msgspec import UNSET, UnsetType
 
 from auditor.model.evidence import Evidence

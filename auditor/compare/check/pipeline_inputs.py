@@ -1,7 +1,5 @@
 """Find the changed files that an unevaluated pipeline refers to. Paths are relative to the root of the repository."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 from fnmatch import fnmatchcase

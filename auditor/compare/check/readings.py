@@ -1,7 +1,5 @@
 """Find the edits of the file with readings, which can decide the tests of earlier changes in the register."""
 
-from __future__ import annotations
-
 import codecs
 from collections.abc import Iterator
 from contextlib import suppress

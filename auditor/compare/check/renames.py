@@ -1,7 +1,5 @@
 """Follow files from the older to the newer side: renamed, moved to a submodule, or unchanged."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections import Counter

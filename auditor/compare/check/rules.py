@@ -4,8 +4,6 @@ If a change edits them, their previous versions apply. The report lists the edit
 controls that they would disable.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 from collections.abc import Iterable, Iterator

@@ -4,8 +4,6 @@ The check evaluates the `auditor.yaml` of a change to find what it relaxes. Its 
 job contacts, or which login program of a kubeconfig it starts. A check never opens the run store.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections import defaultdict
 from collections.abc import Iterator

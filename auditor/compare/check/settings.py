@@ -1,7 +1,5 @@
 """Find the controls that edited rules would disable or relax after the merge."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Container, Iterable, Iterator, Mapping
 from pathlib import Path

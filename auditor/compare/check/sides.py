@@ -1,7 +1,5 @@
 """Decide the result of a check from the differences between both sides, and from what the change weakens."""
 
-from __future__ import annotations
-
 from functools import partial
 from pathlib import Path
 

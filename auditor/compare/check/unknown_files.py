@@ -1,8 +1,6 @@
 """Find the changed files whose results are unknown before and after a change. A regression in them causes no
 difference."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 from pathlib import Path

@@ -3,8 +3,6 @@
 An audit assumes that such a job does not change production. The change that adds it must state this.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

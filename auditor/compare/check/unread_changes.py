@@ -1,8 +1,6 @@
 """Changed files that affect releases, but that `auditor` cannot evaluate. A comparison without differences would
 otherwise look as if they were harmless."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from pathlib import Path, PurePosixPath
 

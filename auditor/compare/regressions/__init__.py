@@ -5,8 +5,6 @@ what remains of the starting point, so no older run is needed. `first_seen` deci
 and `unread` which improvements are no fixes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from functools import cached_property
 from typing import NamedTuple

@@ -9,8 +9,6 @@ The edit explains a result only if the earlier evidence gives this result under 
 Without a proof, the result is a regression.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import cached_property
 

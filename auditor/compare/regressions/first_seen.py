@@ -1,7 +1,5 @@
 """Decide whether a result is only new because the audit reads or evaluates more than before, or continues what it showed."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import cached_property
 

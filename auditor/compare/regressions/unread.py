@@ -4,8 +4,6 @@ Outages have transient gaps. This module covers the losses that look permanent: 
 longer read, and a file that became unreadable.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 from functools import cached_property

@@ -5,8 +5,6 @@ credentials; `text(setup)`; and optionally `advice(setup)`, which is printed.
 The comment `TODO:` marks each value that the user must replace.
 """
 
-from __future__ import annotations
-
 import importlib
 import json
 import re

@@ -1,7 +1,5 @@
 """Generate a Kubernetes CronJob."""
 
-from __future__ import annotations
-
 from auditor.config.schedules import REGION, ROLE, TODO, Setup, cron_expression
 
 PATH = "audit-cronjob.yaml"

@@ -1,7 +1,5 @@
 """Generate the GitHub Actions workflow that checks pull requests."""
 
-from __future__ import annotations
-
 from auditor.config.schedules import CHECKOUT, Setup
 from auditor.config.schedules.github_workflow import TOKEN_SECRET
 from auditor.readers.github_servers import OPTION_VARIABLE

@@ -1,7 +1,5 @@
 """Generate a GitHub Actions workflow."""
 
-from __future__ import annotations
-
 from auditor.config.schedules import CHECKOUT, REGION, ROLE, TODO, Setup, cron_expression
 
 PATH = ".github/workflows/audit.yml"

@@ -16,8 +16,6 @@ example, "`duties.gate_quorum` fails for job `deploy-prod`" gets the quoted line
 Waivers are already part of the evaluation. `policy/build_report.py` applies confirmations and the baseline afterwards.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Collection, Mapping
 from operator import attrgetter

@@ -7,8 +7,6 @@ changes production, with the paths by which someone can change it and the number
 Each `_with_…` function returns the results of other controls unchanged.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from operator import attrgetter
 

@@ -9,8 +9,6 @@ The input has one *row* (`SubjectResult`) for each control, aspect and resource.
 - A required control that was not evaluated has no rows. It gets unknown results.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from functools import cache
 from typing import Any, NamedTuple

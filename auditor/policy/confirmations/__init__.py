@@ -24,8 +24,6 @@ and dates with waivers (`policy/waivers.py`).
 4. `drafts` prepares new and renewed confirmations for `auditor confirm`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
 from typing import TYPE_CHECKING
 

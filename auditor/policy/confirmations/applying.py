@@ -17,8 +17,6 @@ The parameter `confirm_assumptions` makes the control that counts people strict.
 becomes an open question, and a passed result that depends on it becomes unknown.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 

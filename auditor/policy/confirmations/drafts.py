@@ -12,8 +12,6 @@ There are drafts for three cases:
 - Settings that this audit has read, but that audits with other tokens cannot read.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from itertools import chain
 

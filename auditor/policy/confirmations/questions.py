@@ -13,8 +13,6 @@ A confirmation can name:
   that read less.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from datetime import date, timedelta
 

@@ -13,8 +13,6 @@ assumption. It repeats the *fingerprint* of the question: a hash of what the aud
    or it `matches nothing`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
 from functools import cached_property
 from typing import TYPE_CHECKING

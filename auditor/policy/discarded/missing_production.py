@@ -4,8 +4,6 @@ Without `auditor.yaml`, production is assumed from names. If the assumption is w
 must not look as if production were protected.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator

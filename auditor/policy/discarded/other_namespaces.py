@@ -1,7 +1,5 @@
 """Discard unknown results of workloads that do not run in production, whatever the missing value is."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 
 from auditor.analysis.scope.declared import matches_any

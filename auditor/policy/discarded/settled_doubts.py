@@ -1,8 +1,6 @@
 """Discard the unknown results for files that a running cluster settles. Findings stay, because the next release applies
 the files."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from auditor.model.control import PARTS, Control

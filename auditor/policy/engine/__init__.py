@@ -5,8 +5,6 @@ Only this package uses a Rego engine. Both engines read JSON and return the same
 evaluated in separate processes with limits, so that a malicious policy can only prevent its own results.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any, Protocol, Self

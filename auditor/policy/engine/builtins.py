@@ -3,8 +3,6 @@
 The list is explicit, so that new functions are not allowed automatically.
 """
 
-from __future__ import annotations
-
 # Functions whose result depends on more than their arguments, with their number of arguments. In the embedded engine,
 # functions that raise an error replace them.
 IMPURE = {

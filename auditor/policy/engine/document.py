@@ -3,8 +3,6 @@
 OPA reads invalid JSON as YAML and allows 10,000 nested levels. The embedded engine allows 127.
 """
 
-from __future__ import annotations
-
 import json
 
 import msgspec

@@ -1,7 +1,5 @@
 """Run policies with the embedded engine: regorus from the package gordon-to-regorus, in separate processes."""
 
-from __future__ import annotations
-
 import hashlib
 import importlib.util
 import json

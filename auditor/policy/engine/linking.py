@@ -5,8 +5,6 @@ In one module, the same rule has a plain name. Linking renames rules, omits unus
 comparisons. docs/contributing/engine.md describes the tests that prove that it changes nothing else.
 """
 
-from __future__ import annotations
-
 import contextlib
 import functools
 import re

@@ -3,8 +3,6 @@
 One server evaluates the controls. Any other query, and each control of a group that failed, runs in its own `opa eval`.
 """
 
-from __future__ import annotations
-
 import contextlib
 import functools
 import hashlib

@@ -1,7 +1,5 @@
 """Keep policies compiled in one `opa run --server`, because compiling takes longer than evaluating a small audit."""
 
-from __future__ import annotations
-
 import http.client
 import json
 import os

@@ -4,8 +4,6 @@ A message contains `--> FILE:LINE:COLUMN`, an excerpt and `error: TEXT`. Other l
 messages have no location.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any

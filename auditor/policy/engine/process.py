@@ -1,7 +1,5 @@
 """Send requests to a worker process, which runs `worker.py`, and end it after a timeout."""
 
-from __future__ import annotations
-
 import json
 import marshal
 import os

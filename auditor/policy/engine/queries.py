@@ -1,8 +1,6 @@
 """Build the queries for controls, and convert their values. If a query fails, find the control that causes it. Both
 engines use this module."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Mapping, Sequence

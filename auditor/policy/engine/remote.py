@@ -1,7 +1,5 @@
 """Evaluate documents on the workers of a Dask scheduler. Each worker starts the same engine with the same limits."""
 
-from __future__ import annotations
-
 import threading
 import weakref
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence

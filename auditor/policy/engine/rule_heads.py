@@ -4,8 +4,6 @@ OPA omits only such a result. regorus also discards the earlier results of the d
 falsely. This module reads tokens, because the engine of `verify.html` returns no syntax tree.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

@@ -1,8 +1,6 @@
 """Validate values with JSON Schema. This always uses the embedded engine, so that the result does not depend on
 `--engine`."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from typing import Any

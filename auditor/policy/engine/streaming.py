@@ -1,7 +1,5 @@
 """Run work in threads: a stream of items, in order and without reading more items than necessary, or a single call."""
 
-from __future__ import annotations
-
 import contextlib
 import functools
 import sys

@@ -4,8 +4,6 @@ A browser has no processes. Each instance of the WebAssembly module has its own 
 one. Where the two builds can differ, this engine raises BrowserLimitation instead of returning a result.
 """
 
-from __future__ import annotations
-
 import importlib
 from collections.abc import Callable, Mapping
 from types import SimpleNamespace

@@ -5,8 +5,6 @@ and response is a header and a body. Both start with their length in eight bytes
 `marshal`, and that of a response as JSON. The process ends when its input ends.
 """
 
-from __future__ import annotations
-
 import marshal
 import os
 import sys

@@ -3,8 +3,6 @@
 All deliveries of one branch share their paths, which are named after the first of them (`analysis/path_items.py`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from auditor.analysis.extents import is_listed

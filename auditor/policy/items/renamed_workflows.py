@@ -3,8 +3,6 @@
 Only waivers with `items` follow, because nothing else shows that the findings are the same.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Sequence
 from functools import cached_property

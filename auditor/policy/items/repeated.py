@@ -1,7 +1,5 @@
 """Give each finding of a resource its own items, so that a waiver for one finding does not accept a second one."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 

@@ -5,8 +5,6 @@ policies/VOCABULARY.md lists the rules `S1` to `S20`. The text is checked first,
 engine returns.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 

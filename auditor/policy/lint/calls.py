@@ -1,7 +1,5 @@
 """Check function calls and their arguments: S5, S6, S8, S9, S10, S18."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from collections.abc import Set as AbstractSet

@@ -1,7 +1,5 @@
 """Check the rules of a control, and the parameters and evidence that it reads."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Mapping
 
 from auditor.errors import LintError

@@ -1,7 +1,5 @@
 """Check that Go and Rust read a regular expression in the same way (S8, S9)."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Check names and references across all modules: missing rules, name conflicts and recursion (S13, S15, S16, S17)."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, field
 from functools import cached_property

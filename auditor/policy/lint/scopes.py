@@ -1,7 +1,5 @@
 """Check where variables get their values: negation (S1, S4), duplicate names (S20), `with` (S14)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -4,8 +4,6 @@ The embedded engine needs exponential time for nested literals and rejects long 
 are not parsed.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

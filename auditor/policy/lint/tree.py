@@ -4,8 +4,6 @@ A node is a mapping with one key: its kind. The value contains its fields. `span
 has no version number, so all supported kinds are listed here. Other kinds cause a finding.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property

@@ -3,8 +3,6 @@
 Unknown keys, wrong types and a block that is not directly above `package` are errors with file and line.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from typing import Any, Literal

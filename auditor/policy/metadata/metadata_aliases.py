@@ -1,7 +1,5 @@
 """Accept the METADATA keys of earlier versions, such as `requires` for `reads`."""
 
-from __future__ import annotations
-
 import msgspec
 
 from auditor.model.control import ABSENT

@@ -5,8 +5,6 @@ the policy and of the code that parses it. A browser has no cache folder, so `ve
 of the built-in policies.
 """
 
-from __future__ import annotations
-
 import contextlib
 import functools
 import hashlib

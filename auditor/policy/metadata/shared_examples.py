@@ -1,7 +1,5 @@
 """Resolve the `remediation_examples` that refer to a constant in `policies/lib/examples`, without starting an engine."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cached_property
 from textwrap import dedent

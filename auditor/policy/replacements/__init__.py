@@ -4,8 +4,6 @@ A replaced control still runs, but only to list its resources. If the replacemen
 `coverage` gives it an unknown result.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from msgspec import UNSET

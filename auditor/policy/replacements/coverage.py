@@ -1,8 +1,6 @@
 """Find the resources of a replaced control that its replacement does not cover. They get an unknown result, because a
 replacement without results would otherwise hide their findings."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import cached_property
 

@@ -1,7 +1,5 @@
 """Describe a change: its pull request, and who wrote, approved and merged it."""
 
-from __future__ import annotations
-
 from auditor.model.facts.hosting import Approval, Change
 
 BOT = "[bot]"

@@ -1,7 +1,5 @@
 """Select the remediation examples for the CI systems that the audited repositories use."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 
 from auditor.model.control import with_named_examples

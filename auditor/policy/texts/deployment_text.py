@@ -1,7 +1,5 @@
 """Describe a deployment: its commit, and who started and approved it."""
 
-from __future__ import annotations
-
 from auditor.model.facts.deployments import Deployment, DeploymentApproval
 from auditor.model.facts.hosting import UNKNOWN_ACCOUNT
 from auditor.readers.text.regex import compile_lazily

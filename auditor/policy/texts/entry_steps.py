@@ -1,7 +1,5 @@
 """Add to the findings about outsiders where their value enters a job and where it becomes code."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.model.evidence import Evidence

@@ -1,7 +1,5 @@
 """Direct the fix of a finding in a generated workflow to the file from which it is generated."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from msgspec.structs import replace

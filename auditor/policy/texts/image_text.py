@@ -1,7 +1,5 @@
 """Describe an image: its tag, attestations outside of its registry, and whether it runs in a cluster."""
 
-from __future__ import annotations
-
 from auditor.model.facts.images import Image
 from auditor.model.report import NOT_OBSERVED
 

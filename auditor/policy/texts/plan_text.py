@@ -1,7 +1,5 @@
 """Add the limits of GitHub's plans to the fixes and answers of a report."""
 
-from __future__ import annotations
-
 from typing import TypeVar
 
 from msgspec.structs import replace

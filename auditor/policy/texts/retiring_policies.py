@@ -1,7 +1,5 @@
 """Announce that Kyverno plans to stop executing the kinds of policy that protect production."""
 
-from __future__ import annotations
-
 from auditor.model.evidence import Evidence
 from auditor.model.ids import parent_of
 from auditor.words import join_words, shorten_list

@@ -1,7 +1,5 @@
 """Add the commands for settings on GitHub to findings. A policy states only what to change."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import cached_property
 

@@ -1,7 +1,5 @@
 """Find the commit that changed a value in a file. Unlike `git blame`, this also works for removed lines."""
 
-from __future__ import annotations
-
 import os
 import stat
 import sys

@@ -1,7 +1,5 @@
 """Determine the commit of a work tree and of its default branch from the files in `.git`."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -4,8 +4,6 @@ Uses dulwich, a pure Python implementation, because git would apply the configur
 hooks.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 import re

@@ -1,7 +1,5 @@
 """List the versions of a file since it was added, also across renames and merges."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterator
 

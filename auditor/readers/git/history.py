@@ -1,7 +1,5 @@
 """Read who wrote the commits of a repository, and the files of earlier commits."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Find parts of a repository that are not in the work tree: empty submodules, and files outside a sparse checkout."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Report the files that a comparison needs but a partial clone has not downloaded."""
 
-from __future__ import annotations
-
 import logging
 import shlex
 from collections.abc import Iterator, Sequence

@@ -4,8 +4,6 @@ Each such file is required, unless its reader uses `mark_search` or `mark_search
 decides about those.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar

@@ -3,8 +3,6 @@
 A tag alone proves nothing, because everyone who can push can tag any commit. The content of the commit decides.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from auditor.readers.git.commits import Commits

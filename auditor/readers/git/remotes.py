@@ -1,7 +1,5 @@
 """Convert the URL of a remote to `host/owner/name`, without credentials."""
 
-from __future__ import annotations
-
 import string
 from urllib.parse import unquote, urlsplit
 

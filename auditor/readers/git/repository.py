@@ -3,8 +3,6 @@
 Programs and included files that the configuration names are ignored.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Determine what a revision in a manifest or an address names, and therefore whether it can move."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.readers.text.regex import compile_lazily

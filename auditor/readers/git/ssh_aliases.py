@@ -3,8 +3,6 @@
 `ssh -G` is not used, because it runs the commands of `Match exec`.
 """
 
-from __future__ import annotations
-
 import glob
 import os
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Add the files of submodules to both sides of a comparison."""
 
-from __future__ import annotations
-
 import shutil
 from contextlib import closing
 from pathlib import Path

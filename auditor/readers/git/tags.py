@@ -1,7 +1,5 @@
 """List the tags of a git repository from its files, without running git."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

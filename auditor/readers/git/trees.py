@@ -3,8 +3,6 @@
 Files that are equal on both sides are linked instead of written twice. Equal folders can exist only once.
 """
 
-from __future__ import annotations
-
 import hashlib
 import io
 import os

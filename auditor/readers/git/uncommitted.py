@@ -1,7 +1,5 @@
 """Compare files of work trees with the commits that are checked out."""
 
-from __future__ import annotations
-
 import os
 from collections import defaultdict
 from collections.abc import Iterable, Iterator

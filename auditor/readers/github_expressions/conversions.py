@@ -1,7 +1,5 @@
 """Convert and compare values as GitHub does. A test returns all results that are possible for partially known values."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from auditor.readers.github_expressions.values import (

@@ -1,7 +1,5 @@
 """Evaluate an expression for all values that its contexts can have."""
 
-from __future__ import annotations
-
 import math
 import os.path
 from collections.abc import Callable, Iterable

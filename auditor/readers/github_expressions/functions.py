@@ -1,7 +1,5 @@
 """The functions of GitHub Actions for values that are partially known."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterable

@@ -1,7 +1,5 @@
 """Read members of lists and dictionaries."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """Parse an expression into a tree, with GitHub's grammar and limits."""
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Texts that contain expressions, and the conditions of `if`."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from auditor.readers.github_expressions.evaluate import ANY_STATUS, ReadContext, Status, evaluate, get_result

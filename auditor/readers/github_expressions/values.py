@@ -1,7 +1,5 @@
 """The possible values of an expression."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable
 

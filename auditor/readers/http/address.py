@@ -1,7 +1,5 @@
 """Check URLs before secrets are sent to them: only over TLS, or to this machine."""
 
-from __future__ import annotations
-
 import ipaddress
 from urllib.parse import urlsplit
 

@@ -4,8 +4,6 @@ Anyone who can offer a branch or a clone can write an address into `auditor.yaml
 *recipient*, which comes from the same place as the credential: a variable, the kubeconfig or Docker's configuration.
 """
 
-from __future__ import annotations
-
 import base64
 import os
 from dataclasses import dataclass, field

@@ -12,8 +12,6 @@ any other: the collector decides what it means. RequestError is raised if there 
 To change something on the server, use `client.send("POST", "/hooks", {"text": "..."})`.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 import threading

@@ -1,7 +1,5 @@
 """Errors of HTTP requests."""
 
-from __future__ import annotations
-
 RETRY_HINT = "Run the command again later."
 
 

@@ -1,7 +1,5 @@
 """The requests of a run that failed for a transient reason (`RequestError.is_transient`)."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from msgspec import Struct

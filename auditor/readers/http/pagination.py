@@ -1,7 +1,5 @@
 """Read the links between the pages of a list (RFC 8288), and decide whether a stored page is still the last one."""
 
-from __future__ import annotations
-
 import re
 from urllib.parse import urlsplit
 

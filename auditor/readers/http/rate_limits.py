@@ -1,7 +1,5 @@
 """Determine how long to wait after a rate limit, such as status 429, and wait in all threads together."""
 
-from __future__ import annotations
-
 import contextlib
 import math
 import threading

@@ -1,7 +1,5 @@
 """Follow redirects without sending credentials to other hosts."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, Protocol
 from urllib.parse import urljoin

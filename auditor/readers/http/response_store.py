@@ -8,8 +8,6 @@ The folder contains everything that the credentials can read, so treat it as con
 """
 # ruff: noqa: PTH110, PTH116, PTH119, PTH123
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import os

@@ -3,8 +3,6 @@
 Import this module only where a request is sent, because importing `requests` is slow.
 """
 
-from __future__ import annotations
-
 import ssl
 import threading
 import time

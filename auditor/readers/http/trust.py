@@ -1,7 +1,5 @@
 """The certificate authorities that HTTPS connections trust, and the messages about other certificates."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import ssl

@@ -14,8 +14,6 @@ Credentials belong to the host that is contacted, which can be a mirror of the h
 machine gets them over HTTP only if they are stored for `http://HOST`.
 """
 
-from __future__ import annotations
-
 import base64
 import binascii
 import contextlib

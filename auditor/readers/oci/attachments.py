@@ -10,8 +10,6 @@ reads all:
 An empty location is normal. A location that cannot be read is a `ReadError`. It does not prevent reading the others.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator
 from contextlib import contextmanager
 from http import HTTPStatus

@@ -1,8 +1,6 @@
 """Verify the certificates of keyless signatures. They are valid for some minutes and contain the identity of a person
 or workflow."""
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import re

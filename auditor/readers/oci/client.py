@@ -6,8 +6,6 @@ means that this is unknown, for example without the permission to read.
 Import this module only where a registry is read, because importing it is slow.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from itertools import chain

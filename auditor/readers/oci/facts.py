@@ -1,7 +1,5 @@
 """Convert the signatures and attestations of an image into facts."""
 
-from __future__ import annotations
-
 import hashlib
 import logging
 from collections.abc import Callable, Iterator

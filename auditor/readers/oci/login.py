@@ -6,8 +6,6 @@ registry, to its well-known token server, and to the one in the configuration. O
 anonymous token, which is sufficient for public images.
 """
 
-from __future__ import annotations
-
 import re
 import threading
 import time

@@ -1,7 +1,5 @@
 """Images, manifests and attachments that were read from a registry."""
 
-from __future__ import annotations
-
 from typing import Any, Literal
 
 from msgspec import Struct, field

@@ -3,8 +3,6 @@
 The specification leaves it to each build system in which field it names the source repository.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

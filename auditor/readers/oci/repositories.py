@@ -1,7 +1,5 @@
 """Find the repository and commit that a dependency in SLSA provenance refers to."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

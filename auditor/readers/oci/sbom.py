@@ -1,7 +1,5 @@
 """Read SBOMs in the formats CycloneDX, SPDX 2 and SPDX 3: how many components they list, and which image they describe."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from typing import Any
 

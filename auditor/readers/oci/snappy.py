@@ -1,7 +1,5 @@
 """Decompress a Snappy block, the format in which GitHub stores the bundles of attestations."""
 
-from __future__ import annotations
-
 from auditor.readers.oci.strict_json import InvalidContent
 
 _INVALID = "it is not a valid Snappy block"

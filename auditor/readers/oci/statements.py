@@ -4,8 +4,6 @@ A valid signature does not mean that the content is useful. For example, cosign 
 content has its own checks.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import Any
 

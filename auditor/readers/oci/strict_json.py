@@ -1,7 +1,5 @@
 """Parse signed or untrusted data strictly: JSON without duplicate keys, and base64 without other characters."""
 
-from __future__ import annotations
-
 import base64
 import binascii
 import contextlib

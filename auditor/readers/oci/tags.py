@@ -1,7 +1,5 @@
 """Find the latest release among the tags of an image."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from fnmatch import fnmatchcase
 

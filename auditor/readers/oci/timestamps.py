@@ -3,8 +3,6 @@
 They are needed for transparency logs whose entries contain no time.
 """
 
-from __future__ import annotations
-
 import hashlib
 from datetime import UTC, datetime
 from typing import Any

@@ -4,8 +4,6 @@ Entries of version 1 also contain the time. Because entries are public and could
 is accepted only if it describes exactly this signature.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterator
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """Trusted signers and the verification of signatures with their keys."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress

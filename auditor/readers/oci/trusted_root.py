@@ -3,8 +3,6 @@
 It is read from a file, so that verification sends no requests (`gh attestation trusted-root`, `cosign trusted-root`).
 """
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from typing import Any
 

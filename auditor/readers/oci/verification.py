@@ -5,8 +5,6 @@ invalid or unknown. It is unknown if the key of a trusted signer could not be re
 verification is missing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from contextlib import suppress
 from datetime import datetime

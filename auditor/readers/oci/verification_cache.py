@@ -6,8 +6,6 @@ time of the run does not matter, because signatures are verified at the times in
 """
 # ruff: noqa: PTH123
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import sys

@@ -1,7 +1,5 @@
 """Set variables in declarations (`export`), and from files or output that the script reads."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from itertools import zip_longest

@@ -1,7 +1,5 @@
 """Parse features of Bash that POSIX shell does not have: `[[ ... ]]`, arrays and `{a,b}`."""
 
-from __future__ import annotations
-
 from auditor.readers.shell.spacing import skip_separators
 from auditor.readers.shell.tree import Piece, SimpleCommand, Word
 from auditor.readers.shell.words import Cursor, parse_word

@@ -1,7 +1,5 @@
 """Select the branches that can run, and keep the variables of each branch apart from those of the others."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 

@@ -1,7 +1,5 @@
 """Evaluate conditions: `test`, `[`, `[[`, the patterns of `case`, and functions that consist of them."""
 
-from __future__ import annotations
-
 import operator
 import re
 from collections.abc import Callable, Iterable, Sequence

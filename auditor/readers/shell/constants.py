@@ -4,8 +4,6 @@
 contains no such guess: each unknown part of a value is marked with `ANY` or `OPEN`.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterable, Mapping
 

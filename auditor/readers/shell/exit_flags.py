@@ -1,7 +1,5 @@
 """Find the assignments that fail a script later, as in `lint || status=1; exit $status`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from auditor.readers.shell.outcome import find_blocks

@@ -1,7 +1,5 @@
 """Expand words: replace variables and substitutions with their known values."""
 
-from __future__ import annotations
-
 import itertools
 import math
 from collections.abc import Callable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Evaluate the programs of `jq` that only build a document from texts."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections.abc import Callable, Mapping

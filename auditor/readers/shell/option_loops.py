@@ -1,8 +1,6 @@
 """Evaluate a loop once for each round if its rounds are known: `for` with a list, `while getopts`, and
 `while [ $# -gt 0 ]` with `shift`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from auditor.readers.shell import conditions, constants, outcome

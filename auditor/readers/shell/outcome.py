@@ -1,8 +1,6 @@
 """Determine which commands run after a failure: in `||` chains, branches, loops and traps. The result is
 `Command.on_failure`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from msgspec import Struct

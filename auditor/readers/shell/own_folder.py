@@ -1,7 +1,5 @@
 """Evaluate the usual substitutions with which a script finds its own folder, and the other scripts in it."""
 
-from __future__ import annotations
-
 import posixpath
 
 from auditor.readers.shell.state import State

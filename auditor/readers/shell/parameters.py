@@ -1,7 +1,5 @@
 """Apply subscripts and operators such as `${NAME%pattern}` to the value of a variable."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from fnmatch import fnmatchcase, translate

@@ -1,8 +1,6 @@
 """Parse a script into a syntax tree. Supports POSIX shell and the common features of Bash: `[[`, arrays, `$'...'` and
 process substitution."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Determine whether a loop that repeats an attempt fails its script if no attempt succeeds."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import takewhile
 

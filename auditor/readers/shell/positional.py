@@ -1,7 +1,5 @@
 """Set the positional parameters `$1`, `$2`, ..., `$#` and `$@`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 

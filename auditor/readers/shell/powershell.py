@@ -1,7 +1,5 @@
 """Classify the commands of PowerShell, and list those of a script that `powershell_translation` rejects."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from auditor.readers.text.regex import compile_lazily

@@ -4,8 +4,6 @@ A command whose failure fails the script gets `|| exit 1`. Cmdlets keep their na
 `$(Get-Value OPERANDS)`, which keeps its secrets and sources. Any other construct rejects the whole script.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 

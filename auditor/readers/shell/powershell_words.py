@@ -1,7 +1,5 @@
 """Split PowerShell into statements and words. Strings and brackets are nested tokens."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from auditor.readers.text.regex import compile_lazily

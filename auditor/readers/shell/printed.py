@@ -1,7 +1,5 @@
 """Determine the output of a command from its arguments."""
 
-from __future__ import annotations
-
 import re
 from itertools import takewhile
 

@@ -1,7 +1,5 @@
 """Evaluate the syntax tree of a script once, in order, without running anything."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import nullcontext
 from functools import partial

@@ -1,7 +1,5 @@
 """Evaluate a simple command: shell builtins, programs that start other commands, and all other programs."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

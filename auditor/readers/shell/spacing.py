@@ -1,7 +1,5 @@
 """Skip blanks, comments and line ends, and parse here-documents and redirections."""
 
-from __future__ import annotations
-
 from auditor.readers.shell.tree import Piece, Redirect, ShellError, Word
 from auditor.readers.shell.words import Cursor, HereDocument, parse_quoted, parse_word
 from auditor.readers.text.regex import compile_lazily

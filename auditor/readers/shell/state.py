@@ -4,8 +4,6 @@ Unknown values are references in a text: `${NAME}`, `$(command)`, `${{ expressio
 if a branch may have set it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from itertools import pairwise, takewhile
 from typing import Literal

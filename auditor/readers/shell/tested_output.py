@@ -3,8 +3,6 @@
 The exit code of such a command does not matter: `CODE=$(curl URL || echo 000); [ "$CODE" = 200 ]` fails without a server.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from fnmatch import fnmatchcase
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Define the syntax tree of a script. Lines are counted from 0."""
 
-from __future__ import annotations
-
 import msgspec
 from msgspec import Struct
 

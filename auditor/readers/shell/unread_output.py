@@ -4,8 +4,6 @@ Such a program can read the event, so it is unknown which branch a pull request 
 to files outside of the checkout. Other files decide nothing, because the author of the pull request can change them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from auditor.readers.shell import constants

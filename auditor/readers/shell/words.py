@@ -1,8 +1,6 @@
 """Parse words with quotes, variables and substitutions. Each function moves the cursor forward, so parsing takes
 linear time."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Find the position of each line in a block scalar, such as a script in a pipeline file."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Read cron expressions with five fields."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 from datetime import date, timedelta

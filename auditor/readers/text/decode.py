@@ -3,8 +3,6 @@
 Unknown keys and wrong types are errors with a location. For a misspelled key, the error suggests the most similar one.
 """
 
-from __future__ import annotations
-
 import functools
 import sys
 import types

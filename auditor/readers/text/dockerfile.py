@@ -1,7 +1,5 @@
 """Parse a Dockerfile into stages and instructions. Variables are not replaced."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """A file that was read, and locations in it."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from auditor.model.place import At

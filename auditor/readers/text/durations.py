@@ -1,7 +1,5 @@
 """Parse durations such as `30m`, `24h`, `400d` and `2w`, and count missing runs."""
 
-from __future__ import annotations
-
 import re
 
 _UNITS = {"m": 60, "h": 3600, "d": 86400, "w": 7 * 86400}

@@ -1,7 +1,5 @@
 """Recognize the files of a run store inside an audited folder, because they are not sources."""
 
-from __future__ import annotations
-
 import re
 import stat
 from collections.abc import Iterable

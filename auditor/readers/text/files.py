@@ -1,8 +1,6 @@
 """Read files below a root folder, with limits on size and number. Every failure raises `Unreadable` with a reason for
 the user."""
 
-from __future__ import annotations
-
 import itertools
 import os
 import re

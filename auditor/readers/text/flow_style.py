@@ -1,7 +1,5 @@
 """Write values as YAML on one line."""
 
-from __future__ import annotations
-
 import json
 
 

@@ -3,8 +3,6 @@
 Folders such as `cluster [prod]` look like a pattern. A part of the path that exists with exactly this name is not one.
 """
 
-from __future__ import annotations
-
 import glob
 import os
 from collections.abc import Sequence

@@ -3,8 +3,6 @@
 The grammar is that of the distribution project, with the defaults of Docker Hub.
 """
 
-from __future__ import annotations
-
 import string
 
 from msgspec import Struct

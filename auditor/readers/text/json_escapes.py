@@ -1,7 +1,5 @@
 """Replace the escapes of JSON that YAML does not have."""
 
-from __future__ import annotations
-
 import json
 import re
 

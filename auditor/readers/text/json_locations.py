@@ -1,7 +1,5 @@
 """Locate values in the JSON of an API response: by their line in the indented JSON."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Give the keys of a kustomization their documented spelling. Kustomize ignores their case, at any depth."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.readers.text.word_lists import WordLists

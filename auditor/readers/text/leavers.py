@@ -1,7 +1,5 @@
 """Read a list of leavers from a CSV file, as HR systems and spreadsheets save it."""
 
-from __future__ import annotations
-
 import csv
 import io
 import re

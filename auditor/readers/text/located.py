@@ -3,8 +3,6 @@
 A location has the source of its node. This is "" if the file was parsed without one, and the caller must then set it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from msgspec import Struct

@@ -3,8 +3,6 @@
 Discovery, the collectors and the two sides of a comparison share it.
 """
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Callable, Hashable, Iterator
 from contextlib import contextmanager

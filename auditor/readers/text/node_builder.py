@@ -1,7 +1,5 @@
 """Build trees of `Node`s from several sources, and keep the location of each value."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 

@@ -3,8 +3,6 @@
 Events, matrix values and callers of a workflow repeat the same scripts, and most of them do not read what differs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Mapping
 from functools import partial
 from typing import Any, TypeVar, cast

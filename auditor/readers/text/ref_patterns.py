@@ -5,8 +5,6 @@ Regular expressions are not used, because malicious patterns could make them ver
 in the pattern are stored as bits of one number.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 

@@ -1,7 +1,5 @@
 """Find references in a text: `${NAME}`, `$(command)`, `${{ expression }}`."""
 
-from __future__ import annotations
-
 import re
 
 from auditor.readers.text.regex import compile_lazily

@@ -1,7 +1,5 @@
 """Compile regular expressions on first use, because few files need them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from functools import cached_property

@@ -4,8 +4,6 @@
 are rejected by their structure. For all others, the search runs in a process that ends after `MAX_SECONDS`.
 """
 
-from __future__ import annotations
-
 import json
 import math
 import re

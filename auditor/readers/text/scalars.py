@@ -1,7 +1,5 @@
 """Resolve plain scalars to the types of YAML 1.1, like Kubernetes and Helm."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -4,8 +4,6 @@ Use the decorators at the top level of a module. Their functions share one limit
 Python code. For results of whole files, which are only needed during one audit, see `memo`.
 """
 
-from __future__ import annotations
-
 import functools
 import sys
 from collections.abc import Callable

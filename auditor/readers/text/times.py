@@ -1,7 +1,5 @@
 """Format and parse the times in evidence, records and reports: RFC 3339 in UTC, in whole seconds."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 
 

@@ -1,7 +1,5 @@
 """The state of `folders.list_once`: the listing and the small files of a folder that does not change meanwhile."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Hashable
 from contextvars import ContextVar

@@ -1,7 +1,5 @@
 """Check objects with tables of validation rules. Each row describes one reason why a product rejects an object."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Compare a version with a version range, as Helm, Argo CD and Flux do."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from auditor.readers.text.regex import compile_lazily

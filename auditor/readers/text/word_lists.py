@@ -1,7 +1,5 @@
 """Load lists of words, such as options of programs, from YAML files beside the code that uses them."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import msgspec

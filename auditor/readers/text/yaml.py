@@ -5,8 +5,6 @@ they repeat. The tree contains the raw text of scalars and their resolved tag, b
 into strings, Kubernetes into types.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

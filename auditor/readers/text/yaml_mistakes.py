@@ -1,8 +1,6 @@
 """Recognize common mistakes in text: invisible or similar characters, merge conflicts, code fences and template
 actions."""
 
-from __future__ import annotations
-
 import unicodedata
 
 from auditor.readers.text.regex import compile_lazily

@@ -1,7 +1,5 @@
 """The list of who can change production, in each of its formats."""
 
-from __future__ import annotations
-
 from importlib import import_module
 
 from auditor.model.access import AccessList

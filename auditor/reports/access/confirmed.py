@@ -1,7 +1,5 @@
 """Decide what confirmations change about who can act alone. They never add an account to those that are proven to."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from typing import NamedTuple
 

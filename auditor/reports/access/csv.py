@@ -1,7 +1,5 @@
 """The list as CSV, with one row for each entry. The first four columns are those that tools for access reviews import."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.model.access import AccessChange, AccessList

@@ -1,7 +1,5 @@
 """The list as one HTML file. It loads nothing and has no script."""
 
-from __future__ import annotations
-
 from importlib.resources import files
 
 from markupsafe import Markup

@@ -1,7 +1,5 @@
 """The list as JSON. `auditor schema access` prints its schema."""
 
-from __future__ import annotations
-
 from auditor.model.access import AccessList
 from auditor.reports.json import encode_value
 

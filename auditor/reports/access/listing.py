@@ -3,8 +3,6 @@
 A set of services is a bit mask, so that the work does not grow with the pairs of people and services.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import islice
 from typing import Literal, NamedTuple, get_args

@@ -1,7 +1,5 @@
 """Look up the members of the groups of a list, and the permissions of its entries."""
 
-from __future__ import annotations
-
 from itertools import chain, islice
 
 from auditor.model.access import AccessEntry, AccessList, ListedGrant

@@ -1,7 +1,5 @@
 """Replace the names of people in a list. The numbers are random, so that their order reveals no name."""
 
-from __future__ import annotations
-
 import re
 import secrets
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """The list for the terminal."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from itertools import zip_longest
 

@@ -1,7 +1,5 @@
 """Texts of the list of who can change production. All formats share them."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 

@@ -1,7 +1,5 @@
 """The list as an Excel workbook. Every cell is written with its type, so that no name becomes a formula."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 

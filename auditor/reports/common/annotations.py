@@ -1,7 +1,5 @@
 """The regressions of a change as annotations, one for each line. Used in the log of a workflow and in a check run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Literal
 

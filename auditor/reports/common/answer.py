@@ -1,7 +1,5 @@
 """The answer of a report in one sentence, and its totals. All formats show the same ones."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Container
 from functools import partial

@@ -1,7 +1,5 @@
 """What results assume about the jobs and systems that deploy production. All formats use these sentences."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from auditor.analysis.custom_proofs import describe_proof

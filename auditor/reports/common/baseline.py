@@ -4,8 +4,6 @@ Only formats for people have the statuses `known`, for the findings of the basel
 on confirmations. In JSON, these results have the statuses `fail` and `unknown`.
 """
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.counted_findings import can_be_bounded, can_be_narrowed

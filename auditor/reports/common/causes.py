@@ -1,7 +1,5 @@
 """Texts and groups for the causes of a comparison. All formats and notifications share them."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 from msgspec.structs import replace
 

@@ -18,8 +18,6 @@ Terms:
   code is 1 for a new or worse finding, and 3 for a new unknown result, a new question, or lost evidence.
 """
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from auditor.analysis.questions import accepted_bypasses

@@ -1,7 +1,5 @@
 """Texts and groups for a comparison with an older report. All formats share them."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping
 

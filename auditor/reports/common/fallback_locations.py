@@ -4,8 +4,6 @@ Findings in a server response or in another repository are shown in a file that 
 line that declares the scope. Without it, it is CODEOWNERS, a pipeline file or the first file.
 """
 
-from __future__ import annotations
-
 from auditor.model.place import At
 from auditor.model.record import Record
 from auditor.model.report import Finding, Report, Result

@@ -3,8 +3,6 @@
 Such a repository usually fails many controls. The HTML report therefore folds the less urgent ones.
 """
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.model.control import PEOPLE_CONTROL

@@ -1,7 +1,5 @@
 """Findings of other tools, as formats for people show them."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from auditor.model.report import SARIF_LEVELS, ImportedRun

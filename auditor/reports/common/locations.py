@@ -1,7 +1,5 @@
 """Where people can see what `auditor` read from a server: a page to open, an image, or a command to run."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

@@ -1,7 +1,5 @@
 """The first lines of a report if no audited resource matches `scope.production`: what is missing, and text to paste."""
 
-from __future__ import annotations
-
 from auditor.model.report import MissingProduction, Report
 from auditor.readers.text.flow_style import flow_style
 from auditor.reports.common import shared

@@ -1,7 +1,5 @@
 """The problems as complete reports list them: each with its edits, their controls and their findings."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """What to do instead of a fix that the platform of a job cannot follow."""
 
-from __future__ import annotations
-
 from auditor.model.ids import local_name
 from auditor.model.report import Report, Result
 from auditor.reports.common.words import one_line

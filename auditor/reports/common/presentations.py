@@ -1,7 +1,5 @@
 """How a report is prepared for a format. Each format declares this as `presentation`."""
 
-from __future__ import annotations
-
 from functools import cached_property
 from typing import Literal
 

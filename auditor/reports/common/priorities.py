@@ -1,7 +1,5 @@
 """The problems that short formats show, and the commands that they propose."""
 
-from __future__ import annotations
-
 import shlex
 from collections import Counter
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """Word the fixes of a problem. An instruction that several of its findings share is stated once."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Hashable
 

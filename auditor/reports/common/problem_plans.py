@@ -17,8 +17,6 @@ The parts are changed in place, in two phases:
 `plan_limit` is unrelated to these plans. It states that GitHub's subscription does not offer a fix, or may not.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from msgspec.structs import replace

@@ -16,8 +16,6 @@ edit that it needs. A part is a `Problem` record too, so a problem with one edit
 A problem is *enforced* if its findings can affect the exit code. The others are *advice*, and follow the enforced ones.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from msgspec import Struct

@@ -16,8 +16,6 @@ declaration, jobs can be *assumed* to deploy it, and other systems can be *obser
 A *gap* is evidence that could not be read, with the reason.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from itertools import islice

@@ -1,7 +1,5 @@
 """What results and numbers of people rest on, in the words that all formats share."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The words for a run with `fail_for: regressions`. Such a run has not passed, even if its exit code is 0."""
 
-from __future__ import annotations
-
 from auditor.analysis.regressions import list_unread, select_severe
 from auditor.model.comparison import FAILING
 from auditor.model.control import PEOPLE_CONTROL, Key

@@ -5,8 +5,6 @@ one location, such as a line of a shared workflow, can also differ in other name
 or line of CODEOWNERS causes are grouped however few they are. The results and their counts do not change.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Sequence
 
 from auditor.model.report import Reason, Report, Result

@@ -4,8 +4,6 @@ A cause is one setting (the rules of a branch, an environment, a key), one past 
 that a repository repeats. A finding keeps its own fix, unless the fields show that the fix of another one resolves it.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterable
 

@@ -1,7 +1,5 @@
 """Join the proven fixes of a service into steps, in a safe order. All formats share them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Texts and groups for the number of people that a change to production needs. All formats share them."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 

@@ -1,7 +1,5 @@
 """What all formats share: the order of results, headlines, locations and reasons. For escaping, see `words`."""
 
-from __future__ import annotations
-
 import json
 import posixpath
 import re

@@ -1,7 +1,5 @@
 """A path to production as five stages, for comparisons and diagrams."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """How directly a finding lets somebody change production. This orders the plans, and problems of equal severity."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.analysis.vocabulary.purposes import stages_of_title

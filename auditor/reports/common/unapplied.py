@@ -1,8 +1,6 @@
 """The waivers and confirmations that have no effect, or soon lose it. Reports name them even if `audit.waivers_sound`
 is not evaluated."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from datetime import date, timedelta
 

@@ -1,7 +1,5 @@
 """What is not verified because a server was not read: the approval gates of production jobs, and effects of a change."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from auditor.analysis.questions.commands import AUDIT

@@ -9,8 +9,6 @@ affect the exit code, and *advice* otherwise. A *section* is a control family, o
 *prerequisites* for production, such as signed images. A *container* is a repository, a cluster or the organization.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from itertools import groupby

@@ -1,7 +1,5 @@
 """Who can take a path to production, and how. All formats share this sentence."""
 
-from __future__ import annotations
-
 from auditor.model.facts.services import PathPeople, ProductionPath
 from auditor.reports.common.words import one_line
 from auditor.words import and_more, join_words, plural

@@ -1,7 +1,5 @@
 """Labels that all formats share, and escaping of untrusted text."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterable, Sequence

@@ -4,8 +4,6 @@ JavaScript, the page can be searched and filtered.
 Long lists of findings, sources or repositories are loaded on demand (see `lazy_rows`).
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from importlib.resources import files

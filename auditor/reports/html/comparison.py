@@ -1,7 +1,5 @@
 """A comparison in the HTML report: the regressions at the top, and a mark on each row that changed."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import msgspec

@@ -1,7 +1,5 @@
 """The diagram of the paths to production: the symbol and the line of each stage, and the number of people."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """The problems of the HTML report, each with its fixes, source lines, controls and locations."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """A chart that shows the status of a control on each day, with the same information as text."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from auditor.model.history import IN_FORCE, Line, Past, State

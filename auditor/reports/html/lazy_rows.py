@@ -4,8 +4,6 @@ Short lists are in `<noscript>`, which browsers without JavaScript show. Long li
 and inflate.js decompresses them. Without JavaScript, one line for each result is shown instead.
 """
 
-from __future__ import annotations
-
 import base64
 import zlib
 from collections.abc import Callable, Iterable, Sequence

@@ -2,8 +2,6 @@
 containers by control family. The prerequisites are left to the table of services, because their results for one service
 are in several containers."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 

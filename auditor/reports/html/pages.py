@@ -1,7 +1,5 @@
 """Data for the templates of the HTML report: findings with all details, other results by name, and the filters."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import chain, groupby, islice
 from typing import Any

@@ -1,7 +1,5 @@
 """Data for the table of services in the HTML report."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from typing import NamedTuple

@@ -1,8 +1,6 @@
 """Gaps that repeat in many repositories. Like findings, their table shows the first one with the number of the others,
 and the others on demand."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ All deliveries of one branch have the same paths, which the report names after t
 delivery of each service instead, or only the tool if this is not known.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Hashable, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Data for the last tables of the HTML report: clauses of frameworks and settings."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

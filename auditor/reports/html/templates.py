@@ -1,7 +1,5 @@
 """Templates of pages, with all values escaped."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import re

@@ -1,7 +1,5 @@
 """Charts of the number of findings and of the number of people in recent runs."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from typing import NamedTuple

@@ -5,8 +5,6 @@ The encoding is canonical: UTF-8, sorted keys, two spaces, one final line feed, 
 `render(decode(render(report).encode()))` is `render(report)`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

@@ -3,8 +3,6 @@
 Most texts of a large report repeat: IDs of controls and resources, messages, fixes and quoted lines.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from sys import intern
 from typing import Any

@@ -5,8 +5,6 @@ A summary on GitHub can have 65,535 bytes. At most 65,000 are written. The worst
 section shows how many entries are left out.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from textwrap import indent
 

@@ -1,7 +1,5 @@
 """The visible part of an audit: the table of services, who can change production, and the first fixes."""
 
-from __future__ import annotations
-
 from itertools import product
 
 from auditor.analysis.questions import accepted_bypasses

@@ -1,8 +1,6 @@
 """The visible part of a comparison: the verdict, the number of people, the paths before and after, one entry for each
 cause, and what is fixed."""
 
-from __future__ import annotations
-
 from auditor.model.comparison import Comparison, Edit
 from auditor.model.report import Report
 from auditor.reports.common import causes, change_answer, change_entries, changes, unverified

@@ -1,7 +1,5 @@
 """Paths to production as a Mermaid diagram, which GitHub and GitLab render."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """The Markdown page of a comparison. Its folded details list all regressions by cause, and the other differences."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from textwrap import indent
 

@@ -1,7 +1,5 @@
 """Escaping for Markdown: untrusted text creates no links, mentions, HTML or markup."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

@@ -1,7 +1,5 @@
 """Parts of Markdown pages: sections of limited length, locations with links, and fixes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 

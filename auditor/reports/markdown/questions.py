@@ -1,7 +1,5 @@
 """The questions in Markdown."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.model.record import group_by

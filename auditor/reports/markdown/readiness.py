@@ -1,7 +1,5 @@
 """The table of services in Markdown: the worst rows for the visible part, and more rows and their reasons below."""
 
-from __future__ import annotations
-
 from auditor.model.readiness import Mark
 from auditor.model.report import Report
 from auditor.reports.common import readiness, services

@@ -1,7 +1,5 @@
 """The number of people that a change to production needs, in Markdown."""
 
-from __future__ import annotations
-
 from auditor.model.comparison import Comparison
 from auditor.model.report import Report, Result
 from auditor.reports.common import services

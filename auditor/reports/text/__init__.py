@@ -1,7 +1,5 @@
 """The report as text. On a terminal, it is one screen. Files, and terminals with `-v` or `--all`, get all details."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

@@ -1,8 +1,6 @@
 """A proposed change on one screen: the verdict, the paths before and after, one entry for each cause, and what is
 fixed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from rich.text import Text

@@ -1,7 +1,5 @@
 """The differences from an older report, with the changes that caused them."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 

@@ -16,8 +16,6 @@ A *prerequisite* is one of five numbered requirements for production, such as si
 plan" refer to the subscription, which does not offer every fix.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Callable, Hashable, Iterable, Iterator
 from itertools import islice

@@ -1,7 +1,5 @@
 """The one list of `auditor explain --edits`: the changes of files of all plans and findings, in a safe order."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from rich.text import Text

@@ -1,7 +1,5 @@
 """The part of `auditor explain --edits` that `auditor init --starter` covers: its steps, and what they replace."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 

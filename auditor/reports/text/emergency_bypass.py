@@ -1,7 +1,5 @@
 """What a step of a plan means for bypass lists: how to keep a bypass for emergencies, and which confirmations lapse."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from auditor.analysis.questions.accepted_bypasses import find_waived, is_declared

@@ -1,7 +1,5 @@
 """One result with all details: its findings, their locations, the reasons why it is unknown, and how to fix it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import islice
 

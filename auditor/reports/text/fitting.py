@@ -1,7 +1,5 @@
 """Fits a screen into a number of rows. No text is cut: a part that is too long is replaced by a shorter version."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from enum import IntEnum, auto
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """A problem with its source line and its whole fix."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from enum import IntEnum, auto
 from typing import NamedTuple

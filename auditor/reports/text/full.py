@@ -1,8 +1,6 @@
 """The complete text report: the problems, the questions, and all other results. Results that repeat in many
 repositories are shown once."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from rich.text import Text

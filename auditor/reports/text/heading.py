@@ -1,7 +1,5 @@
 """The lines around the findings of a text report: the scope, the table of control families, and the totals."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from rich.text import Text

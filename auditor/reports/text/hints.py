@@ -1,7 +1,5 @@
 """The commands that the first screen proposes. `explain` is `auditor explain` with the options for this report."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator
 

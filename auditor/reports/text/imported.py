@@ -1,7 +1,5 @@
 """Findings of other tools in the text report."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from rich.text import Text

@@ -1,7 +1,5 @@
 """The question whether a job changes production, with the lines for auditor.yaml that answer it."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """What limits the results on the first screen, apart from questions: controls without results, waivers and errors."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from rich.text import Text

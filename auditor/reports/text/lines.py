@@ -1,7 +1,5 @@
 """Lines of a text report. They are wrapped to the width of the terminal and adapted to its encoding."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING, NamedTuple, TextIO, cast
 

@@ -1,8 +1,6 @@
 """What to do, on the first screen. The first three certain problems always have their location and fix. They are listed
 under what they belong to: unreviewed content that already runs, the plan of a service, a cluster, or the others."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from rich.text import Text

@@ -1,7 +1,5 @@
 """The answer to the main question, with who can change a service."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from rich.cells import cell_len

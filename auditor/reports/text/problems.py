@@ -1,7 +1,5 @@
 """The problems of the complete report, each with its fix, its controls and its locations."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from rich.text import Text

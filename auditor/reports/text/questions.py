@@ -1,7 +1,5 @@
 """The section for questions: open ones first, then confirmations and assumptions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from msgspec.structs import replace

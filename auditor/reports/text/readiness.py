@@ -1,7 +1,5 @@
 """Which services are ready: the table with its notes, or the line of a single repository."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from rich.text import Text

@@ -1,7 +1,5 @@
 """A row or a column of the table of services, with the reason and the next step for each mark."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from rich.cells import cell_len

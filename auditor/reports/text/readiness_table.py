@@ -1,7 +1,5 @@
 """The layout of the table of services, for any width and any length of names."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 

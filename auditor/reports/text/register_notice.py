@@ -1,7 +1,5 @@
 """The notice at the start of a plan that changes branch rules."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from rich.text import Text

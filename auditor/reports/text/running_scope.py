@@ -1,7 +1,5 @@
 """The lines about running clusters: which were not read, what they show as production, and how to complete the audit."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator, Sequence
 

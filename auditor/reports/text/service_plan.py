@@ -1,7 +1,5 @@
 """The plan of one service: its steps with the commands and the text to paste, and the number of people after them."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterable, Iterator
 

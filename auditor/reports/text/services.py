@@ -1,7 +1,5 @@
 """The number of people that a change to production needs: an overview of all services, and the paths of one."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """A source line with a marked span, as a compiler prints it."""
 
-from __future__ import annotations
-
 import re
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """List the findings that keep a service from five ✓ after the last step of the starter."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.model.place import At

@@ -1,8 +1,6 @@
 """The first screen: who can change production, which services are ready, what to fix first, and what limits the
 results. Its length does not depend on the report."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """How a production job starts, in a few words."""
 
-from __future__ import annotations
-
 from auditor.model.ids import local_name
 from auditor.model.report import Report, Result
 

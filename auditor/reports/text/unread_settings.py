@@ -1,7 +1,5 @@
 """The answer for one service without a token: what deploys it, and which settings on GitHub decide who can."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from rich.text import Text

@@ -3,8 +3,6 @@
 Every cell is written with its type, so that no text becomes a formula or a link.
 """
 
-from __future__ import annotations
-
 import functools
 import io
 import operator

@@ -4,8 +4,6 @@ XlsxWriter escapes and formats each cell on its own, although most cells of a re
 these rows is the same as that of XlsxWriter.
 """
 
-from __future__ import annotations
-
 import io
 import re
 import zipfile

@@ -4,8 +4,6 @@ An unread list, or a service that is added or no longer evaluated, proves neithe
 on GitHub are compared by their numeric IDs, so a renamed login is no change.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Literal, get_args

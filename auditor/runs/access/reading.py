@@ -1,7 +1,5 @@
 """Read the access of stored runs, one run at a time."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise
 

@@ -4,8 +4,6 @@ derive the changes again.
 A change needs two proofs: a run in which the account has the permission, and a run in which it does not.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Literal

@@ -9,8 +9,6 @@
 `assessing` creates the record (auditor/model/assessment.py) that all files are generated from.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 
 from auditor import __version__

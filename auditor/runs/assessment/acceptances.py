@@ -1,7 +1,5 @@
 """Find the day on which a deviation was accepted. A waiver has no date, so this is the first run that contains it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from auditor.model.assessment import Assessment, ChangeDeviation, Deviation

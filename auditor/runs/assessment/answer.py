@@ -1,7 +1,5 @@
 """The answer of a bundle: the number of people in the last run, since when it holds, and what it rests on."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 
 from auditor.model.assessment import Assessment, ServiceState

@@ -1,7 +1,5 @@
 """Create the evidence for an assessor from the runs of a period."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """One deviation in plain words: what happened, when it was found and when it was accepted."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Find what began and what ended a deviation, and which rules were weakened, from the causes that the runs store."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container, Iterator, Mapping, Sequence
 

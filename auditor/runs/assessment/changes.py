@@ -1,7 +1,5 @@
 """Add what the register of changes found to an assessment, so that one list contains all deviations."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 

@@ -1,7 +1,5 @@
 """The description of a column in a table for assessors."""
 
-from __future__ import annotations
-
 from typing import Literal, NamedTuple
 
 Kind = Literal["text", "number", "time", "date"]

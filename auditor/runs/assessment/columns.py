@@ -3,8 +3,6 @@
 Programs read these tables. Within a version, columns and sheets are only appended.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any, get_args
 

@@ -1,7 +1,5 @@
 """The results of the company's own controls, from the controls that `company_controls` maps to them."""
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import NamedTuple
 

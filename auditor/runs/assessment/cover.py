@@ -1,7 +1,5 @@
 """The five rows of the cover, which state what happened in the period. Each links to the section with its details."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 

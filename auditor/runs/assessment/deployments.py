@@ -3,8 +3,6 @@
 The result is "no" only if the deployments of every CI system that deploys the repository were read for the whole time.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property

@@ -4,8 +4,6 @@ Loading them is slow, so they are read from as few runs as possible: the last on
 common.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable
 from functools import cached_property

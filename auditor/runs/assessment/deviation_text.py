@@ -1,7 +1,5 @@
 """Sentences about a deviation: its duration, cause, correction, deployments and management's response."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 

@@ -4,8 +4,6 @@ The moment of a change between two runs is unknown. A finding that may have aris
 deviation, so that neither a later entry in `controls.advise` nor a higher `fail_on` can remove it.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import groupby

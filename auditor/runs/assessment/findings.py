@@ -5,8 +5,6 @@ unreviewed changes come first, then access, then settings and other events by se
 share a number, and count as one deviation: those about one event, and those that `same_cause` joins.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple, get_args

@@ -1,7 +1,5 @@
 """Divide the results of one resource into deviations, and find the runs and the changes around each."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 
 from msgspec import Struct

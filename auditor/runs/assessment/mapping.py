@@ -4,8 +4,6 @@ A run contains the mapping of the version that wrote it, which can lack a framew
 since. The mapping never changes a result, so an export can replace it.
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 from msgspec.structs import replace

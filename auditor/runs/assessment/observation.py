@@ -1,7 +1,5 @@
 """Describe how the period was observed: who wrote the runs, and which times have no reliable evidence."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from datetime import date

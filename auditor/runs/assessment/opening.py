@@ -1,7 +1,5 @@
 """The statements that introduce the sections of the page and the workbook: the answer, and what was not observed."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 

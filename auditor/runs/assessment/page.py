@@ -3,8 +3,6 @@
 It begins with one screen. All other sections are folded on a screen, and open in print.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Container, Iterator, Sequence
 from datetime import date

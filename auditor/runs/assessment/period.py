@@ -1,7 +1,5 @@
 """The period of an assessment: its days, those without a run, and the time for which events are available."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Sequence
 from datetime import UTC, date, datetime, time, timedelta
 from itertools import groupby

@@ -1,7 +1,5 @@
 """Determine the population of a control, and the outcome of each resource over the period."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial

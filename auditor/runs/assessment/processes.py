@@ -1,8 +1,6 @@
 """State the process of each service, and since when it is declared. The records of the runs are enough for this, so
 pruning does not change the dates."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import groupby
 

@@ -5,8 +5,6 @@ the records can be compared by their hashes (`ORIGINALS`). The copies keep the t
 which apply only to the original records.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Callable, Iterable, Sequence
 from itertools import groupby

@@ -1,7 +1,5 @@
 """List the confirmations of the period, and the questions of the last run. Neither is a tested result."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """The table of services of the last run, for the page and the workbook."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from auditor.compare.facts import rename_id

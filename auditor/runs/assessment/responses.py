@@ -1,7 +1,5 @@
 """Match management's responses with deviations."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from msgspec.structs import replace

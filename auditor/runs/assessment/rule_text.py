@@ -1,7 +1,5 @@
 """State which findings count as deviations, and how many others there are. `enforcement` applies this rule."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from itertools import pairwise

@@ -3,8 +3,6 @@
 A row of the list states one duration and one ending. Findings that differ in these are never joined.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Sequence
 
 from auditor.model.assessment import Deviation

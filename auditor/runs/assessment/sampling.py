@@ -1,7 +1,5 @@
 """Select a sample that can be reproduced with any SHA-256 program."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Container
 

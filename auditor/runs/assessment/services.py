@@ -1,7 +1,5 @@
 """Find how many people it took to change each service during the period, and what this number does not cover."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 

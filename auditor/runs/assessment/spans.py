@@ -1,7 +1,5 @@
 """Find consecutive runs with the same result."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from msgspec import Struct

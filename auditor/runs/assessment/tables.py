@@ -12,8 +12,6 @@ example, `unobserved_rows()` yields `("2026-11-13", "2026-11-14", 2, ...)` for t
 - The *register* lists the changes to production. Its deviations (`ChangeDeviation`) are in the same table as the others.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import chain
 

@@ -4,8 +4,6 @@ Rego.
 No sentence states that a criterion is met, and no unknown result is presented as passed.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence

@@ -13,8 +13,6 @@ The same input gives the same files, except for the signature and the timestamp.
 unpacked to disk, `archive` limits its size, and `verifying` defines the order of the checks.
 """
 
-from __future__ import annotations
-
 MANIFEST = "manifest.json"
 INPUTS = "inputs.json"
 SUMS = "SHA256SUMS"

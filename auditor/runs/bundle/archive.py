@@ -4,8 +4,6 @@ Programs can show different files if the file list of a ZIP file does not match 
 belong to a file or to the list: the files are stored without gaps in the order of the list, and the list is at the end.
 """
 
-from __future__ import annotations
-
 import re
 import stat
 import struct

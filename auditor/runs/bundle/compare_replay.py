@@ -4,8 +4,6 @@ match them.
 If several runs have the same responses, only the last one is compared, so that a year of runs can be verified quickly.
 """
 
-from __future__ import annotations
-
 import contextlib
 import functools
 import os

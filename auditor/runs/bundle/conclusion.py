@@ -1,7 +1,5 @@
 """State in one line what the checks of a bundle prove, and what they do not."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from auditor.model.bundle import Check, Verification

@@ -3,8 +3,6 @@
 The signer can remove runs and build the chain of records again. What remains is a time without a run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 

@@ -3,8 +3,6 @@
 "Pages" are all files that people and their programs read: HTML, tables, workbooks, OSCAL and the register.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any

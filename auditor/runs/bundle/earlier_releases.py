@@ -3,8 +3,6 @@
 It evaluates such a run with the policies of its release, but with its own Python, which words texts differently.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from itertools import groupby
 from typing import Any

@@ -1,7 +1,5 @@
 """Read the inputs of an export from a bundle, and check them against the rest of it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

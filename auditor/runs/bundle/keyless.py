@@ -4,8 +4,6 @@
 the extra `keyless`. The public log contains only the hash and the identity.
 """
 
-from __future__ import annotations
-
 import logging
 import os
 from types import ModuleType

@@ -3,8 +3,6 @@
 This finds careless edits. It does not prove that a file is correct, because the rest of the file can show anything.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 import json

@@ -4,8 +4,6 @@ A difference is `wrong` if this build wrote the bundle. With another build, only
 counts and accounts are `wrong`. Other differences are `not proven`, because the signer can state any build.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 

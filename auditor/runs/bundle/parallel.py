@@ -3,8 +3,6 @@
 A worker receives the contents of one run at a time, and never opens the bundle.
 """
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import BrokenExecutor

@@ -1,7 +1,5 @@
 """The operations of `auditor verify` that need native packages or processes. `verify.html` replaces only these."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from auditor.model.bundle import Check

@@ -4,8 +4,6 @@ A record states its own time, which is false if the clock was wrong. Only a time
 that a run existed at its date.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import groupby
 

@@ -1,7 +1,5 @@
 """Evaluate the evidence of a bundle again with its policies, to verify the reports."""
 
-from __future__ import annotations
-
 import functools
 import random
 import time

@@ -1,7 +1,5 @@
 """The register of changes in a bundle: its files, and the check that the packed readings give the same register."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Mapping, Sequence
 

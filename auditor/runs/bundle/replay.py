@@ -21,8 +21,6 @@ environment variables of the user (`compare_replay`). It reads only this folder:
 4. Compare the facts and gaps (`replay_differences`). `replay_versions` lists what earlier versions did not read.
 """
 
-from __future__ import annotations
-
 import hashlib
 import sys
 from collections.abc import Collection, Mapping

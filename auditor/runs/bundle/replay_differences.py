@@ -14,8 +14,6 @@ However, a replay can also differ for harmless reasons. Each difference therefor
 Secrets are removed from responses before they are stored. `MARK` stands in their place.
 """
 
-from __future__ import annotations
-
 from fnmatch import fnmatchcase
 from typing import Any
 

@@ -8,8 +8,6 @@ This module lists such fact types (*kinds*) and fields, and removes other such d
 a fact type or field that a server provides, add it to `LATER_KINDS` or `LATER_FIELDS`.
 """
 
-from __future__ import annotations
-
 from msgspec import UNSET
 from msgspec.structs import replace
 

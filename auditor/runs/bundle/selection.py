@@ -1,7 +1,5 @@
 """Select the part of a run store that a bundle contains."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from auditor.errors import StoreError

@@ -8,8 +8,6 @@ Any DSSE library can verify it with the public key, for example cosign:
 The statement is small, because key management services only sign a few bytes at a time.
 """
 
-from __future__ import annotations
-
 import base64
 import binascii
 import hashlib

@@ -3,8 +3,6 @@
 They can also be verified with `openssl ts -verify -data signature.json -in timestamp.tsr -CAfile ROOT.pem`.
 """
 
-from __future__ import annotations
-
 import hashlib
 from datetime import datetime
 from types import ModuleType

@@ -5,8 +5,6 @@ The checks run in this order: ZIP file, hashes, signature, timestamp, run record
 evaluation, messages, API responses, register of changes, and pages. After a failed check, the others are skipped.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Callable, Generator, Iterator, Mapping
 from pathlib import Path

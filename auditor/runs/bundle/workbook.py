@@ -4,8 +4,6 @@ Everything in a workbook counts, except for what `_IGNORED` lists. Unknown conte
 format that covers a cell, is therefore a difference. The workbook can be malicious.
 """
 
-from __future__ import annotations
-
 import io
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Write a bundle file by file, so that the memory consumption does not depend on the number of runs."""
 
-from __future__ import annotations
-
 import hashlib
 import zipfile
 from collections.abc import Callable, Iterable, Mapping, Sequence

@@ -4,8 +4,6 @@ A run shows the state at one moment. The history therefore names the runs that f
 two runs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from datetime import date, timedelta
 from itertools import groupby

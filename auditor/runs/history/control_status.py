@@ -1,7 +1,5 @@
 """Compute the state of each control in each run, for reports. Results of single resources are not kept in memory."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
 from itertools import groupby

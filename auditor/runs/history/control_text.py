@@ -1,7 +1,5 @@
 """Print the history of one control, by resource."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from rich.text import Text

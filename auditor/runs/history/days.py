@@ -1,7 +1,5 @@
 """Determine the state of each control on each day, and problems with the runs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from datetime import UTC, date, datetime, time, timedelta
 from itertools import pairwise

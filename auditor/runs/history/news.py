@@ -1,7 +1,5 @@
 """Compare the latest run with the previous one."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Container
 

@@ -4,8 +4,6 @@ Consecutive runs mostly consist of the same contents. Each content is read once,
 run refers to it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import groupby
 from typing import Protocol, TypeVar

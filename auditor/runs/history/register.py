@@ -1,7 +1,5 @@
 """Add the months of the register of changes to a history or a report."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.model.history import History, Past, RegisterMonth

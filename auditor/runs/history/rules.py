@@ -1,7 +1,5 @@
 """Find the changes of waivers, the baseline and the settings for the exit code."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import msgspec

@@ -1,7 +1,5 @@
 """Print the days of a control in one line, with a sign for each day or for several days."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 

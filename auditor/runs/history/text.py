@@ -1,8 +1,6 @@
 """Print a history: the changes in the latest run, problems with the runs, and the days of each control that did not
 always pass."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from rich.text import Text

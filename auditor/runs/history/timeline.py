@@ -1,7 +1,5 @@
 """Determine what changed from run to run: results, states of controls, scope and policies."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from functools import cached_property

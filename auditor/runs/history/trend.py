@@ -1,7 +1,5 @@
 """Read the number of findings and of people in recent runs, for the trend in a report."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 from datetime import date, timedelta
 

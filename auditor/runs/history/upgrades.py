@@ -1,7 +1,5 @@
 """Read the causes of runs, with the role of another version of `auditor` in them."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.compare import Changes, Sides, compare

@@ -1,7 +1,5 @@
 """Describe problems with runs, and changes of controls and scope, as sentences."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 

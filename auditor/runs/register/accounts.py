@@ -1,7 +1,5 @@
 """Which logins in two readings are the same account."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple

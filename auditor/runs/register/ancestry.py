@@ -1,7 +1,5 @@
 """Whether a deployed commit is on a production branch, and the rows for changes outside the known paths."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import get_args
 

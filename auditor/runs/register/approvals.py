@@ -1,7 +1,5 @@
 """The tests "approved by another person" and "approved as merged"."""
 
-from __future__ import annotations
-
 from auditor.analysis.independence import UNKNOWN_REQUESTER_HINT, Authorship, ReviewRules, explain_unknown_requester
 from auditor.model.readings import ChangeRecord, Contributor, Request, Review
 from auditor.model.register import Origin, TestResult

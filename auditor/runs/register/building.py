@@ -1,7 +1,5 @@
 """Build the register of a period from the readings. The result depends on neither the clock nor the network."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import partial
 from heapq import nsmallest

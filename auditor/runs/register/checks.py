@@ -1,7 +1,5 @@
 """The test "tested": the required checks had passed at the merge."""
 
-from __future__ import annotations
-
 from auditor.model.readings import CheckResult, RequiredCheck
 from auditor.model.register import Origin, TestResult
 from auditor.runs.register.facts import Change

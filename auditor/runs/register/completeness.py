@@ -1,7 +1,5 @@
 """Whether the sources agree on the changes in a period, and how far back each source reaches."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from typing import Literal, get_args

@@ -1,8 +1,6 @@
 """The test "deployed with approval", or "deployed as reviewed" under the process `reviewed`. An approval that the
 controls reject does not count here either."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

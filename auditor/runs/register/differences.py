@@ -1,8 +1,6 @@
 """Compare two readings of the same fact. Deleted data, deleted and renamed accounts, recorded edits of the title and
 late reviews are no differences."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Literal, NamedTuple

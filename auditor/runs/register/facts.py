@@ -1,8 +1,6 @@
 """Combine the readings of each repository. The first known value of a fact remains, and a different one is a
 contradiction."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Mapping
 

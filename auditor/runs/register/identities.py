@@ -1,7 +1,5 @@
 """Which readings concern the same repository or branch, although its name has changed."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from typing import TypeVar

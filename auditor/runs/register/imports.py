@@ -4,8 +4,6 @@ Anyone who can merge a change can edit this file. An imported reading therefore 
 replaces no value: it supplies only what the store's own readings lack. The register names each result that depends on it.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
 

@@ -1,7 +1,5 @@
 """Times in RFC 3339, and intervals from a start to before an end."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import timedelta
 

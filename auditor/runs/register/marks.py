@@ -5,8 +5,6 @@ switched off or weakened. A mark does not change the result of a test. A review 
 can be missing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from auditor.analysis.independence import ReviewRules

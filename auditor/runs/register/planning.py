@@ -1,7 +1,5 @@
 """Determine what must be read for the register, from the readings that are stored."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from msgspec import UNSET

@@ -5,8 +5,6 @@ declared at that time, the current one applies. So a team can adopt `reviewed` f
 its own declaration of `gated`.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Sequence
 from itertools import takewhile

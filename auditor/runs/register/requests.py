@@ -1,7 +1,5 @@
 """The test "requested": a change refers to a ticket, or is a standard change."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from auditor.errors import ConfigurationError

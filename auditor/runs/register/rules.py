@@ -1,7 +1,5 @@
 """The rules of a branch at the time of a merge, and the test "under the branch rule"."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Collection

@@ -1,7 +1,5 @@
 """The settings of the register in `auditor.yaml`."""
 
-from __future__ import annotations
-
 from auditor.config import Configuration
 from auditor.model.configuration import ChangeSettings
 from auditor.model.register import RegisterSettings

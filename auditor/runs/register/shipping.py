@@ -1,7 +1,5 @@
 """Find the first release and the first deployments that contain each change of a branch."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Iterable, Sequence

@@ -7,8 +7,6 @@ As for runs, the record is written last and atomically, and a writer whose numbe
 this folder is pruned.
 """
 
-from __future__ import annotations
-
 import re
 import secrets
 import time

@@ -1,7 +1,5 @@
 """Verify that the readings in a run store are complete and unchanged."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.errors import StoreError

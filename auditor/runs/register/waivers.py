@@ -1,7 +1,5 @@
 """Apply the waivers in `auditor.yaml` to deviations in the register."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping
 from datetime import date
 

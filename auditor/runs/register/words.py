@@ -1,7 +1,5 @@
 """Parts of the sentences in the register."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from auditor.model.readings import DeploymentRecord, Unread

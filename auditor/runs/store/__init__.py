@@ -14,8 +14,6 @@ unused contents. If two runs are written at the same time, the second one takes 
 month, so that `pruning` can remove them without checking whether a run that is being written refers to them.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import secrets

@@ -1,7 +1,5 @@
 """Read who could change production in a stored run, without the rest of its report."""
 
-from __future__ import annotations
-
 import msgspec
 from msgspec import Struct
 

@@ -4,8 +4,6 @@ Responses are grouped by the resource that they describe (`GET /repos/my-org/pay
 that did not change is the same content in the next run.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """A run store in a bucket: AWS, Google Cloud, Azure, or a server with the S3 API."""
 
-from __future__ import annotations
-
 import re
 import time
 from collections import deque

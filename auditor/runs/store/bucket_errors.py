@@ -3,8 +3,6 @@
 The text of an error can contain a signed URL. Messages therefore contain only the HTTP status and the error code.
 """
 
-from __future__ import annotations
-
 import re
 
 from auditor.errors import StoreError

@@ -1,7 +1,5 @@
 """The folder `cache/` of a run store. No run refers to it, and it can be deleted at any time."""
 
-from __future__ import annotations
-
 import hashlib
 import logging
 from typing import Protocol, runtime_checkable

@@ -1,7 +1,5 @@
 """The files of a configuration that are saved with a run, so that its API responses can be evaluated again."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Contents of runs: compressed, named by their SHA-256, and grouped by the month in which they were written."""
 
-from __future__ import annotations
-
 import zlib
 from collections.abc import Iterable, Iterator
 

@@ -4,8 +4,6 @@ obstore reads environment variables, web identities, and the credentials of cont
 AWS profiles, the short variable names of Azure, and Google's workload identity federation.
 """
 
-from __future__ import annotations
-
 import configparser
 import os
 from pathlib import Path

@@ -2,8 +2,6 @@
 
 # ruff: noqa: PTH112, PTH118, PTH120 - a run writes thousands of files, and `Path` is slower
 
-from __future__ import annotations
-
 import contextlib
 import errno
 import os

@@ -1,7 +1,5 @@
 """Google credentials that obstore cannot read: workload identity federation and impersonated service accounts."""
 
-from __future__ import annotations
-
 import json
 import os
 from pathlib import Path

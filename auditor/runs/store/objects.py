@@ -1,7 +1,5 @@
 """The location of a run store: a folder or a bucket, which contains objects by name."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from difflib import get_close_matches

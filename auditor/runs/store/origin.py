@@ -4,8 +4,6 @@ A run is official if a job audits the default branch, outside a pull request, an
 deleted. Other audits can have any files and any `auditor.yaml`, so only official runs may change the team's store.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 from collections import Counter

@@ -1,7 +1,5 @@
 """The previous run, which shows whether scheduled audits take place."""
 
-from __future__ import annotations
-
 from auditor.errors import StoreError
 from auditor.model.previous_run import PreviousRun
 from auditor.model.run import Run

@@ -1,7 +1,5 @@
 """Remove the contents of old runs, a whole month at a time. The records of the runs are kept."""
 
-from __future__ import annotations
-
 from datetime import datetime, timedelta
 from itertools import chain, islice
 

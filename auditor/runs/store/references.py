@@ -1,7 +1,5 @@
 """The contents that a run refers to by hash: documents, policies, configuration, API responses, and their parts."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable
 
 import msgspec

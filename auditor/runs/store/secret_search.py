@@ -1,7 +1,5 @@
 """Find stored runs that contain a secret, because the version that wrote them did not recognize it."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections import defaultdict

@@ -5,8 +5,6 @@ This module reads what a timestamp states, and needs no optional package. `audit
 timestamps and verifies their signatures.
 """
 
-from __future__ import annotations
-
 import hashlib
 from datetime import UTC, datetime
 from itertools import islice

@@ -4,8 +4,6 @@ Each record contains the hash of the previous record, and refers to contents by 
 does not match the next one, and a changed content does not match its own name.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from typing import Literal

@@ -3,8 +3,6 @@
 The SBOMs are among the recorded responses of the audit, and are identified by the hash in the ID of their fact.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Create the statements about the deployments of an image's commit that GitHub recorded."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from typing import Literal
 

@@ -1,7 +1,5 @@
 """Create the statements about the deployments of an image by gocdnext: the run, its release, and each approval."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from typing import Literal
 

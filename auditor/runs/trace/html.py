@@ -1,7 +1,5 @@
 """Generate a trace as an HTML file without scripts and external resources."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from html import escape
 

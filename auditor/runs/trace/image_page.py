@@ -1,7 +1,5 @@
 """Create the trace of an image, from the registry to the approvals of its changes and deployments."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Find the images in the evidence, from registries and from files."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from auditor.model.evidence import Evidence

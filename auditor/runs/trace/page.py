@@ -1,7 +1,5 @@
 """The contents of a trace: sections with statements."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Print a trace in the terminal."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from rich.text import Text

@@ -1,8 +1,6 @@
 """Create the trace of a workload: how it is updated, what its containers run in the cluster and in manifests, and the
 traces of its first-party images."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Literal
 

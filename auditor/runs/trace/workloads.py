@@ -1,7 +1,5 @@
 """Find the workloads in the evidence, by the names that `kubectl` uses, or by the name of a Pod."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

@@ -1,7 +1,5 @@
 """Migration files of the supported schema builders."""
 
-from __future__ import annotations
-
 FILES = {
     "knex": ("js", "exports.up = async (knex) => {\n%s\n}; exports.down = (knex) => knex.schema.dropTable('users')"),
     "typeorm": ("ts", "export class A { async up(q: QueryRunner): Promise<void> {\n%s\n} }"),

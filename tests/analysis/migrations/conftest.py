@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 import pytest
 
 from auditor.analysis.migrations.collecting import facts

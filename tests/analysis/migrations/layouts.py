@@ -1,7 +1,5 @@
 """Migration files in the layouts of several tools."""
 
-from __future__ import annotations
-
 MADE = "CREATE TABLE parcel (id bigserial PRIMARY KEY, label text);\n"
 LESS = "ALTER TABLE parcel DROP COLUMN label;\n"
 TABLE = '<createTable tableName="parcel"><column name="label" type="text"/></createTable>'

@@ -1,7 +1,5 @@
 """Find what a migration removes."""
 
-from __future__ import annotations
-
 from auditor.analysis.migrations.comparing import losses
 from auditor.analysis.migrations.schema import Schema
 from auditor.analysis.migrations.sql.reading import Readings

@@ -1,7 +1,5 @@
 """The migrations of a repository with several releases."""
 
-from __future__ import annotations
-
 FILES = {
     "migrations/001_users.sql": "CREATE TABLE users (id BIGSERIAL, mail TEXT);",
     "migrations/002_email.sql": "ALTER TABLE users ADD COLUMN email TEXT;",

@@ -1,7 +1,5 @@
 """Whole audits of migrations that use schema builders."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

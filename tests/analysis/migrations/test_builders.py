@@ -1,7 +1,5 @@
 """Migrations in JavaScript, TypeScript, C#, PHP and Elixir."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """What uses a table or column, and what only declares it or has a setting of the same name."""
 
-from __future__ import annotations
-
 import pytest
 
 SQL = {

@@ -1,7 +1,5 @@
 """What auditor.yaml says of migrations."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor.errors import ConfigurationError

@@ -1,7 +1,5 @@
 """SQL files that are large because they contain rows."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor.analysis.migrations.sql.dumps import remove_rows

@@ -1,7 +1,5 @@
 """What `auditor explain` shows of a rename is what the control lets pass."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor.readers import git_example

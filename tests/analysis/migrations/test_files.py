@@ -1,7 +1,5 @@
 """Files as people save them: encodings, and dumps beside migrations."""
 
-from __future__ import annotations
-
 import pytest
 
 MADE = '<createTable tableName="parcel"><column name="label" type="text"/></createTable>'

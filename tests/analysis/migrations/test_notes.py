@@ -1,7 +1,5 @@
 """What a report says of migrations that are not judged, and of where it was looked."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor import config

@@ -1,7 +1,5 @@
 """The rules of datatypes.py, schema.py and locking.py, compared with a temporary PostgreSQL server."""
 
-from __future__ import annotations
-
 import itertools
 import os
 import shutil

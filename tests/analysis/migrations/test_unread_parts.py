@@ -1,7 +1,5 @@
 """Parts of migrations that are not read give no pass, and leave other results certain."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor.model.facts.migrations import SchemaChange

@@ -1,7 +1,5 @@
 """Workflows with the row of the production table that decides about one of their jobs."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Workflows that commit to another repository, and their audit."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from tests import auditing

@@ -1,7 +1,5 @@
 """Steps that log in and push an image for a stage."""
 
-from __future__ import annotations
-
 LOGIN = {"uses": "docker/login-action@v3", "with": {"username": "ci", "password": "${{ secrets.REGISTRY_PASSWORD }}"}}
 
 

@@ -1,7 +1,5 @@
 """Write the rows of the tables for jobs and deliveries into docs/concepts/production.md."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from auditor.analysis.kubernetes.applied import rules as deliveries

@@ -1,7 +1,5 @@
 """Results for commands that run beside a production credential, but roll nothing out."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.analysis.steps.effects.servers import messages, results

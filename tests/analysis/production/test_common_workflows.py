@@ -1,7 +1,5 @@
 """Whether the jobs of common workflows change production."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

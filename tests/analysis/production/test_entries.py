@@ -1,7 +1,5 @@
 """An entry of `services` ends the guesses about its repository, but hides no environment, credential or target."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor.analysis.production.rules import UNLISTED

@@ -1,7 +1,5 @@
 """Free text is no evidence of production, and a command that only names production gives at most a question."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.helpers.workflows import job, statuses, step, write

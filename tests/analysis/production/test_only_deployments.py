@@ -1,7 +1,5 @@
 """If a repository deploys nothing else, a pushed image can count as production, and another handover is a question."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor.model.configuration import Production, Scope

@@ -1,7 +1,5 @@
 """A job that is not understood does not change the results of other jobs."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Which jobs change production, if no command, name or setting shows it directly."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

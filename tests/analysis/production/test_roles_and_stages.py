@@ -1,7 +1,5 @@
 """Stages that only a role, an input of a call or the arguments of a shell function show."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor.analysis.vocabulary.purposes import stages_of_arguments, stages_of_title

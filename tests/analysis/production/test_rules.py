@@ -1,7 +1,5 @@
 """Each row of the production table decides a case, and the documentation shows the table. No policy runs."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor import config

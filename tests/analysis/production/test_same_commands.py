@@ -1,7 +1,5 @@
 """An unlisted job counts if it has the command and the target of a listed job, whatever its key is."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.helpers.service_entries import collect, outcomes

@@ -1,7 +1,5 @@
 """A job counts as production if its branch, tag, input or role can select production, and only then."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor.reports.common.unverified import questions

@@ -1,7 +1,5 @@
 """Inputs, outputs and conditions select the target and the secrets of a run."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

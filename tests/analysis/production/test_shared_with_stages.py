@@ -1,7 +1,5 @@
 """Which secrets and images other stages and branches may share with production."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.analysis.steps.credentials.jobs import PRODUCTION, PUSH, audit, job, run

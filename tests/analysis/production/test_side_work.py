@@ -1,7 +1,5 @@
 """Beside a production deployment, a job that may change production gets an open question."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests import auditing

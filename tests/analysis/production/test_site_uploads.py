@@ -1,7 +1,5 @@
 """The upload of a production site is a deployment, whatever its job is named."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """An image for another environment is a release only if production can run it."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.analysis.production.stage_jobs import LOGIN, push

@@ -1,7 +1,5 @@
 """The credentials and images of jobs that work beside a production job."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.analysis.production.stage_jobs import LOGIN, push

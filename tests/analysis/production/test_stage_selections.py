@@ -1,7 +1,5 @@
 """The environment, the matrix, conditions and outputs are evaluated together if they depend on the same value."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A job with a production environment can also deploy to another stage, with another key."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.analysis.steps.credentials.jobs import OIDC, audit, job, login, run

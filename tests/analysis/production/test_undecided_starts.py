@@ -1,7 +1,5 @@
 """Jobs whose start or environment depends on the output of an earlier job."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests import auditing

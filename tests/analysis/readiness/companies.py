@@ -1,7 +1,5 @@
 """Generate companies whose services are in one repository or in several, each with at most one fault."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Parse rollouts in the tests."""
 
-from __future__ import annotations
-
 from auditor.analysis import rollouts
 from auditor.analysis.rollouts.evaluation import rollout_facts
 from auditor.model.facts.rollouts import Analysis, Rollout

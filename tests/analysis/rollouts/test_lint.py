@@ -1,8 +1,6 @@
 """Compare the reported defects with those of Argo's linter. It only checks single Rollouts without templates, and not
 the schema."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

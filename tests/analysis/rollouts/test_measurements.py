@@ -1,7 +1,5 @@
 """What the query of a metric measures, and the arguments that several templates share."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

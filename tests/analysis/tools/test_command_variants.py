@@ -1,7 +1,5 @@
 """Variants of commands that deploy or check, and similar commands that must keep their results."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Deployments with commands of Dokku over SSH."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.analysis.steps.effects.servers import WATCHED, results

@@ -1,7 +1,5 @@
 """Checks that run as hooks of pre-commit, and unread secret scans."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Commands and names that resemble a login, a wait, a rollback or a migration, each beside a real one."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor.analysis.steps.commands.checks.smoke_tests import is_health_path

@@ -1,7 +1,5 @@
 """Commands of known tools whose effect depends on an unlisted subcommand or an earlier command."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.helpers.workflows import job, statuses, step, write

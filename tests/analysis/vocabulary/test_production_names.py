@@ -1,7 +1,5 @@
 """Names of production and other environments."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor.analysis.scope.declared import is_other_environment

@@ -1,7 +1,5 @@
 """A local webhook that responds like Slack and Teams."""
 
-from __future__ import annotations
-
 import json
 import re
 import threading

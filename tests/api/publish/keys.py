@@ -1,7 +1,5 @@
 """The private key of a GitHub App."""
 
-from __future__ import annotations
-
 import functools
 
 from cryptography.hazmat.primitives import serialization

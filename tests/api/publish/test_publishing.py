@@ -1,7 +1,5 @@
 """Check runs, uploads and comments on a simulated GitHub."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """`auditor init` sets up a nightly audit that needs no owner, and asks for leavers."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import zipfile

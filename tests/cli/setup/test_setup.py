@@ -1,7 +1,5 @@
 """`auditor init` and `auditor doctor` lead to a working setup, which a team can adopt step by step."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

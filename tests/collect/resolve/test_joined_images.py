@@ -1,7 +1,5 @@
 """What pipelines make of the images that manifests of production name."""
 
-from __future__ import annotations
-
 import pytest
 from msgspec.structs import replace
 

@@ -1,7 +1,5 @@
 """Every role of a chain counts, for the production job and for the other jobs."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.analysis.steps.credentials.jobs import HELM, OIDC, PUSH, audit, job, login, run, secret

@@ -1,7 +1,5 @@
 """Simulate attacks: try for each actor to merge code that no other person approved in its final version."""
 
-from __future__ import annotations
-
 import copy
 from dataclasses import dataclass
 

@@ -1,8 +1,6 @@
 """Compare the bypasses that auditor finds with the merge gate of the fake server (tests/servers/github/gate.py), which is
 independent code."""
 
-from __future__ import annotations
-
 import copy
 import functools
 import random

@@ -1,7 +1,5 @@
 """Missing or incomplete responses result in a gap with the reason, never in a default."""
 
-from __future__ import annotations
-
 import tempfile
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Database migrations in jobs."""
 
-from __future__ import annotations
-
 import pytest
 
 TEXT = "stages: [s]\njobs:\n  j: {stage: s, image: a, secrets: [DATABASE_URL], script: ['%s']}\n"

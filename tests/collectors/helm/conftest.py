@@ -1,7 +1,5 @@
 """Fixtures with the example chart."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Record the rendering of a chart, for tests and fixtures."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.collectors.helm import ChartSpec, recordings

@@ -1,7 +1,5 @@
 """Charts get the values of the commands that deploy them."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

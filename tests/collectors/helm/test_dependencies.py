@@ -1,7 +1,5 @@
 """Charts with dependencies that charts/ does not contain."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

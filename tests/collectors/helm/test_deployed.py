@@ -1,7 +1,5 @@
 """Whether and how pipelines deploy a chart to production."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A template that renders a Rollout or a Deployment, depending on the values."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests import auditing, real

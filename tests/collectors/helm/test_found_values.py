@@ -1,7 +1,5 @@
 """Values of charts without configuration, as helmfile, Terraform and commands in scripts set them."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The collector `helm` with the original Helm."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 from typing import Any

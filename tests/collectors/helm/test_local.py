@@ -1,7 +1,5 @@
 """Dependencies from a folder of the repository."""
 
-from __future__ import annotations
-
 import itertools
 import json
 import shutil

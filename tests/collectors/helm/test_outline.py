@@ -1,7 +1,5 @@
 """The templates of a chart that cannot be rendered still decide the results that the missing part cannot change."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Rollouts in charts, and the settings that enable them."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Charts are evaluated as the roots of a repository apply them. A root that is not understood hides no chart."""
 
-from __future__ import annotations
-
 import threading
 
 import pytest

@@ -1,7 +1,5 @@
 """One process renders all charts, and earlier ones do not affect the result."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

@@ -1,7 +1,5 @@
 """Templates that depend on the cluster, lines of images, and limits of chart folders."""
 
-from __future__ import annotations
-
 import io
 import tarfile
 import time

@@ -1,7 +1,5 @@
 """Small objects for tests: policies from YAML text."""
 
-from __future__ import annotations
-
 from auditor.analysis.kubernetes.objects import Object
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView
 from auditor.collectors.kubernetes.kyverno.policies import Policy, read_policy

@@ -1,7 +1,5 @@
 """Certificates of a test: an authority, and a server that it knows."""
 
-from __future__ import annotations
-
 import ipaddress
 from datetime import UTC, datetime, timedelta
 from pathlib import Path

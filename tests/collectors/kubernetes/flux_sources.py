@@ -1,7 +1,5 @@
 """Objects of Flux that fetch a source."""
 
-from __future__ import annotations
-
 DIGEST = "sha256:" + "4c" * 32
 
 

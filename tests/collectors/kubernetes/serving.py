@@ -1,7 +1,5 @@
 """Servers on this machine that answer with JSON, as a cluster and what it asks do."""
 
-from __future__ import annotations
-
 import contextlib
 import http.server
 import json

@@ -1,7 +1,5 @@
 """What makes manifests those of a whole cluster, and what they leave to other places."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor.analysis.kubernetes.objects import Manifests, Object

@@ -1,7 +1,5 @@
 """What a cluster gets from elsewhere, and where another version of it comes by itself."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests import auditing

@@ -1,7 +1,5 @@
 """What kustomizations do that decides nothing, or is known, leaves nothing unknown."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests import auditing

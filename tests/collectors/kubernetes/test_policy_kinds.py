@@ -1,7 +1,5 @@
 """One `PolicyKind` is enough to add a kind of admission policy, apart from the reader of its objects."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 import textwrap

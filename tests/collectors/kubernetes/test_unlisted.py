@@ -1,7 +1,5 @@
 """Policies and exceptions beside a kustomization that does not list them: only what they would change is unknown."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests import auditing

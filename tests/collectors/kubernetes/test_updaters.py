@@ -1,7 +1,5 @@
 """Controllers that replace the images of production, in a folder without configured sources."""
 
-from __future__ import annotations
-
 import msgspec
 import pytest
 

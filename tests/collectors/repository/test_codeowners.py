@@ -1,7 +1,5 @@
 """Parse and find CODEOWNERS."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Risk paths by the content of files."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 

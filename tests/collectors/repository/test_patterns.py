@@ -1,7 +1,5 @@
 """Compare the pattern matcher with documented examples, and with a simple but slow implementation."""
 
-from __future__ import annotations
-
 import itertools
 
 import pytest

@@ -1,7 +1,5 @@
 """Annotations of `auditor check` on the edited line."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

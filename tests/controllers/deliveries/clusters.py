@@ -1,7 +1,5 @@
 """Clusters with the real Argo CD or Flux, as processes on free loopback ports."""
 
-from __future__ import annotations
-
 import base64
 import json
 import socket

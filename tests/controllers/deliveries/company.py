@@ -1,7 +1,5 @@
 """A company with one repository and one service, and the steps that its people take."""
 
-from __future__ import annotations
-
 import shutil
 import time
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The results that each situation must give, in the real cluster and from its recording."""
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 FILES, MERGED, IN_SYNC = "audit.cluster_matches_files", "duties.synced_commit_merged", "audit.deliveries_in_sync"

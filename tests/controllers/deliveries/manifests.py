@@ -1,7 +1,5 @@
 """The files of the service `shop`, and the deliveries that apply them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from tests.cli.clusters.running_clusters import deployment

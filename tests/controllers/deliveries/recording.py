@@ -1,7 +1,5 @@
 """What a situation leaves behind in Git and in its clusters, as a file in fixtures/deliveries."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from pathlib import Path

@@ -3,8 +3,6 @@
 To record situations: `python -m tests.controllers.deliveries.situations [NAME...]`.
 """
 
-from __future__ import annotations
-
 import subprocess
 import sys
 import tempfile

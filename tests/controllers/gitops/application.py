@@ -1,7 +1,5 @@
 """The repository of a company's application, whose workflow builds, signs and attests its images."""
 
-from __future__ import annotations
-
 import itertools
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The real Argo Rollouts, and `kubectl apply` as a substitute for Argo CD."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterator
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The cluster of a GitOps company, which deploys what is committed in one repository."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from pathlib import Path
 from typing import Any

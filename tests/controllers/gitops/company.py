@@ -1,7 +1,5 @@
 """A company whose running service follows the commits of its manifests' repository."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from pathlib import Path

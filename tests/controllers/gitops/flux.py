@@ -1,7 +1,5 @@
 """The real Flagger, and Flux's controllers for sources, kustomizations and Helm."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Any

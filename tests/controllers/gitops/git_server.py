@@ -1,7 +1,5 @@
 """Serve Git repositories on loopback, for fetching only."""
 
-from __future__ import annotations
-
 import subprocess
 import threading
 from collections.abc import Iterator

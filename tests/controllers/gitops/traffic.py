@@ -1,7 +1,5 @@
 """A substitute for ingress-nginx, which also records the ready Pods behind each Service."""
 
-from __future__ import annotations
-
 import time
 from collections import Counter, defaultdict
 from typing import Any

@@ -1,7 +1,5 @@
 """A cluster with the real Kyverno and a registry, in which accounts have real roles."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -14,8 +14,6 @@
 that omits ephemeral containers. The policy of `insights` only audits, and `partners` has none.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Admission policies for the images of `my-org` in the namespace `prod`."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from tests.controllers.offline import GITHUB_ROOT

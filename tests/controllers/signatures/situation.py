@@ -1,7 +1,5 @@
 """The repository of a team: `auditor` audits its files, and the group `release` runs them."""
 
-from __future__ import annotations
-
 import shutil
 from dataclasses import dataclass
 from pathlib import Path

@@ -4,8 +4,6 @@ Unless a situation is about it, auditor.yaml agrees with the policy, so that onl
 find a rejection.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from tests.controllers.offline import OTHER_FULCIO

@@ -1,7 +1,5 @@
 """Run the releases of a situation with the real programs, and let Kyverno's webhook judge their images."""
 
-from __future__ import annotations
-
 import itertools
 import json
 import re

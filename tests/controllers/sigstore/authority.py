@@ -1,7 +1,5 @@
 """A substitute for Fulcio, its certificate log and its timestamp authority."""
 
-from __future__ import annotations
-
 import subprocess
 import threading
 import time

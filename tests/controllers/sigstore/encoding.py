@@ -1,7 +1,5 @@
 """Keys, signatures and encodings that the parts of the substitute for Sigstore share."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import json

@@ -1,7 +1,5 @@
 """One instance of Sigstore: its services, and the files that describe them to clients."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A substitute for version 1 of Rekor. Each entry is the only leaf of its own tree."""
 
-from __future__ import annotations
-
 import base64
 import json
 import time

@@ -1,7 +1,5 @@
 """Write the files of a TUF mirror, from which cosign and Kyverno download the trust root."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Mapping
 from datetime import UTC, datetime, timedelta

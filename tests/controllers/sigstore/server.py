@@ -1,7 +1,5 @@
 """Substitutes for three instances of Sigstore and a TUF mirror, on a free loopback port."""
 
-from __future__ import annotations
-
 import base64
 import json
 import threading

@@ -1,7 +1,5 @@
 """A cluster for teams with several images, of which some serve no requests."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from pathlib import Path

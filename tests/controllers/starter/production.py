@@ -1,7 +1,5 @@
 """Take a running service through the steps of the starter, and assert after each change that it still works."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager

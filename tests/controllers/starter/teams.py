@@ -1,7 +1,5 @@
 """Run the pipelines of the teams in `tests/journeys/starter`, with their files after any step of the starter."""
 
-from __future__ import annotations
-
 import itertools
 import re
 from abc import ABC, abstractmethod

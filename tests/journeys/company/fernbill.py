@@ -3,8 +3,6 @@
 `platform` deploys to Amazon ECS and Vercel, and `infra` applies Terraform. Three other repositories deploy nothing.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from tests.journeys.clone import Clone

@@ -1,7 +1,5 @@
 """What Fernbill's engineer and owner do with the printed advice."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Mapping

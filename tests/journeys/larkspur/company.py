@@ -4,8 +4,6 @@ Each service builds an image, and opens a promotion in `gitops` with the key of 
 `terraform` applies itself, and Vercel deploys `website`. `common` is a library, and `handbook` deploys nothing.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from datetime import timedelta

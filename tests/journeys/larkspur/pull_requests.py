@@ -1,7 +1,5 @@
 """Ten ordinary pull requests for `gitops`, and three dangerous ones."""
 
-from __future__ import annotations
-
 from tests.journeys import actions
 from tests.journeys.journey import Journey
 from tests.journeys.larkspur import company

@@ -1,7 +1,5 @@
 """Decide which jobs AWS lets assume their role. This uses no code of `auditor`."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """What Larkspur's engineer and owner do with the printed advice."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping

@@ -3,8 +3,6 @@
 The service has an autoscaler, a Redis, and a hook that reverts its migration.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from tests.journeys.prerequisites.company import Company, History

@@ -1,7 +1,5 @@
 """A company with one repository for its application, and one with the manifests that Argo CD or Flux applies."""
 
-from __future__ import annotations
-
 import json
 import os
 import shlex

@@ -3,8 +3,6 @@
 Its cluster has Flagger, so it pastes the printed Canary and ban instead of step 2 of the starter.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from tests.helpers.repositories import git

@@ -1,7 +1,5 @@
 """A team with GitHub Actions, the chart of `helm create` and none of the five prerequisites. It signs without a key."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from pathlib import Path

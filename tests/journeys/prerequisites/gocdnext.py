@@ -5,8 +5,6 @@ final release consists of advice. The team has a Rollout and a chart for digests
 enforces. The rest comes from the general examples.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A person who audits a repository offline, follows the starter, and pastes the other advice."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import re

@@ -1,7 +1,5 @@
 """Teams follow the starter and the printed advice until they meet the five prerequisites."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests import real

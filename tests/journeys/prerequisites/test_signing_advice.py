@@ -1,7 +1,5 @@
 """Each kind of team that signs adds the advised attestations and policies, and its cluster then accepts its releases."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Make the edits that `auditor init --starter` prints, as its reader does."""
 
-from __future__ import annotations
-
 import contextlib
 import io
 import re

@@ -4,8 +4,6 @@
 Kustomize in a second repository. Step 4 makes the edits that step 3 lists for five ✓.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """`auditor init --starter` with existing files, missing values, unusual names and setups without a starter."""
 
-from __future__ import annotations
-
 import io
 import re
 import sys

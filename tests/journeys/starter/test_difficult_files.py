@@ -1,7 +1,5 @@
 """`auditor init --starter` a second time, and with files that its usual edits would damage."""
 
-from __future__ import annotations
-
 import pytest
 import yaml
 

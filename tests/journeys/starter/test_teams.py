@@ -1,7 +1,5 @@
 """Two teams reach five ✓ with the starter, `check` passes each step, and the real programs accept the files."""
 
-from __future__ import annotations
-
 import itertools
 import json
 import shutil

@@ -4,8 +4,6 @@
 Terraform. `docs` and `handbook` deploy nothing to production.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Ten ordinary pull requests of Tidewell, and three dangerous ones. Each function edits the clone and proposes it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

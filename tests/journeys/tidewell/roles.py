@@ -1,7 +1,5 @@
 """Decide which jobs Google Cloud lets use their service account. This uses no code of `auditor`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

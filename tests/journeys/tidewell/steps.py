@@ -1,7 +1,5 @@
 """What Tidewell's engineer and owner do with the printed advice."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """The small company in AUDITOR_CORPUS, on a fake GitHub."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Apply the examples of a remediation to a misconfiguration."""
 
-from __future__ import annotations
-
 import functools
 import tempfile
 from pathlib import Path

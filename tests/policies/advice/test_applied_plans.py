@@ -1,7 +1,5 @@
 """Following a printed plan on the fake GitHub gives the promised number of people, and keeps the other settings."""
 
-from __future__ import annotations
-
 import io
 import re
 from copy import deepcopy

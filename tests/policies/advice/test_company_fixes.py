@@ -1,7 +1,5 @@
 """A small company follows only the printed fixes, one audit after the other. The test needs AUDITOR_CORPUS."""
 
-from __future__ import annotations
-
 import re
 from textwrap import indent
 

@@ -1,7 +1,5 @@
 """Advice has all its parts, and works if it is followed literally."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

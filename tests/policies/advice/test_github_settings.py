@@ -1,8 +1,6 @@
 """Fixes that are commands for GitHub mend what they were given for, in every trap; the commands are carried out by
 tests/helpers/github_settings.py."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

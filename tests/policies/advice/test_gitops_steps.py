@@ -1,7 +1,5 @@
 """Teams with Argo CD, Flux or Flagger get the fixes and guides for these tools."""
 
-from __future__ import annotations
-
 import shutil
 
 import pytest

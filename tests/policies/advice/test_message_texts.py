@@ -1,7 +1,5 @@
 """Messages quote whole expressions, and their statements fit the tools of the job."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

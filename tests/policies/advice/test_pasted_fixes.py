@@ -1,7 +1,5 @@
 """A user of GitHub Actions follows the printed fixes: they contain the names of the repository, and work when pasted."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from copy import deepcopy

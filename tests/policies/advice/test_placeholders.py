@@ -1,7 +1,5 @@
 """A value that is still the placeholder of an example gives no passed result."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

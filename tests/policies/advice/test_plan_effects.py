@@ -1,7 +1,5 @@
 """A plan states what its steps would break, and what one person can do instead."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor.cli import run

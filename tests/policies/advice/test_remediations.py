@@ -12,8 +12,6 @@ Which input and where is data, a file for each family: tests/policies/remediatio
         removes: true                   # the fix removes the failed resources, and another one passes
 """
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

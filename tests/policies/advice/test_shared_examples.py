@@ -1,7 +1,5 @@
 """The examples in policies/lib/examples are the same in fixes and in METADATA, and fit the way in which a team signs."""
 
-from __future__ import annotations
-
 import json
 import re
 from textwrap import indent

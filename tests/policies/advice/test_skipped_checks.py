@@ -1,7 +1,5 @@
 """A failed job must block a merge, although GitHub counts the required job that it skips as passed."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 

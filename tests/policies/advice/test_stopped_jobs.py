@@ -1,7 +1,5 @@
 """After each step of a printed plan, a reviewed change still deploys, and each job that stopped was named."""
 
-from __future__ import annotations
-
 import io
 import re
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """A pipeline must wait longer than the steps of its Rollout take, and the fix prints a timeout that is sufficient."""
 
-from __future__ import annotations
-
 import pytest
 import yaml
 

@@ -1,7 +1,5 @@
 """Text to paste for GitHub Actions: actionlint accepts each example of METADATA, completed to a workflow."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from typing import Any

@@ -1,7 +1,5 @@
 """Observe the processes of a policy engine."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 

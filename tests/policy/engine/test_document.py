@@ -1,7 +1,5 @@
 """The check of documents, against Python's own reader."""
 
-from __future__ import annotations
-
 import json
 import time
 

@@ -1,7 +1,5 @@
 """The embedded engine: that it is the right one, and that nothing it does reaches the caller."""
 
-from __future__ import annotations
-
 import ast
 import importlib.metadata
 import json

@@ -1,7 +1,5 @@
 """Both engines through the protocol."""
 
-from __future__ import annotations
-
 import gc
 import time
 import tracemalloc

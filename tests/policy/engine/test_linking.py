@@ -1,7 +1,5 @@
 """Linked modules give the answers and errors of the original modules, and contain only built-in policies."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter, defaultdict

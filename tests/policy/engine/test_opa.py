@@ -1,7 +1,5 @@
 """The opa executable: found, new enough, held to what policies may do."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

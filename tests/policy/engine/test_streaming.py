@@ -1,7 +1,5 @@
 """Work on a stream."""
 
-from __future__ import annotations
-
 import threading
 import time
 

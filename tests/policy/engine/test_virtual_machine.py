@@ -6,8 +6,6 @@ The controls also exceed its limit for instructions, which the Python binding ca
 If one of these tests fails after an update of regorus, remove the case and check docs/contributing/engine.md.
 """
 
-from __future__ import annotations
-
 import json
 
 import pytest

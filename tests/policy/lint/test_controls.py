@@ -1,7 +1,5 @@
 """What makes a module a control."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor.policy.lint import known_names, lint, review_ascii

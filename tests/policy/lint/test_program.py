@@ -1,7 +1,5 @@
 """What all modules together show: packages, names, circles."""
 
-from __future__ import annotations
-
 import time
 
 import pytest

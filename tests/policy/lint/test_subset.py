@@ -1,7 +1,5 @@
 """Each rule of the common subset: what is right passes and means the same on both engines, what is wrong is found."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

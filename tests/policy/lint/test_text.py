@@ -1,7 +1,5 @@
 """The pass over the text."""
 
-from __future__ import annotations
-
 from auditor.policy.lint.text import check_text, tokens
 
 

@@ -1,7 +1,5 @@
 """The syntax tree that the embedded engine prints: its format has no version, so each node that the lint reads is pinned here."""
 
-from __future__ import annotations
-
 import copy
 import random
 from typing import Any

@@ -1,7 +1,5 @@
 """The steps of action.yml, run as GitHub runs them, in a repository with a base, a good, a bad and a hostile branch."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -1,7 +1,5 @@
 """The Action writes SARIF with the token of a workflow, and closes no alerts by mistake."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import sys

@@ -1,7 +1,5 @@
 """Git read from its files alone."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

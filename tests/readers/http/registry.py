@@ -4,8 +4,6 @@ It requires tokens from another host, returns lists in pages, and redirects to a
 Specification; Distribution, "Token Authentication Specification").
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re

@@ -1,8 +1,6 @@
 """A small certificate authority and transparency log like those of Sigstore, to create keyless signatures that Sigstore
 would not issue."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import json

@@ -10,8 +10,6 @@ Each step is a method below, by its first key. An image is called by its tag, or
 `another` is one that is nowhere.
 """
 
-from __future__ import annotations
-
 import base64
 from pathlib import Path
 from typing import Any

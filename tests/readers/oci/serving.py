@@ -1,8 +1,6 @@
 """A registry on this machine that serves the images of a `Shelf` (writing.py), optionally with tokens and with
 errors."""
 
-from __future__ import annotations
-
 import hashlib
 import io
 import json

@@ -1,7 +1,5 @@
 """Read registry content from folders in the format of fixtures/registry/cosign/README.md."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from pathlib import Path

@@ -10,8 +10,6 @@
 Keys and signatures are always the same.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import json

@@ -1,7 +1,5 @@
 """From YAML to records: what does not fit has its place, and the next step where it can be guessed."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 import msgspec

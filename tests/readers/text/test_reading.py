@@ -1,7 +1,5 @@
 """What collectors read through: sources with their hash, and the lines around what was pointed to."""
 
-from __future__ import annotations
-
 import hashlib
 from pathlib import Path
 

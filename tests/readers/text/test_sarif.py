@@ -1,7 +1,5 @@
 """Findings of other tools in SARIF files."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

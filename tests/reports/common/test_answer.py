@@ -1,7 +1,5 @@
 """The answer, the stages of a path, and one verdict and total in all formats."""
 
-from __future__ import annotations
-
 import io
 import json
 import re

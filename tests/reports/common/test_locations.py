@@ -1,7 +1,5 @@
 """Locations that a person can open or run, instead of the addresses of API responses."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import pytest

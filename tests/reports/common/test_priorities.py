@@ -1,7 +1,5 @@
 """One problem for each cause, and what to fix first."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

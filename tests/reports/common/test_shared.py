@@ -1,7 +1,5 @@
 """Locations and reasons, as all formats show them."""
 
-from __future__ import annotations
-
 import msgspec
 
 from auditor.model.place import At

@@ -1,7 +1,5 @@
 """One setting that affects many resources is shown once, and counted for each resource."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import msgspec

@@ -1,7 +1,5 @@
 """The data that all formats share."""
 
-from __future__ import annotations
-
 import msgspec
 import pytest
 

@@ -1,7 +1,5 @@
 """Opens HTML reports in headless Chromium, for browser tests."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, Self

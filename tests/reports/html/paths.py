@@ -1,7 +1,5 @@
 """A report with paths to production."""
 
-from __future__ import annotations
-
 from auditor.model.history import Past, RunTotals
 from auditor.model.report import Report
 from tests.reports import minimal, people

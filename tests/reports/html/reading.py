@@ -1,7 +1,5 @@
 """Parse an HTML report."""
 
-from __future__ import annotations
-
 from html.parser import HTMLParser
 
 VOID = {"meta", "input", "br", "rect"}

@@ -1,7 +1,5 @@
 """The HTML report, without a browser."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import re

@@ -1,7 +1,5 @@
 """The HTML report in a real browser. Needs headless Chromium."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The paths of services that Argo CD deploys from one branch name the delivery of each service."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,8 +1,6 @@
 """Search, filters and links of the HTML report in a real browser. What is visible must match the report. Needs headless
 Chromium."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any

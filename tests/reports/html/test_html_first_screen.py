@@ -1,7 +1,5 @@
 """The first screen of the HTML report, and what opens from it. Needs headless Chromium."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """The top of the HTML report: the answer, the diagram of paths, the fixes and the trend."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

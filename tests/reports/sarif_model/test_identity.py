@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from auditor.model.control import STATUSES
 from auditor.reports.common.sarif_model.identity import AUDITOR_KEY, GITHUB_KEY, fingerprints
 from tests.reports import minimal

@@ -1,7 +1,5 @@
 """The upload check with real evidence: missing evidence never closes an alert."""
 
-from __future__ import annotations
-
 import functools
 from itertools import islice
 

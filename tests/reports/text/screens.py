@@ -1,7 +1,5 @@
 """Render the first screen of a report."""
 
-from __future__ import annotations
-
 import io
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Statements are true for the job that they name, and applying a fix resolves its finding."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The first screen in a terminal."""
 
-from __future__ import annotations
-
 import io
 import random
 import re

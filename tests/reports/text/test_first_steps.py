@@ -1,7 +1,5 @@
 """The first report of a repository with workflows."""
 
-from __future__ import annotations
-
 import io
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The table of services in a terminal, and its rows and columns in `auditor explain`."""
 
-from __future__ import annotations
-
 import io
 import re
 

@@ -1,7 +1,5 @@
 """The text report."""
 
-from __future__ import annotations
-
 import io
 import os
 import re

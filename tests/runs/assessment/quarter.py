@@ -4,8 +4,6 @@ In `pay`, forty changes are merged with an approval. Since the third run, a waiv
 second run cannot read the approvals of UNREAD.
 """
 
-from __future__ import annotations
-
 import sys
 from datetime import datetime, timedelta
 from pathlib import Path

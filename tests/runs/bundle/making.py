@@ -1,7 +1,5 @@
 """Bundles for the tests: three runs of a small organization, and functions that manipulate them."""
 
-from __future__ import annotations
-
 import functools
 import hashlib
 import io

@@ -3,8 +3,6 @@
 `MANIPULATIONS` maps a name to a function that returns the bundle. Verify it with the key `making.PUBLIC`.
 """
 
-from __future__ import annotations
-
 import contextlib
 import functools
 import io

@@ -4,8 +4,6 @@ The tests use the real client, which verifies all certificates and proofs. `conf
 configuration for it.
 """
 
-from __future__ import annotations
-
 import base64
 import datetime as dt
 import hashlib

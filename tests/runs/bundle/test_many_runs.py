@@ -1,7 +1,5 @@
 """Each run is evaluated with its own evidence and policies, and many runs are checked in several processes."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from concurrent.futures import BrokenExecutor
 

@@ -1,7 +1,5 @@
 """Run stores and bundles with the runs that earlier releases stored (fixtures/formats)."""
 
-from __future__ import annotations
-
 import contextlib
 import functools
 import hashlib

@@ -1,7 +1,5 @@
 """A store with small reports, to which tests add runs."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -3,8 +3,6 @@
 Two repositories follow the recommended release process. `apply_changes` defines what happens to them.
 """
 
-from __future__ import annotations
-
 import shutil
 import sys
 from datetime import date, timedelta

@@ -1,7 +1,5 @@
 """The cache in a run store."""
 
-from __future__ import annotations
-
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest

@@ -1,7 +1,5 @@
 """The evidence of the example organization, extended by registry data for the image of a compliant service."""
 
-from __future__ import annotations
-
 import functools
 from typing import Any
 

@@ -1,7 +1,5 @@
 """What a token can read: visibility, permissions, and GitHub's error messages."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Any
 

@@ -1,8 +1,6 @@
 """Serve archives of repositories from a separate host, like GitHub's codeload: it requires no token, because the URL is
 signed."""
 
-from __future__ import annotations
-
 import gzip
 import io
 import tarfile

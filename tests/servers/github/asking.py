@@ -1,7 +1,5 @@
 """A client that neither follows redirects nor repeats requests."""
 
-from __future__ import annotations
-
 import http.client
 import json
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """REST endpoints for events: commits, pull requests, checks, the activity log and rule suites."""
 
-from __future__ import annotations
-
 import heapq
 import json
 from datetime import UTC, datetime, timedelta

@@ -8,8 +8,6 @@
 `checkSuites { checkRuns(filterBy: {checkType: ALL}) }`. GraphQL returns only the latest commit status of each context.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from tests.servers.github import views

@@ -1,7 +1,5 @@
 """Evaluate CODEOWNERS like GitHub: which file applies, who owns a path, and which errors GitHub reports."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from typing import Any

@@ -5,8 +5,6 @@ ada owns the organization. bo, cleo, dina, eli and sam have write access to all 
 the account of gus is deleted. All merges and pushes here pass the merge gate of the fake server.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path

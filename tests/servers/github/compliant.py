@@ -7,8 +7,6 @@ findings. In `demo()`, sam has no second factor. Most tests need only `pay` and 
 workflows. `mail` is public. Each of their deployments had an independent approval. It also adds `site`, which Vercel deploys.
 """
 
-from __future__ import annotations
-
 import copy
 import json
 from dataclasses import replace

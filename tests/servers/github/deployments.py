@@ -6,8 +6,6 @@ review(mail, run, "cleo", "production")     # releases all waiting jobs; `bypass
 finish(mail, run, job)
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Any

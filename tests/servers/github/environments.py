@@ -1,8 +1,6 @@
 """REST endpoints for deployment environments. They also return the rules that the plan ignores after a downgrade, which
 is the worse of the two cases that GitHub's documentation allows."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Any
 

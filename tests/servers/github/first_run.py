@@ -5,8 +5,6 @@ paid plan, and the production secret must be in the repository. The personal acc
 repositories have only an owner and writers, so the administrator is the owner, and the reader is a writer.
 """
 
-from __future__ import annotations
-
 import os
 from dataclasses import replace
 from pathlib import Path

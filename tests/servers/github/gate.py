@@ -4,8 +4,6 @@ independent of auditor.
 If GitHub's behavior is not known for certain, the action is allowed, because it may be possible.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Any
 

@@ -1,8 +1,6 @@
 """Generate small worlds with one repository, which is first protected completely and then weakened at random:
 `configuration(seed)`."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 from typing import Any

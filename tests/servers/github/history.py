@@ -1,8 +1,6 @@
 """Perform actions in a repository: commits, pushes, pull requests, reviews and merges. They are not checked for
 permission; gate.py does that."""
 
-from __future__ import annotations
-
 import copy
 import functools
 import hashlib

@@ -4,8 +4,6 @@ A job fails if its environment rejects the ref, a secret is missing, a job in `n
 a new pull request. Conditions and called workflows are not evaluated.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from typing import Any, NamedTuple

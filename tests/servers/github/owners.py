@@ -1,7 +1,5 @@
 """REST endpoints for organizations, users, Apps and tokens."""
 
-from __future__ import annotations
-
 import base64
 import json
 from typing import Any

@@ -1,8 +1,6 @@
 """Match names of refs and repositories like GitHub: Ruby's fnmatch with FNM_PATHNAME, where `*` does not match a
 slash."""
 
-from __future__ import annotations
-
 import functools
 import re
 

@@ -4,8 +4,6 @@ platforms.vercel(site, "2026-11-11T09:00:00Z")
 platforms.vercel(site, "2026-11-12T09:00:00Z", commit=platforms.unmerged_commit(site, "sam", "2026-11-12T08:00:00Z"))
 """
 
-from __future__ import annotations
-
 from tests.servers.github import deployments, history
 from tests.servers.github.deployments import Deployment, later
 from tests.servers.github.environments import Environment

@@ -1,8 +1,6 @@
 """The GraphQL API: GitHub's original schema validates queries, resolvers.py provides the data, and the costs follow
 GitHub's formula."""
 
-from __future__ import annotations
-
 import functools
 import gzip
 from collections.abc import Iterator

@@ -1,8 +1,6 @@
 """Receive check runs, code scanning uploads and comments, and validate them like GitHub. They are stored in
 `Repository.received`."""
 
-from __future__ import annotations
-
 import base64
 import gzip
 import json

@@ -1,7 +1,5 @@
 """Releases: the action that publishes one, and their list."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from tests.servers.github import views

@@ -1,7 +1,5 @@
 """The GraphQL data: dictionaries by field name, with a function for fields that have arguments or are expensive."""
 
-from __future__ import annotations
-
 import base64
 import functools
 import re

@@ -1,8 +1,6 @@
 """REST endpoints for the settings of a repository. Its history is in changes.py, and its deployment environments in
 environments.py."""
 
-from __future__ import annotations
-
 import base64
 import re
 from collections.abc import Callable

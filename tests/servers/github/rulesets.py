@@ -3,8 +3,6 @@
 edit(pay.rulesets[0], "ada", "2026-11-03T09:00:00Z", enforcement="disabled")
 """
 
-from __future__ import annotations
-
 import copy
 from dataclasses import replace
 from datetime import timedelta

@@ -10,8 +10,6 @@ What would GitHub let an actor do? gate.py decides, attacks.py tries every way t
 makes worlds to try it on.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import threading

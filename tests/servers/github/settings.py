@@ -1,7 +1,5 @@
 """REST endpoints for the secrets, variables, runners and other settings of GitHub Actions."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Any
 

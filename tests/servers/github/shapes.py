@@ -1,7 +1,5 @@
 """GitHub's OpenAPI description, reduced by vendor.py. It completes and validates all responses of the fake server."""
 
-from __future__ import annotations
-
 import functools
 import gzip
 import json

@@ -1,7 +1,5 @@
 """Run shell commands with the real `gh`, which can reach only the fake server."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import tempfile

@@ -1,8 +1,6 @@
 """Download GitHub's descriptions of its API, and reduce them to what the fake server supports: `python -m
 tests.servers.github.vendor` (requires npm)."""
 
-from __future__ import annotations
-
 import gzip
 import hashlib
 import json

@@ -1,7 +1,5 @@
 """The bodies of REST responses with full access. rest.py removes what a token cannot read."""
 
-from __future__ import annotations
-
 from difflib import unified_diff
 from typing import Any
 

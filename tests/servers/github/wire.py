@@ -1,7 +1,5 @@
 """The HTTP side of the fake server: requests, responses and errors."""
 
-from __future__ import annotations
-
 import sys
 import time
 from collections.abc import Callable

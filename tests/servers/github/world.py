@@ -4,8 +4,6 @@ Actors have the same names as in GitHub's responses: a login, or `SLUG[bot]` for
 GitHub uses the login of the person who added it. Times are texts, such as `2026-09-01T10:00:00Z`.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Any

@@ -3,8 +3,6 @@
 Where GitHub does not document what happens to an omitted key, it is reset, which is the worse case.
 """
 
-from __future__ import annotations
-
 import base64
 from dataclasses import replace
 from typing import Any

@@ -6,8 +6,6 @@ does not apply without a valid approval. They apply to a first reading at `NOW` 
 At that time, GitHub has checks and workflow runs from 2026-08-26, and ruleset versions from 2026-06-08.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from datetime import timedelta
 

@@ -1,7 +1,5 @@
 """Users, service accounts, groups and the audit log of the fake server."""
 
-from __future__ import annotations
-
 import random
 import uuid
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """Audit a team with the controls that read the gocdnext server."""
 
-from __future__ import annotations
-
 import os
 from dataclasses import dataclass
 from pathlib import Path

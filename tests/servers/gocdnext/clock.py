@@ -1,7 +1,5 @@
 """The simulated clock, and times as gocdnext writes them."""
 
-from __future__ import annotations
-
 import itertools
 from datetime import datetime, timedelta
 

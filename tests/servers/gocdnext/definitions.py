@@ -4,8 +4,6 @@ This module does not use the parser of `auditor`, so that a mistake there cannot
 keys and the quorum of gates, and expects all other parts of a file to be valid.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any, ClassVar
 

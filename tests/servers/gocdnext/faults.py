@@ -1,7 +1,5 @@
 """Faults that a test can turn on in the fake server."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta

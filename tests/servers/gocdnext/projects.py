@@ -1,7 +1,5 @@
 """Projects of the fake server: definitions, secrets, schedules, settings and freezes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from datetime import datetime
 

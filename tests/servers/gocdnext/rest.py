@@ -1,7 +1,5 @@
 """The endpoints of the fake server below `/api/v1`, with their roles, filters and paging."""
 
-from __future__ import annotations
-
 import base64
 import json
 import re

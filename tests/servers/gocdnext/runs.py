@@ -1,7 +1,5 @@
 """The events that create runs on the fake server."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from datetime import datetime, timedelta

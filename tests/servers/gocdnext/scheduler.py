@@ -1,7 +1,5 @@
 """How runs proceed on the fake server: jobs, votes, job reruns and deployments."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 

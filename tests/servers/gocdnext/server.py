@@ -11,8 +11,6 @@ Tests change its state through methods, and `auditor` reads the state over HTTP:
 The methods are in `accounts.py`, `projects.py`, `runs.py` and `scheduler.py`. `team.py` adds a Git repository.
 """
 
-from __future__ import annotations
-
 import json
 import threading
 from datetime import datetime

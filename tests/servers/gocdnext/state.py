@@ -1,7 +1,5 @@
 """The records that the fake server stores."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any, Literal

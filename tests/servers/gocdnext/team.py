@@ -12,8 +12,6 @@
 `sre`. All six are maintainers. `vera` is a viewer.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 import shutil

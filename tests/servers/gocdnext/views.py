@@ -1,7 +1,5 @@
 """The JSON form of each record. Statistics (`metrics`) are left out."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The result of the table in `rules` for one delivery."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from auditor.model.facts.deliveries import DeliveryResult

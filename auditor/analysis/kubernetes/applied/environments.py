@@ -1,7 +1,5 @@
 """Determines the environments of applied folders: by their names, and by the folders beside them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator
 from os.path import relpath
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Expand an ApplicationSet. If only a cluster or server has a parameter, existing paths show its possible values."""
 
-from __future__ import annotations
-
 import glob
 import re
 from collections.abc import Iterator

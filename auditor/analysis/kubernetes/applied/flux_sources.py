@@ -1,7 +1,5 @@
 """Resolve the `sourceRef` or `chartRef` of an object of Flux."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from os.path import commonpath
 

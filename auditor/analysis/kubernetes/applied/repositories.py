@@ -1,7 +1,5 @@
 """Determine the repository that contains a source of Argo CD or Flux."""
 
-from __future__ import annotations
-
 from os.path import normpath
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 All readers of Argo CD and Flux use `ProductionTable`. docs/concepts/production.md contains this table.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property
 from pathlib import Path

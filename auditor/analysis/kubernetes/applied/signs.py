@@ -1,7 +1,5 @@
 """Read what the names and folders of a delivery show about its environment."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Read the record of each delivery: an Application of Argo CD, or a Kustomization or HelmRelease of Flux."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from os.path import isdir, isfile, normpath
 from pathlib import Path

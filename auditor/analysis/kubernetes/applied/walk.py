@@ -1,7 +1,5 @@
 """Follow what the roots of a repository apply."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterable
 from os.path import isfile
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Decide about deliveries as they are written. Discovery uses this, because it runs before kustomizations are built."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Follow the forward function of a migration, and list its operations in the order of execution."""
 
-from __future__ import annotations
-
 from collections import ChainMap
 from typing import Any
 

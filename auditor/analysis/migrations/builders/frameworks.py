@@ -1,7 +1,5 @@
 """Load `frameworks.yaml`, and detect the framework and the database of migrations."""
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from pathlib import Path

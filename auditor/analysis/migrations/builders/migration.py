@@ -1,7 +1,5 @@
 """Read a file that uses a schema builder as a migration."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping
 

@@ -1,7 +1,5 @@
 """Convert the calls of schema builders to actions and SQL."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from re import Pattern
 from typing import Any

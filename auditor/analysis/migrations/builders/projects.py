@@ -1,7 +1,5 @@
 """Read the databases and the version of Laravel from the dependency files and settings around a migration folder."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from contextlib import suppress

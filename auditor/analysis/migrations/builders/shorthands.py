@@ -1,7 +1,5 @@
 """Expand the column shorthands of node-pg-migrate, which apply to their own migration and to all later ones."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Convert the syntax trees of several languages to the same expressions."""
 
-from __future__ import annotations
-
 from importlib import import_module
 from itertools import pairwise
 from typing import TYPE_CHECKING

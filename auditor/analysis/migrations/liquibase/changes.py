@@ -1,7 +1,5 @@
 """Read Liquibase change types other than SQL."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Read Liquibase changelogs in XML, YAML, JSON and formatted SQL, with their includes, in the order of execution."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections import Counter

@@ -1,8 +1,6 @@
 """Parse XML into a small tree with line numbers. Declarations of entities and references to them are rejected, so
 nothing is expanded or fetched."""
 
-from __future__ import annotations
-
 from xml.parsers import expat
 
 from msgspec import Struct

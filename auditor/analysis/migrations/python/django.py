@@ -1,7 +1,5 @@
 """Read the operations of Django migrations."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable, Iterator
 

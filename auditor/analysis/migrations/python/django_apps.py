@@ -1,7 +1,5 @@
 """Read the label of a Django app, with which the names of its tables begin."""
 
-from __future__ import annotations
-
 import ast
 import warnings
 

@@ -1,8 +1,6 @@
 """The tables and columns of Django models. Operations of Django name models and fields, so earlier migrations
 determine what an operation changes in the database."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Parse Alembic and Django migrations without running them. Their operations must be written explicitly."""
 
-from __future__ import annotations
-
 import ast
 import warnings
 from collections.abc import Callable, Iterator

@@ -1,8 +1,6 @@
 """Read the Python code of a migration statement by statement: the SQL that it runs, and the rows that it changes
 through models of SQLAlchemy and Django."""
 
-from __future__ import annotations
-
 import ast
 import copy
 import re

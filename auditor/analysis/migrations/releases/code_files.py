@@ -1,7 +1,5 @@
 """Determine which parts of a repository can name tables and columns."""
 
-from __future__ import annotations
-
 import re
 
 from auditor.readers.text.regex import compile_lazily

@@ -1,7 +1,5 @@
 """Git tags that name a commit, a build or a deployment instead of a version."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 

@@ -1,7 +1,5 @@
 """Recognize the declarations from which a library generates a column, such as `title_fr` from `title`."""
 
-from __future__ import annotations
-
 import re
 
 from auditor.readers.text.regex import compile_lazily

@@ -1,8 +1,6 @@
 """Determine which migrations each release contained, and what each release removed from the schema of the previous
 one."""
 
-from __future__ import annotations
-
 import posixpath
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """Remove the places where a word belongs to a language and names no table or column: `type Row = ...`, `ORDER BY`."""
 
-from __future__ import annotations
-
 import re
 
 from auditor.readers.text.regex import compile_lazily

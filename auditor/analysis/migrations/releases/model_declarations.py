@@ -1,8 +1,6 @@
 """Find declarations of tables in application code: models of Prisma, Drizzle, Django and SQLAlchemy. A declaration
 alone does not query a table, but it shows the names that the code uses for it."""
 
-from __future__ import annotations
-
 import ast
 import re
 import warnings

@@ -1,7 +1,5 @@
 """Find what the migrations of each release remove or restrict that the code of the previous release may use."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Read the files of releases from the trees of release tags. Uses dulwich, in pure Python and within limits."""
 
-from __future__ import annotations
-
 import heapq
 import mmap
 import re

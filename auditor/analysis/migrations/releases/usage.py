@@ -1,7 +1,5 @@
 """Check whether the code of a release uses the database objects that a migration removes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

@@ -1,7 +1,5 @@
 """Run a migration of Active Record symbolically: from its `up` or `change` method to a list of actions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import contextmanager

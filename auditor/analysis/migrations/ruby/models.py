@@ -1,7 +1,5 @@
 """Derive the names of tables from the names of Rails models."""
 
-from __future__ import annotations
-
 import re
 
 from auditor.analysis.migrations.actions import UnknownChange

@@ -1,7 +1,5 @@
 """Convert schema operations of Active Record to actions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from typing import Any

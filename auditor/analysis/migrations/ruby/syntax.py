@@ -1,7 +1,5 @@
 """Evaluate the literals in a syntax tree of Ruby."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING, Any

@@ -14,8 +14,6 @@ Both raise `Opaque` if the effect of a clause is unknown. The verb `constraint` 
 neither columns nor rows.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Read ClickHouse statements. sqlglot parses them after they are converted to its subset of the syntax."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -19,8 +19,6 @@ If the effect is still unknown, `Opaque` is raised, so that the statement does n
 `lenient` if it may not take place, for example in the branch of an `IF`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Read dumps of databases, which are large because they contain rows. Rows do not change the schema."""
 
-from __future__ import annotations
-
 import re
 
 from auditor.readers.text.files import MAX_BYTES

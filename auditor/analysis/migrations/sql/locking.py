@@ -1,7 +1,5 @@
 """Find PostgreSQL statements that lock a table in use while they read or write all its rows."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator
 

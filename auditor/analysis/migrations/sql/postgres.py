@@ -1,7 +1,5 @@
 """Read SQL statements with PostgreSQL's own parser."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any
 

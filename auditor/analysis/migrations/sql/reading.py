@@ -1,7 +1,5 @@
 """Convert SQL statements to actions with the grammar of their dialect, and detect that dialect."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

@@ -1,8 +1,6 @@
 """Split SQL files into statements in one pass, and remove comments. Supports quotes, dollar quotes, `DELIMITER`, `GO`
 and blocks of stored programs."""
 
-from __future__ import annotations
-
 import re
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Detect statements that disable a lock or statement timeout."""
 
-from __future__ import annotations
-
 import re
 
 from auditor.analysis.migrations.actions import MADE_UP

@@ -1,7 +1,5 @@
 """Find statements that process all rows of a table while their transaction holds the lock of an earlier statement."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import cache

@@ -8,8 +8,6 @@ A node of sqlglot has its main child in `this`, and all of its parts by name in 
 EXISTS or IF NOT EXISTS, which makes an action `lenient`. sqlglot is slow to import, so the functions import it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -7,8 +7,6 @@ A node of sqlglot has its main child in `this`, a second child in `expression`, 
 all of its parts by name in `args`. sqlglot is slow to import, so only the functions that need it import it.
 """
 
-from __future__ import annotations
-
 import logging
 import re
 from typing import Any

@@ -1,7 +1,5 @@
 """Record the effects of the cmdlets in translated PowerShell."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Find the row that a user wrote for a command or script, however it is started."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 from itertools import chain

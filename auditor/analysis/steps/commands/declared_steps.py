@@ -4,8 +4,6 @@ The step is first evaluated like any other. The row of the description then repl
 cannot hide what the files and the built-in descriptions show.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import Self
 

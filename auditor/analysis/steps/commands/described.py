@@ -1,7 +1,5 @@
 """Record a command with the description of its tool."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from msgspec.structs import replace

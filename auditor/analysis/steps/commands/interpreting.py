@@ -1,7 +1,5 @@
 """Record the effects of one command with the module or hook that supports its program."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from functools import cache

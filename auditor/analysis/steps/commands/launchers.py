@@ -1,7 +1,5 @@
 """Find the program that a launcher starts, as in `npx TOOL`, `python -m TOOL` or `pnpm --filter web exec TOOL`."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.steps import options

@@ -1,8 +1,6 @@
 """Find commands that run in a container, on another machine or as another user: `kubectl exec POD -- TOOL`, `ssh HOST
 "cd app && TOOL"`."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Callable, Iterator, Mapping
 

@@ -1,7 +1,5 @@
 """Summarize a script in Python, JavaScript or TypeScript, and the files of the repository that it imports."""
 
-from __future__ import annotations
-
 import ast
 import posixpath
 import warnings

@@ -1,7 +1,5 @@
 """Record the work that a platform starts when a job pushes to its Git remote or calls a URL with a secret."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Recognize from its place in a command that a secret only names something, such as a host, an image or a table."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from auditor.readers.text.regex import compile_lazily

@@ -1,8 +1,6 @@
 """Record secrets in command-line arguments and URLs. Other users of the machine can see arguments, and URLs are
 logged."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from itertools import pairwise

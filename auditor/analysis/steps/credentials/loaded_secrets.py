@@ -1,7 +1,5 @@
 """Find the secrets that a command receives from a file with variables, or from a secret manager."""
 
-from __future__ import annotations
-
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.vocabulary.secrets import names_database_login, names_secret_manager
 from auditor.readers.text.regex import compile_lazily

@@ -1,7 +1,5 @@
 """Record attestations. Plugins and commands use this module."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import PurePosixPath
 from typing import Any, Literal

@@ -1,7 +1,5 @@
 """Keep the arguments and variables of commands, because they can name the target of a deployment."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from itertools import takewhile
 

@@ -1,7 +1,5 @@
 """Record the commits and pull requests with which a job changes manifests that Argo CD or Flux deploys."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from typing import Literal

@@ -1,7 +1,5 @@
 """Record changes of outside systems: their cluster, namespace, environment, credentials and images."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import takewhile
 from typing import Any

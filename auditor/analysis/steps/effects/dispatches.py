@@ -1,7 +1,5 @@
 """Record requests that start a workflow of GitHub Actions: `repository_dispatch` and `workflow_dispatch`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from urllib.parse import unquote
 

@@ -1,7 +1,5 @@
 """Recognize the commands and API calls that push to GitHub, or that open, approve or merge pull requests."""
 
-from __future__ import annotations
-
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import GithubWrite, JobContext
 from auditor.analysis.steps.effects import deployment_repository as repositories

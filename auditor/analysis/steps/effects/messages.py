@@ -1,7 +1,5 @@
 """Recognize commands that send a message to people: to a chat, by mail, or as an issue or comment."""
 
-from __future__ import annotations
-
 from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.analysis.vocabulary.secrets import names_messages
 from auditor.readers.text.regex import compile_lazily

@@ -1,8 +1,6 @@
 """Determine the type of a JSON document from its structure. The document can be literal text or the output of jq.
 Values of variables are not needed."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from itertools import pairwise

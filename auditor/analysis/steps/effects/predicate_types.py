@@ -1,7 +1,5 @@
 """Define the short names of predicate types in cosign, and in tools that use cosign."""
 
-from __future__ import annotations
-
 from auditor.readers.text.word_lists import WordLists
 
 # cosign, pkg/cosign/attestation and cmd/cosign/cli/options/predicate.go

@@ -1,7 +1,5 @@
 """Record the SBOMs that commands create: their subject, format and platform."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from auditor.analysis.steps import options

@@ -1,7 +1,5 @@
 """Record scans and the quality checks that they represent. Plugins and commands use this module."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec.structs import replace

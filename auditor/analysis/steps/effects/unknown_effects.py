@@ -1,7 +1,5 @@
 """Determine whether the words of an unknown command suggest that it publishes or deploys something."""
 
-from __future__ import annotations
-
 from auditor.analysis.vocabulary.purposes import mentions
 from auditor.analysis.vocabulary.stages import mentions_production
 from auditor.model.facts.actions import UnknownCommand

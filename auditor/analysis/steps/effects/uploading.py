@@ -1,8 +1,6 @@
 """Record published packages and charts, and the build cache that a job shares. Published images are recorded
 elsewhere."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.analysis.steps.context import JobContext, remove_marks

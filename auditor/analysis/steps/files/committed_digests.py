@@ -1,7 +1,5 @@
 """Recognize the digests that a deployment takes from the files of its repository, as Argo CD and Flux do."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 
 from msgspec.structs import replace

@@ -4,8 +4,6 @@ This includes text that the script writes, edits with `sed -i` and `yq -i`, and 
 The text is None if the file does not exist or an edit is not supported.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Record which files a job edits, and the images that it writes to them. A later commit deploys these images."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from posixpath import basename
 

@@ -1,7 +1,5 @@
 """Return the images that a deployment runs according to its manifests, values files and kustomizations."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from contextlib import suppress

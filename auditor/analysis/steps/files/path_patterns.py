@@ -1,7 +1,5 @@
 """Compare names and paths that contain wildcards or references to unknown values."""
 
-from __future__ import annotations
-
 import fnmatch
 import re
 

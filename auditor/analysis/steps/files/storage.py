@@ -1,7 +1,5 @@
 """Keep the files that a job writes or downloads by their full paths, so that other steps and jobs can find them."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Read the files of the repository that a job uses: settings of its tools, charts, manifests and scripts."""
 
-from __future__ import annotations
-
 import os
 import re
 import stat

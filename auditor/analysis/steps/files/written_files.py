@@ -1,7 +1,5 @@
 """Record which files the commands of a script write."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Locate the context of an image build in the repository of the job."""
 
-from __future__ import annotations
-
 from msgspec import UNSET, UnsetType
 
 from auditor.analysis.steps.context import JobContext, remove_marks

@@ -1,7 +1,5 @@
 """Determine whether the digest of an image can reach a deployment. If it cannot, the deployment uses a tag."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 
 from auditor.analysis.steps.context import Actions, Clues

@@ -1,7 +1,5 @@
 """Record comparisons of the current digest of a tag with the released digest."""
 
-from __future__ import annotations
-
 from auditor.analysis.steps.context import UNRESOLVED, JobContext
 from auditor.analysis.steps.images.digest_origin import digest_origin
 from auditor.analysis.steps.images.registry_lookups import reads_registry

@@ -1,7 +1,5 @@
 """Determine the origin of a digest or image reference, such as a build, a registry or another job."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 

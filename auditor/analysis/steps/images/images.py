@@ -1,7 +1,5 @@
 """Record builds and published images. Plugins and commands use this module."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from msgspec import UNSET, UnsetType

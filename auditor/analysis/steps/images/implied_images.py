@@ -1,7 +1,5 @@
 """Find the images of deployments that do not set one with a known option."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 
 from msgspec import UNSET

@@ -1,7 +1,5 @@
 """Recognize deployments that receive the tag of an image, but not its digest."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from itertools import pairwise
 

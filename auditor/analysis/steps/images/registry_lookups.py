@@ -1,7 +1,5 @@
 """Recognize commands that read a digest from a registry, and return the image that they look up."""
 
-from __future__ import annotations
-
 import itertools
 
 from auditor.analysis.steps import options

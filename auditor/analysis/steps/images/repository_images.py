@@ -1,7 +1,5 @@
 """Connect deployments with the images of jobs that they do not depend on, such as those of another workflow."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Determine the values that an image tag can have, and its type, such as a release, a commit or a mutable tag."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 

@@ -4,8 +4,6 @@ The fields `installs`, `pulls`, `stores` and `restores` of a description select 
 description, each Git reference among its arguments counts.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Collection, Iterable, Iterator
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Track the code that a job checks out in addition to its own commit, and convert it to inputs."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterable, Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """Record the downloads that a job runs or applies."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 from fnmatch import fnmatchcase

@@ -1,7 +1,5 @@
 """What a job has downloaded and verified so far."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Recognize the spellings of a Git reference in an argument, such as `git+URL@REF` and `github:OWNER/NAME#REF`."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.steps.context import remove_marks

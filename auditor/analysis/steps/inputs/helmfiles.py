@@ -1,7 +1,5 @@
 """Record the remote charts, values and further helmfiles that a helmfile applies."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 from contextlib import suppress

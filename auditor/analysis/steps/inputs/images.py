@@ -1,7 +1,5 @@
 """Determine the origin of the images that a job deploys or runs, as inputs."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 

@@ -1,7 +1,5 @@
 """Note the files that a job extracts from an image or artifact in a registry, as downloads."""
 
-from __future__ import annotations
-
 import posixpath
 
 from auditor.analysis.steps import options

@@ -1,7 +1,5 @@
 """Record the remote charts, manifests, Kustomize bases and Terraform modules that a job applies."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 

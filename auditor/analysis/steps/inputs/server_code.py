@@ -1,7 +1,5 @@
 """Record the refs that a job checks out on a server, and the containers that it runs there."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from auditor.analysis.steps.commands import nested

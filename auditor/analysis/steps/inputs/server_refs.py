@@ -1,7 +1,5 @@
 """Determine the refs that the arguments of Git on a server stand for."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from auditor.analysis.steps.context import JobContext, remove_marks

@@ -1,7 +1,5 @@
 """Describe where code comes from, as an input of a job: an action, an image, or an address."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from auditor.analysis.steps.context import remove_marks

@@ -1,7 +1,5 @@
 """Determine whether a run creates the images and objects that it uses, or takes them from where others can store them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Recognize commands that verify a checksum, or which ref built a file or image."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 

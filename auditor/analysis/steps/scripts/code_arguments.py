@@ -1,7 +1,5 @@
 """Find the arguments that a program runs as code, such as those of `eval`, `ssh`, `python -c` and `kubectl exec`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 

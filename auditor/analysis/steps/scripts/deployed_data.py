@@ -1,7 +1,5 @@
 """Follow chosen values into files, and record those that determine what a command deploys."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence

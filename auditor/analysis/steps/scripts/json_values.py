@@ -1,7 +1,5 @@
 """Return the values of a JSON document that a script writes, as text or with `jq --null-input`."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

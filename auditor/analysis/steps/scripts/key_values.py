@@ -1,7 +1,5 @@
 """Find `KEY: VALUE` in texts that are not valid JSON or YAML because they contain references, or that are code."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.readers.text.references import mask_references

@@ -1,7 +1,5 @@
 """Define origins of values with the details that only the analysis needs, and combine several of them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from msgspec import UNSET

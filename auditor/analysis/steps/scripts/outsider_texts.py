@@ -1,7 +1,5 @@
 """Follow the texts and files of outsiders through downloads, patches, coding agents and programs that are not read."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from msgspec.structs import replace

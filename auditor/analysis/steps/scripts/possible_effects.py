@@ -4,8 +4,6 @@ In `if [ "$TARGET" = production ]`, a deployment is only possible if `TARGET` is
 depends on an ordinary check, such as whether a file exists, keeps its effects.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from operator import attrgetter
 

@@ -1,7 +1,5 @@
 """Determine the origins of what a command prints: filters keep or remove them, and lookups add them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from itertools import pairwise

@@ -3,8 +3,6 @@
 Unlike `scripts`, this keeps the quotes of each word and takes every branch.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Sequence
 from functools import partial

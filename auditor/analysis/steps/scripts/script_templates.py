@@ -1,7 +1,5 @@
 """Read the shell scripts that `envsubst` creates from templates. They often run in a container or on a server."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable
 

@@ -1,7 +1,5 @@
 """Evaluate the script of a job: the effects of its commands, and the origins of the job's outputs."""
 
-from __future__ import annotations
-
 import itertools
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence

@@ -3,8 +3,6 @@
 The commands of a task determine its effects. Its name only counts for commands whose effect is unknown.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Values with the origins of the parts that people can choose without a review."""
 
-from __future__ import annotations
-
 import itertools
 import math
 from collections.abc import Iterable

@@ -3,8 +3,6 @@
 Such an argument can select what the tool deploys, as `--branch` does, or be harmless, as `--message` is.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from msgspec.structs import astuple, replace

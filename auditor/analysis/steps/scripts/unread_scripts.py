@@ -1,7 +1,5 @@
 """Record what a script that was not read may do with the credentials that it receives."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from msgspec.structs import replace

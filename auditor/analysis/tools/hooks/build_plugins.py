@@ -1,7 +1,5 @@
 """Record the images that .NET and the plugins of Gradle, Maven, Nx and sbt build and push."""
 
-from __future__ import annotations
-
 import re
 
 from auditor.analysis.steps.context import JobContext

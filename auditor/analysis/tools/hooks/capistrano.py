@@ -1,7 +1,5 @@
 """Record the migrations that a Capfile adds to a deployment."""
 
-from __future__ import annotations
-
 from auditor.analysis.steps.commands.migrations import migrations
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools.hooks.ssh import servers

@@ -1,7 +1,5 @@
 """Determine from the files of a repository whether a platform builds an image. Each function can raise Unreadable."""
 
-from __future__ import annotations
-
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools.unread import Invocation
 from auditor.readers.text.regex import compile_lazily

@@ -1,8 +1,6 @@
 """Find the options with which the installed version of cosign creates no signature or attestation."""
 # upstream: sigstore/cosign cmd/cosign/cli/signcommon/common.go, up to 3.1
 
-from __future__ import annotations
-
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.effects.attesting import COSIGN_VERSION
 from auditor.analysis.steps.options import Options

@@ -1,7 +1,5 @@
 """Record tags, releases, pushes and pull requests that git, gh and release tools create."""
 
-from __future__ import annotations
-
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import triggers
 from auditor.analysis.steps.context import Checkout, JobContext

@@ -1,7 +1,5 @@
 """Find the images that Jib pushes, in its options or in the build files of Gradle or Maven."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import pairwise

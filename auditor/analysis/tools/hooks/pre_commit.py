@@ -1,7 +1,5 @@
 """Record the linters, scans and tests that `pre-commit run` starts as hooks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec.structs import replace

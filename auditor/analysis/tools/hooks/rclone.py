@@ -1,7 +1,5 @@
 """Record the uploads of rclone, like those of a cloud client."""
 
-from __future__ import annotations
-
 from itertools import dropwhile
 
 from auditor.analysis.steps import options

@@ -1,7 +1,5 @@
 """Record signatures and attestations of cosign, notation, syft and Binary Authorization."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from msgspec import UNSET

@@ -1,7 +1,5 @@
 """Record the scripts of `aws ssm send-command`. If the job requires their success, they count like scripts over SSH."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

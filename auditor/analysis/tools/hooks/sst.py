@@ -1,7 +1,5 @@
 """Read the configuration of `sst deploy`. It waits for a container service only if the service sets `wait: true`."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from typing import Literal

@@ -1,7 +1,5 @@
 """Record the effects of Wrangler, the client for Cloudflare Workers and Pages."""
 
-from __future__ import annotations
-
 from auditor.analysis.scope.declared import matches_any
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext

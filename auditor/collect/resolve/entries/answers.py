@@ -3,8 +3,6 @@
 The collectors can name only the job itself, but an entry must list all production jobs of its repository.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

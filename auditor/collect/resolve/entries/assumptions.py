@@ -1,7 +1,5 @@
 """State which jobs are not production only because an entry of `services` does not list them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Verify the entries with `production: false`: their repositories deploy nothing, and production runs none of their files."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 

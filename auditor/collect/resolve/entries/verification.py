@@ -1,7 +1,5 @@
 """Check that the repositories and jobs in `services` exist."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator
 from difflib import get_close_matches
 

@@ -13,8 +13,6 @@ Each repository is resolved in three steps:
    the user can settle it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from functools import cache
 from itertools import groupby

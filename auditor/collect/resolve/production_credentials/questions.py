@@ -6,8 +6,6 @@ secret or cloud role together with the production job that uses it. A job has an
 whether it changes production.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

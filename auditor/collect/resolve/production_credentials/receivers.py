@@ -9,8 +9,6 @@ example, if `test` receives the secret with which `deploy` logs in, the result i
 files do not show whether it changes production.
 """
 
-from __future__ import annotations
-
 from functools import cache
 from typing import NamedTuple
 

@@ -7,8 +7,6 @@ a migration. `job.touches` is None if they are unknown. The output is a `UseInde
 A job has an *open question* if the files do not show whether it changes production. Its credentials are *possible* uses.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Literal
 

@@ -12,8 +12,6 @@ differ. If the lists of secrets were read from GitHub, they decide. A role that 
 means that it can run the code of an unreviewed pull request. `job.touches` lists its actions on external systems.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from msgspec import Struct

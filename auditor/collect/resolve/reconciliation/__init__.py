@@ -5,8 +5,6 @@ The collectors list the items in manifests and charts with `analysis/reconciliat
 a gap. Results that would pass are then unknown, and findings stay.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

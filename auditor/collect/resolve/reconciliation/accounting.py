@@ -1,7 +1,5 @@
 """Decide whether a control evaluates an item in a manifest or chart."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

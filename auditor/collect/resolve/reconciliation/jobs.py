@@ -1,7 +1,5 @@
 """List the commands of production jobs that mention migrations, and those of releases that may change a digest."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from msgspec.structs import replace

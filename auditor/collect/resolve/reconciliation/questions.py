@@ -1,7 +1,5 @@
 """Give each item that no control evaluates one question, and a gap for each prerequisite that it can affect."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

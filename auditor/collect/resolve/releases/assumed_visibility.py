@@ -1,7 +1,5 @@
 """State the assumption that `actions/attest` uses the Sigstore instance which the admission policies trust."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from auditor.evidence.compressed import with_entries

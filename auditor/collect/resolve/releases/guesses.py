@@ -1,7 +1,5 @@
 """Replace the guess that a platform pulls a pushed image by what the manifests show."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from msgspec import UNSET

@@ -1,7 +1,5 @@
 """Find the images in production that a job may push under a name that the files do not show."""
 
-from __future__ import annotations
-
 from msgspec import UNSET
 
 from auditor.analysis.scope.services import get_entry, is_non_production

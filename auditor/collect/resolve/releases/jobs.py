@@ -1,7 +1,5 @@
 """Record in each job the images in production that it pushes, and remove the doubts that this settles."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

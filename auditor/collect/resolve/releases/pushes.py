@@ -1,7 +1,5 @@
 """Decide which pushes are the releases of an image in production, and what selects the version that runs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
 from typing import Any, NamedTuple

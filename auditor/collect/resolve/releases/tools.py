@@ -1,7 +1,5 @@
 """Record which tools release each chart and plain Deployment, so that fixes can fit them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any, Literal
 

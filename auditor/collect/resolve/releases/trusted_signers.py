@@ -1,7 +1,5 @@
 """Add the trusted signers to signatures, so that a control can compare them without an admission policy."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Derive the facts `service_access` and `account_group`: who has which permission for a service."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec.structs import replace

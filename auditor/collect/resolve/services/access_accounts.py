@@ -1,8 +1,6 @@
 """Derive the facts `access_account` and `two_factor_coverage`: what each account with a permission is, who holds it,
 and whether it has a second factor."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from msgspec import UNSET

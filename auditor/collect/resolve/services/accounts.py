@@ -1,7 +1,5 @@
 """Determine who holds an account, and which accounts have a role or belong to a team on GitHub."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from functools import cache
 

@@ -1,7 +1,5 @@
 """List what the number of people assumes about a service: paths without a source, and paths that are not modeled."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 

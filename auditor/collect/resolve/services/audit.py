@@ -1,7 +1,5 @@
 """Look up the facts and gaps of a repository without reading those of all others."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from fnmatch import fnmatchcase

@@ -1,7 +1,5 @@
 """Determine the basis of each production job: whether it is declared, observed, named or assumed."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from typing import get_args
 

@@ -1,7 +1,5 @@
 """Determine whether the pull requests of Dependabot and Renovate reach production without a person."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.analysis.people.permissions import Job, Unread

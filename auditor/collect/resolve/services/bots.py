@@ -1,7 +1,5 @@
 """Find the bots that update the dependencies of a repository."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from msgspec import UNSET, Struct

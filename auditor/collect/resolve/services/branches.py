@@ -1,7 +1,5 @@
 """Combine the rules of a production branch, and determine who can bypass them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import cache, reduce
 

@@ -1,7 +1,5 @@
 """Find the deliveries with which one person has given production content that was not reviewed."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple

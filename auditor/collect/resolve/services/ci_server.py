@@ -1,7 +1,5 @@
 """Determine the groups, gates and settings of the gocdnext server that runs the pipelines of a repository."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 from msgspec.structs import replace

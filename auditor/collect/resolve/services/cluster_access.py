@@ -1,7 +1,5 @@
 """Determine who can change the workloads of a service directly in a cluster."""
 
-from __future__ import annotations
-
 from functools import cache
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Determine the namespaces that the deployments of a service change."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from auditor.analysis.scope.declared import matches_any

@@ -1,7 +1,5 @@
 """Determine who must approve a change of the content or of the pipeline files as a code owner."""
 
-from __future__ import annotations
-
 from functools import cache
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Count the people for each service, and convert the results to facts."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """Determine which references can use an environment on GitHub, and who must approve its jobs."""
 
-from __future__ import annotations
-
 from functools import cache
 from itertools import filterfalse
 

@@ -1,7 +1,5 @@
 """Find the paths through branches that Argo CD or Flux deploys."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 

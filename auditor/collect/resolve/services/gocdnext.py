@@ -3,8 +3,6 @@
 The server reads pipeline files from the default branch, and a manual run cannot select another reference.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Follow a deployment to another repository: through a pull request or a dispatch."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from functools import partial
 

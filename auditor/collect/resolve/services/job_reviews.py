@@ -1,7 +1,5 @@
 """Determine for each production job whether it can run only reviewed content. The process `reviewed` requires this."""
 
-from __future__ import annotations
-
 from auditor.analysis.people.counter import Counter
 from auditor.analysis.people.permissions import Job, People, Unread
 from auditor.analysis.people.unreviewed import Unreviewed, list_unreviewed

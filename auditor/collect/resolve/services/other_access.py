@@ -1,7 +1,5 @@
 """Find the permissions that the count of people leaves out: those of deploy keys, Apps and invited accounts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

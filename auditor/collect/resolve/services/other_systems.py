@@ -4,8 +4,6 @@ An entry of `services` declares such a system, or deployment records show it. Th
 prove that a number of people is enough. That no fewer are enough is assumed, and only for a declared system.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from msgspec import UNSET

@@ -4,8 +4,6 @@ The count assumes that a list is harmless if the token may never read it. A list
 because it can contain a path that the previous run has reported.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.analysis.people.permissions import Unread

@@ -1,7 +1,5 @@
 """Select the jobs of GitHub Actions that publish a package or a release image. For a library, they change production."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from auditor.analysis.people.permissions import Fix

@@ -1,7 +1,5 @@
 """Collect all paths on which a repository can change production."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cached_property
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Select the jobs that change production, that may do so, or that receive the credentials for it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from msgspec import Struct

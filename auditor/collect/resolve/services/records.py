@@ -4,8 +4,6 @@ A record shows that a path exists, but never that there is no other. It can add 
 pass. It cannot give a pass.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import cached_property

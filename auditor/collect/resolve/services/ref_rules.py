@@ -4,8 +4,6 @@ A ref can be created, updated, or deleted and created again. Reviews apply only 
 at any commit, even if its rules require pull requests.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import reduce
 from typing import NamedTuple, get_args

@@ -3,8 +3,6 @@
 In the patterns of environments and rules, `*` does not match a slash. In all others, such as trust policies, it does.
 """
 
-from __future__ import annotations
-
 import string
 from collections import deque
 from collections.abc import Collection

@@ -1,7 +1,5 @@
 """One repository with its rules, and the jobs that run its branches."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import cached_property
 

@@ -4,8 +4,6 @@ A *path* is one way to change production, such as a job with one of its triggers
 people that each path needs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Determine where GitHub stores the secrets and variables of a repository, and which Apps are installed."""
 
-from __future__ import annotations
-
 from fnmatch import fnmatchcase
 from typing import Any, Literal, NamedTuple, get_args
 

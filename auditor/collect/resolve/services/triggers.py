@@ -1,7 +1,5 @@
 """Describe how a job starts."""
 
-from __future__ import annotations
-
 from auditor.model.facts.pipelines import Start
 
 ON_PUSH, ON_TAG, MANUALLY, ON_DISPATCH = "on a push", "on a tag", "manually", "on a dispatch"

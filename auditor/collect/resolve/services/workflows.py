@@ -1,7 +1,5 @@
 """Determine how a job of GitHub Actions can run: from which references, with which triggers and behind which gates."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec import Struct

@@ -1,8 +1,6 @@
 """Read the accounts, second factors and Apps of an organization, and the deploy keys and invitations of a repository
 (GitHub Docs, REST, "Organizations", "Deploy keys" and "Repository invitations")."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import partial

@@ -4,8 +4,6 @@ The list contains everyone who can read the repository, which is often the whole
 the accounts with write access are requested.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from itertools import chain

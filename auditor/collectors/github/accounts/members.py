@@ -7,8 +7,6 @@ A list of collaborators is incomplete if it has no administrator, lacks an owner
 team with write access, or has more than 10,000 writers. Its people can still prove a finding, but not a pass.
 """
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Resolve the IDs in bypass lists: names of actors, and members of teams and roles."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from fnmatch import fnmatchcase

@@ -3,8 +3,6 @@
 It is read after the rules, which show whether deploy keys matter.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.collectors.github.accounts.collaborators import ADMIN, MAINTAIN, WRITE

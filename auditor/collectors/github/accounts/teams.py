@@ -4,8 +4,6 @@ organization (GitHub Docs, REST, "List repository teams", "List team members", "
 Teams are read after the rules. The members of each team are requested once for all repositories.
 """
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator
 

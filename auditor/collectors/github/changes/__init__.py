@@ -1,7 +1,5 @@
 """Read the changes of production branches in the audit period, and the age of other branches."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -9,8 +9,6 @@ Each of these is a proof:
   them.
 """
 
-from __future__ import annotations
-
 import bisect
 from collections import defaultdict
 from collections.abc import Iterable, Mapping

@@ -1,8 +1,6 @@
 """Read the activity log of branches (GitHub Docs, REST, "List repository activities"). Its times and accounts are
 recorded by GitHub, so that the author of a commit cannot change them."""
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Read paginated lists of GitHub's GraphQL API (GitHub Docs, GraphQL, "Using pagination")."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from typing import Any

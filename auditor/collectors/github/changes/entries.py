@@ -1,8 +1,6 @@
 """Determine the commits that entered a production branch. This combines its first-parent history, GitHub's activity log
 and the merged pull requests."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Literal

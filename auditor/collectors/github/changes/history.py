@@ -1,7 +1,5 @@
 """Read the heads of the branches and their commit history."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Read what a pull request changed, for the proposals of `auditor init`. An audit does not need this."""
 
-from __future__ import annotations
-
 from auditor.collectors.github import Config
 from auditor.collectors.github.api import Api
 from auditor.collectors.github.changes.pulls import NEEDS

@@ -1,7 +1,5 @@
 """Read merged pull requests with their commits, reviews and events."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from typing import Any

@@ -1,8 +1,6 @@
 """Find commits that a force push removed from a pull request. Their content can still be part of it, for example if
 someone combined all commits into one."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Container, Iterable
 from dataclasses import replace

@@ -1,8 +1,6 @@
 """Determine the authors of a pull request, including committers, pushers and co-authors, and people without a known
 account."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from collections.abc import Set as AbstractSet

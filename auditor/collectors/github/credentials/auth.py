@@ -1,7 +1,5 @@
 """Read the credentials for GitHub, tokens or keys of GitHub Apps, from the environment."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from dataclasses import dataclass, field

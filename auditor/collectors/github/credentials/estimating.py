@@ -1,7 +1,5 @@
 """Estimate for `auditor doctor` how much of the rate limit an audit needs, by reading some repositories twice."""
 
-from __future__ import annotations
-
 import math
 import tempfile
 from collections.abc import Iterator

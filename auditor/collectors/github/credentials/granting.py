@@ -1,8 +1,6 @@
 """Describe how to give a token a missing permission. GitHub Apps and fine-grained tokens have permissions, and classic
 tokens have scopes."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from auditor.analysis.questions.commands import ENTERPRISE_OWNER

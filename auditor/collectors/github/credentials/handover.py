@@ -4,8 +4,6 @@ All responses about a repository come from one credential. Mixing them could tur
 into "does not exist".
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 This module is only imported for an App, because importing PyGithub takes half a second.
 """
 
-from __future__ import annotations
-
 import functools
 import threading
 from typing import Any

@@ -4,8 +4,6 @@ GitHub Docs: "Rate limits for the REST API", "Best practices for using the REST 
 the GraphQL API".
 """
 
-from __future__ import annotations
-
 import contextlib
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The credentials that read the repositories of one owner: which of them can send requests, and waiting for a reset."""
 
-from __future__ import annotations
-
 import contextlib
 import logging
 import threading

@@ -4,8 +4,6 @@ organizations require additional permissions.
 Each request of the collector names the permission that it requires (`needs=`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from fnmatch import fnmatchcase
 from functools import partial

@@ -1,7 +1,5 @@
 """Track GitHub's two primary rate limits: requests for the REST API, and points for the GraphQL API."""
 
-from __future__ import annotations
-
 import contextlib
 import threading
 import time

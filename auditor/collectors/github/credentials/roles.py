@@ -1,8 +1,6 @@
 """Explain what GitHub hides because of the role of a token's account. No permission of the token changes this, so the
 answer is a command for a person who has the role."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, NamedTuple
 

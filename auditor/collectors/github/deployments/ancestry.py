@@ -3,8 +3,6 @@
 The `ref` of a deployment record is not used, because its creator can choose any value.
 """
 
-from __future__ import annotations
-
 from functools import partial
 from itertools import islice
 

@@ -1,8 +1,6 @@
 """Determine the commits between two deployments, and their authors. One query returns 100 commits, so it serves many
 deployments."""
 
-from __future__ import annotations
-
 import heapq
 import json
 from dataclasses import dataclass

@@ -5,8 +5,6 @@ a new approval. It also does not record since when an environment has had requir
 one of these, it is unknown.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from auditor.collectors.github.accounts.people import People

@@ -4,8 +4,6 @@ One approval releases all jobs of a run that wait for the environment at that ti
 that waits later needs a new approval.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Literal

@@ -1,7 +1,5 @@
 """Read who deployed which commit to production, whether it was a job or another system."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from contextlib import suppress
 from typing import Any, TypeVar

@@ -3,8 +3,6 @@
 GitHub creates a record for each job that uses an environment, and other programs create records with the API.
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass, field
 from typing import Any, Literal

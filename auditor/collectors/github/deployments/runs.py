@@ -1,7 +1,5 @@
 """Read workflow runs and their reviews (GitHub Docs, REST, "Workflow runs")."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Any, Literal

@@ -1,7 +1,5 @@
 """Select the environments whose deployment records are read."""
 
-from __future__ import annotations
-
 from auditor.analysis.scope.recorded_systems import has_production_records, is_declared_environment
 from auditor.analysis.scope.services import find_service, is_glob
 from auditor.collectors.github.deployments.records import has_records

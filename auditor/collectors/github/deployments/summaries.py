@@ -1,7 +1,5 @@
 """Read the workflows and approvals of many runs with one query (GitHub Docs, GraphQL, "WorkflowRun")."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """The kinds of requests that read from GitHub, and the fields that their responses are expected to have."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,8 +1,6 @@
 """Summarize requests and responses. The summary consists of numbers and of texts from this package, so it cannot
 contain a name, content or a token."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Read what the register of changes needs: first what GitHub deletes soonest, then the changes month by month."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from itertools import islice
 

@@ -1,7 +1,5 @@
 """Read the uses of bypasses in the last month."""
 
-from __future__ import annotations
-
 from auditor.collectors.github import moment
 from auditor.collectors.github.register.requests import explain
 from auditor.collectors.github.repository import GithubRepository

@@ -1,7 +1,5 @@
 """Read the checks and commit statuses of changes as they were at the merge, for many commits with each query."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Iterator

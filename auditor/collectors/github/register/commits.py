@@ -1,7 +1,5 @@
 """Read the commits of production branches once, for the changes and for the authors of deployments."""
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import json

@@ -1,7 +1,5 @@
 """The credentials that read the changes of one owner, and the repositories that they can read together."""
 
-from __future__ import annotations
-
 import contextlib
 import logging
 from collections.abc import Iterator

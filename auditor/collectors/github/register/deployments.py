@@ -1,8 +1,6 @@
 """Read the deployments to production with their approvals. Approvals take one request for each workflow run, so they are
 not requested for settled deployments and for runs that GitHub has deleted."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from functools import partial

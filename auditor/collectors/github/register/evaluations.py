@@ -1,8 +1,6 @@
 """Read which rules GitHub applied to single changes (GitHub Docs, REST, "Get a repository rule suite"). Each change
 needs a request, so only those are read that precede the known versions of the rules."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from itertools import islice
 from typing import Any

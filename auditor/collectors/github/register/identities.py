@@ -1,7 +1,5 @@
 """Record what identifies accounts and branches after they are renamed."""
 
-from __future__ import annotations
-
 from auditor.collectors.github.changes.activity import Activity
 from auditor.collectors.github.changes.pulls import Pull
 from auditor.collectors.github.changes.writers import actor_login

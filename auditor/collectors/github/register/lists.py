@@ -1,8 +1,6 @@
 """The activity log and the merged pull requests. Each list is read from the newest entry, and only as far as it is
 needed."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 

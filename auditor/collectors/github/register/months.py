@@ -1,7 +1,5 @@
 """Read the changes of production branches month by month, newest first."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import timedelta
 from typing import Literal, NamedTuple

@@ -1,7 +1,5 @@
 """Determine the changes of a branch in a period, and where the three sources disagree."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Read the published releases with their commits."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.collectors.github import moment

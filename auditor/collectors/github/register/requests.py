@@ -1,8 +1,6 @@
 """Separate temporary errors from permanent ones. The register keeps what was read, so a temporary error must not become
 an unknown value."""
 
-from __future__ import annotations
-
 import contextlib
 import logging
 from collections.abc import Iterator

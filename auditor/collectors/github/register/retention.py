@@ -1,7 +1,5 @@
 """Read how long GitHub keeps the checks, commit statuses and workflow runs of a repository."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from auditor.collectors.github import moment

@@ -1,7 +1,5 @@
 """Determine who wrote and approved the changes of a month, with the logic of ordinary audits."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Literal

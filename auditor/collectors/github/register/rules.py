@@ -1,8 +1,6 @@
 """Read the rules of production branches today, and the history of their rulesets (GitHub Docs, REST, "Get repository
 ruleset history"). Classic protection has no history, and GitHub does not list deleted rulesets."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from typing import Any

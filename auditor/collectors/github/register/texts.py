@@ -1,7 +1,5 @@
 """Prepare texts that people wrote for the register."""
 
-from __future__ import annotations
-
 import re
 
 from auditor.readers.text import redact

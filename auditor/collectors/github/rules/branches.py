@@ -1,7 +1,5 @@
 """Read the production branches: the requirements of their rules, bypasses, and which checks report results."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Read the bypass list of a ruleset, or what GitHub shows of it to accounts that cannot change the ruleset."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator
 from contextlib import suppress

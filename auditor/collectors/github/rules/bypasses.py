@@ -1,8 +1,6 @@
 """Find the actors that can bypass branch rules. An actor can bypass a requirement only if it can bypass every rule with
 this requirement."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from collections.abc import Set as AbstractSet

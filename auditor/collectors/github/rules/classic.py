@@ -1,8 +1,6 @@
 """Read classic branch protection (GitHub Docs, REST, "Get branch protection"). The response omits settings that are
 disabled."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import reduce

@@ -1,8 +1,6 @@
 """Read what every reader can see of classic branch protection: the summary in the branch (GitHub Docs, REST, "Get a
 branch"), and the part of the rule that applies to the account of the token (GraphQL, `RefUpdateRule`)."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from auditor.collectors.github.credentials.granting import is_missing_in_plan

@@ -4,8 +4,6 @@ A custom role can include the permissions "Bypass branch protections" and "Push 
 Docs, "About custom repository roles"). The permissions of custom roles are not read.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any, get_args
 

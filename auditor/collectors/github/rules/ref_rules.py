@@ -6,8 +6,6 @@ trust policies it does. A range of versions in Argo CD or Flux accepts tags with
 only" accepts each branch that matches a classic rule, and all branches in a repository without rules.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from typing import Any

@@ -1,7 +1,5 @@
 """The types for branch rules that `rulesets.py` and `classic.py` read from GitHub."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import NamedTuple, get_args

@@ -1,8 +1,6 @@
 """Read branch rules from the rulesets of a repository or organization (GitHub Docs, REST, "Rules"). GitHub selects the
 rules of a branch, so no pattern is matched here."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

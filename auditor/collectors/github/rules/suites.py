@@ -1,8 +1,6 @@
 """Read when rules were bypassed (GitHub Docs, REST, "List repository rule suites"). This includes rulesets and classic
 protection, but not accounts to which the rules do not apply."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.collectors.github import moment, plans

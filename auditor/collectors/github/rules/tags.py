@@ -1,8 +1,6 @@
 """Read who can create, move and delete release tags. GitHub does not return which rulesets apply to a tag, so their
 conditions are evaluated here."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

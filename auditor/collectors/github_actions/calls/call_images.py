@@ -1,7 +1,5 @@
 """Find the tag that an unread workflow deploys, in its inputs or in the manifest templates of the repository."""
 
-from __future__ import annotations
-
 from auditor.analysis.scope.first_party import is_well_known
 from auditor.analysis.steps.files.workspace import Workspace
 from auditor.analysis.steps.images.digest_access import names_digest

@@ -1,7 +1,5 @@
 """Determine whether the inputs of a call select an environment other than production."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """Describe the calls of workflows in other repositories."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

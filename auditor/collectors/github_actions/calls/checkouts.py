@@ -1,7 +1,5 @@
 """Read files from the checkouts of an audit, in the version that a reference such as `my-org/ci@v2` names."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import closing
 from functools import partial

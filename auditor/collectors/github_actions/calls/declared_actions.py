@@ -1,7 +1,5 @@
 """Record an action or called workflow with the description of a user."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import islice, product
 

@@ -1,7 +1,5 @@
 """Insert the jobs of called workflows into the workflow that calls them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Decide whether to read an action of another repository, and read it."""
 
-from __future__ import annotations
-
 import re
 
 from auditor.analysis.steps.effects.unknown_effects import suggests_deployment

@@ -4,8 +4,6 @@ A checkout provides the version after `@`, or its work tree for the current bran
 counts as every version, which the report lists as an assumption. Files from GitHub are cached by commit.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import partial
 from typing import Any, TypeVar

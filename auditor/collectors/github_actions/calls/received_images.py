@@ -1,7 +1,5 @@
 """Find the image that a called workflow pushes, if a script computes its tags from a name that the caller passes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.analysis.steps.context import Actions

@@ -1,7 +1,5 @@
 """Record the effects of a called workflow that was not read, or that runs unknown commands."""
 
-from __future__ import annotations
-
 import re
 from functools import reduce
 

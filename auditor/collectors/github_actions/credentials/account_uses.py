@@ -1,7 +1,5 @@
 """Determine which credentials of a job act as an account on GitHub, and what its steps do with them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

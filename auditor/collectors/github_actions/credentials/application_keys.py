@@ -1,7 +1,5 @@
 """Recognize the API keys that a deployment only passes to the application."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.steps.context import JobContext

@@ -14,8 +14,6 @@ lists the credentials that reach its step: a `key` is a stored secret with which
 other secret, and a `role` is a cloud role for the OIDC token. A touch is `unread` if its command is not understood.
 """
 
-from __future__ import annotations
-
 from typing import Literal, NamedTuple
 
 from auditor.analysis.steps.context import Actions

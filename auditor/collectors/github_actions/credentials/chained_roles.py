@@ -1,7 +1,5 @@
 """Find the cloud roles that a job assumes with an earlier role or a key instead of its OIDC token."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Literal
 

@@ -13,8 +13,6 @@ and `unread` changes, whose command or workflow is not understood. `Touch.creden
 evaluation of the command itself has found.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import groupby
 

@@ -5,8 +5,6 @@ module removes the duplicates among the logins that the steps have recorded, and
 branch to each. A *side branch* is a further branch whose pushes start the job with the same role.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from msgspec import UNSET

@@ -7,8 +7,6 @@ A *key* is a stored secret with which a step logs in, and its *platform* is the 
 change that the step makes. It is `unread` if its command is not understood. The `Reach` has the script and name of the step.
 """
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

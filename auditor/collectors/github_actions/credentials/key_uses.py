@@ -1,7 +1,5 @@
 """Recognize a key by the place where a step uses it: in a login, a connection, a decryption or an option for a key."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from typing import Literal

@@ -1,7 +1,5 @@
 """Determine whether a job has replaced the kubeconfig that an earlier step wrote."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from msgspec import Struct

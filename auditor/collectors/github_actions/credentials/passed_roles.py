@@ -1,7 +1,5 @@
 """Find the cloud roles that a job passes to an action, workflow or tool, which then requests the OIDC token itself."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Literal
 

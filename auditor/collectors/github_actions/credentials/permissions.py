@@ -1,7 +1,5 @@
 """Determine the permissions of a job's token, which calling jobs limit."""
 
-from __future__ import annotations
-
 from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.collectors.github_actions.parsing.workflow import Permissions
 

@@ -1,7 +1,5 @@
 """Find the stored passwords with which a job pushes its images."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from msgspec import Struct

@@ -11,8 +11,6 @@ the purpose of the secrets that it passes. In this job, `KUBECONFIG` is a deploy
     secrets: {config: "${{ secrets.KUBECONFIG }}", token: "${{ secrets.SERVICE_TOKEN }}"}
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from typing import NamedTuple

@@ -12,8 +12,6 @@ earlier step stored it. The `Touch` is the change that the step makes, and is `u
 A *platform* is the service that accepts a key, such as `aws`, `kubernetes` or `ssh`, and "" if it is unknown.
 """
 
-from __future__ import annotations
-
 import re
 
 from auditor.analysis.steps.credentials.leaked_secrets import list_login_names

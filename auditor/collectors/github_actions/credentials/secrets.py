@@ -1,7 +1,5 @@
 """List the secrets that a job receives."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 

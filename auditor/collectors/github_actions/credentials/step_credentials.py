@@ -1,7 +1,5 @@
 """Track the secrets and logins that reach each step of a job."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Literal

@@ -20,8 +20,6 @@ A *platform* is the service that accepts a key, such as `aws`, `kubernetes` or `
 `Received.origin` shows how a secret gets to the step: `step`, `job`, `workflow`, or `earlier` if an earlier step stored it.
 """
 
-from __future__ import annotations
-
 import re
 
 from msgspec import Struct

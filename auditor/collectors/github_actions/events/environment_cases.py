@@ -1,7 +1,5 @@
 """Keep only the runs that select an environment, so that the steps of a job are evaluated for the same ref and payload."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from msgspec import Struct

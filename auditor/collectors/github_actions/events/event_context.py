@@ -1,7 +1,5 @@
 """Look up the values of the context `github` for an event. A value that can differ between its runs is unknown."""
 
-from __future__ import annotations
-
 from auditor.collectors.github_actions.events.event_types import PAYLOAD_KEYS, find_event_type
 from auditor.collectors.github_actions.events.events import REQUEST_EVENTS, Event
 from auditor.readers.filter_patterns import list_filter_values

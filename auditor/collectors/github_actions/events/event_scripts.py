@@ -3,8 +3,6 @@
 This gives the outputs that conditions and environments depend on, and shows which events run different commands.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 

@@ -3,8 +3,6 @@
 Nothing is assumed about an event that the table lacks. `parsing/schema.yaml` lists the keys that each event reads.
 """
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from auditor.model.facts.pipelines import Cause

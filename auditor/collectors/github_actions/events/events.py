@@ -5,8 +5,6 @@ closed with or without a merge, and a run after another workflow that a pull req
 `event_types.py` describes each event.
 """
 
-from __future__ import annotations
-
 import itertools
 import math
 from collections.abc import Container, Iterator, Mapping, Sequence

@@ -5,8 +5,6 @@ A waiver or baseline entry applies to the pipeline that replaces its own, if the
 added pipeline for `pull_request_target` or comments.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
 from functools import partial

@@ -1,7 +1,5 @@
 """Determine which pull requests a step acts on."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec.structs import replace

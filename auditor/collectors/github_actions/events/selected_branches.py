@@ -1,7 +1,5 @@
 """Find the branches to which the condition of a job limits a workflow that runs for each push."""
 
-from __future__ import annotations
-
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.readers.github_expressions import ExpressionError, parse_condition
 from auditor.readers.github_expressions.parse import Access, Comparison, Expression, Literal, Logical

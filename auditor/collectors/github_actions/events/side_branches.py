@@ -1,7 +1,5 @@
 """Find the side branches whose pushes get the same credentials as the other runs of a job."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec import UNSET

@@ -1,7 +1,5 @@
 """Find the jobs that run for pull requests only if a script with an unknown result allows it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Determine which results of another workflow let a job run, for workflows that start after it (`workflow_run`)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Determine which jobs and runs can produce the artifacts that a job downloads."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 
 from msgspec.structs import replace

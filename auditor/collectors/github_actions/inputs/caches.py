@@ -1,7 +1,5 @@
 """Determine whether a job restores caches, and whether it can write those of the default branch."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """Determine who chooses the fields of the context `github`: the texts of an event, and the code that it refers to."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from auditor.analysis.steps.scripts.traced_values import (

@@ -1,7 +1,5 @@
 """Determine what actions fetch: caches, artifacts, refs, files of releases and manifests."""
 
-from __future__ import annotations
-
 from auditor.analysis.steps.inputs.fetched import Download, RunArtifact
 from auditor.analysis.steps.inputs.sources import describe_release, name_repository
 from auditor.collectors.github_actions.inputs.caches import list_caches

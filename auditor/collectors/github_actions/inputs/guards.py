@@ -1,7 +1,5 @@
 """Determine which jobs and steps run for a person without write access, by evaluating their conditions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

@@ -1,7 +1,5 @@
 """List the inputs that the definition of a job shows: its actions, the workflows that contain it, and other jobs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from functools import partial
 

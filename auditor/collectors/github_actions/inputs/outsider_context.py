@@ -1,7 +1,5 @@
 """Look up the values of the context `github` in runs in which a person without write access takes part."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from auditor.readers.github_expressions import Values, known

@@ -29,8 +29,6 @@ Terms:
 - An input is *fixed* if its content is determined when the run starts, like a commit and unlike a branch.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 from typing import NamedTuple

@@ -8,8 +8,6 @@ A text becomes a command in these places:
 - `container`, `services` and `runs-on`
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 
 from msgspec import UNSET, Struct, UnsetType

@@ -4,8 +4,6 @@
 the outputs of steps and jobs and the variables in GITHUB_ENV in `Lookup.traced`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec.structs import replace

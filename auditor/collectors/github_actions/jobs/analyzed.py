@@ -1,7 +1,5 @@
 """A job whose steps were evaluated, and what the jobs of a repository share."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import cache
 

@@ -1,7 +1,5 @@
 """List the runs of `auditor` in a workflow, and find out whether triggers and conditions can skip them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from msgspec import UNSET

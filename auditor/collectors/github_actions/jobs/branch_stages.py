@@ -1,7 +1,5 @@
 """Divide a job that serves several branches, if some of its steps run only for the branch of another stage."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.scope.declared import find_job_declaration, lists_job, matches_any

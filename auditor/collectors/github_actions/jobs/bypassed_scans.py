@@ -1,7 +1,5 @@
 """Find scans that a setting turns off, and images that are published although a scan or signature has failed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Determine whether the next run cancels a job that is still in progress."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.steps.context import Actions

@@ -1,7 +1,5 @@
 """Find out whether triggers and conditions can skip a job, and list the status checks that each pull request gets."""
 
-from __future__ import annotations
-
 from fnmatch import fnmatchcase
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """List the jobs of a matrix that an expression computes, such as `fromJSON(needs.plan.outputs.matrix)`."""
 
-from __future__ import annotations
-
 import itertools
 
 from auditor.collectors.github_actions.values.lookup import Lookup

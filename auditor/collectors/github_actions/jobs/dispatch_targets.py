@@ -1,7 +1,5 @@
 """Determine the stage of a dispatch from the names around it, in case the receiving workflow is not read."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec.structs import replace

@@ -4,8 +4,6 @@ A chain of 200 jobs has 20,000 pairs of jobs. This module handles them with buil
 beside the analysis of the jobs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import compress
 

@@ -1,7 +1,5 @@
 """List the images, actions and called workflows that a job uses, each with its pinned digest or commit."""
 
-from __future__ import annotations
-
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.model.facts.actions import JobImage
 from auditor.model.place import At

@@ -12,8 +12,6 @@ Terms:
 - `node.problem` is set if the job calls a reusable workflow that could not be read.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

@@ -21,8 +21,6 @@ Terms:
 - `value or UNSET` leaves an empty or false field out of the evidence.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from itertools import chain
 from typing import Any, NamedTuple

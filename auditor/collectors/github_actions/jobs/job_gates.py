@@ -1,7 +1,5 @@
 """Find the environments whose approvals a job waits for."""
 
-from __future__ import annotations
-
 from auditor.analysis.scope.declared import on_production
 from auditor.analysis.steps.job_fields import job_gap
 from auditor.collectors.github_actions.jobs.analyzed import AnalyzedJob, Repository

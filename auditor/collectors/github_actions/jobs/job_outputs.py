@@ -1,7 +1,5 @@
 """Determine what a job passes to later jobs: its outputs and its artifacts."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Find failures that do not count: of a job that continues on errors, can be skipped, or follows failed jobs."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Collect the names, events and credentials that show whether a job deploys to production."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from pathlib import PurePosixPath
 

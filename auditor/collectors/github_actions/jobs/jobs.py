@@ -16,8 +16,6 @@ combination of its matrix and inputs, and `EnvironmentLegs` contains the variant
 that the matrix or a branch names, also without an `environment` of GitHub. A *touch* is an action on an external system.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any
 

@@ -1,8 +1,6 @@
 """Keep the effects of the variants of a job apart. Each runs on its own machine, so a command of one variant neither
 waits for the deployment of another, nor tests it, nor uses its login."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

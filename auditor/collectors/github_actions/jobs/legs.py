@@ -1,7 +1,5 @@
 """List the variants of a job: one for each matrix value, and for each input that selects its target."""
 
-from __future__ import annotations
-
 import itertools
 import math
 import re

@@ -1,7 +1,5 @@
 """Describe how one step can refer to the builds of all jobs of a matrix."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from msgspec.structs import replace

@@ -22,8 +22,6 @@ union of two sets, `a & b` their intersection, and `a & ~b` their difference. In
 A *call* is a job that uses a reusable workflow. The jobs of that workflow are part of the graph too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Literal
 

@@ -4,8 +4,6 @@ A workflow needs one run for each job that can fail. Runs are evaluated together
 in them, so that the work grows with the length of the condition and not with the number of runs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import partial
 

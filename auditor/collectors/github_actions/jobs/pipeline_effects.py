@@ -14,8 +14,6 @@ A *touch* is an action on an external system, such as a deployment. It is `unrea
 `publishes` contains the pushed images, `smokes` the smoke tests, and `unknown_effects` the commands with unknown effects.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Find the unread commands, actions and workflows that may publish an image, or create a Git tag or a release."""
 
-from __future__ import annotations
-
 from auditor.analysis.production.signs import JobSigns, Question
 from auditor.analysis.steps.images.images import PULLED
 from auditor.analysis.vocabulary.purposes import names_other_work, names_test

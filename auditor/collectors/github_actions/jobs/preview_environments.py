@@ -1,7 +1,5 @@
 """Recognize environments that GitHub creates for a single pull request. They have no reviewers and no secrets."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from msgspec.structs import replace

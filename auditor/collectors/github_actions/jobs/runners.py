@@ -1,7 +1,5 @@
 """Determine the runners of a job."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterable, Iterator
 

@@ -1,7 +1,5 @@
 """Find the environment that conditional steps, keys or the output of an earlier job select for a run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from msgspec.structs import replace

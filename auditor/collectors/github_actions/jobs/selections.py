@@ -1,7 +1,5 @@
 """Describe the choice that selects the target of a job, and keep the secrets of its options apart."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from msgspec import UNSET

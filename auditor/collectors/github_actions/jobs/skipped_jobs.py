@@ -1,7 +1,5 @@
 """Find the jobs that seem to deploy production or push an image, but run for no event of their workflow."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.production.decision import decide

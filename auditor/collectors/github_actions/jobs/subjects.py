@@ -4,8 +4,6 @@ It is the workflow file that contains the job, at the ref of the run or of the c
 """
 # upstream: sigstore/fulcio config/identity/config.yaml, up to 1.8
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from msgspec import UNSET

@@ -1,7 +1,5 @@
 """Determine the target of a deployment from the environment of the job, or from the inputs of its workflow."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 from msgspec.structs import replace

@@ -5,8 +5,6 @@ The other modules contain the hooks of these rows: one function for each action 
 keeps state. A hook receives the `ActionStep`. If it returns False, the command and the effect of its row also apply.
 """
 
-from __future__ import annotations
-
 from auditor.analysis.steps.commands.checks.checks import find_action_checks
 from auditor.analysis.tools.hooks.docker.build_inputs import record_described_build
 from auditor.analysis.tools.loading import find_action, find_action_row, load_hook

@@ -1,7 +1,5 @@
 """Actions that upload and download artifacts. The files keep the origins of the digests in their names and contents."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator
 

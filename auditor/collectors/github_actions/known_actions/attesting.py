@@ -1,7 +1,5 @@
 """Actions that create SBOMs and attestations."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.analysis.steps.effects.attesting import (

@@ -1,7 +1,5 @@
 """Actions that build, push and copy images."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from msgspec import UNSET

@@ -1,7 +1,5 @@
 """Actions that leave the deployment to another repository or program, and scripts that call GitHub's API."""
 
-from __future__ import annotations
-
 import re
 from typing import Literal
 

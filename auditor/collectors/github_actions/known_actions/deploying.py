@@ -3,8 +3,6 @@
 Each one is recorded as the program that has the same effect, such as `aws` or `kubectl`.
 """
 
-from __future__ import annotations
-
 import json
 from contextlib import suppress
 from typing import Any

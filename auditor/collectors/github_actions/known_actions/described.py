@@ -1,7 +1,5 @@
 """Record an action or called workflow with the row of its description."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 from msgspec.structs import replace
 

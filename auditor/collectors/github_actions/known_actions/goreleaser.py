@@ -1,7 +1,5 @@
 """Record the releases of GoReleaser, with the images in its configuration file."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.analysis.steps import options

@@ -4,8 +4,6 @@ Parts that depend on the commit stay templates, such as `{{version}}` or `{{bran
 their meaning.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """Actions that log in to registries, clouds and clusters, and actions that create temporary clusters."""
 
-from __future__ import annotations
-
 import re
 from typing import Literal
 

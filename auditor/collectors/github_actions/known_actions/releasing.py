@@ -1,7 +1,5 @@
 """Actions that create Git tags and releases."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.analysis.steps.effects import uploading

@@ -1,7 +1,5 @@
 """Actions that copy files to a server or run commands on it. Their names and inputs follow the same patterns."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec.structs import replace

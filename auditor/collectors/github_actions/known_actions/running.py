@@ -1,7 +1,5 @@
 """Actions that run a program or a shell script. The analysis of commands determines their effects."""
 
-from __future__ import annotations
-
 import re
 
 from msgspec.structs import replace

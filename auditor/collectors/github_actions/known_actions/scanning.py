@@ -1,7 +1,5 @@
 """Actions that scan images, dependencies and files."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.steps.commands.checks.ineffective_checks import parse_settings

@@ -1,7 +1,5 @@
 """Evaluate unknown actions whose names and inputs show that they build, push, tag or copy an image."""
 
-from __future__ import annotations
-
 from auditor.analysis.steps.images.digest_origin import UNNAMED_PUSH
 from auditor.analysis.steps.images.images import (
     PUSHING_ACTION,

@@ -1,7 +1,5 @@
 """A step that runs an action, as the functions for known actions receive it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 
 from msgspec import Struct, field

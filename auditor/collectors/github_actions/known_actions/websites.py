@@ -1,7 +1,5 @@
 """Actions that deploy to hosts of websites and functions. Most hosts have one production site and any number of previews."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from auditor.analysis.steps import options

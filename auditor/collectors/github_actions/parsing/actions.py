@@ -1,7 +1,5 @@
 """Read the actions of the repository."""
 
-from __future__ import annotations
-
 from auditor.analysis.steps.files.workspace import Workspace, join_path
 from auditor.collectors.github_actions.parsing.build import Builder
 from auditor.collectors.github_actions.parsing.workflow import Action

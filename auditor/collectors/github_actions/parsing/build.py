@@ -4,8 +4,6 @@ Values with a wrong type are omitted, because `validate` reports them. If an exp
 such as `env: ${{ fromJSON(inputs.env) }}`, the mapping has the expression under the key `*`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import cached_property
 from typing import Literal

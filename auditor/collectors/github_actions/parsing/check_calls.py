@@ -1,7 +1,5 @@
 """Check the calls between workflows. GitHub rejects a workflow if one of its calls is invalid."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Mapping
 
 from auditor.collectors.github_actions.parsing.workflow import (

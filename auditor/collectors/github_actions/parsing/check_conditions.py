@@ -1,7 +1,5 @@
 """Find conditions that are always true, whatever the values in them are."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Mapping
 

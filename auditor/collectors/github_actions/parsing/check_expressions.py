@@ -1,7 +1,5 @@
 """Check the expressions of a workflow file: syntax, and which contexts and functions are available where."""
 
-from __future__ import annotations
-
 from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics, describe_path
 from auditor.collectors.github_actions.parsing.misspelled import find_misspelled
 from auditor.readers.github_expressions import ExpressionError, find_expressions, parse

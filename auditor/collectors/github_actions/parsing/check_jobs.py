@@ -1,7 +1,5 @@
 """Check what GitHub verifies after the schema: IDs, dependencies, and references to workflows and actions."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics

@@ -1,7 +1,5 @@
 """Parse one workflow file, and list what GitHub rejects and ignores in it."""
 
-from __future__ import annotations
-
 from auditor.collectors.github_actions.parsing.build import Builder
 from auditor.collectors.github_actions.parsing.check_conditions import check_conditions
 from auditor.collectors.github_actions.parsing.check_jobs import check_jobs

@@ -1,7 +1,5 @@
 """Collect what GitHub rejects and ignores in a file."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from msgspec import Struct

@@ -3,8 +3,6 @@
 It covers only the workflows that it lists. It does not pin called workflows.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from msgspec import Struct

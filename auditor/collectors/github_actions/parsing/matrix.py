@@ -1,7 +1,5 @@
 """Determine the jobs that a matrix creates."""
 
-from __future__ import annotations
-
 import itertools
 import math
 from collections.abc import Callable, Iterator

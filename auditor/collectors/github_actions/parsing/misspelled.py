@@ -5,8 +5,6 @@ it since. A new key does not differ from an existing key of the same mapping by 
 `-`: no pair of existing keys is that similar. Such a key is therefore an error today and tomorrow.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 MIN_LENGTH = 4

@@ -1,7 +1,5 @@
 """Find the workflows that are too large to parse together with the workflows that they call."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path

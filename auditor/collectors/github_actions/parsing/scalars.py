@@ -3,8 +3,6 @@
 `on` and `yes` are strings, `012` is the number 12, and `3.10` becomes the text `3.1`.
 """
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.readers.text.regex import compile_lazily

@@ -9,8 +9,6 @@ A type is either a mapping of keys, or a text with alternatives: `word or list o
 - In a mapping, `KEY!` is required, and `*` stands for any other key.
 """
 
-from __future__ import annotations
-
 import functools
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Read the events under `on`."""
 
-from __future__ import annotations
-
 from auditor.collectors.github_actions.parsing.build import Builder
 from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics
 from auditor.collectors.github_actions.parsing.misspelled import find_misspelled

@@ -1,7 +1,5 @@
 """Find references to jobs, steps and outputs that do not exist. GitHub replaces them by nothing, without an error."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from auditor.collectors.github_actions.parsing.build import ALL

@@ -4,8 +4,6 @@ GitHub adds keys several times a year. An unknown key is therefore `unclear`, an
 `misspelled` and `explain_invalid_key` for the exceptions.
 """
 
-from __future__ import annotations
-
 from auditor.collectors.github_actions.parsing.check_expressions import STATUS, check_expressions
 from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics, describe_path
 from auditor.collectors.github_actions.parsing.misspelled import find_misspelled

@@ -4,8 +4,6 @@ Records contain what the file says. Expressions are not evaluated, and called wo
 `Text` has the text that GitHub passes on: `3.1` for the number `3.10`, `true` for `True`, and nothing for null.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Find and parse the workflow files of a configured folder."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 

@@ -5,8 +5,6 @@ inputs with the values of their expressions. For `docker/build-push-action@v6` w
 version is 6 and the input `tags` can be `app:edge`.
 """
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.steps.context import JobContext

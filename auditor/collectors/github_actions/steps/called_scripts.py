@@ -1,7 +1,5 @@
 """Add the lines of script files to the step that runs them, so that their keys and messages count in the same way."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Find the actions and scripts that a job runs by their path: in its repository, or in another one that it checks out."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Callable
 

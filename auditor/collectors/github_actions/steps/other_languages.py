@@ -1,7 +1,5 @@
 """Translate steps in PowerShell, and record the scripts that are not evaluated."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections import Counter

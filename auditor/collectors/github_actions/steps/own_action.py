@@ -1,7 +1,5 @@
 """Recognize the action of `auditor`. Each organization has its own copy, so the catalog cannot name its owner."""
 
-from __future__ import annotations
-
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.collectors.github_actions.parsing.workflow import Step
 

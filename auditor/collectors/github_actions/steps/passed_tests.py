@@ -1,7 +1,5 @@
 """Determine whether a step runs only after the tests of an earlier step have passed."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Collection, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Find the commands that run even if release-please creates no release, so that its pull request approves nothing."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from msgspec.structs import replace

@@ -10,8 +10,6 @@ to `context.actions`. In this example, the effect is a *touch*, which is an acti
 5. Keep the outputs and variables of the script for later steps.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Recognize the runs in which semantic-release ends before it publishes anything."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from auditor.analysis.steps.context import Actions

@@ -1,7 +1,5 @@
 """Find the messages that the steps of a job send after a failure, also from composite actions."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 
 from msgspec import Struct

@@ -5,8 +5,6 @@ The outputs of a step are stored like those of an earlier job: as an `Actions` r
 output has a `Trace`, which is the origin of its value.
 """
 
-from __future__ import annotations
-
 from auditor.analysis.steps.context import Actions, JobContext
 from auditor.analysis.steps.images.digest_origin import output_origin
 from auditor.analysis.steps.images.tags import list_tag_kinds, list_tag_values

@@ -9,8 +9,6 @@ The last step restores the previous version, and does not deploy a new one. The 
 `rolls_back=True` because its failure starts this step. A *touch* is an action on an external system, such as a deployment.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from msgspec.structs import replace

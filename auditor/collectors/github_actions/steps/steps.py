@@ -30,8 +30,6 @@ Terms:
 - The *budget* limits the work for one workflow. Exceeding it raises TooLargeError.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 

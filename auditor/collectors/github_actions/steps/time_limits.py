@@ -1,7 +1,5 @@
 """Apply `timeout-minutes` to the commands that wait for an Argo Rollout."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from msgspec import UNSET

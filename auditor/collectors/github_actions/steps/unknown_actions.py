@@ -7,8 +7,6 @@ to the context of the job, where later modules rate them.
 An action is *declared* if a user describes it under `tools` in auditor.yaml. This description replaces some of the guesses.
 """
 
-from __future__ import annotations
-
 from auditor.analysis.steps.commands.checks.checks import record_named_checks
 from auditor.analysis.steps.commands.checks.smoke_tests import record_unread_test
 from auditor.analysis.steps.commands.migrations.indirect_migrations import record_titled_migration

@@ -1,7 +1,5 @@
 """Mark the effects of a step as unable to fail the job."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from operator import attrgetter
 

@@ -3,8 +3,6 @@
 A value that depends on the result of a job selects nothing, because scripts are evaluated as if all jobs succeeded.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from msgspec import Struct

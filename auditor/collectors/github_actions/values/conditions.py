@@ -1,7 +1,5 @@
 """Evaluate the `if` of steps and jobs."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import partial

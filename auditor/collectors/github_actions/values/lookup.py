@@ -1,7 +1,5 @@
 """Look up the contexts of expressions: `github`, `inputs`, `env`, `matrix`, `needs` and others."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Mapping
 

@@ -4,8 +4,6 @@ The result consists of text, of outputs such as `${{ jobs.build.outputs.images.a
 follow the name), and of alternatives such as `${{ jobs.a.outputs.digest || jobs.b.outputs.digest }}`.
 """
 
-from __future__ import annotations
-
 import itertools
 import re
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Find outputs that contain the commit whenever another output has the value that a later job requires."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from itertools import permutations
 

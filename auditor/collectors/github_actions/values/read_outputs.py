@@ -1,7 +1,5 @@
 """Determine whether a later step can fail the job because of the output of a deployment whose exit code is ignored."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from auditor.analysis.vocabulary.secrets import names_chat_service

@@ -1,7 +1,5 @@
 """Find references in texts whose expressions `Lookup.fill` has resolved as far as possible."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from auditor.analysis.steps.context import JobContext, Reference, TagKind, find_variables

@@ -1,7 +1,5 @@
 """Find the texts that JavaScript copies to outputs and variables, and the places in which JSON stays data."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from auditor.readers.text.regex import compile_lazily

@@ -1,7 +1,5 @@
 """Evaluate conditions and scripts with the `outcome` of earlier steps, which stays `failure` despite `continue-on-error`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

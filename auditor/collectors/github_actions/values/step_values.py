@@ -1,7 +1,5 @@
 """Track the texts that scripts pass to later steps through GITHUB_ENV and GITHUB_OUTPUT, and set the variables of a step."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from contextlib import suppress

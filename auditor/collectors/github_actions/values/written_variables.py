@@ -1,7 +1,5 @@
 """Track the texts that the scripts of a job write to GITHUB_ENV, for the conditions of later steps and for its outputs."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from auditor.analysis.steps.commands.interpreting import HARMLESS

@@ -3,8 +3,6 @@
 The rows of the plugins are in `auditor/analysis/tools/catalog/general/gocdnext.yaml`. The other modules contain their hooks.
 """
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.steps.commands.declared_steps import DeclaredStep

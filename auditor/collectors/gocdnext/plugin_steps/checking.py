@@ -1,7 +1,5 @@
 """Plugins for linters, tests and builds."""
 
-from __future__ import annotations
-
 from auditor.analysis.steps.commands.checks import checks
 from auditor.analysis.steps.commands.interpreting import interpret
 from auditor.analysis.steps.files.workspace import join_path

@@ -1,7 +1,5 @@
 """Plugins that change clusters, clouds, servers and databases."""
 
-from __future__ import annotations
-
 from itertools import groupby
 
 from msgspec.structs import replace

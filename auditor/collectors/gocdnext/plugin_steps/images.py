@@ -1,7 +1,5 @@
 """Plugins that build, push and copy images."""
 
-from __future__ import annotations
-
 from auditor.analysis.steps.context import remove_marks
 from auditor.analysis.steps.effects.uploading import record_cache_export
 from auditor.analysis.steps.images.digest_origin import NOTHING, image_origin

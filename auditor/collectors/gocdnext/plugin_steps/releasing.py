@@ -1,7 +1,5 @@
 """Plugins for tags, releases and versions, and for the check of another pipeline's run."""
 
-from __future__ import annotations
-
 from msgspec import UNSET
 
 from auditor.analysis.tools.hooks import git

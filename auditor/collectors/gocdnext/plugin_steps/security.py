@@ -1,7 +1,5 @@
 """Plugins for signatures and security scans."""
 
-from __future__ import annotations
-
 from msgspec import UNSET
 
 from auditor.analysis.steps.context import remove_marks

@@ -1,7 +1,5 @@
 """A plugin run: its inputs with resolved variables, and its command as words."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from msgspec import Struct

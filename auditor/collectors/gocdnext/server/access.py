@@ -1,7 +1,5 @@
 """Test what the token can read on a server, for `auditor doctor`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.collectors import Notice

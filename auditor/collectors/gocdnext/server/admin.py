@@ -1,7 +1,5 @@
 """The data that only an administrator can read: users, groups, compliance policies and the audit log."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from datetime import UTC, datetime, timedelta

@@ -1,7 +1,5 @@
 """The file in which an administrator saves the administrative responses, so that audits need no token of theirs."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from datetime import UTC
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Requests to gocdnext's REST API. Responses are recorded as sources, and errors name the role that is required."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from email.utils import parsedate_to_datetime

@@ -1,7 +1,5 @@
 """Facts about the approval gates before production jobs: who can approve today, and which of them write changes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 

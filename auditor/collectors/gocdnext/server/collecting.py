@@ -1,7 +1,5 @@
 """Collect the facts of a server and of the projects of the configured repositories."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """One version of a pipeline, from Git or from the server, and what its jobs do to production."""
 
-from __future__ import annotations
-
 from functools import cached_property, partial
 
 from auditor.analysis.production.decision import decide

@@ -5,8 +5,6 @@ commands and variables, are compared but not printed.
 """
 # upstream: klinux/gocdnext server/pkg/parser/emit.go, up to 0.93
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 
 from auditor.collectors.gocdnext.pipeline import Job, Material, Pipeline, Start

@@ -1,7 +1,5 @@
 """Facts about who has a role on the server, and who is in the groups of approval gates."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from auditor.collectors import Yielded

@@ -1,7 +1,5 @@
 """Turn evidence that cannot be read into gaps."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Literal, TypeVar
 

@@ -3,8 +3,6 @@
 Similar names never make two accounts the same person. They only make the answer unknown.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from itertools import combinations

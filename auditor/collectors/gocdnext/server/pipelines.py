@@ -1,7 +1,5 @@
 """Facts about the pipelines on the server: how they differ from Git, and what starts them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import UTC
 from functools import partial

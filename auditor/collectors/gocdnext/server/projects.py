@@ -1,7 +1,5 @@
 """Find the project of a repository on the server, and read its pipelines and runs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 from functools import partial

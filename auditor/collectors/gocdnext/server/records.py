@@ -1,8 +1,6 @@
 """The responses of gocdnext's REST API, with the fields that are used. Other fields are ignored."""
 # upstream: klinux/gocdnext server/internal/api, up to 0.93
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import Annotated, Any
 

@@ -1,7 +1,5 @@
 """Read the deployments of a gocdnext server for the register of changes."""
 
-from __future__ import annotations
-
 import math
 from collections import defaultdict
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """What Git contains about a project: the pipelines of the default branch and of earlier commits, and the authors."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime

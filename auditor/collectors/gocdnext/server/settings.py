@@ -1,7 +1,5 @@
 """Facts about settings: authentication, pipeline files of pull requests, and secrets."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import UTC
 from itertools import chain

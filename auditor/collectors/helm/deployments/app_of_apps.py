@@ -5,8 +5,6 @@ A chart gets the values of the deliveries that install it. Otherwise, it is a ro
 those that `root_values` chooses.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from os.path import normpath, relpath
 from pathlib import Path

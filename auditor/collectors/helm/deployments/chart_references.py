@@ -1,7 +1,5 @@
 """Search a repository for files that may deploy a chart in a way that is not understood."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections import Counter

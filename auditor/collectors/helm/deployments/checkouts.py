@@ -1,7 +1,5 @@
 """Find the audited checkout that contains a chart or a values file of a delivery."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cached_property
 from os.path import normpath, relpath

@@ -5,8 +5,6 @@ that runs such a script outranks them (`job_charts`). Scripts can contain embedd
 in proportion to its length.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterable, Iterator

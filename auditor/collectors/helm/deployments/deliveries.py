@@ -1,7 +1,5 @@
 """The deployments of folders and charts, independent of the tool that declares them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Render the templates through which a chart creates Applications of Argo CD or releases of Flux."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from auditor.collectors.helm import DEFAULT_RELEASE

@@ -1,7 +1,5 @@
 """Convert the sources that Argo CD and Flux apply to deployments with the final values for Helm."""
 
-from __future__ import annotations
-
 import glob
 import re
 from collections.abc import Iterator

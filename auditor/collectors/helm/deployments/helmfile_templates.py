@@ -1,7 +1,5 @@
 """Render the templates of values (`*.gotmpl`) that helmfile passes to a chart, with the template engine of Helm."""
 
-from __future__ import annotations
-
 import base64
 import json
 from pathlib import Path

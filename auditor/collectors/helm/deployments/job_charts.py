@@ -1,7 +1,5 @@
 """Convert the steps of jobs that install a chart to its entries, with the paths of their values files."""
 
-from __future__ import annotations
-
 from os.path import normpath
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Find the charts of a repository that kustomizations render, and their values."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from os.path import normpath, relpath
 from pathlib import Path

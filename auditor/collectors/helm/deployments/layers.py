@@ -1,7 +1,5 @@
 """Convert the values that an object contains to inline values and settings for Helm."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 

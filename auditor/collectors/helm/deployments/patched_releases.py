@@ -1,7 +1,5 @@
 """Replace the deployments of charts with those that production gets after the patches of kustomizations and Flux."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -1,8 +1,6 @@
 """Find the manifests that change what a chart renders: post-renderers of Flux, and kustomizations around a chart or
 its release."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import cached_property
 from operator import is_

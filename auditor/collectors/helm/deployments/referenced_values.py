@@ -1,7 +1,5 @@
 """Add the values that a HelmRelease takes from ConfigMaps and Secrets (`valuesFrom`) to its deployment."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 

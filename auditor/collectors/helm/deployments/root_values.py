@@ -1,7 +1,5 @@
 """Choose the values of a chart that creates deliveries, if no file installs it: usually an administrator does."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from msgspec import Struct

@@ -4,8 +4,6 @@ Roots are the objects of Argo CD and Flux, helmfiles, Terraform resources and co
 repository. A chart counts as reached if anything that is not understood may deploy it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from contextlib import suppress
 from operator import ne

@@ -1,7 +1,5 @@
 """Find the charts of a repository that Terraform deploys (`helm_release`), and their values."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from os.path import relpath
 from pathlib import Path

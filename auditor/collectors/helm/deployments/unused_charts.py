@@ -1,7 +1,5 @@
 """Find the charts that are not deployed to production, in a repository that lists what it deploys."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Mapping
 from pathlib import Path

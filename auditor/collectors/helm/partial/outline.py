@@ -4,8 +4,6 @@ The templates are evaluated twice. With the values that are certain, they show w
 which it always creates. With the default values in place of the unknown ones, they show the names of these objects.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from itertools import takewhile

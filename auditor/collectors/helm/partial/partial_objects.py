@@ -1,7 +1,5 @@
 """Read the objects in the output of a template that was rendered with unknown values."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec import Struct

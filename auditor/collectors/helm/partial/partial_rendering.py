@@ -3,8 +3,6 @@
 An unknown value becomes UNKNOWN. If a condition is unknown, all of its branches are written, and their lines are marked.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 from collections.abc import Callable, Iterable, Mapping

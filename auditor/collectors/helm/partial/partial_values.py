@@ -1,7 +1,5 @@
 """Merge the values of a chart like Helm, if some of them are unknown."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

@@ -5,8 +5,6 @@ with `kind: Deployment` and `image: "{{ .Values.image }}:latest"` creates a cont
 required value is missing. Such a finding is certain, so it is reported. Everything else stays unknown (None).
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from msgspec.structs import replace

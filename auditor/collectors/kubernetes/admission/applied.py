@@ -3,8 +3,6 @@
 A kustomization can omit the policy, an annotation can prevent its use, and another policy can have the same name.
 """
 
-from __future__ import annotations
-
 from auditor.analysis.kubernetes.objects import Object
 
 _KEPT_BACK = {

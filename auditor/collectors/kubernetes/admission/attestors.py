@@ -1,8 +1,6 @@
 """Attestors of any admission controller: keys, certificates and keyless identities. Also reads keys from Secrets and
 ConfigMaps."""
 
-from __future__ import annotations
-
 import base64
 import binascii
 from collections import Counter

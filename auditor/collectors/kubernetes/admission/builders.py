@@ -1,7 +1,5 @@
 """Paths of the builder in SLSA provenance, and patterns that match exactly one builder."""
 
-from __future__ import annotations
-
 from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.collectors.kubernetes.patterns.regexps import search_globs
 from auditor.readers.text.regex import compile_lazily

@@ -1,7 +1,5 @@
 """CEL validations that no object of a kind can satisfy."""
 
-from __future__ import annotations
-
 from auditor.collectors.kubernetes.admission.extent import (
     ALWAYS,
     NEVER,

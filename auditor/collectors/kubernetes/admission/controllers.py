@@ -1,7 +1,5 @@
 """Find the Deployment of an admission controller in manifests."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Manifests, Object

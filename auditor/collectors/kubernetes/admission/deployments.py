@@ -1,7 +1,5 @@
 """The Deployments for which a policy is evaluated: those with a certain image, and without a name that it lists."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from msgspec import Struct

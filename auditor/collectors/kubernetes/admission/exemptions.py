@@ -1,8 +1,6 @@
 """Exemptions from rules that verify images: exceptions, skip lists, filters and selectors. `coverage` determines which
 images they admit."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from msgspec import Struct

@@ -4,8 +4,6 @@ If evidence is missing, this is a range from the least to the most. A rule prote
 exemption admits what it sometimes matches.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from msgspec import Struct

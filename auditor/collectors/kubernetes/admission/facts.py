@@ -1,8 +1,6 @@
 """Creates facts for the policies, rules and attestors of any admission controller, with a gap for each unknown
 value."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any, Literal, Protocol, cast
 

@@ -5,8 +5,6 @@ ClusterPolicy of the default type, `*` in subject and issuer is a wildcard. Regu
 at v1.19).
 """
 
-from __future__ import annotations
-
 import re
 
 from msgspec import UNSET

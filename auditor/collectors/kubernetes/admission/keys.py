@@ -1,7 +1,5 @@
 """Recognizes public keys and certificates, and computes their fingerprints. It does not verify any signatures."""
 
-from __future__ import annotations
-
 import base64
 import binascii
 import hashlib

@@ -4,8 +4,6 @@ Conditions are evaluated only if they depend on nothing but the operation, the n
 known of the Deployments in question. All others are assumed to be true for some objects and false for others.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import Any
 

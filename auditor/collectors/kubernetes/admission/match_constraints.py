@@ -3,8 +3,6 @@
 Kubernetes' ValidatingAdmissionPolicy and Kyverno's ValidatingPolicy share this structure.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from auditor.analysis.kubernetes.objects import Object

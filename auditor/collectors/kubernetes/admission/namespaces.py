@@ -5,8 +5,6 @@ manifests. If there are none, it stands for every name that it matches: a policy
 applies to the whole glob.
 """
 
-from __future__ import annotations
-
 from auditor.analysis.kubernetes.objects import Manifests
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView
 from auditor.collectors.kubernetes.namespaces import CLUSTER_WIDE, labels_of, namespace_objects

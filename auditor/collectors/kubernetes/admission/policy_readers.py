@@ -1,7 +1,5 @@
 """Types of the functions that evaluate the policies of one kind, in `readers.py` of each admission controller."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 
 from msgspec import Struct

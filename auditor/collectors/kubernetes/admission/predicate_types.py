@@ -1,7 +1,5 @@
 """The predicate types in policies: SBOMs in CycloneDX or SPDX, SLSA provenance and others."""
 
-from __future__ import annotations
-
 import re
 
 from auditor.model.facts.attestations import Predicate

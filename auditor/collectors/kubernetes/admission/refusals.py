@@ -1,7 +1,5 @@
 """Checks for objects that the API server rejects: unknown versions, invalid names and filters of the wrong type."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.analysis.kubernetes.objects import Object

@@ -1,7 +1,5 @@
 """Admission requests: operations and kinds of objects."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from msgspec import Struct

@@ -1,8 +1,6 @@
 """Rules of admission policies, in the form that coverage and exemptions use. A policy has a separate rule for each
 requirement."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Literal
 

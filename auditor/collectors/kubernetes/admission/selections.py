@@ -1,7 +1,5 @@
 """Name what an exemption selects, so that its waiver does not accept a wider exemption. Waivers store these names."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """Namespaces with the labels that are known, and the label selectors that match them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
 from msgspec import Struct

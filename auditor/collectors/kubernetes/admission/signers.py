@@ -1,7 +1,5 @@
 """The trusted signers in the configuration."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.collectors.kubernetes.admission.identities import listed_matches

@@ -1,7 +1,5 @@
 """Determine which Sigstore instances the trust root of an attestor contains."""
 
-from __future__ import annotations
-
 from auditor.model.facts.kubernetes import TrustRoot
 
 

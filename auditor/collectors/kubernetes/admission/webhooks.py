@@ -4,8 +4,6 @@ A selector can include namespaces (In, Exists, labels) and exclude namespaces (N
 are reported as exemptions.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Literal
 

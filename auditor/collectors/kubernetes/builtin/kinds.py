@@ -1,7 +1,5 @@
 """The kinds of admission policy that are part of Kubernetes."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.collectors.kubernetes.policy_kind import LATER, PolicyKind, affects_only

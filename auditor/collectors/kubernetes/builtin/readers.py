@@ -1,7 +1,5 @@
 """Evaluates the admission policies that are part of Kubernetes: one reader for each kind in `kinds.py`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from auditor.analysis.kubernetes.objects import Object

@@ -1,7 +1,5 @@
 """Kubernetes' ValidatingAdmissionPolicy with its bindings, as far as it rejects every object of a kind."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from auditor.analysis.kubernetes.objects import Object

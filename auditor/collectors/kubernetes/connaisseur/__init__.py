@@ -5,8 +5,6 @@ verification if its owner has the same image, because the owner was already veri
 receive the owners.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 from auditor.analysis.kubernetes.objects import Manifests

@@ -1,7 +1,5 @@
 """The attestors of Connaisseur's rules: trust roots of the validator that a rule refers to."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec.structs import replace

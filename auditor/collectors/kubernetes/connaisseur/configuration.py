@@ -1,7 +1,5 @@
 """Connaisseur's validators and rules, from its ConfigMap or the values of its chart (read at 3.10)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec import Struct

@@ -1,8 +1,6 @@
 """Finds Connaisseur in manifests: its ConfigMaps or chart values, Deployment and webhook. Missing settings have the
 defaults of the chart."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Literal
 

@@ -5,8 +5,6 @@ slashes. The pattern with more parts between slashes is more specific. If the nu
 from the left by their common prefix with the image, then by their length. If patterns are equal, the later one applies.
 """
 
-from __future__ import annotations
-
 from auditor.collectors.kubernetes.patterns.automata import RUN, STAR, Chars, Token
 from auditor.collectors.kubernetes.patterns.globs import expand
 

@@ -1,7 +1,5 @@
 """List what each Application of Argo CD, and each Kustomization and HelmRelease of Flux, takes from where."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path

@@ -4,8 +4,6 @@ An application has the branches of its sources, and those that contain its objec
 applications above it. Each of these branches gets all inputs of the application.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Read and compare some paths of commits, without listing all their files."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable
 from functools import reduce

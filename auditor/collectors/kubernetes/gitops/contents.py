@@ -1,7 +1,5 @@
 """Find the inputs that the files of an application add: remote bases, charts and their dependencies, and images."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 from pathlib import Path, PurePosixPath

@@ -1,7 +1,5 @@
 """List the deliveries of a cluster, and whether each one belongs to production."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from functools import cached_property
 from typing import NamedTuple

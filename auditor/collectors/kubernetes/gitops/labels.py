@@ -1,7 +1,5 @@
 """Decide whether a label selector may select an Application of Argo CD."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from auditor.analysis.kubernetes.objects import Object

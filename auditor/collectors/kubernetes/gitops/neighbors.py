@@ -7,8 +7,6 @@ nor ClusterRoleBindings. In Flux, its service account must have no binding for p
 project `default` permits everything unless the files define it, and so does Flux without a service account.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from fnmatch import fnmatchcase
 from functools import cache

@@ -1,7 +1,5 @@
 """Convert the addresses and versions of repositories, charts and images to inputs."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from msgspec import Struct

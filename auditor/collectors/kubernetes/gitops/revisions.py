@@ -1,7 +1,5 @@
 """Determine whether the audited files are those of the revision that a delivery follows."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import closing, suppress
 from os.path import relpath

@@ -4,8 +4,6 @@ Controls evaluate only the workloads in `scope.production.namespaces`. Without t
 namespace would have no result at all.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from auditor.analysis.scope.declared import matches_any

@@ -1,7 +1,5 @@
 """Ask for the hooks of the charts of other publishers that run first-party images in production."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from auditor.analysis.kubernetes.applied.repositories import is_published_by

@@ -1,7 +1,5 @@
 """Ask for the folders that production gets from the organization's own repositories, but that were not read."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 

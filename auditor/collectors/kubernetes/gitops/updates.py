@@ -1,7 +1,5 @@
 """Apply the updaters to the first-party images of production, as inputs of their branches and as facts."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from fnmatch import fnmatchcase

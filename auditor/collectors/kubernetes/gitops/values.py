@@ -1,7 +1,5 @@
 """Find what a delivery passes to its chart or folder, so that a check notices a change to it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from hashlib import sha256
 from os.path import normpath

@@ -1,7 +1,5 @@
 """The attestations that Kyverno's policies require."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from msgspec import Struct

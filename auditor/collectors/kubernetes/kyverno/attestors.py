@@ -1,8 +1,6 @@
 """The attestors of a `verifyImages` rule: keys, certificates and keyless identities, and how many of them must
 match."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator
 

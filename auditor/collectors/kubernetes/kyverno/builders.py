@@ -5,8 +5,6 @@ EvaluateConditions): `{{ runDetails.builder.id }}` for SLSA v1, `{{ builder.id }
 error, and Kyverno rejects the Pod.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

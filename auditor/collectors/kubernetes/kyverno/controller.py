@@ -1,8 +1,6 @@
 """Settings of the Kyverno controller: version, flags and ConfigMap. Settings that no manifest contains have their
 defaults."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

@@ -1,8 +1,6 @@
 """Determines whether Kyverno rejects objects that violate a rule. Several fields set the action, and their precedence
 depends on the version of Kyverno."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 

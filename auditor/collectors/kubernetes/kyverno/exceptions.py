@@ -1,7 +1,5 @@
 """PolicyExceptions, and the flags of Kyverno that enable them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from auditor.analysis.kubernetes.objects import Object

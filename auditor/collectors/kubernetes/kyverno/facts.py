@@ -1,7 +1,5 @@
 """Creates the facts of Kyverno's policies and rules."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

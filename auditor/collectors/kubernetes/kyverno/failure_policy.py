@@ -1,7 +1,5 @@
 """Determines what happens to requests when Kyverno is unavailable."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from msgspec import UNSET, UnsetType

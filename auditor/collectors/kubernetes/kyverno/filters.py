@@ -1,8 +1,6 @@
 """Exemptions that Kyverno's ConfigMap and webhooks create: resource filters, excluded accounts, selectors and match
 conditions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Any
 

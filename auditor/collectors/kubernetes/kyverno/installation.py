@@ -1,7 +1,5 @@
 """The record of Kyverno's settings and their defaults, which also a cluster without Kyverno has."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Manifests, Object

@@ -1,7 +1,5 @@
 """The kinds of admission policy that Kyverno adds to a cluster."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.kinds import ADMISSION_KINDS

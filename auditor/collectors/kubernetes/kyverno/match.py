@@ -1,7 +1,5 @@
 """Determines which objects in a namespace a Kyverno rule applies to, according to `match` and `exclude`."""
 
-from __future__ import annotations
-
 from auditor.analysis.kubernetes.values import items, texts
 from auditor.collectors.kubernetes.admission.extent import (
     NEVER,

@@ -1,7 +1,5 @@
 """Kyverno's ClusterPolicy and Policy with the defaults of the API server (`kyverno.io/v1`, read at v1.19)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec import Struct

@@ -4,8 +4,6 @@ Conditions are evaluated only if they depend on nothing but the operation, the n
 assumed to be true for some Pods and false for others.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """Evaluates Kyverno's policies: one reader for each kind in `kinds.py`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from auditor.analysis.kubernetes.objects import Object

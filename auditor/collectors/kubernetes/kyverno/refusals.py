@@ -4,8 +4,6 @@
 A rejected policy has no effect, even if it looks correct.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.analysis.kubernetes.values import filters, is_set, items, texts

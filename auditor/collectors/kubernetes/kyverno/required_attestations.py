@@ -1,7 +1,5 @@
 """Creates the facts for attestations that Kyverno's policies require."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """`validate` rules of ClusterPolicies and Policies, as far as they reject every object of a kind."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 from auditor.analysis.kubernetes.values import items

@@ -1,7 +1,5 @@
 """Kyverno's ValidatingPolicy, as far as it rejects every object of a kind."""
 
-from __future__ import annotations
-
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import texts
 from auditor.collectors.kubernetes.admission.extent import never

@@ -1,7 +1,5 @@
 """Finds the variables (`{{ ... }}`) of a rule, and those that are undefined."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from auditor.analysis.kubernetes.values import items

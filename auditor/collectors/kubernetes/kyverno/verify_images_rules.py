@@ -1,7 +1,5 @@
 """`verifyImages` rules of ClusterPolicies and Policies: to which Pods they apply, and what they require of images."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Determines from the paths of Kyverno's webhooks which policies depend on which webhook."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from msgspec import Struct

@@ -1,8 +1,6 @@
 """Determines whether the policies of a running cluster are active: the admission controller applies them, is available,
 and receives requests."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from datetime import UTC, datetime, timedelta
 

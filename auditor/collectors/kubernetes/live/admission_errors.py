@@ -1,7 +1,5 @@
 """Interprets the response of a cluster that did not create a Pod: whether it rejected an unsigned image."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container
 

@@ -1,7 +1,5 @@
 """Earlier analyses of Rollouts, with the data that shows whether they had an effect."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from auditor.analysis.rollouts.analysis_runs import FINISHED, fingerprint, part_of

@@ -1,7 +1,5 @@
 """Requests to the API server of a cluster, with all possible errors."""
 
-from __future__ import annotations
-
 import tempfile
 import time
 from collections.abc import Iterator, Sequence

@@ -3,8 +3,6 @@
 Kyverno's CA has the serial number 0. The API server accepts it, but `cryptography` has deprecated such certificates.
 """
 
-from __future__ import annotations
-
 import base64
 from datetime import UTC, datetime
 

@@ -1,7 +1,5 @@
 """Collects the facts of a running cluster. Its objects are evaluated in the same way as those in manifests."""
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterable, Iterator
 from itertools import chain
 

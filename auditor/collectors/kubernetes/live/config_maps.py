@@ -1,7 +1,5 @@
 """Selects what is kept of the ConfigMaps of admission controllers."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

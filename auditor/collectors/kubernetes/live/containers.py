@@ -1,7 +1,5 @@
 """Selects what is kept of a container. Its command and its environment often contain secrets."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from auditor.analysis.kubernetes.container_migrations import find_unsafe_migration

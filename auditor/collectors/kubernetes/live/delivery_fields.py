@@ -3,8 +3,6 @@
 Inline values, patches and the manifests of a local sync can contain secrets. Only their presence is kept.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import partial
 from typing import Any

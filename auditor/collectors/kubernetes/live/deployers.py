@@ -4,8 +4,6 @@ If none are configured, these are ServiceAccounts that no workload uses, because
 tokens. Workloads in the cluster, such as Argo CD, Flux or an operator, do not count, except for runners of CI products.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec import UNSET, UnsetType

@@ -1,8 +1,6 @@
 """Determines how an account can get the permissions of others: by binding roles, impersonation, tokens and client
 certificates."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import cached_property
 

@@ -1,7 +1,5 @@
 """Describes which parts of a JSON value are kept, and applies such a description."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any
 

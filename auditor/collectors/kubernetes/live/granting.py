@@ -1,7 +1,5 @@
 """Roles with exactly the permissions that an audit requires, as YAML."""
 
-from __future__ import annotations
-
 import json
 
 from auditor.collectors.kubernetes.resources import RESOURCES

@@ -1,7 +1,5 @@
 """Compares the inline values of deliveries with those in files, without storing a value or its hash."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from functools import cached_property

@@ -4,8 +4,6 @@ To read another kind, add it to `../resources.py` and to KEPT_FIELDS. Name singl
 to a mapping keeps everything below it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

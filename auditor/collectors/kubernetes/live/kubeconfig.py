@@ -1,7 +1,5 @@
 """Reads the files of a kubeconfig like kubectl. The Kubernetes client rejects empty files and files in UTF-16."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from typing import Any

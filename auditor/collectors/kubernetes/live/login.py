@@ -5,8 +5,6 @@ then be ended with all of its child processes, it has no terminal to wait for in
 the main process.
 """
 
-from __future__ import annotations
-
 import errno
 import importlib
 import importlib.util

@@ -1,7 +1,5 @@
 """Evaluates the permissions of an account: whether it can deploy to production, and what it can do besides."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.analysis.kubernetes.objects import Manifests

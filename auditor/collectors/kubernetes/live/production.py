@@ -1,7 +1,5 @@
 """Determines what the running clusters show about production: its namespaces and its first-party images."""
 
-from __future__ import annotations
-
 import logging
 from collections import defaultdict
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Turns a response into the form that the collector reads and the evidence quotes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

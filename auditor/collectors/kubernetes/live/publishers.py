@@ -1,7 +1,5 @@
 """Decide which of the images that run in clusters are first-party."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterable
 

@@ -1,7 +1,5 @@
 """Reads the objects of a running cluster in the same form as those in manifests."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from functools import partial

@@ -1,7 +1,5 @@
 """Describes the lists that a cluster refuses to the account, as one question."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Determines which resources the account can list, for `auditor doctor`."""
 
-from __future__ import annotations
-
 from auditor.collectors import Access
 from auditor.collectors.kubernetes import Config
 from auditor.collectors.kubernetes.live.api import open_connection

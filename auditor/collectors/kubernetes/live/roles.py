@@ -1,7 +1,5 @@
 """Roles and bindings (RBAC): the permissions of an account."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
 from typing import Any, NamedTuple

@@ -4,8 +4,6 @@ Kubernetes omits the values in this format. However, the annotation that `kubect
 them. The values of annotations, and responses in other formats, are therefore removed immediately.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import chain
 from typing import Any

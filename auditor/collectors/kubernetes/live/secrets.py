@@ -1,7 +1,5 @@
 """Secrets in production namespaces, and when their values last changed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from auditor.analysis.scope.declared import matches_any

@@ -1,7 +1,5 @@
 """Reads a running cluster before the other sources, because it shows what production is."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 
 from msgspec import Struct

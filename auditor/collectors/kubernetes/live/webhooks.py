@@ -1,8 +1,6 @@
 """Determines whether a running cluster sends requests to admission controllers. Without a webhook, their policies have
 no effect."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import cache
 

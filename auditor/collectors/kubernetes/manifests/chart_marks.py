@@ -1,7 +1,5 @@
 """Recognize charts that contain admission policies or install other charts, without rendering them."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 from pathlib import Path

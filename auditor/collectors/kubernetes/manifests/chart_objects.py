@@ -4,8 +4,6 @@ Charts in the repository are rendered. Other charts can contain complete objects
 `raw`.
 """
 
-from __future__ import annotations
-
 import json
 import posixpath
 from collections.abc import Iterator

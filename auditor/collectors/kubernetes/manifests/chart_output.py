@@ -1,7 +1,5 @@
 """Applies the post-renderers of Flux, and the kustomizations around a chart, to the objects that the chart renders."""
 
-from __future__ import annotations
-
 import gc
 from collections.abc import Iterator
 from os.path import normpath

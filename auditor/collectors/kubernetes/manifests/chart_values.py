@@ -1,7 +1,5 @@
 """Merges the values of a chart from all sources, as Helm does."""
 
-from __future__ import annotations
-
 import base64
 import posixpath
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Finds the policies, analysis templates and controllers that a production cluster needs, but does not get."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from functools import cached_property
 from typing import TYPE_CHECKING

@@ -4,8 +4,6 @@ For example, `k8s/` stands for the YAML and JSON files and the kustomizations at
 files of Terraform and helmfile that may install charts. A file that is configured by name is listed whatever its type.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Generates the relevant objects that the charts of admission controllers create from their values."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator
 from typing import Any

@@ -14,8 +14,6 @@ objects that can install a chart, such as a HelmRelease. If they are uncertain, 
 `altered`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Determine HelmReleases and Applications as the cluster gets them, after the kustomizations that include them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 

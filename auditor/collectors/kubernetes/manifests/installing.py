@@ -1,7 +1,5 @@
 """Replaces releases of charts that install an admission controller with the objects that these charts create."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from msgspec.structs import replace

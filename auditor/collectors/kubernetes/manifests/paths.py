@@ -1,7 +1,5 @@
 """Resolves configured paths and globs below the folder of auditor.yaml."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -21,8 +21,6 @@ Terms:
 5. Remove tests and replaced objects, and separate the objects of other environments from those of production.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import partial
 from os.path import normpath

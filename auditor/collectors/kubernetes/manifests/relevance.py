@@ -1,7 +1,5 @@
 """Decides which objects matter for an audit, and which facts are uncertain if an object could not be read."""
 
-from __future__ import annotations
-
 from auditor.analysis.kinds import ADMISSION_KINDS, ROLLOUT_KINDS
 from auditor.analysis.kubernetes.objects import VALUES, WORKLOADS, Object
 from auditor.analysis.kubernetes.values import items

@@ -1,7 +1,5 @@
 """Finds images that skaffold replaces with the ones that it builds."""
 
-from __future__ import annotations
-
 import re
 from fnmatch import fnmatchcase
 from os.path import relpath

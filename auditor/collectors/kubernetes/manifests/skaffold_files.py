@@ -1,7 +1,5 @@
 """Finds the configurations of skaffold that apply to a manifest."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -5,8 +5,6 @@ files are read again after other edits of a kustomization, or if an edited file 
 example as a patch, an Application or a source of variables.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

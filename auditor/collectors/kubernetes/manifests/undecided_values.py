@@ -1,7 +1,5 @@
 """Finds values of policies and rollouts that depend on variables which could not be read."""
 
-from __future__ import annotations
-
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.rollouts import OBJECTS, is_supported

@@ -1,8 +1,6 @@
 """Determines which facts may be missing if a manifest is too large or not valid YAML, from the kinds that its text
 contains."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

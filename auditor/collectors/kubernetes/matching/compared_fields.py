@@ -1,7 +1,5 @@
 """The objects and fields that are compared between manifests and the cluster. Other fields do not affect results."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.collectors.kubernetes.policy_kinds import POLICY_KINDS

@@ -1,7 +1,5 @@
 """Finds the relevant differences between two versions of an object."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Hashable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Compares objects: whether the cluster has each object of the manifests, and which fields differ."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from posixpath import basename
 

@@ -4,8 +4,6 @@ The comparison is exact, and its size is limited. Each position of a pattern is 
 patterns hardly affects the time.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """Globs of Kyverno and Argo CD, as in gobwas/glob without separators: `*` also matches slashes."""
 
-from __future__ import annotations
-
 from auditor.collectors.kubernetes.patterns.automata import ANY, STAR, Chars, Token, TooComplex
 
 MAX_ALTERNATIVES = 256

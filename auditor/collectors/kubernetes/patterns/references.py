@@ -15,8 +15,6 @@ NAMED, for Connaisseur: with the registry, tag and digest, and with `latest` if 
 Only valid references count. `*` in a declared pattern stands for valid characters of a registry and repository.
 """
 
-from __future__ import annotations
-
 import string
 from collections.abc import Iterator
 from typing import Literal

@@ -4,8 +4,6 @@ An unescaped dot is treated as a literal dot. The difference does not matter, be
 another owner.
 """
 
-from __future__ import annotations
-
 import re
 
 MOST = 64

@@ -1,7 +1,5 @@
 """Decides which users and groups in bindings are people."""
 
-from __future__ import annotations
-
 from auditor.collectors.kubernetes.live.roles import principals
 from auditor.model.accounts import matches_account
 from auditor.model.configuration import Scope

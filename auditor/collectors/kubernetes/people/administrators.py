@@ -1,7 +1,5 @@
 """Find the accounts in `scope.deployers` that manifests make administrators of the cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.analysis.kubernetes.objects import Manifests

@@ -1,7 +1,5 @@
 """Builds the facts `cluster_access` and `cluster_user`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 

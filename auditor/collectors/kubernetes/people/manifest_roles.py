@@ -1,7 +1,5 @@
 """Reads roles and bindings from manifests, and adds the built-in roles of Kubernetes."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple

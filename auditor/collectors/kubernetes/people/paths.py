@@ -1,7 +1,5 @@
 """Determines how a binding allows changes to production workloads: directly, or through another account."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Creates the facts for attestations that ClusterImagePolicies require."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.collectors import Yielded

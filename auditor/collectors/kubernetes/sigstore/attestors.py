@@ -1,8 +1,6 @@
 """The attestors of a ClusterImagePolicy: its authorities, of which an image must satisfy one. Static authorities are
 part of coverage."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec.structs import replace

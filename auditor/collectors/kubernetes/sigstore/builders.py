@@ -5,8 +5,6 @@ The policy receives the whole attestation, so the builder is in `predicate.runDe
 Validate), so a value at a wrong path has no effect. Rego must set `data.sigstore.isCompliant` to true.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

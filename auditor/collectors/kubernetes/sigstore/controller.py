@@ -5,8 +5,6 @@ resources (CREATE and UPDATE of Pods and of pods/ephemeralcontainers), and exclu
 `webhooks.knative.dev/exclude`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Literal
 

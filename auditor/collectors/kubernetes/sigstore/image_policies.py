@@ -1,7 +1,5 @@
 """The ClusterImagePolicies of a cluster, as facts and admission rules."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.analysis.kubernetes.objects import Manifests, Object

@@ -1,7 +1,5 @@
 """The kinds of object that Sigstore policy-controller adds to a cluster."""
 
-from __future__ import annotations
-
 from auditor.analysis.kinds import ADMISSION_KINDS
 from auditor.collectors.kubernetes.policy_kind import LATER, PolicyKind, affects_only
 

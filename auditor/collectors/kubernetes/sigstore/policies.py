@@ -1,7 +1,5 @@
 """ClusterImagePolicies with their defaults. Anything that the controller's own webhook rejects is a defect."""
 
-from __future__ import annotations
-
 import re
 
 from msgspec import Struct

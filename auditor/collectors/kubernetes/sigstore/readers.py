@@ -1,7 +1,5 @@
 """Evaluates policy-controller's policies: one reader for each kind in `kinds.py`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.analysis.kubernetes.objects import Object

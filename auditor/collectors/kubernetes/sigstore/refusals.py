@@ -1,8 +1,6 @@
 """Defects for which policy-controller's webhook rejects a ClusterImagePolicy, as one table for each part of a policy
 (`auditor.readers.text.validation_rules`)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec import Struct

@@ -5,8 +5,6 @@ rejected. An unverified image is therefore admitted if the matching policies ver
 settings allow this.
 """
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from auditor.analysis.steps.effects.predicate_types import COSIGN_TYPES

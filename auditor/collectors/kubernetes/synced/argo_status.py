@@ -4,8 +4,6 @@
 operation show what was applied.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 

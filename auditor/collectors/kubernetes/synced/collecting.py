@@ -1,7 +1,5 @@
 """Yields the facts of the deliveries in all running clusters."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from msgspec.structs import replace

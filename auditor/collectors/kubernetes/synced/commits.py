@@ -1,7 +1,5 @@
 """Finds the commits that deliveries have applied in the audited repositories."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from functools import cache, cached_property
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Compares the objects of Argo CD and Flux in the clusters with those in the files."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import NamedTuple
 

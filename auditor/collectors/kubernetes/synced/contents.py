@@ -1,7 +1,5 @@
 """Compares the workloads of a delivery with what Git defines: their images, and whether they exist."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from posixpath import basename
 

@@ -1,7 +1,5 @@
 """Reports the deliveries that differ from their files, that are in no file, or that a cluster lacks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from msgspec import UNSET

@@ -1,7 +1,5 @@
 """Finds the people who can edit an object of Argo CD or Flux that production depends on."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from auditor.analysis.kubernetes.objects import Manifests

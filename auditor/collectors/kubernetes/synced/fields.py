@@ -3,8 +3,6 @@
 Each value counts, unlike in `matching`: for a chart, `false` is not the same as a missing key.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from posixpath import normpath

@@ -3,8 +3,6 @@
 `Ready` stays true after an edit, while the object is suspended, and while Git cannot be read.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from auditor.analysis.kubernetes.objects import Object

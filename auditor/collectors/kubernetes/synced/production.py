@@ -1,7 +1,5 @@
 """Selects the objects of Argo CD and Flux that production depends on."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from pathlib import Path

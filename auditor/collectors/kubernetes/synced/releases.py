@@ -1,7 +1,5 @@
 """Decides whether a pending release or a rollback explains why the cluster differs from a file."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import closing
 from functools import cache

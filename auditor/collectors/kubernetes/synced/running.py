@@ -1,7 +1,5 @@
 """Joins the deliveries of the running clusters with their workloads, and selects those of production."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 

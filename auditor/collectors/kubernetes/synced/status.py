@@ -1,7 +1,5 @@
 """What the status of a delivery shows, whichever tool wrote it."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from msgspec import Struct

@@ -3,8 +3,6 @@
 These gaps do not affect the exit code, because a role or configuration can predate the controls that need deliveries.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from msgspec.structs import replace

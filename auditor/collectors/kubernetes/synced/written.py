@@ -1,7 +1,5 @@
 """Finds the objects of Argo CD and Flux in the files, with the files and images that each one applies."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from functools import cached_property
 

@@ -1,7 +1,5 @@
 """The controllers that replace images with new versions. The count of people and the marks both use this list."""
 
-from __future__ import annotations
-
 from auditor.analysis.kubernetes.objects import Manifests
 from auditor.collectors.kubernetes.updaters import argo_cd, flux, kargo, keel
 from auditor.collectors.kubernetes.updaters.update import Objects, Update, Updater

@@ -1,7 +1,5 @@
 """Argo CD Image Updater. An annotation of the Application selects the images, or since version 1.0 an `ImageUpdater`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec.structs import replace

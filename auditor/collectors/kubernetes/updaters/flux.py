@@ -1,7 +1,5 @@
 """The image automation of Flux. It commits the version that an ImagePolicy selects to each line with its marker."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import PurePosixPath
 from posixpath import normpath

@@ -1,7 +1,5 @@
 """Kargo. A Stage changes the Applications that authorize it, without an approval. Branch rules decide about its commits."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Objects of unknown controllers. If one names an image, its controller may deploy new versions of it."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator
 
 from auditor.analysis.kubernetes.names import TEST_GROUPS, nodes

@@ -1,7 +1,5 @@
 """The description of an updater, and of the changes that it makes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from functools import cached_property
 from typing import NamedTuple

@@ -5,8 +5,6 @@ evaluated like resources in files. To support another module, read its source, a
 `google`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The arguments of a module call, and the resources that follow from them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

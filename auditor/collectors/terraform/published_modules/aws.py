@@ -1,7 +1,5 @@
 """Roles that the modules of `terraform-aws-modules/iam` create."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """Federated credentials that modules for Azure create."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any
 

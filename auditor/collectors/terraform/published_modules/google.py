@@ -1,7 +1,5 @@
 """Workload identity pools that modules for Google Cloud create."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 from auditor.collectors.terraform.modules import Resource

@@ -3,8 +3,6 @@
 Each module reads the files of one kind of runner, and returns `Task`s. The evaluation of tasks is the same for all.
 """
 
-from __future__ import annotations
-
 from importlib import import_module
 
 from auditor.readers.shell.runners.task import Call, Task

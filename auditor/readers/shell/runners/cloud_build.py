@@ -1,7 +1,5 @@
 """Find the commands that `gcloud builds submit` runs in Google Cloud Build."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterable, Mapping
 

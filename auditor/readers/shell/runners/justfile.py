@@ -1,7 +1,5 @@
 """Find the commands that `just RECIPE` runs, including those of its dependencies."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Mapping, Sequence
 from textwrap import dedent

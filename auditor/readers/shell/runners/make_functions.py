@@ -1,7 +1,5 @@
 """Evaluate the functions of `make` that only transform text."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Callable
 

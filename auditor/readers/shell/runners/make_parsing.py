@@ -1,7 +1,5 @@
 """Read the rules and variables of a Makefile and of the files that it includes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 from msgspec import Struct

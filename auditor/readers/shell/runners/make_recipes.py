@@ -1,7 +1,5 @@
 """Convert the lines of a recipe to scripts for a shell."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import groupby, takewhile
 from typing import NamedTuple

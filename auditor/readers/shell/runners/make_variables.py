@@ -3,8 +3,6 @@
 The result is text for a shell, in which `$` marks an unknown part: `${NAME}` or `$(command)`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 

@@ -1,7 +1,5 @@
 """Find the commands that `make TARGET` runs, including those of its prerequisites."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 
 from msgspec import Struct

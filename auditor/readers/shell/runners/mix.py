@@ -1,7 +1,5 @@
 """Find the commands of an alias in `mix.exs`."""
 
-from __future__ import annotations
-
 import re
 
 from auditor.readers.shell.runners.task import MAX_TASKS, Call, Task, excerpt, quote

@@ -1,7 +1,5 @@
 """Find the commands of a target in the `project.json` of an Nx project."""
 
-from __future__ import annotations
-
 import msgspec
 from msgspec.structs import replace
 

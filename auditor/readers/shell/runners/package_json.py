@@ -1,7 +1,5 @@
 """Find the scripts of `package.json` that npm, pnpm, Yarn, Bun, Node.js and the runners for workspaces start."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from fnmatch import fnmatchcase
 

@@ -1,7 +1,5 @@
 """Read `package.json`, and select the packages of a workspace."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Read the script that `pwsh FILE` runs."""
 
-from __future__ import annotations
-
 import posixpath
 from itertools import dropwhile
 

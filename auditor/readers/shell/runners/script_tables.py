@@ -1,7 +1,5 @@
 """Find the tasks of the runners in `script_tables.yaml`, such as pixi, mise and Composer."""
 
-from __future__ import annotations
-
 import functools
 import json
 import re

@@ -1,7 +1,5 @@
 """Read the commands that semantic-release runs with its plugin `exec`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.readers.shell.runners.task import MAX_TASKS, Call, Task, excerpt

@@ -1,7 +1,5 @@
 """Define the call of a task runner, and the tasks that it starts."""
 
-from __future__ import annotations
-
 import posixpath
 import shlex
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence

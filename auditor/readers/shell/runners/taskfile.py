@@ -1,7 +1,5 @@
 """Find the commands that `task NAME` runs, including those of its dependencies and of the tasks that it calls."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Mapping, Sequence
 from fnmatch import fnmatchcase

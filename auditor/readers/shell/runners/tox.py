@@ -1,7 +1,5 @@
 """Find the commands of environments in `tox.ini`."""
 
-from __future__ import annotations
-
 import configparser
 
 from auditor.readers.shell.runners.task import MAX_TASKS, Call, Task, excerpt, quote, split_all_options, values_of

@@ -1,7 +1,5 @@
 """Find the scripts that Turborepo runs because of `dependsOn` in `turbo.json`."""
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Evaluate a term for which only some variables are known."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """List the functions and members in an expression."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Parse CEL expressions into trees, according to the language definition. Bytes and messages are not supported."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """A position in HCL text, and the tokens at it."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 

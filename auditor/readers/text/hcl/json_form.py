@@ -1,7 +1,5 @@
 """Parse the JSON syntax of Terraform into the same tree as the native syntax."""
 
-from __future__ import annotations
-
 from auditor.readers.text import scalars
 from auditor.readers.text.hcl.parse import parse_expression
 from auditor.readers.text.hcl.strings import parse_template

@@ -1,7 +1,5 @@
 """Parse bodies and expressions. Each function moves the cursor forward, so parsing takes linear time."""
 
-from __future__ import annotations
-
 from auditor.readers.text.hcl.cursor import Cursor, HclError
 from auditor.readers.text.hcl.strings import parse_heredoc, parse_string
 from auditor.readers.text.hcl.tree import Block, Body, Expr

@@ -1,7 +1,5 @@
 """Parse strings and heredocs, which are templates with `${ }`."""
 
-from __future__ import annotations
-
 import re
 from typing import Protocol
 

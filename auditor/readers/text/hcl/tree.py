@@ -1,7 +1,5 @@
 """The nodes of an HCL tree. Lines and columns begin at 1."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Search the text of Terraform files for cloud trust policies."""
 
-from __future__ import annotations
-
 import re
 
 from auditor.readers.text.regex import compile_lazily

@@ -11,8 +11,6 @@ The rules need no parser, because they also apply to invalid files, to parts of 
 what they do not recognize.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Find the values of keys, variables and options whose name stands for a secret, in any file format."""
 
-from __future__ import annotations
-
 import re
 import string
 from collections.abc import Iterator

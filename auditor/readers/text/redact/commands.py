@@ -1,7 +1,5 @@
 """Find passwords in commands where no name shows them: `mysql -pVALUE`, `curl -u USER:VALUE`, `echo VALUE | ...`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Find secrets in encoded parts of a text: in strings with escapes, such as those of JSON, and in base64."""
 
-from __future__ import annotations
-
 import base64
 import string
 from bisect import bisect_left

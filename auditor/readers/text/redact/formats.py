@@ -1,7 +1,5 @@
 """Find secrets by their format: well-known tokens, private keys, and credentials in URLs and HTTP headers."""
 
-from __future__ import annotations
-
 from bisect import bisect
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Decide whether the name of a key, a variable or an option stands for a secret."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.readers.text.regex import compile_lazily

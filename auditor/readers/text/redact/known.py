@@ -1,7 +1,5 @@
 """Find a secret again where its key is missing, such as in a command into which a variable was inserted."""
 
-from __future__ import annotations
-
 from bisect import bisect, insort
 from collections.abc import Iterable, Iterator
 from os.path import commonprefix

@@ -1,7 +1,5 @@
 """Find secrets that are not on the line of their name: in nested keys, in texts of several lines, and in Secrets."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Find which of many fixed texts occur in a file. A pattern that starts with a rare character finds several at once."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

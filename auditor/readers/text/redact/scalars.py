@@ -1,7 +1,5 @@
 """Find the end of a value in text that is not parsed. It also ends at an escaped line break or quote."""
 
-from __future__ import annotations
-
 from auditor.readers.text.redact.values import Span
 from auditor.readers.text.regex import compile_lazily
 

@@ -1,7 +1,5 @@
 """Decide whether a value is a literal secret, or only refers to one."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -15,8 +15,6 @@ An entry can contain:
 changes production.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator, Mapping
 from enum import IntEnum
 from typing import NamedTuple

@@ -14,8 +14,6 @@ Terms:
 - *Advice* is a finding of a control that is not enforced. It never affects the exit code.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Literal, NamedTuple
 

@@ -1,7 +1,5 @@
 """The signs and sentences of the table of services. All formats take them from here, and the marks from `readiness_of`."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 

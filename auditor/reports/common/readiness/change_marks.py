@@ -1,7 +1,5 @@
 """Texts for the marks that a comparison changes, and for the evidence that a proposed change removes."""
 
-from __future__ import annotations
-
 from datetime import date, timedelta
 from typing import NamedTuple
 

@@ -3,8 +3,6 @@
 The number of people is computed for each repository. A repository can have several services, or none.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

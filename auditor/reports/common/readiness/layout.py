@@ -1,7 +1,5 @@
 """The table of services for documents: HTML, Markdown and the evidence bundle."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 

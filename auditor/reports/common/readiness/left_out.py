@@ -1,7 +1,5 @@
 """What runs in a cluster without a row in the table of services, and why."""
 
-from __future__ import annotations
-
 from auditor.analysis.scope.declared import matches_any
 from auditor.model.configuration import Scope
 from auditor.reports.common.words import one_line

@@ -1,7 +1,5 @@
 """Find the one step that improves the marks of the most services."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 from typing import NamedTuple

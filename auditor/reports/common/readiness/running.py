@@ -1,7 +1,5 @@
 """What a service runs, with the findings about it."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from auditor.model.readiness import ReadinessRow

@@ -1,7 +1,5 @@
 """The register of changes in each of its formats."""
 
-from __future__ import annotations
-
 from importlib import import_module
 
 from auditor.model.register import Register

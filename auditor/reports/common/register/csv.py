@@ -3,8 +3,6 @@
 The file contains only the changes that have been read. The other formats also state whether they are complete.
 """
 
-from __future__ import annotations
-
 from auditor.model.register import MarkedChange, Origin, Register, Row
 from auditor.reports.common.register import marks, wording
 from auditor.reports.common.register.values import Values, values_of

@@ -1,8 +1,6 @@
 """The register as one HTML file. It loads nothing and can be read and printed without JavaScript. With JavaScript, the
 changes can be searched and filtered."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from importlib.resources import files

@@ -1,7 +1,5 @@
 """The register as JSON. `auditor schema register` prints its schema."""
 
-from __future__ import annotations
-
 from auditor.model.register import Register
 from auditor.reports.json import encode_value
 

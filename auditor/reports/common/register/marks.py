@@ -1,7 +1,5 @@
 """Texts about the changes with a bypass and the emergency changes, and about their later review."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from auditor.model.register import LaterReview, MarkedChange, Register

@@ -1,7 +1,5 @@
 """The months of a register, for the history and the HTML report."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.model.history import RegisterMonth

@@ -1,7 +1,5 @@
 """The changes that a program wrote or approved: their labels, their number, and the filter for them."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 

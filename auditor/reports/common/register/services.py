@@ -1,7 +1,5 @@
 """Statements about the declared processes and the other systems of a register."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from msgspec import UNSET

@@ -1,7 +1,5 @@
 """Statements about the whole register: counts, completeness, deviations, and what is unknown."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple

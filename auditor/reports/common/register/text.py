@@ -1,7 +1,5 @@
 """A summary of the register for the terminal."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator, Sequence
 

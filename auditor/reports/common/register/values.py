@@ -1,7 +1,5 @@
 """The values of a change as text, each with how it is known or why it is unknown."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

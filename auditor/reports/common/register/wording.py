@@ -1,7 +1,5 @@
 """Names and symbols that all formats of the register share."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The register as an Excel workbook. The highlighted columns are empty, for the assessor."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from datetime import date, datetime
 

@@ -5,8 +5,6 @@ same as before. `absent`: removed. Its message contains the previous findings, a
 readers ignore states.
 """
 
-from __future__ import annotations
-
 import sarif_om
 
 from auditor.model.comparison import Comparison, Difference

@@ -1,7 +1,5 @@
 """Fingerprints of results. They depend on control, aspect and subject, but not on status, file, line or message."""
 
-from __future__ import annotations
-
 from auditor.model.report import Result
 
 GITHUB_KEY = "primaryLocationLineHash"

@@ -1,7 +1,5 @@
 """Findings of other tools as runs of their own."""
 
-from __future__ import annotations
-
 import re
 
 import sarif_om

@@ -1,8 +1,6 @@
 """Locations in SARIF. Files of the repository have a relative URI below %SRCROOT%. Other sources have their own
 address."""
 
-from __future__ import annotations
-
 import re
 from urllib.parse import quote
 

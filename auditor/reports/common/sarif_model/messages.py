@@ -1,8 +1,6 @@
 """Messages of results. Code scanning uses the first sentence as the title of the alert, so it contains the risk and the
 resource. The others contain the findings, their locations and the fix."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from itertools import groupby
 

@@ -4,8 +4,6 @@ file.
 Each check has a name, which the error message contains.
 """
 
-from __future__ import annotations
-
 import gzip
 import json
 from collections.abc import Iterator

@@ -1,8 +1,6 @@
 """Results for both SARIF profiles. The first finding is the location of a result, and the others are related
 locations, as are the steps of a path to production."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 import sarif_om

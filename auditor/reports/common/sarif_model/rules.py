@@ -1,8 +1,6 @@
 """Rules in SARIF. There is one for every control, also for those that were not evaluated, for the status page of code
 scanning."""
 
-from __future__ import annotations
-
 import re
 
 import sarif_om

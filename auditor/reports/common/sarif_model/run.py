@@ -1,7 +1,5 @@
 """The run in SARIF: the tool, the invocation with its gaps, the category, the commit and the sources."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Serialization of sarif-om objects, which sarif-om does not include."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from functools import cache
 from itertools import islice

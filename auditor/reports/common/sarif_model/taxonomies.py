@@ -1,8 +1,6 @@
 """Compliance frameworks as taxonomies in SARIF. Rules are always `relevant` to a clause; no relationship claims that a
 clause is met."""
 
-from __future__ import annotations
-
 import sarif_om
 
 from auditor.model.framework import Framework

@@ -14,8 +14,6 @@ therefore be in each upload until it is known to be fixed:
   own, so that it replaces only the uploads that lacked the same lists.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 

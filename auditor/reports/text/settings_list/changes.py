@@ -13,8 +13,6 @@ access) can use them. `plan_limit` refers to GitHub's subscription, which does n
 The *short list* is the list without `-v`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from typing import NamedTuple
 

@@ -16,8 +16,6 @@ A step has a title, its changes, warnings, the link to the page on GitHub, and a
 The module `changes` decides which changes there are, and how they are grouped and ordered.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The tables about access and their columns. A bundle contains them if one of its runs recorded access."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Derive the tables about access from the runs of a period, and summarize them."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 

@@ -1,7 +1,5 @@
 """What the cover states about the people who have left. It reads the tables, so that it cannot contradict them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 

@@ -1,7 +1,5 @@
 """Combine the access lists of consecutive runs into rows with a first and a last day."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date

@@ -1,7 +1,5 @@
 """The reviews, their ordered removals and the leavers in the runs of a period."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import date

@@ -1,7 +1,5 @@
 """The tables about access as CSV files, as sheets, and for `index.html`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Jobs with credentials, and the results of their audit."""
 
-from __future__ import annotations
-
 import yaml
 
 from tests import auditing

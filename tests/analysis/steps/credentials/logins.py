@@ -1,7 +1,5 @@
 """Steps that log in with a key, and the keys that an audit reports."""
 
-from __future__ import annotations
-
 from tests.analysis.steps.effects.servers import messages
 from tests.helpers.workflows import job, step, write
 

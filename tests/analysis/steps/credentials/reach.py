@@ -1,7 +1,5 @@
 """Workflows whose events can reach a credential."""
 
-from __future__ import annotations
-
 from tests.analysis.steps.credentials.jobs import FLY, PUSH, job, results
 from tests.analysis.steps.credentials.jobs import workflow as flow
 

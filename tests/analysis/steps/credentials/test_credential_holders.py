@@ -1,7 +1,5 @@
 """Which jobs hold the credentials of production, and which pushes are releases."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.analysis.steps.credentials.jobs import (

@@ -1,7 +1,5 @@
 """Which credentials count as those of production, and which open questions the files decide."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.analysis.steps.credentials.jobs import (

@@ -1,7 +1,5 @@
 """Which secrets are credentials, and which jobs and commands must not get them."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Images and secrets whose names alone are misleading."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests import auditing

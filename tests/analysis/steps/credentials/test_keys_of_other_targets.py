@@ -1,7 +1,5 @@
 """Credentials of jobs that work for another platform or environment."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

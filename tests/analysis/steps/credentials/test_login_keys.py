@@ -1,7 +1,5 @@
 """A stored key is recognized by the place where a step uses it, whatever the tool."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.analysis.steps.credentials.logins import UPLOAD, action, login, report_keys

@@ -1,7 +1,5 @@
 """Secrets and caches that may give access to production, and jobs that cannot run."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 

@@ -1,7 +1,5 @@
 """Production credentials are found by the steps that they reach, whatever their names are."""
 
-from __future__ import annotations
-
 import pytest
 from msgspec.structs import replace
 

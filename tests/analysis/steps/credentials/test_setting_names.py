@@ -1,7 +1,5 @@
 """Secrets that contain settings, and uses that outweigh a name."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor.analysis.steps.scripts.printed_values import trace_output

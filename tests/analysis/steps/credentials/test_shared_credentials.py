@@ -1,7 +1,5 @@
 """Which secrets are credentials, and which steps and jobs receive them."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Deployments to servers over SSH, and the results and messages of their audit."""
 
-from __future__ import annotations
-
 from tests import auditing
 from tests.helpers.workflows import step
 

@@ -1,7 +1,5 @@
 """Deployments whose exit code is ignored, but whose output a later command reads."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.analysis.steps.effects.servers import WATCHED, results

@@ -1,7 +1,5 @@
 """Results for deployments to servers, buckets and hosting platforms, in repositories without `auditor.yaml`."""
 
-from __future__ import annotations
-
 import subprocess
 
 import pytest

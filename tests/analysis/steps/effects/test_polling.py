@@ -1,7 +1,5 @@
 """Loops that read the state of a deployment until it has succeeded."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.analysis.steps.effects.servers import over_ssh

@@ -1,7 +1,5 @@
 """Rollouts on servers, Docker on other machines, and tests before the traffic moves."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.analysis.steps.effects.servers import SMOKE, WATCHED, over_ssh, results

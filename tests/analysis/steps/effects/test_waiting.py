@@ -1,7 +1,5 @@
 """What counts as waiting for a deployment, and which unread steps can be smoke tests."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests import auditing

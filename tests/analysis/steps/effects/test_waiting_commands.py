@@ -1,7 +1,5 @@
 """Whether the commands of a deployment wait for the new version, and whether a rollback can follow its test."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.analysis.steps.effects.servers import SMOKE, WATCHED, messages, over_ssh, results

@@ -1,7 +1,5 @@
 """Evaluate whether a deployment waits."""
 
-from __future__ import annotations
-
 from tests import auditing
 from tests.analysis.steps.effects.servers import SMOKE, WATCHED
 from tests.helpers.workflows import step, write

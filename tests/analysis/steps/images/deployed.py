@@ -1,7 +1,5 @@
 """Steps that push and deploy an image, and the controls about them."""
 
-from __future__ import annotations
-
 from tests.helpers.workflows import step
 
 DIGEST, SIGNED = "digests.deploy_by_digest", "signatures.release_signs_digest"

@@ -1,7 +1,5 @@
 """Jobs that pass the reference of an image to a deployment."""
 
-from __future__ import annotations
-
 from tests.helpers.workflows import job, step, write
 
 LOGIN = step('echo "$REGISTRY_TOKEN" | docker login registry.example -u ci --password-stdin', "REGISTRY_TOKEN")

@@ -1,7 +1,5 @@
 """Workflows that build and deploy an image, and their audit."""
 
-from __future__ import annotations
-
 from tests import auditing
 from tests.helpers.workflows import job, step, write
 

@@ -1,7 +1,5 @@
 """Repositories that deploy an image from Amazon ECR."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 ECR = "123456789012.dkr.ecr.eu-west-1.amazonaws.com/shop"

@@ -1,7 +1,5 @@
 """Limits of the rules that infer a pushed or deployed image from names."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.analysis.steps.effects.servers import results

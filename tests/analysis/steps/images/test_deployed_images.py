@@ -1,7 +1,5 @@
 """Results of the controls about images, for deployments and tags that do not show the image directly."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor import config

@@ -1,7 +1,5 @@
 """Results that must not refer to an image without a name, or to a folder without migrations."""
 
-from __future__ import annotations
-
 import msgspec
 import pytest
 

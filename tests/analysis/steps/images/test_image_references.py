@@ -1,7 +1,5 @@
 """Images that deployments take from other jobs, and pushes whose names or tags are not literal."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests import auditing

@@ -1,7 +1,5 @@
 """A production job that deploys an image has a result for the digest, whichever tool it uses."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

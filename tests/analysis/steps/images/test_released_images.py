@@ -1,7 +1,5 @@
 """Which images count as released, and how a deployment references them."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor.analysis.scope.first_party import is_other_product

@@ -1,7 +1,5 @@
 """Results for stacks of CloudFormation: their images, and containers that run only on a schedule."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.analysis.steps.effects.servers import results

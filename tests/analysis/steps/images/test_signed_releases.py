@@ -1,7 +1,5 @@
 """A release that is published before it is signed is a finding only for the job that builds it."""
 
-from __future__ import annotations
-
 from tests import auditing
 from tests.helpers.workflows import job, step, write
 

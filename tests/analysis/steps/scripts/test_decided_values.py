@@ -1,7 +1,5 @@
 """Values that the files decide: checks in Dockerfiles, settings of tools, options of dispatches, Boolean commands."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Commands that run in containers, behind launchers, as tasks or on servers."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor import config

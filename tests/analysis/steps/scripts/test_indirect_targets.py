@@ -1,7 +1,5 @@
 """Jobs that reach their charts, databases and images through folders, clients and variables."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor.analysis.vocabulary.secrets import gives_no_access, is_confidential

@@ -1,7 +1,5 @@
 """Requests with secrets, tags with commits, canceled deployments, and deployments through templates and hooks."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

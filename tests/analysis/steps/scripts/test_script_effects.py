@@ -1,7 +1,5 @@
 """Results for jobs with guards, redirected output, install hooks and long arguments."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests import auditing

@@ -1,7 +1,5 @@
 """Which values of a script reach its commands, and which of its secrets are deployment keys."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.analysis.steps.effects.servers import messages, results

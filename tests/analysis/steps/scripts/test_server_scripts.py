@@ -1,7 +1,5 @@
 """Waiting and smoke tests in scripts on servers, in loops that poll, and around requests."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor.readers.shell.state import MAX_COMMANDS

@@ -1,7 +1,5 @@
 """Questions and assumptions about a job recommend the complete entry, and the recommended lines settle them."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

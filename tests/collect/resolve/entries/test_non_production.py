@@ -1,7 +1,5 @@
 """`production: false` cannot hide a deployment."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor import config

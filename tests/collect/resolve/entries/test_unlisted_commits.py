@@ -1,7 +1,5 @@
 """What Argo CD and Flux apply follows from `scope.production`, also if an entry does not list the job that commits."""
 
-from __future__ import annotations
-
 import pytest
 import yaml
 

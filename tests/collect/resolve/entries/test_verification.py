@@ -1,7 +1,5 @@
 """A job or repository in `services` that does not exist is a problem with its line and the closest name."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Dispatched pull requests, removals of test stages, keys of the application, and actions for DNS."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

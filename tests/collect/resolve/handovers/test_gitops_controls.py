@@ -1,7 +1,5 @@
 """Controls about jobs and gates demand nothing that a team with Argo CD or Flux cannot have."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.collect.resolve.handovers.commits import CHECKOUT, DEPLOYMENT, EDIT, PULL_REQUEST, PUSH

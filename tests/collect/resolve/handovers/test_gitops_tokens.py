@@ -1,7 +1,5 @@
 """The rules of the target branch decide whether the token of a pull request can change production."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.collect.resolve.handovers.commits import CHECKOUT, EDIT, PROPOSE, PULL_REQUEST

@@ -1,7 +1,5 @@
 """Results for deployments that a dispatch starts, and for images that a Terraform module selects."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.analysis.steps.effects.servers import results

@@ -1,5 +1,3 @@
 """An Application of Argo CD."""
 
-from __future__ import annotations
-
 APPLICATION = "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: %s}\nspec: {%s, destination: {namespace: shop}}\n"

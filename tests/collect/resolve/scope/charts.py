@@ -1,7 +1,5 @@
 """Charts and the jobs that deploy them."""
 
-from __future__ import annotations
-
 APPLICATION = "apiVersion: argoproj.io/v1alpha1\nkind: %s\nmetadata: {name: %s}\nspec: {%s}\n"
 ROLLOUT = (
     "apiVersion: argoproj.io/v1alpha1\nkind: Rollout\nmetadata: {name: %s, namespace: %s}\n"

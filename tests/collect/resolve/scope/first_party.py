@@ -1,7 +1,5 @@
 """Workloads with first-party images, and the statuses of their audit."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from auditor.model.report import Report

@@ -1,7 +1,5 @@
 """The manifests of a GitOps repository, and the results of its audit."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from tests import auditing

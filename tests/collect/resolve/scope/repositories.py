@@ -1,7 +1,5 @@
 """The files of a repository with a release, a workload and an admission policy."""
 
-from __future__ import annotations
-
 from tests.collect.resolve.scope.charts import REMOTE
 
 DEPLOYMENT = """apiVersion: apps/v1

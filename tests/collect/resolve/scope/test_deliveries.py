@@ -1,7 +1,5 @@
 """How charts are read that Argo CD or Flux deliver to production, where no auditor.yaml says it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

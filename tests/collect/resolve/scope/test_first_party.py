@@ -1,7 +1,5 @@
 """Without `scope.production`, first-party images and production namespaces are derived, or reported as unknown."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Without auditor.yaml, the audit evaluates what Argo CD, Flux, kustomize and helmfile deploy to production."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

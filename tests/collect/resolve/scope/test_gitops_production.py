@@ -1,7 +1,5 @@
 """Without auditor.yaml, the audit evaluates what Argo CD, Flux and helmfile deploy, or lists it as an assumption."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Without auditor.yaml, the audit follows releases of helmfile, and Applications in the values of charts."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

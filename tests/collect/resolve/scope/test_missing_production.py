@@ -1,7 +1,5 @@
 """An audit whose production environment is only assumed, and does not exist, passes nothing that depends on it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

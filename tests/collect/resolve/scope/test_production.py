@@ -1,7 +1,5 @@
 """What counts as production in a folder without auditor.yaml, and what an audit says there."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A policy that Flux or Argo CD does not reconcile is unknown: the cluster has an earlier version of it, or none."""
 
-from __future__ import annotations
-
 import textwrap
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Charts and folders leave production only if the repository lists what it deploys, and nothing else can deploy them."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

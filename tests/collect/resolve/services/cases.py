@@ -1,7 +1,5 @@
 """Organizations with the number of people that `my-org/pay` needs: at least, and proven to be enough (0: unknown)."""
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from tests.collect.resolve.services.organization import (

@@ -1,7 +1,5 @@
 """Workflows that fetch an input, and the count of people for them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from tests.collect.resolve.services.organization import (

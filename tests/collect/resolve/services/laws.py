@@ -1,7 +1,5 @@
 """Missing evidence only widens the interval of a service."""
 
-from __future__ import annotations
-
 from auditor.model import Evidence, Gap
 from tests.collect.resolve.services.organization import count_again
 

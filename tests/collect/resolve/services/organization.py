@@ -1,7 +1,5 @@
 """Write an organization with the service `my-org/pay` as files and recorded responses, and collect its evidence."""
 
-from __future__ import annotations
-
 import functools
 from pathlib import Path
 from textwrap import dedent

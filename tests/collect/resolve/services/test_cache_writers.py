@@ -1,7 +1,5 @@
 """The approval gates of a job that writes a cache, and texts that reach an action which was not read."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests import auditing

@@ -1,7 +1,5 @@
 """A service passes only if every input is accounted for. The worlds are seeded, and a failure names the seed."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import get_args
 

@@ -1,7 +1,5 @@
 """Chosen data that determines what a command deploys: misconfigurations and their compliant twins."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.collect.resolve.services.organization import (

@@ -1,7 +1,5 @@
 """Actions, downloads, artifacts, images and caches of production jobs: each way for one person has a compliant twin."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

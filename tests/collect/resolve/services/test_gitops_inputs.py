@@ -1,7 +1,5 @@
 """Everything other than the deployed branch that determines what Argo CD and Flux run in production."""
 
-from __future__ import annotations
-
 import msgspec
 import pytest
 

@@ -1,7 +1,5 @@
 """Base images of any builder, computed refs on servers and files from registries are inputs. Their twins are not."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.collect.resolve.services.fetched_inputs import ONE, OPEN, TWO, audit, deploy, other, steps

@@ -1,7 +1,5 @@
 """A reference that can move counts in every spelling, and its pinned twin keeps two people."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.collect.resolve.services.fetched_inputs import ONE, OPEN, TWO, audit, deploy, other, steps

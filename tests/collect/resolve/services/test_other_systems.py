@@ -1,7 +1,5 @@
 """Services that a system deploys which `auditor` does not read, on the simulated GitHub."""
 
-from __future__ import annotations
-
 import io
 import zipfile
 

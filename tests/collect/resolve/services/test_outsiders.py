@@ -1,7 +1,5 @@
 """Paths of people without write access, each with a twin that has none. Without them, a change needs two people."""
 
-from __future__ import annotations
-
 from datetime import date, timedelta
 
 import pytest

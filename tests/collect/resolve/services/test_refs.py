@@ -1,7 +1,5 @@
 """Rules must cover all branches and tags that can deploy, also those that do not exist yet."""
 
-from __future__ import annotations
-
 from itertools import product
 from urllib.parse import quote
 

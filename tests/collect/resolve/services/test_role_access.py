@@ -1,7 +1,5 @@
 """The other ways to the cloud role of a production job: its trust policy, its account, and its OIDC token."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor.collect.resolve.services.credentials.role_access import UNAPPLIED

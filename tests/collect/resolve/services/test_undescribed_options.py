@@ -1,7 +1,5 @@
 """A chosen value in an argument that a description does not mention is a question, and each answer ends it."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.collect.resolve.services.fetched_inputs import MANUAL, OPEN, TWO, audit, deploy

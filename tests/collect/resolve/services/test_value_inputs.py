@@ -1,7 +1,5 @@
 """Texts that become commands, and checked-out code: misconfigurations and their compliant twins."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.collect.resolve.services.organization import (

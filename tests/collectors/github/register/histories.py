@@ -1,7 +1,5 @@
 """Short histories that differ from the test year, each with its expected rows (model-labelled)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 

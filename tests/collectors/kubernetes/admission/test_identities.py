@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 import pytest
 
 from auditor.collectors.kubernetes.admission.identities import identity, listed_matches, split_identity

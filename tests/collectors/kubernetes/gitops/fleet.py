@@ -1,7 +1,5 @@
 """Write a GitOps repository whose deliveries use Argo CD or Flux, and a chart, a kustomization or plain files."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Rules that Kyverno accepts or rejects."""
 
-from __future__ import annotations
-
 MATCH = "match: {any: [{resources: {kinds: [Pod]}}]}"
 KEYS = "attestors: [{entries: [{keys: {publicKeys: x}}]}]"
 RULE = f"verifyImages: [{{imageReferences: ['*'], failureAction: Enforce, {KEYS}}}]"

@@ -6,8 +6,6 @@ by what was asked. It reaches no registry, so every image that a rule takes fail
 and patterns.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 import pytest
 
 from auditor.collectors.kubernetes.admission.extent import ALWAYS, NEVER, SOMETIMES

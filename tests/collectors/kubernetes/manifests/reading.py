@@ -1,7 +1,5 @@
 """Read the manifests of a folder."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from auditor.analysis.kubernetes.objects import Manifests

@@ -1,7 +1,5 @@
 """Compare the objects that `auditor` builds from a kustomization with the output of `kustomize build`."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The audit evaluates what is built and applied to production, and a gap reaches only what the unread part can change."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

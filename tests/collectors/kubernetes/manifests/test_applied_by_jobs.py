@@ -1,7 +1,5 @@
 """Manifests that a job applies get the same results as those that Argo CD applies."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

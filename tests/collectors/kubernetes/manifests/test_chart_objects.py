@@ -1,7 +1,5 @@
 """Policies and Applications that charts create."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

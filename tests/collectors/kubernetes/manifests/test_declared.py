@@ -1,7 +1,5 @@
 """What Terraform and helmfile say of the charts that they install."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor.analysis.kubernetes import helm_release, helmfile

@@ -1,7 +1,5 @@
 """What Argo CD and Flux make of a folder that they apply: which image runs, in which namespace, in which environment."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

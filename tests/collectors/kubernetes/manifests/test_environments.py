@@ -1,7 +1,5 @@
 """Environments and production clusters are told apart by the folders that are applied, not only by known words."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor.analysis.kubernetes.objects import Manifests

@@ -1,7 +1,5 @@
 """Which Applications an ApplicationSet generates."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

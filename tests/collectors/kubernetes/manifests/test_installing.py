@@ -1,7 +1,5 @@
 """An engine with the same settings is judged alike, however it is installed."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,8 +1,6 @@
 """What kustomizations make of two policies, `one` and `two`. Each case is also compared with the output of
 `kustomize build`."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from pathlib import Path

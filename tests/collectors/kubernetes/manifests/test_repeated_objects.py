@@ -1,7 +1,5 @@
 """Argo CD applies a repeated object from the last source of an Application."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.collectors.kubernetes.manifests.reading import POD, read

@@ -1,7 +1,5 @@
 """Only the files that Argo CD selects count, and applied manifests count also below a `Chart.yaml`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """skaffold replaces the images that it builds in the manifests that it deploys; generators of Secrets change nothing."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.collectors.kubernetes.manifests.reading import read

@@ -1,7 +1,5 @@
 """What Flux replaces in the objects that it applies, and which results are unknown if a variable is."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor.collectors.kubernetes.manifests.delivery.substitution import Variables

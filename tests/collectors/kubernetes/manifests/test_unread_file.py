@@ -1,7 +1,5 @@
 """What a manifest hides that is too large, or broken."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

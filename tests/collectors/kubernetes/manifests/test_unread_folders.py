@@ -1,7 +1,5 @@
 """Policies and admission controllers that Argo CD or Flux apply from folders that are not configured."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

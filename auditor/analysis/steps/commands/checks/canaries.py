@@ -1,7 +1,5 @@
 """Recognize the kubectl commands that wait for Flagger. Each way needs two commands after the deployment."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from auditor.analysis.steps.commands.checks.waiting import parse_condition, parse_resource

@@ -1,7 +1,5 @@
 """Record linters, tests and builds."""
 
-from __future__ import annotations
-
 import json
 from itertools import dropwhile, pairwise, takewhile
 

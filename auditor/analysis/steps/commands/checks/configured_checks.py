@@ -1,7 +1,5 @@
 """Note the checks that the settings of a build tool or test runner may add to its command."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from posixpath import join
 

@@ -1,8 +1,6 @@
 """Determine whether a scanner, linter or test runner checks anything, and whether it exits with 0 despite findings.
 The `lists` in the catalog contain the options of each program. Long options match with one dash or two."""
 
-from __future__ import annotations
-
 from itertools import takewhile
 
 from auditor.analysis.steps.context import JobContext, UnknownValue

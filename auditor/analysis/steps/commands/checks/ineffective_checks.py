@@ -5,8 +5,6 @@ Sources: golangci-lint ("Configuration File"), Surefire ("Skipping Tests"), Mave
 ("Command-Line Interface"), the documentation of pytest and Go.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

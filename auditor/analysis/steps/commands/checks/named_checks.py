@@ -1,7 +1,5 @@
 """Determine from its name which checks an unread action, script or step runs."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from auditor.analysis.vocabulary.words import split_words

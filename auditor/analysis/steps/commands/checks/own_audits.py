@@ -1,7 +1,5 @@
 """Record the steps that run `auditor check` or `auditor audit`, with the options that decide their exit code."""
 
-from __future__ import annotations
-
 import posixpath
 
 from auditor.analysis.steps import options

@@ -1,7 +1,5 @@
 """Recognize loops that read the state of a deployment, and fail the job unless the deployment has succeeded."""
 
-from __future__ import annotations
-
 import re
 from itertools import pairwise, takewhile
 

@@ -1,7 +1,5 @@
 """Recognize R code that only checks a package."""
 
-from __future__ import annotations
-
 from auditor.readers.text.regex import compile_lazily
 
 _MAX_SIZE = 2000

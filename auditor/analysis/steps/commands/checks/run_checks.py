@@ -1,7 +1,5 @@
 """Record checks that another workflow of GitHub Actions succeeded for a commit: `gh run list` inside a test."""
 
-from __future__ import annotations
-
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools.loading import find_options

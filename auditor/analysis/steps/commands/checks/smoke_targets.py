@@ -1,7 +1,5 @@
 """Determine from its URL whether a smoke test calls the deployed service."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

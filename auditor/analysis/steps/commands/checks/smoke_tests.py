@@ -1,7 +1,5 @@
 """Record requests and test scripts. They are smoke tests if they run after a deployment."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """Determine how long a command can wait for an Argo Rollout."""
 
-from __future__ import annotations
-
 from math import ceil
 
 from auditor.analysis.steps.context import Actions

@@ -1,7 +1,5 @@
 """Determine what a command waits for after a deployment, and whether it can fail."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.steps.commands.checks import polls

@@ -1,7 +1,5 @@
 """Record the migrations that a Dockerfile adds to a build."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.steps import options

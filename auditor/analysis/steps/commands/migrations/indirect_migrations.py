@@ -1,7 +1,5 @@
 """Record migrations that run through a script of the project, a job of a cloud, or a script on a server."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterable, Sequence
 

@@ -1,7 +1,5 @@
 """Determine whether a migration changes a database that exists only during the job."""
 
-from __future__ import annotations
-
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.checks import smoke_targets
 from auditor.analysis.steps.context import JobContext

@@ -1,7 +1,5 @@
 """Recognize code in Python, JavaScript, TypeScript or Elixir that only applies the pending migrations with a library."""
 
-from __future__ import annotations
-
 from auditor.analysis.steps.commands.script_summaries import Summary, read_script
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.files.workspace import Workspace

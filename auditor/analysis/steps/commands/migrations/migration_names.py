@@ -1,7 +1,5 @@
 """Determine from its name whether an unread script or step applies migrations."""
 
-from __future__ import annotations
-
 from auditor.analysis.vocabulary.purposes import names_deployment
 from auditor.analysis.vocabulary.stages import PRODUCTION_WORDS
 from auditor.readers.text.regex import compile_lazily

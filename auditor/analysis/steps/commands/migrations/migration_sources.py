@@ -1,7 +1,5 @@
 """Determine the direction of a migration that runs on a server or in an image, from its source in the repository."""
 
-from __future__ import annotations
-
 import json
 import posixpath
 import shlex

@@ -1,7 +1,5 @@
 """Find the command that a task of Amazon ECS, Cloud Run or Azure Container Apps runs to migrate a database."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections.abc import Iterator

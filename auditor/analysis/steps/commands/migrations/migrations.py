@@ -1,7 +1,5 @@
 """Record commands that change the schema of a database, including those that revert a migration."""
 
-from __future__ import annotations
-
 import re
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Find lock and statement timeouts that a migration disables."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from urllib.parse import unquote

@@ -1,7 +1,5 @@
 """Find commands of migration tools that can delete data, with the `wiping` rows of the catalog."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from fnmatch import fnmatchcase
 

@@ -1,7 +1,5 @@
 """Record what Ansible changes on servers."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Translate an Ansible playbook into the shell commands that have the same effect on a server."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections.abc import Iterable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Find the images that DigitalOcean App Platform pulls according to the app specification in the repository."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec.structs import replace

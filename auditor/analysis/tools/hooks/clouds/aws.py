@@ -1,7 +1,5 @@
 """Record the images of Amazon ECS, Lightsail and AWS CodeBuild."""
 
-from __future__ import annotations
-
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.files import manifests

@@ -1,7 +1,5 @@
 """Record the builds and scripts of the Azure CLI."""
 
-from __future__ import annotations
-
 from itertools import takewhile
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Determine whether an application of the AWS CDK builds or runs an image when it is deployed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.analysis.steps.context import JobContext, Services

@@ -1,7 +1,5 @@
 """Record a command of a client for a cloud or hosting platform: its login, its effect and its target."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec.structs import replace

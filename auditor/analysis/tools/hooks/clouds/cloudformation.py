@@ -1,7 +1,5 @@
 """Determine the images that a template receives or builds, and whether a stack runs its code only on a schedule."""
 
-from __future__ import annotations
-
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools.effects import Deployment

@@ -1,7 +1,5 @@
 """Read the app and the image of Fly.io from its options and `fly.toml`."""
 
-from __future__ import annotations
-
 import posixpath
 import tomllib
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Record the builds and scripts of the Google Cloud CLI."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.steps import options

@@ -1,7 +1,5 @@
 """Record the images of Heroku, which runs the tag `latest` of its own registry."""
 
-from __future__ import annotations
-
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.images.images import (

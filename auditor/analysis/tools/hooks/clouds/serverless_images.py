@@ -1,7 +1,5 @@
 """Return the images in a configuration of the Serverless Framework."""
 
-from __future__ import annotations
-
 from itertools import filterfalse
 
 from auditor.analysis.steps import options

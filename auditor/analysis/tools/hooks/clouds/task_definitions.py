@@ -1,7 +1,5 @@
 """Return the images in a task definition of Amazon ECS."""
 
-from __future__ import annotations
-
 from auditor.analysis.steps.context import JobContext, Services
 from auditor.analysis.steps.effects.deployments import reference_setting
 from auditor.analysis.steps.files import file_text

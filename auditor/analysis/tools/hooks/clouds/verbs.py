@@ -1,7 +1,5 @@
 """Determine the effect of a command from its verb, for clients with too many subcommands to list."""
 
-from __future__ import annotations
-
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools.loading import Tool
 from auditor.readers.shell.state import Command

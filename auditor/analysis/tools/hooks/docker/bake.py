@@ -1,7 +1,5 @@
 """Determine the images that `docker buildx bake` builds, from the Compose and HCL files of the repository."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from auditor.analysis.steps.context import JobContext

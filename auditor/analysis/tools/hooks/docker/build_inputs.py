@@ -1,7 +1,5 @@
 """Record what an image is built from: a remote context, base images, and the Git references in its Dockerfile."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """Record the commands of Docker, and the tools that its containers run."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.steps.commands import nested

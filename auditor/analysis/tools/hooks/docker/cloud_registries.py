@@ -1,7 +1,5 @@
 """Record the images that the clients of clouds tag or copy in a registry."""
 
-from __future__ import annotations
-
 from itertools import dropwhile
 
 from auditor.analysis.steps import options

@@ -1,7 +1,5 @@
 """Determine the images that Docker Compose builds and pushes, from the Compose files of the repository."""
 
-from __future__ import annotations
-
 import posixpath
 
 from auditor.analysis.steps import options

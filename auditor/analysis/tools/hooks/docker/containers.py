@@ -1,7 +1,5 @@
 """Record what a container runs: a known tool, or else a command whose effect is unknown."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NamedTuple
 

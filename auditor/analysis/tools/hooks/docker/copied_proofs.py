@@ -1,7 +1,5 @@
 """Determine which signatures and attestations a command copies together with an image."""
 
-from __future__ import annotations
-
 from msgspec import UNSET, UnsetType
 
 from auditor.analysis.steps.options import Options

@@ -1,7 +1,5 @@
 """Record the linters and tests that a Dockerfile runs while its image is built."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from msgspec.structs import replace

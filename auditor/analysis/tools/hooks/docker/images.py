@@ -1,7 +1,5 @@
 """Record commands that build, push and copy images."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.steps import options

@@ -1,7 +1,5 @@
 """Record the commands of Docker that change another machine, through `DOCKER_HOST`, a context or a forwarded socket."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.steps import options

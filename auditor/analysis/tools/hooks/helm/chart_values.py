@@ -1,7 +1,5 @@
 """Determine whether and how the templates of a chart use a value that a deployment sets."""
 
-from __future__ import annotations
-
 import re
 
 from auditor.analysis.steps.context import JobContext

@@ -1,7 +1,5 @@
 """Determine whether the version in Chart.yaml selects an image, as `.Chart.AppVersion` does if no value sets a tag."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 

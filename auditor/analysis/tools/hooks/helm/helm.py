@@ -1,7 +1,5 @@
 """Record the releases that Helm deploys."""
 
-from __future__ import annotations
-
 import posixpath
 
 from msgspec import UNSET

@@ -1,7 +1,5 @@
 """Find the images that a Helm command sets, and the reasons why a setting has no effect."""
 
-from __future__ import annotations
-
 import functools
 
 import msgspec

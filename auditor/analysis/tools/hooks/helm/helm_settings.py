@@ -3,8 +3,6 @@
 Only values that cannot be secrets are kept: true, false, small numbers, and names of deployment strategies.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 

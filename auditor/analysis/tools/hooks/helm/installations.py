@@ -1,7 +1,5 @@
 """Record how a job installs a chart: with `helm install` or `upgrade`, or by applying the output of `helm template`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec.structs import replace

@@ -3,8 +3,6 @@
 The key of a value and the origin of a variable decide what it stands for. The name of the variable does not.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 

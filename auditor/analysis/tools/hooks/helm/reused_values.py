@@ -1,7 +1,5 @@
 """Determine whether `helm upgrade --reuse-values` only changes settings, so that the release keeps its images."""
 
-from __future__ import annotations
-
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.files import file_text, manifests
 from auditor.analysis.steps.options import Options

@@ -1,7 +1,5 @@
 """Record the commands of Kamal, the image that it builds and deploys, and the migrations in its hooks."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.steps import options

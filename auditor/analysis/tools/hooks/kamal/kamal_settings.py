@@ -1,7 +1,5 @@
 """Read the configuration of Kamal, which is YAML with the tags of ERB."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from auditor.analysis.steps import options

@@ -1,7 +1,5 @@
 """Record the effects of kubectl, Argo Rollouts, kustomize, Argo CD, Flux and helmfile."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import pairwise
 from typing import Any, NamedTuple

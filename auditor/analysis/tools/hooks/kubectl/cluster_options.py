@@ -1,7 +1,5 @@
 """The options that kubectl, Helm and helmfile share."""
 
-from __future__ import annotations
-
 from auditor.analysis.tools.loading import require_program
 from auditor.readers.text.word_lists import WordLists
 

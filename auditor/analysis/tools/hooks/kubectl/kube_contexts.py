@@ -1,7 +1,5 @@
 """Record the cluster and namespace that later commands use."""
 
-from __future__ import annotations
-
 from auditor.analysis.steps.context import JobContext
 from auditor.readers.shell.state import Command
 

@@ -1,7 +1,5 @@
 """Record the migrations in the Kubernetes Jobs that a pipeline applies."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.steps.commands import nested

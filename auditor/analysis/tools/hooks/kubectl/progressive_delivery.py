@@ -1,7 +1,5 @@
 """Determine whether a repository may use Argo Rollouts or Flagger, for which `kubectl rollout status` does not wait."""
 
-from __future__ import annotations
-
 from auditor.analysis.steps.files.workspace import MAX_SETTINGS, Workspace
 from auditor.readers.folders import walk
 from auditor.readers.text import files

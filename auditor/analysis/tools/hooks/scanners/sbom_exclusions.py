@@ -4,8 +4,6 @@ Sources: cdxgen's documentation ("Advanced usage", filtering), Syft's documentat
 "Excluding file paths", "Configuration"), Trivy's ("Filtering", "SBOM").
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 
 from auditor.analysis.steps.context import JobContext, remove_marks

@@ -4,8 +4,6 @@ Sources: Trivy's configuration file and environment (trivy.dev, "Config file", "
 ("Configuration"), grype's README ("Configuration"), osv-scanner's documentation ("Configuration").
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Mapping
 from fnmatch import fnmatchcase

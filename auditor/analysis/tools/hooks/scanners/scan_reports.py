@@ -1,7 +1,5 @@
 """Recognize a search that fails the job for the findings in the report of a scan."""
 
-from __future__ import annotations
-
 from msgspec import UNSET
 from msgspec.structs import replace
 

@@ -1,7 +1,5 @@
 """Record scans: their targets, and whether findings fail the job."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from msgspec import UNSET

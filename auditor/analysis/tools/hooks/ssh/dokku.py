@@ -1,7 +1,5 @@
 """Recognize the commands of Dokku that release a new version. They return after its health checks."""
 
-from __future__ import annotations
-
 from typing import Any, Literal
 
 from auditor.analysis.steps import options

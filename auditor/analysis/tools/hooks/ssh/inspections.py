@@ -1,7 +1,5 @@
 """Recognize scripts that only read the state of a server, and determine whether they require a healthy service."""
 
-from __future__ import annotations
-
 from itertools import dropwhile
 
 from msgspec.structs import replace

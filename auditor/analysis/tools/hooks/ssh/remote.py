@@ -1,7 +1,5 @@
 """Record the changes that ssh, scp, sftp and rsync make on other machines."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec.structs import replace

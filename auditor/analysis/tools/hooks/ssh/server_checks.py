@@ -1,7 +1,5 @@
 """Determine how a script on a server tests the version that it has started."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable
 
 from msgspec.structs import replace

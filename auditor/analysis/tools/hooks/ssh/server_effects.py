@@ -1,7 +1,5 @@
 """Determine whether commands on a server start, expose or restore a version of the application."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from itertools import takewhile
 

@@ -1,7 +1,5 @@
 """Find the scripts of the repository on a server, from the copies of a job and the clones that a script updates."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterable, Mapping
 from fnmatch import fnmatchcase

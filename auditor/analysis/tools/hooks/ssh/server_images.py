@@ -1,7 +1,5 @@
 """Determine the images that Docker Compose starts on a server, from the Compose files of the repository."""
 
-from __future__ import annotations
-
 import re
 
 from auditor.analysis.scope.first_party import is_well_known, official_images

@@ -1,7 +1,5 @@
 """Find rollbacks on servers, and those that may leave the broken version in production."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 
 from msgspec import UNSET

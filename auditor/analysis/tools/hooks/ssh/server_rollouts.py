@@ -1,7 +1,5 @@
 """Describe the rollouts that a script on a server starts with Docker Swarm, Helm or kubectl."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from auditor.analysis.steps import options

@@ -1,7 +1,5 @@
 """Determine whether the commands that run on a server over SSH deploy a new version, and with which images."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterable, Sequence
 from itertools import dropwhile, islice, takewhile
 from typing import Any, Literal

@@ -1,7 +1,5 @@
 """Find the images of the services in a Pulumi program and its configuration."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from auditor.analysis.steps.context import JobContext, Services

@@ -1,7 +1,5 @@
 """Record the changes of Terraform, OpenTofu, Terragrunt and Pulumi."""
 
-from __future__ import annotations
-
 from msgspec import UNSET
 
 from auditor.analysis.steps import options

@@ -1,7 +1,5 @@
 """Find the image of a Terraform module whose variables the pipeline sets in a way that is not understood."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from auditor.analysis.steps.context import JobContext, Services

@@ -1,7 +1,5 @@
 """Read a Terraform module with the local modules that it calls, and determine what its resources do."""
 
-from __future__ import annotations
-
 from typing import Literal, NamedTuple
 
 from auditor.analysis.steps.context import JobContext

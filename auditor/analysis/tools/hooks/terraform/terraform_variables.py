@@ -1,7 +1,5 @@
 """Return the images that a pipeline passes to Terraform: with options, environment variables and variable files."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import NamedTuple

@@ -3,8 +3,6 @@
 A run whose token may be accepted is listed with the reason for the doubt, so that it lowers the lower bound.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import cached_property
 

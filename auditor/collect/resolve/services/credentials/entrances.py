@@ -1,7 +1,5 @@
 """The runs of GitHub Actions that get the credentials of a job."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from auditor.analysis.people.permissions import Fix, Unread

@@ -1,7 +1,5 @@
 """Select the jobs of gocdnext that do not change production, but whose OIDC token a production role accepts."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from fnmatch import fnmatchcase
 

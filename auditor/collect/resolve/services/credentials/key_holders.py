@@ -1,7 +1,5 @@
 """Determine who can read the key of a machine account alone, or cause a job to use it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -3,8 +3,6 @@
 `machines` adds the Apps whose keys workflows use.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from msgspec import UNSET

@@ -1,7 +1,5 @@
 """Account for each secret that GitHub lists and that other refs can read, also if no workflow names it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Determine which account a credential belongs to, and what this account can do in a repository."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

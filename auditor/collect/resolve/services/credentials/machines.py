@@ -4,8 +4,6 @@
 repositories are indexed once, because an account can have rights in any repository.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import cache, cached_property, partial
 

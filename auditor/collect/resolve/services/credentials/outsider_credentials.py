@@ -3,8 +3,6 @@
 Each entry gets a copy of the service's jobs in which only the outsider acts, as the accounts of these credentials.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from functools import cache, cached_property
 from itertools import islice

@@ -4,8 +4,6 @@ A fork can add its own workflow, so no file has to run for pull requests. If eac
 new path: the person who approves can do the same on a branch.
 """
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Branch, Fix, Job, JobInput

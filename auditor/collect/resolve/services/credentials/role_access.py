@@ -1,8 +1,6 @@
 """Find the other ways to the cloud role of a production job: jobs that can request its token, jobs that apply its trust
 policy, and roles that administer its account or change its workloads."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Find the secrets that the environment of a job does not protect, because the repository or organization stores them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from msgspec.structs import replace

@@ -4,8 +4,6 @@ A workflow file on any branch can use the secrets of the repository. The secrets
 environment; `stored_secrets` checks that they are stored there. A cloud role needs a token that its trust policy accepts.
 """
 
-from __future__ import annotations
-
 from functools import cached_property
 from typing import TYPE_CHECKING
 

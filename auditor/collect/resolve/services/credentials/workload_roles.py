@@ -6,8 +6,6 @@ For example, a job deploys to the namespace `shop` of an EKS cluster, and Terraf
 A *grant* is one such permission. Its names can contain `${...}` for a part that the files do not contain.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

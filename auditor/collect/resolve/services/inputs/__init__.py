@@ -4,8 +4,6 @@
 with one of these origins, or add an origin in both places. An input whose writers are unknown widens the interval.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """State what is assumed about the steps of production jobs, and of the jobs that build for them."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """The writers of values: the inputs of a run, variables, and the texts and code of events."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """The question about a chosen value in an argument that the description of a tool does not mention."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """The people without write access who can choose an input, and the settings and approvals that stop them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec.structs import replace

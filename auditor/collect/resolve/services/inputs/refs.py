@@ -1,7 +1,5 @@
 """The writers of what a repository provides: its branches and tags, the artifacts of its runs, and its releases."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.analysis.people.permissions import Fix

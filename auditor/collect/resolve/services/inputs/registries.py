@@ -1,7 +1,5 @@
 """The writers of images and charts that a mutable reference selects."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from auditor.analysis.people.permissions import Unread

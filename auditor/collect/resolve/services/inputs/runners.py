@@ -1,8 +1,6 @@
 """The people who can run a job on the self-hosted runner of a production job. They get its access, and can leave code
 for later jobs."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """The writers of remote caches, of objects in buckets, and of what a command without a description fetches."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Mutable code of other organizations. It widens the interval, unless `scope.trusted_owners` contains its owner."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from typing import Literal

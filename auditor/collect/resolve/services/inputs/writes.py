@@ -1,7 +1,5 @@
 """An input of a job, and a way to change it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from msgspec import Struct, field

@@ -1,7 +1,5 @@
 """Determine what Apps can do with the pull requests of a repository, from the catalog and from its merged changes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from auditor.analysis.people.permissions import Right

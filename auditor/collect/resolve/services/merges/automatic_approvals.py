@@ -1,7 +1,5 @@
 """Determine which programs approve for the writers of a branch, according to the valid waivers with `approvers`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Compare the merged pull requests with the rules. Like a deployment record, a merge can withdraw a pass, but not give one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import cache
 

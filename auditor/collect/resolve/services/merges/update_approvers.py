@@ -1,7 +1,5 @@
 """Recognize the Apps that approve only the changes of update bots, and word how a team keeps these updates."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from auditor.collect.resolve.services.repository import Repository

@@ -4,8 +4,6 @@ The effects follow from the step's `settings`, whichever fix has proposed them. 
 without a ref loses its settings, so that no format can print a command for it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import cached_property
 

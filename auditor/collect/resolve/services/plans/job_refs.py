@@ -1,7 +1,5 @@
 """Determine the refs for which the triggers of a workflow start a job. An environment compares them with its patterns."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Choose the rules on GitHub that a fix of a branch changes."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Find the jobs that must change when a fix moves secrets into an environment."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Iterator
 

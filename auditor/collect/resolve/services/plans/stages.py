@@ -1,7 +1,5 @@
 """Decide which jobs a plan may give the environment of production."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 
 from auditor.analysis.scope.declared import on_production

@@ -4,8 +4,6 @@
 what was deployed, and `joining`, `staging` and `freezes` whether the approvals and the time were regular.
 """
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator
 from datetime import UTC, timedelta

@@ -1,7 +1,5 @@
 """Read the approvals of a gate from the audit log. A run shows only the name of the last approver."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Read the deployment lists of environments. Only these lists show each attempt: a run keeps the times of its last."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Find the commits that a deployment brought to production."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from auditor.collectors.gocdnext.server.deployments.finding import PastDeployment

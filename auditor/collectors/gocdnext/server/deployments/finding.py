@@ -1,7 +1,5 @@
 """Find the deployments to production: in the lists of environments, and in the runs of jobs without a `deploy` marker."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import datetime
 from functools import partial

@@ -4,8 +4,6 @@ gocdnext holds a job only if its environment has exactly the name of the freeze.
 a freeze if its job has no `deploy` marker or the freeze has another name, or while the freeze is briefly lifted.
 """
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator
 from datetime import datetime, timedelta

@@ -1,7 +1,5 @@
 """Determine which approval gates a deployment passed, and which gates of Git it did not."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from msgspec import Struct

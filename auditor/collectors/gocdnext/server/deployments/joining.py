@@ -4,8 +4,6 @@ An approval is a bypass if the approver got their group or role 1 hour before th
 is 24 hours if they added themselves, or lost the right within 24 hours after approving.
 """
 
-from __future__ import annotations
-
 from datetime import datetime, timedelta
 
 from msgspec import Struct

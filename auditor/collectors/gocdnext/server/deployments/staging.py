@@ -1,7 +1,5 @@
 """Find the staging evidence of a deployment, and the approvals that were given before it existed."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Format the times in sentences about deployments."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 

@@ -1,7 +1,5 @@
 """The attestors of an ImageValidatingPolicy that its validations use."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec import UNSET, UnsetType

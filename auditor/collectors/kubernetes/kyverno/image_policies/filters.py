@@ -1,7 +1,5 @@
 """Determines which images are verified if the validations of an ImageValidatingPolicy filter them."""
 
-from __future__ import annotations
-
 import re
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Kyverno's ImageValidatingPolicy and NamespacedImageValidatingPolicy with their defaults (read at v1.19)."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Object

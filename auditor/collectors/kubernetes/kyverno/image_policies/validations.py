@@ -6,8 +6,6 @@ for the images of one or more kinds of container and requires results above zero
 the policy are replaced with their expressions. Other expressions that verify images are reported as unsupported.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Rules of ImageValidatingPolicies: what they require, and to which Pods and containers they apply."""
 
-from __future__ import annotations
-
 import re
 from typing import Literal
 

@@ -1,7 +1,5 @@
 """Determines how the files of a build reach a cluster if neither Argo CD nor Flux applies them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from functools import cached_property
 from itertools import dropwhile

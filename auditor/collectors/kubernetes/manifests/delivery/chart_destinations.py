@@ -1,7 +1,5 @@
 """Determines the clusters in which a release installs its chart."""
 
-from __future__ import annotations
-
 from os.path import isdir
 from pathlib import Path
 from typing import NamedTuple

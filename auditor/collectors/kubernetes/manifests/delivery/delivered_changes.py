@@ -1,7 +1,5 @@
 """Determines how Argo CD and Flux change objects when they apply a folder."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from os.path import normpath
 from pathlib import Path

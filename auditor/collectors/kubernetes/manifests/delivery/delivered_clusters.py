@@ -1,7 +1,5 @@
 """Determines the clusters to which Argo CD and Flux apply a folder or a chart."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from auditor.analysis.kubernetes.applied.sources import AppliedSource

@@ -1,7 +1,5 @@
 """Finds the folders that Argo CD and Flux apply, and the images, patches and namespaces that they set."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Combines the sources of Argo CD that apply plain manifests: which of them apply a file, and why others do not."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from functools import cached_property
 from pathlib import Path

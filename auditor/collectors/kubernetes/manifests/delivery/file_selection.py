@@ -1,7 +1,5 @@
 """Determines which files Argo CD applies from a folder with plain manifests."""
 
-from __future__ import annotations
-
 from functools import cached_property
 from os.path import isfile
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Finds the manifests below a `Chart.yaml` that are applied without Helm."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable
 from functools import cache
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Places the objects without a namespace that a job applies with `kubectl --namespace`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Searches a repository for paths with which a pipeline, a script or another tool may apply a kustomization."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from fnmatch import fnmatchcase
 from os.path import normpath

@@ -1,7 +1,5 @@
 """Decides which object Argo CD applies if several sources of an Application contain it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from auditor.analysis.kubernetes.applied.sources import AppliedSource

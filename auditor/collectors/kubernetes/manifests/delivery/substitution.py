@@ -1,7 +1,5 @@
 """Replaces the variables of Flux (`postBuild`)."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping
 

@@ -1,8 +1,6 @@
 """Finds objects of Flux and Argo CD that are not reconciled. The cluster has an earlier version of what they apply, or
 none."""
 
-from __future__ import annotations
-
 from auditor.analysis.kubernetes.applied.flux_sources import FluxSources
 from auditor.analysis.kubernetes.applied.sources import NO_SOURCES
 from auditor.analysis.kubernetes.objects import Object

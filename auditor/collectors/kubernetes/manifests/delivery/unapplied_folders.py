@@ -5,8 +5,6 @@ with `_`, and nothing refers to it. If only the folders beside it are applied, i
 admission policies are unknown.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Mapping, Sequence
 from functools import cached_property

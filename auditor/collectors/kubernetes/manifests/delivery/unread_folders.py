@@ -1,7 +1,5 @@
 """Finds admission policies and controllers that Argo CD or Flux apply from folders that are not configured."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator
 from pathlib import Path
 

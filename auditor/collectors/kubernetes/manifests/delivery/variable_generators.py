@@ -1,7 +1,5 @@
 """Reads the ConfigMaps and Secrets that a kustomization generates, as far as they define variables of Flux."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 

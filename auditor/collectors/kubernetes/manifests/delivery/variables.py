@@ -1,7 +1,5 @@
 """Reads the variables that a Kustomization of Flux defines, inline and in ConfigMaps and Secrets."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from os.path import commonpath
 from pathlib import Path

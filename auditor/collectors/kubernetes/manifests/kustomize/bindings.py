@@ -1,7 +1,5 @@
 """Writes the new names and namespaces of service accounts and roles into the bindings of the same build."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Builds kustomizations: determines the changes to each listed file and object."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import cache
 from os.path import isfile, normpath

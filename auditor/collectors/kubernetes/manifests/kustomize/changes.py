@@ -1,7 +1,5 @@
 """Changes that a kustomization makes to the objects that it lists."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 from msgspec.structs import replace
 

@@ -1,7 +1,5 @@
 """Determines what the generators and charts of a kustomization can add to a cluster."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The names and unknown fields that an object has during a build."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Object

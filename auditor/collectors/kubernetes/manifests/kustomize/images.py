@@ -1,7 +1,5 @@
 """Replaces images as `images` in a kustomization does."""
 
-from __future__ import annotations
-
 import re
 
 import msgspec

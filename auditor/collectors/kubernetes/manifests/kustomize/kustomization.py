@@ -1,7 +1,5 @@
 """Reads a kustomization: the files that it lists, and its changes to objects."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 

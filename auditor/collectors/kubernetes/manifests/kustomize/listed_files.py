@@ -1,7 +1,5 @@
 """Reads the files that a kustomization names: patches, and the settings of generators and transformers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

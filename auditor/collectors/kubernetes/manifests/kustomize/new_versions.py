@@ -1,7 +1,5 @@
 """Update a built kustomization of which only the tags and digests in `images` have changed."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 A part of a patch whose result is unknown is skipped if no control evaluates the field that it changes.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import Any
 

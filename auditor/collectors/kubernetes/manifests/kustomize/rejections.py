@@ -1,8 +1,6 @@
 """Finds builds that kustomize rejects because of their objects: duplicates, and patches for missing objects. The
 cluster then keeps an earlier version."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 

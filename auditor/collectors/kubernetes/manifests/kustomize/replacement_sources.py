@@ -1,7 +1,5 @@
 """Finds the values that `replacements` copy: in listed objects, and in generated ConfigMaps."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path

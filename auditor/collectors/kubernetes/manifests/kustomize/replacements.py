@@ -1,7 +1,5 @@
 """Copies a value into the fields of an object, as `replacements` in a kustomization does."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Decides which objects the target of a patch or replacement selects."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 

@@ -1,7 +1,5 @@
 """Reads the changes that a kustomization and its transformers make to objects."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

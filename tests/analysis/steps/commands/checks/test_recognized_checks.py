@@ -1,7 +1,5 @@
 """Which steps of a pull request count as its checks, and which arguments expose a secret."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor.analysis.steps.commands.checks.named_checks import find_named_checks

@@ -1,7 +1,5 @@
 """Results for scans that can be bypassed, for tags that count as releases, and for checks that other tools start."""
 
-from __future__ import annotations
-
 import json
 from itertools import pairwise
 

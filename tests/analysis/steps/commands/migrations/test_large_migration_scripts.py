@@ -1,7 +1,5 @@
 """The direction of a migration script that imports the many tables of an application."""
 
-from __future__ import annotations
-
 from tests.analysis.steps.effects.servers import results
 from tests.helpers.workflows import job, step, write
 

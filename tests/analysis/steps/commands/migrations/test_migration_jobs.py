@@ -1,7 +1,5 @@
 """Results for jobs that migrate through scripts, servers and platforms, and for migrations in other languages."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 

@@ -1,7 +1,5 @@
 """The direction of migrations that run on a server, in an image or from generated SQL."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Unknown commands whose script or step is named like a migration."""
 
-from __future__ import annotations
-
 import pytest
 
 from auditor import config
