@@ -48,7 +48,8 @@ def library(*folders: Path) -> Library:
 
 @functools.cache
 def _loaded(engine: str, data: bytes, folders: tuple[Path, ...]) -> Policies:
-    loaded = open_engine(engine).load(library(*folders).modules, data, built_in=library(*folders).ours)
+    own = {"coverage": False} if engine == "embedded" else {}  # tests/plugins/speedups.py then shares no engine
+    loaded = open_engine(engine).load(library(*folders).modules, data, built_in=library(*folders).ours, **own)
     atexit.register(loaded.close)
     return CachedPolicies(loaded) if engine == "embedded" else loaded
 

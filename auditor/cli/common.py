@@ -6,7 +6,7 @@ import os
 import sys
 from collections.abc import Callable, Iterable
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Literal, Self, TextIO, TypeVar
+from typing import TYPE_CHECKING, Any, Literal, Self, TextIO
 
 import click
 
@@ -16,7 +16,6 @@ from auditor.errors import AuditorError
 if TYPE_CHECKING:
     from auditor.api.runtime import Runtime
 
-F = TypeVar("F", bound=Callable[..., Any])
 
 CONFIG_HELP = "Configuration file (default: auditor.yaml)."
 
@@ -36,7 +35,7 @@ class WholeNumber(click.IntRange):
             self.fail(f"{value!r}. Use a whole number {allowed}.", param, ctx)
 
 
-def option(*names: str, **settings: Any) -> Callable[[F], F]:
+def option[F: Callable[..., Any]](*names: str, **settings: Any) -> Callable[[F], F]:
     """Return a click option that users can also set with the environment variable AUDITOR_NAME."""
     long = next(name for name in names if name.startswith("--")).split("/")[0]
     settings.setdefault("envvar", "AUDITOR_" + long.removeprefix("--").replace("-", "_").upper())
@@ -44,7 +43,7 @@ def option(*names: str, **settings: Any) -> Callable[[F], F]:
     return click.option(*names, **settings)
 
 
-def with_globals(*supported: str) -> Callable[[F], F]:
+def with_globals[F: Callable[..., Any]](*supported: str) -> Callable[[F], F]:
     """Add the global options to a command. `setting` returns their values.
 
     `supported` are the options that affect the command, besides -q and -v. The others are hidden and have no effect.

@@ -3,7 +3,6 @@
 from collections.abc import Callable, Sequence
 from functools import reduce
 from pathlib import Path
-from typing import TypeVar
 
 import click
 
@@ -16,10 +15,8 @@ from auditor.cli import common, options, terminal
 from auditor.errors import UsageError
 from auditor.model.configuration import WaiverSpec
 
-_Command = TypeVar("_Command", bound=Callable[..., int])
 
-
-def with_approval(noun: str, reason: str) -> Callable[[_Command], _Command]:
+def with_approval[Command: Callable[..., int]](noun: str, reason: str) -> Callable[[Command], Command]:
     """Return a decorator that adds the options for the reason, the people and the date of an entry."""
     expires = f"Last day (default: in {WAIVER_DAYS} days, or your `maximum_days` if that is lower)."
     added = [

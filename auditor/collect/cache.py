@@ -4,7 +4,7 @@ import os
 from collections.abc import Callable
 from contextlib import nullcontext
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 import msgspec
 from msgspec import Struct
@@ -19,7 +19,6 @@ from auditor.evidence.ledger import SourceLedger
 from auditor.readers.git.placeholders import mark_searches
 from auditor.readers.text import files
 
-T = TypeVar("T")
 _INPUT = (
     "as_of",
     "scope",
@@ -58,7 +57,7 @@ class CollectorCache:
         self._entries.clear()
         self._comparison = object()
 
-    def search(self, key: bytes, search: Callable[[], T]) -> T:
+    def search[T](self, key: bytes, search: Callable[[], T]) -> T:
         """Return what `search` finds in the folder, or found in the first folder if the change cannot affect it. The
         result must not contain absolute paths. `key`: a name, and all input except the files."""
         entry = self._entries.get(key)
@@ -92,7 +91,7 @@ class CollectorCache:
             context.ledger.merge(ledger)
         return gathered, [task for task in tasks if task not in of_files]
 
-    def run(
+    def run[T](
         self, number: int, task: Task, context: CollectContext, read: Callable[[Task, CollectContext], T]
     ) -> tuple[T, SourceLedger]:
         """Return the output of `read` and its sources, or those of the first folder if the change cannot affect them."""

@@ -155,7 +155,8 @@ class Changes:
         facts = [getattr(evidence, change.kind).get(change.id) for evidence in (self.old, self.new)]
         if not change.field or None in facts:
             return set()
-        values = ([] if (value := getattr(fact, change.field)) is msgspec.UNSET else value for fact in facts)
+        values: list[object] = [getattr(fact, change.field) for fact in facts]
+        values = [[] if value is msgspec.UNSET else value for value in values]
         old, new = ({text for _, text in leaves(msgspec.to_builtins(value))} for value in values)
         return {text for text in old ^ new if len(text) >= MIN_WORD}
 

@@ -21,7 +21,7 @@ import json
 import os
 from collections.abc import Iterator, Mapping
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 import msgspec
 from msgspec import UNSET, Struct
@@ -100,7 +100,6 @@ _EMPTY_IMAGES = compile_lazily(
     r"(?m)^ +images: \[\] +# (?:images that production can run, such as|such as ghcr\.io/my-org/\*: the images)"
 )
 """Matches the line that `auditor init` of earlier releases writes if it finds no first-party image."""
-_Patterns = TypeVar("_Patterns", Production, Stage)
 
 
 class SourceEntry(Struct, frozen=True):
@@ -460,7 +459,7 @@ def _normalize_scope(written: _Scope, document: Node) -> dict[str, Any]:
     return fields
 
 
-def _expand_patterns[Patterns: (Production, Stage)](written: _Patterns, section: str, document: Node) -> _Patterns:
+def _expand_patterns[Patterns: (Production, Stage)](written: Patterns, section: str, document: Node) -> Patterns:
     """Return `scope.production` or `scope.stage` with each list of globs checked and expanded."""
     expanded = {
         key: expand_globs(patterns, key, document.get("scope", section, key) or document)

@@ -29,7 +29,8 @@ def check_confirmations(declared: Sequence[ConfirmationEntry], root: Node, sourc
             message = f"confirmations: line {lines[confirmation.question]} already confirms `{confirmation.question}`"
             raise Mismatch(message, entry, "Keep only the newer confirmation.")
         lines[confirmation.question] = entry.line
-        fields = asdict(confirmation) | {"reason": remove_secrets(join_reason(text, confirmation.reason)).strip()}
+        fields = asdict(confirmation)
+        fields["reason"] = remove_secrets(join_reason(text, confirmation.reason)).strip()
         if confirmation.bypass_actors:
             fields["bypass_actors"] = {remove_secrets(name): way for name, way in confirmation.bypass_actors.items()}
         at = At(source=source, line=entry.line, column=entry.column, pointer=entry.pointer)

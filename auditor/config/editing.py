@@ -143,7 +143,7 @@ class _TokenLoader(yaml.BaseLoader):
         self.spans: list[tuple[int, int]] = []
 
     def get_token(self) -> Any:
-        token: Any = super().get_token()  # type: ignore[no-untyped-call]
+        token: Any = super().get_token()
         if token.start_mark.index < token.end_mark.index:
             self.spans.append((token.start_mark.index, token.end_mark.index))
         return token

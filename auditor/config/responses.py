@@ -27,7 +27,8 @@ def check_responses(responses: Sequence[DeclaredResponse], root: Node) -> list[M
     for number, response in enumerate(responses):
         entry = root.get("responses", number) or root
         _check(response, entry)
-        fields = asdict(response) | {"response": remove_secrets(response.response).strip()}
+        fields = asdict(response)
+        fields["response"] = remove_secrets(response.response).strip()
         checked.append(ManagementResponse(**fields, line=entry.line))
     return checked
 

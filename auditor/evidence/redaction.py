@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable
 from fnmatch import fnmatchcase
 from itertools import compress
 from operator import attrgetter
-from typing import Any, TypeVar
+from typing import Any
 
 from msgspec import Struct
 from msgspec.structs import astuple, replace
@@ -18,8 +18,6 @@ from auditor.model.place import At
 from auditor.model.record import Fact
 from auditor.readers.text import redact
 from auditor.readers.text.text_cache import cache_by_text
-
-T = TypeVar("T")
 
 _SOURCE = attrgetter("source")
 _remove_secrets = cache_by_text(redact.remove_secrets)
@@ -43,7 +41,7 @@ class Redactor:
         """The URI of a source -> its repository."""
         context.ledger.take_secrets()
 
-    def record(self, record: T, sources: Iterable[str] = ()) -> T:
+    def record[T](self, record: T, sources: Iterable[str] = ()) -> T:
         """Return a record without secrets. `sources`: the IDs of the sources that it refers to."""
         record, known = without_secrets(record), self._known_values(sources)
         return _map_texts(record, lambda text: self._remove_known(text, known)) if known else record

@@ -5,7 +5,7 @@ False). Or it is unknown: then it is None, and a `Gap` contains the reason.
 """
 
 from collections.abc import Callable, Iterable
-from typing import Literal, TypeVar
+from typing import Literal
 
 import msgspec
 
@@ -16,8 +16,6 @@ RemarkCause = (
     Literal["syntax", "fixed_variable", "blocks_releases", "labels", "promotion", "kept_deployment"] | msgspec.UnsetType
 )
 ORGANIZATION = "organization"
-_T = TypeVar("_T")
-_K = TypeVar("_K")
 
 
 class Record(msgspec.Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, gc=False):
@@ -59,9 +57,9 @@ def parent_folders(path: str) -> list[str]:
     return [path[:position] for position, character in enumerate(path) if character == "/"]
 
 
-def group_by[T, K](items: Iterable[_T], key: Callable[[_T], _K]) -> dict[_K, list[_T]]:
+def group_by[T, K](items: Iterable[T], key: Callable[[T], K]) -> dict[K, list[T]]:
     """Return the items for each key. Keys and items keep their order."""
-    groups: dict[_K, list[_T]] = {}
+    groups: dict[K, list[T]] = {}
     for item in items:
         groups.setdefault(key(item), []).append(item)
     return groups

@@ -4,6 +4,7 @@ import json as json_module
 import re
 import textwrap
 from collections.abc import Iterable, Mapping
+from typing import Any
 
 import msgspec
 
@@ -84,7 +85,7 @@ def json(controls: Iterable[Control], _framework: str | None) -> str:
 
 def _with_aliases(control: Control) -> ListedControl:
     """Return a control for JSON, also with the keys that earlier versions of METADATA had."""
-    fields = msgspec.structs.asdict(control) | control.fact_types()
+    fields: dict[str, Any] = msgspec.structs.asdict(control) | control.fact_types()
     return ListedControl(**fields, population_how=control.subjects_description)
 
 

@@ -3,7 +3,7 @@
 import getpass
 import os
 from pathlib import Path
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 from urllib.parse import urlsplit
 
 import msgspec
@@ -18,7 +18,6 @@ _RUN_NUMBER = compile_lazily(r" ?#[^ #]+$")
 _POD_SUFFIX = compile_lazily(r"(?:-[0-9]+)?-[a-z0-9]+$")
 _MAX_VALUE = 200
 _MAX_EVENT = 32 * 1024 * 1024
-_Kind = TypeVar("_Kind", bound=msgspec.Struct)
 
 
 class _Repository(msgspec.Struct):
@@ -182,7 +181,7 @@ def _remove_credentials(url: str) -> str:
     return f"{parts.scheme}://{parts.netloc.rpartition('@')[2]}{parts.path}" if is_valid else ""
 
 
-def read_github_event[Kind: msgspec.Struct](kind: type[_Kind]) -> _Kind:
+def read_github_event[Kind: msgspec.Struct](kind: type[Kind]) -> Kind:
     """Return the event that started a run of GitHub Actions, decoded as `kind`. Return its defaults if the event cannot
     be read."""
     path = Path(os.environ.get("GITHUB_EVENT_PATH", "").strip())

@@ -15,7 +15,7 @@ If people are numbered, the order of the replacements determines the numbers. Ch
 
 import re
 from collections.abc import Mapping, Sequence
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 import msgspec
 from msgspec import UNSET, UnsetType
@@ -126,7 +126,6 @@ _TITLE = re.compile(r'[A-Za-z]+(\([^()]+\))?!?: *[^ ]|Revert "')
 """The start of a conventional title, such as `fix(api): …`, or of the title of a revert."""
 _SOURCE = re.compile(rb'"source":"(s[0-9a-f]{12})"')
 """The ID of a source in the JSON of a record."""
-_Approved = TypeVar("_Approved", WaiverSpec, ConfirmationSpec)
 
 
 def anonymize(evidence: Evidence, people: dict[str, str] | None = None) -> Evidence:
@@ -428,7 +427,7 @@ class _Anonymizer:
         actors = {self._names.replace_actor(actor): mode for actor, mode in (entry.bypass_actors or {}).items()}
         return replace(self._anonymize_approval(entry), bypass_actors=actors or UNSET)
 
-    def _anonymize_approval(self, entry: _Approved) -> _Approved:
+    def _anonymize_approval[Approved: (WaiverSpec, ConfirmationSpec)](self, entry: Approved) -> Approved:
         """Replace the reason and the people of a waiver or confirmation. It stays visible whether it is complete, and
         whether another person approved it."""
 
@@ -439,7 +438,7 @@ class _Anonymizer:
             pseudonym = self._names.pseudonym(name)
             return f"{pseudonym}@{self._names.pseudonym(domain)}" if domain else pseudonym
 
-        changed: _Approved = self._update_source_ids(entry)
+        changed: Approved = self._update_source_ids(entry)
         return replace(
             changed,
             reason=entry.reason if approvals.is_placeholder(entry.reason) else OMITTED,

@@ -17,7 +17,7 @@ processes changes no byte of the evidence or the report.
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager
 from functools import partial
-from typing import TYPE_CHECKING, Any, Protocol, Self, TypeVar
+from typing import TYPE_CHECKING, Any, Protocol, Self
 
 from auditor.readers.text.files import is_tracking_opened_files
 from auditor.workers.limits import usable_jobs
@@ -25,9 +25,6 @@ from auditor.workers.limits import usable_jobs
 if TYPE_CHECKING:
     from concurrent.futures import Executor, Future
 
-S = TypeVar("S")
-A = TypeVar("A")
-B = TypeVar("B")
 
 TASKS_PER_JOB = 3
 """Unfinished tasks for each process, so that it does not wait for the next one."""
@@ -87,7 +84,9 @@ class Workers:
         """Return the executor. Raises WorkerError."""
         return self._open_pool().executor
 
-    def map(self, function: Callable[[S, A], B], shared: S, items: Iterable[A], *, jobs: int = 0) -> Iterator[B]:
+    def map[S, A, B](
+        self, function: Callable[[S, A], B], shared: S, items: Iterable[A], *, jobs: int = 0
+    ) -> Iterator[B]:
         """Yield `function(shared, item)` for each item, in order. Each worker receives `shared` only once.
 
         `function` must be defined at the top level of a module. `jobs`: how many local processes to start at most.
@@ -98,7 +97,7 @@ class Workers:
         pool = self._open_pool(jobs)
         return run_in_order(pool, function, shared, items, TASKS_PER_JOB * pool.jobs)
 
-    def start(self, function: Callable[[], B], repositories: int, niceness: int = 5) -> Callable[[], B]:
+    def start[B](self, function: Callable[[], B], repositories: int, niceness: int = 5) -> Callable[[], B]:
         """Start `function` in a copy of this process, and return a function that waits for its value.
 
         `function` must have no effects and use no connections, because it can also run later in this process.
@@ -110,14 +109,16 @@ class Workers:
 
         return Fork(function, niceness).result
 
-    def divide(self, function: Callable[[Sequence[A]], list[B]], items: Sequence[A], repositories: int) -> list[B]:
+    def divide[A, B](
+        self, function: Callable[[Sequence[A]], list[B]], items: Sequence[A], repositories: int
+    ) -> list[B]:
         """Call `function` for consecutive parts of the items, as in `start`. Return its values in one list."""
         parts = [partial(function, part) for part in self._split(items, repositories)]
         others = [self.start(part, repositories, niceness=0) for part in parts[1:]]
         results: list[Callable[[], list[B]]] = [*parts[:1], *others]
         return [value for result in results for value in result()]
 
-    def divide_twice(
+    def divide_twice[A, S, B](
         self,
         first: Callable[[Sequence[A]], S],
         combine: Callable[[list[S]], S],
@@ -136,7 +137,7 @@ class Workers:
         results = [copy.resume(combined) for copy in copies]
         return second(own, combined) + [value for result in results for value in result()]
 
-    def _split(self, items: Sequence[A], repositories: int) -> list[Sequence[A]]:
+    def _split[A](self, items: Sequence[A], repositories: int) -> list[Sequence[A]]:
         size = max(1, -(-len(items) // self._count_processes(repositories)))
         return [items[start : start + size] for start in range(0, len(items), size)]
 

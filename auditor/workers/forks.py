@@ -9,9 +9,8 @@ import weakref
 from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
-T = TypeVar("T")
 _Second = Callable[[Any], object]
 
 
@@ -45,7 +44,7 @@ class Fork[R]:
                 self._channel.shutdown(socket.SHUT_WR)
         return partial(self._receive, partial(self._second, argument), is_last=True)
 
-    def _receive(self, compute: Callable[[], T], *, is_last: bool) -> T:
+    def _receive[T](self, compute: Callable[[], T], *, is_last: bool) -> T:
         channel, self._channel = self._channel, None
         if channel is not None:
             try:

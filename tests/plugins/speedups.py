@@ -84,10 +84,10 @@ class KeptPolicies(Policies):
 def load_once(engine: EmbeddedEngine, modules: Mapping[str, str], data: bytes = b"{}", **options: Any) -> Policies:
     """Replace `EmbeddedEngine.load`, so that audits with the same policies and parameters share their processes."""
     load = functools.partial(_load, engine, modules, data, **options)
-    if options.keys() != {"built_in", "sha256"}:  # only audits identify their policies by a hash
+    if options.keys() != {"built_in"}:  # audits pass exactly this option
         return load()
     settings = type(engine), engine.links, engine.guards_heads
-    return KeptPolicies((options["sha256"], frozenset(options["built_in"]), data, settings), load)
+    return KeptPolicies((tuple(modules.items()), frozenset(options["built_in"]), data, settings), load)
 
 
 @atexit.register

@@ -8,7 +8,7 @@ from tests.plugins import speedups
 
 
 def load(rule, data=b"{}"):
-    return open_engine("embedded").load({"a.rego": f"package a\n{rule}\n"}, data, built_in=(), sha256=rule)
+    return open_engine("embedded").load({"a.rego": f"package a\n{rule}\n"}, data, built_in=())
 
 
 def value(policies, document=b"{}"):

@@ -289,7 +289,7 @@ CANARY_RULES: tuple[ValidationRule[Node], ...] = (
         lambda node, _: node.text not in {"Deployment", "DaemonSet", "Service"},
     ),
     *(
-        ValidationRule(
+        ValidationRule[Node](
             field,
             "`{it}` is not an interval in minutes or seconds.",
             lambda node, _: _INTERVAL.match(node.text) is None,

@@ -3,7 +3,7 @@
 import functools
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from typing import Any, TypeVar
+from typing import Any
 from urllib.parse import urlsplit
 
 from msgspec import UNSET
@@ -25,7 +25,6 @@ from auditor.readers.text import redact
 from auditor.readers.text.json_locations import ResponseDocument
 from auditor.readers.text.regex import compile_lazily
 
-T = TypeVar("T")
 _COMMIT = compile_lazily(r"[0-9a-f]{40}(?:[0-9a-f]{24})?")
 _OVERVIEW = """query($owner: String!, $repository: String!) { repository(owner: $owner, name: $repository) { isEmpty
   mergeCommitAllowed squashMergeAllowed rebaseMergeAllowed squashMergeCommitTitle planFeatures { codeowners } codeowners { errors { line } }
@@ -146,7 +145,7 @@ class GithubRepository:
         pages = self.pages(path, needs="Metadata: read", page=f"/rules?ref=refs/heads/{branch}")
         return self.once(path, lambda: list(pages))
 
-    def once(self, key: str, request: Callable[[], T]) -> T:
+    def once[T](self, key: str, request: Callable[[], T]) -> T:
         """Return the result of a request that several steps need. Raises RequestError."""
         if key not in self._results:
             try:
@@ -342,8 +341,9 @@ class GithubRepository:
         size_error: RequestError | None = None
         while True:
             size = self.page_sizes.get(name, first)
+            smaller: dict[str, Any] = {"first": size} if size != first else {}
             try:
-                response = self.api.query(name, text, **arguments | ({"first": size} if size != first else {}))
+                response = self.api.query(name, text, **arguments | smaller)
                 break
             except RequestError as error:
                 if not error.too_large:

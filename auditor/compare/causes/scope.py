@@ -76,7 +76,8 @@ def scope_changes(audits: Audits) -> Iterator[RuleChange]:
     before = {name: [] for name in after} | before  # optional settings are missing if they are not set
     if after["production.images"] and not before["production.images"]:  # `auditor init` writes what the cluster showed
         before["production.images"] = audits.old.scope.running_images
-    for name, new in (after | {name: [] for name in before if name not in after}).items():
+    for name in after | before:
+        new = after.get(name, [])
         added, removed = compare_lists(before[name], new)
         if (not added and not removed) or name == "has_leavers":  # see `leaver_changes`
             continue

@@ -76,7 +76,9 @@ def _record(result: Result, findings: Mapping[Key, Known], report: Report, earli
     """Return the entry that tolerates a result as it is now."""
     since = earlier.since if earlier is not None and earlier.state == result.status else report.as_of[:10]
     if (found := findings.get(result.key)) is not None:
-        return Existing(**{name: getattr(found, name) for name in KnownFailure.__struct_fields__} | {"since": since})
+        fields = {name: getattr(found, name) for name in KnownFailure.__struct_fields__}
+        fields["since"] = since
+        return Existing(**fields)
     control, aspect, subject = result.key
     return Existing(control=control, aspect=aspect, subject=subject, since=since, findings=[], state="unknown")
 

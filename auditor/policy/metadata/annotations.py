@@ -132,7 +132,8 @@ def _check(path: str, line: int, package: str, data: _Block) -> None:
 
 
 def _control(path: str, line: int, package: str, data: _Block) -> Control:
-    custom = msgspec.structs.asdict(data.custom) | {"remediation": data.custom.remediation.strip()}
+    custom = msgspec.structs.asdict(data.custom)
+    custom["remediation"] = data.custom.remediation.strip()
     return Control(
         **custom,
         id=package.removeprefix("controls."),

@@ -1,7 +1,5 @@
 """Add the limits of GitHub's plans to the fixes and answers of a report."""
 
-from typing import TypeVar
-
 from msgspec.structs import replace
 
 from auditor.analysis.plan_limits import Limit, add_limit, find_limit, is_missing, select_limit
@@ -11,8 +9,6 @@ from auditor.model.facts.services import ProvenFix, Service
 from auditor.model.ids import parent_of
 from auditor.model.question import Answer, Question
 from auditor.model.report import Finding, Result
-
-_Instruction = TypeVar("_Instruction", ProvenFix, Answer)
 
 
 def limit_finding(finding: Finding, limit: Limit) -> Finding:
@@ -47,8 +43,8 @@ def limit_question(question: Question, evidence: Evidence) -> Question:
 
 
 def _limit[Instruction: (ProvenFix, Answer)](
-    fix: _Instruction, repositories: list[str], evidence: Evidence
-) -> _Instruction:
+    fix: Instruction, repositories: list[str], evidence: Evidence
+) -> Instruction:
     if not fix.needs:
         return fix
     limit = select_limit(find_limit(evidence.hosted_repository.get(name), fix.needs) for name in repositories)

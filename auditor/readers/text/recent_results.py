@@ -5,7 +5,7 @@ Events, matrix values and callers of a workflow repeat the same scripts, and mos
 
 from collections.abc import Callable, Hashable, Mapping
 from functools import partial
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from msgspec import Struct
 
@@ -14,7 +14,6 @@ MAX_BYTES = 64 * 1024 * 1024
 MAX_RESULTS = 64
 """Results for one key."""
 _ENTRY_BYTES, _READ_BYTES = 1000, 300
-T = TypeVar("T")
 Readers = Mapping[str, Callable[[str], Any]]
 """Functions that return a file, a variable or another value by its name."""
 _Reads = dict[tuple[str, str], object]
@@ -33,7 +32,7 @@ class Memo(Struct):
     _entries: dict[Hashable, list[_Entry]] = {}
     _size: int = 0
 
-    def evaluate(self, key: Hashable, readers: Readers, compute: Callable[[Readers], tuple[T, int]]) -> T:
+    def evaluate[T](self, key: Hashable, readers: Readers, compute: Callable[[Readers], tuple[T, int]]) -> T:
         """Return the result of `compute`, which also returns its size in bytes. Do not modify the result.
 
         It may depend only on `key`, and on the values that `compute` gets from the readers that it receives.

@@ -31,7 +31,7 @@ def decode(data: bytes, beside: Report | None = None) -> Report:
     """Return the report. It shares equal records with the report `beside`. Raises the errors of `msgspec.json.decode`."""
     try:
         outline = msgspec.json.decode(data, type=_Outline)
-        members = {
+        members: dict[str, Any] = {
             "problems": [],
             "results": list(_results(outline.results, beside.results if beside else [])),
             "sources": dict(_records(outline.sources, SourceLine, beside.sources if beside else {})),

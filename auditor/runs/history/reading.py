@@ -6,7 +6,7 @@ run refers to it.
 
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import groupby
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 import msgspec
 from msgspec import UNSET, Struct, UnsetType
@@ -22,7 +22,6 @@ from auditor.model.run import Run
 from auditor.reports.common.words import CONFIRMED
 from auditor.runs.store import CONTENTS, Store
 
-_T = TypeVar("_T")
 SHOWN_STATUSES: tuple[Status, ...] = ("fail", "error", "unknown", CONFIRMED, "waived", "pass", "not_applicable")
 """The values of `show_status`. The first one among the results of a control is its state."""
 
@@ -73,7 +72,7 @@ def show_status(result: _Outcome) -> Status:
     return "waived" if result.accepted_bypass else CONFIRMED if result.confirmed_by else result.status
 
 
-def record_state[T](state: _T) -> _T | Status:
+def record_state[T](state: T) -> T | Status:
     """Return a state as JSON has it. A confirmation is no evidence, so `confirmed` is `unknown` there."""
     return "unknown" if state == CONFIRMED else state
 
@@ -178,11 +177,11 @@ def controls_in(store: Store, entry: RunEntry) -> set[str]:
 
 
 def load_member[T](
-    store: Store, runs: Iterable[RunEntry], name: str, kind: type[_T]
-) -> Iterator[tuple[RunEntry, _T | None]]:
+    store: Store, runs: Iterable[RunEntry], name: str, kind: type[T]
+) -> Iterator[tuple[RunEntry, T | None]]:
     """Yield each run with a member of its report, or with None if the report lacks it. Raises StoreError."""
     loaded = ""
-    found: _T | None = None
+    found: T | None = None
     for entry in runs:
         content = entry.members.get(name) or entry.members[""]
         if content != loaded:

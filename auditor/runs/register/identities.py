@@ -2,14 +2,11 @@
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
-from typing import TypeVar
 
 from msgspec.structs import replace
 
 from auditor.model.ids import repository_of_branch
 from auditor.model.readings import BranchRules, BypassRecord, Reading, Span
-
-_OfBranch = TypeVar("_OfBranch", Span, BranchRules, BypassRecord)
 
 
 def current_name(repository: str, renamed: Mapping[str, str]) -> str:
@@ -69,7 +66,7 @@ class Identities:
         if not branches:
             return reading if repository == reading.repository else replace(reading, repository=repository)
 
-        def rename(items: list[_OfBranch]) -> list[_OfBranch]:
+        def rename[OfBranch: (Span, BranchRules, BypassRecord)](items: list[OfBranch]) -> list[OfBranch]:
             return [replace(item, branch=branches.get(item.branch, item.branch)) for item in items]
 
         return replace(

@@ -3,14 +3,13 @@
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from auditor.model.readings import Base, ReleaseRecord, Topic, Unread
 from auditor.runs.register import intervals
 from auditor.runs.register.facts import Branch, Change, Deployment, Repository, Seen, change_key
 from auditor.runs.register.words import explain
 
-T = TypeVar("T")
 MAX_UNCERTAIN = 50
 """Maximum number of events that are kept for a change that they may or may not contain."""
 
@@ -65,7 +64,7 @@ class Shipping:
         """Return the route of a change for each environment that it may have reached."""
         return [routes[index] for routes in self._environments if index in routes]
 
-    def _follow(self, events: Iterable[Event[T]]) -> dict[int, Route[T]]:
+    def _follow[T](self, events: Iterable[Event[T]]) -> dict[int, Route[T]]:
         routes: dict[int, Route[T]] = defaultdict(Route)
         shipped = 0
         full = 0
@@ -87,7 +86,7 @@ class Shipping:
                     routes[index].uncertain.append(event.value)
         return dict(routes)
 
-    def _ship(self, routes: dict[int, Route[T]], event: Event[T], shipped: int, last: int) -> int:
+    def _ship[T](self, routes: dict[int, Route[T]], event: Event[T], shipped: int, last: int) -> int:
         """Add an event to the changes from `shipped` to `last`, and return how many changes are shipped after it."""
         is_whole = self._line[last].record.commit == self._base(event)
         stop = bisect_right(self._times, self._times[last])  # a merge queue adds several changes at once
@@ -101,7 +100,7 @@ class Shipping:
                 routes[index].attempts.append(event.value)
         return max(shipped, end)
 
-    def _base(self, event: Event[T]) -> str:
+    def _base[T](self, event: Event[T]) -> str:
         """Return the newest commit of the branch that an event contains, or its own commit if that is unknown."""
         is_elsewhere = event.commit not in self._indexes and event.commit in self._bases
         return self._bases[event.commit][0].commit if is_elsewhere else event.commit

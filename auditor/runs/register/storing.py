@@ -12,7 +12,7 @@ import secrets
 import time
 from collections.abc import Callable, Iterable, Sequence
 from itertools import groupby
-from typing import Any, TypeVar
+from typing import Any
 
 import msgspec
 from msgspec.structs import replace
@@ -35,8 +35,6 @@ from auditor.readers.text.times import now
 from auditor.runs.store import UPGRADE_HINT, VERIFY_HINT, Store
 from auditor.runs.store.answers import keep_responses
 from auditor.runs.store.contents import REGISTER, ContentWriter
-
-T = TypeVar("T")
 
 READINGS = f"{REGISTER}/readings"
 _RECORD = re.compile(rf"{READINGS}/(\d{{8}})\.json")
@@ -106,7 +104,7 @@ def load_readings(store: Store) -> list[Reading]:
     contents = dict(zip(names, store.contents(REGISTER, names), strict=True))
     decoded: dict[str, Any] = {}
 
-    def join(parts: list[str], kind: type[list[T]]) -> list[T]:
+    def join[T](parts: list[str], kind: type[list[T]]) -> list[T]:
         for name in parts:
             if name not in decoded:
                 decoded[name] = msgspec.json.decode(contents.pop(name), type=kind)
@@ -175,7 +173,7 @@ class ReadingWriter:
             self._number, self._hash = self._find_last()  # another writer was faster
         raise self._store.error(f"{path} could not be written", "Run the command again later.")
 
-    def _divide(self, items: Iterable[T], key: Callable[[T], str]) -> list[str]:
+    def _divide[T](self, items: Iterable[T], key: Callable[[T], str]) -> list[str]:
         """Store consecutive items with the same key as one content, and return the names of the contents."""
         return [self._contents.add(_encode(list(group))) for _, group in groupby(items, key)]
 

@@ -21,7 +21,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 import msgspec
 from msgspec import Struct
@@ -38,8 +38,6 @@ from auditor.readers.text.excluded_store import FILE as FILE
 from auditor.readers.text.times import now
 from auditor.runs.store import answers, contents, objects, origin
 from auditor.runs.store.contents import CONTENTS as CONTENTS
-
-D = TypeVar("D", Evidence, Report)
 
 RUNS = "runs"
 PRUNED = "pruned"
@@ -290,7 +288,9 @@ class Store:
 
         return self._join_document(run, run.report, join, REPORT_VERSION)
 
-    def _join_document(self, run: Run, stored: Document, join: Callable[..., D], version: str) -> D:
+    def _join_document[D: (Evidence, Report)](
+        self, run: Run, stored: Document, join: Callable[..., D], version: str
+    ) -> D:
         """Assemble a document from its parts."""
         try:
             document = join(self._tree(run, stored), stored.head, lambda names: self.contents(run.month, names))

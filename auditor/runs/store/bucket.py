@@ -6,7 +6,7 @@ from collections import deque
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 from datetime import timedelta
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from auditor.errors import StoreError
 from auditor.installation import extra_hint
@@ -15,8 +15,6 @@ from auditor.runs.store import bucket_errors, credentials
 if TYPE_CHECKING:
     from obstore.store import ObjectStore
 
-T = TypeVar("T")
-R = TypeVar("R")
 
 MAX_PARALLEL = 16
 """Maximum number of parallel requests."""
@@ -151,7 +149,7 @@ class Bucket:
         except self._api.exceptions.BaseError as error:
             raise self._store_error(error, "remove") from None
 
-    def _run_in_parallel(self, function: Callable[[T], R], items: Iterable[T]) -> Iterator[R]:
+    def _run_in_parallel[T, R](self, function: Callable[[T], R], items: Iterable[T]) -> Iterator[R]:
         """Call a function for each item and yield the results in order. Some calls start before their result is
         requested."""
         deadline = time.monotonic() + CALL_TIMEOUT

@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Iterable, Iterator
 from contextlib import suppress
-from typing import Any, TypeVar
+from typing import Any
 
 from msgspec.structs import replace
 
@@ -19,7 +19,6 @@ from auditor.model.gap import Gap
 from auditor.model.ids import join_id
 from auditor.readers.http.errors import RequestError
 
-_F = TypeVar("_F")
 KIND = "deployment_record"
 MAX_JOB_COMPARISONS = 10
 """Limit for the commits that jobs deployed. Their branches matter only if the job does not count as production."""
@@ -92,7 +91,7 @@ def mark_environments(repository: GithubRepository, items: list[Item]) -> list[I
     ]
 
 
-def _select[F](items: Iterable[Item], kind: type[_F]) -> dict[str, _F]:
+def _select[F](items: Iterable[Item], kind: type[F]) -> dict[str, F]:
     return {item[0]: item[1] for item in items if isinstance(item, tuple) and isinstance(item[1], kind)}
 
 
@@ -149,6 +148,7 @@ class _Reader:
             errors |= {name: error for name in ("branches", "tags", "protected_tag") if name not in values}
         for name, cause in errors.items():  # a fact keeps its gap, even if a recording lacks the request
             yield replace(build_gap(f"{KIND}.{name}", identity, cause), unconfigured=False)
+        fields: dict[str, Any] = {"maker": maker, **dict.fromkeys(errors), **values}
         fact = RecordedDeployment(
             at=record.at,
             origin="history",
@@ -159,7 +159,7 @@ class _Reader:
             outcome=record.outcome,
             creator=record.creator,
             by_step=maker == "job" and not record.is_job,
-            **{"maker": maker} | dict.fromkeys(errors) | values,
+            **fields,
         )
         yield identity, fact
 

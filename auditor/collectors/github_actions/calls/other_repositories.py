@@ -6,7 +6,7 @@ counts as every version, which the report lists as an assumption. Files from Git
 
 from collections.abc import Callable, Mapping
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 from msgspec.structs import replace
 
@@ -24,8 +24,6 @@ from auditor.model.question import with_values
 from auditor.readers.shell.state import Script
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
-
-T = TypeVar("T")
 
 
 class OtherRepositories:
@@ -69,7 +67,7 @@ class OtherRepositories:
             return {}
         return locked.locked_actions(path) if locked is not None else {}
 
-    def _read_once(self, read: Callable[[Revision, str], T], revision: Revision, path: str) -> T:
+    def _read_once[T](self, read: Callable[[Revision, str], T], revision: Revision, path: str) -> T:
         """Return the result of the first call with these arguments, or raise its error."""
         key = (read.__name__, revision, path)
         if key not in self._results:

@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Iterator
 from email.utils import parsedate_to_datetime
-from typing import Any, TypeVar
+from typing import Any
 from urllib.parse import quote, urlencode, urlsplit
 
 import msgspec
@@ -28,9 +28,6 @@ MAX_FAILURES = 2
 _NEEDS_MAINTAINER = ("/crons", "/pr-head-config", "/deploy-targets")
 _ID = compile_lazily(r"[0-9a-f-]{36}")
 
-T = TypeVar("T")
-E = TypeVar("E", bound=Entry)
-
 
 def path_of(*parts: str, **parameters: str | int) -> str:
     """Return a path below the root of the API. The parts can contain any text."""
@@ -45,16 +42,16 @@ class Responses:
         """Return the response for a path below the root of the API. `page`: the path of the web page with this data."""
         raise NotImplementedError
 
-    def get(self, path: str, record: type[T], page: str = "") -> tuple[T, ResponseDocument]:
+    def get[T](self, path: str, record: type[T], page: str = "") -> tuple[T, ResponseDocument]:
         """Return a response as a record."""
         document = self.fetch(path, page)
         return _convert(document.value, record, path, document), document
 
-    def entries(self, path: str, key: str, record: type[E], show: str = "name", page: str = "") -> list[E]:
+    def entries[E: Entry](self, path: str, key: str, record: type[E], show: str = "name", page: str = "") -> list[E]:
         """Return a list that has no pages. `show`: the field that reports quote."""
         return entries_of(self.fetch(path, page), path, key, record, show)
 
-    def paged(self, path: str, key: str, record: type[E], show: str = "name", page: str = "") -> Iterator[E]:
+    def paged[E: Entry](self, path: str, key: str, record: type[E], show: str = "name", page: str = "") -> Iterator[E]:
         """Yield the entries of a list with pages. `path` contains `limit`. Pages are requested as they are needed."""
         offset = 0
         for _ in range(MAX_PAGES):

@@ -1,13 +1,11 @@
 """Turn evidence that cannot be read into gaps."""
 
 from collections.abc import Callable
-from typing import Literal, TypeVar
+from typing import Literal
 
 from auditor.model.gap import Gap
 from auditor.readers.text.files import Unreadable
 from auditor.words import sentence
-
-T = TypeVar("T")
 
 
 class Missing(Exception):
@@ -39,7 +37,7 @@ class Fields:
         self.kind, self.identity = kind, identity
         self.gaps: list[Gap] = []
 
-    def read(self, name: str, reader: Callable[[], T]) -> T | None:
+    def read[T](self, name: str, reader: Callable[[], T]) -> T | None:
         """Return the value of a field, None if `reader` raises Missing."""
         try:
             return reader()
