@@ -162,7 +162,7 @@ def _list(*values: Any) -> Any:
 
 
 # upstream: helmfile/helmfile pkg/tmpl/context_funcs.go, since 0.150
-_PARTIAL: Mapping[str, Callable[..., Any]] = {
+_PARTIAL: Mapping[str, Any] = {  # with `Callable[..., Any]`, mypy 2.5 rejects the lambdas
     "and": lambda *values: _first_that_is(False, values),
     "or": lambda *values: _first_that_is(True, values),
     "not": lambda value: _choose(value, False, True),

@@ -3,7 +3,6 @@
 
 import itertools
 import math
-from collections.abc import Callable
 from typing import Any
 
 MAX_ELEMENTS = 1000
@@ -77,7 +76,7 @@ def _split(separator: Any, text: Any) -> list[str]:
     return list(text.split(separator))
 
 
-_FUNCTIONS: dict[str, Callable[..., Any]] = {
+_FUNCTIONS: dict[str, Any] = {  # with `Callable[..., Any]`, mypy 2.5 rejects the lambdas
     "coalesce": _coalesce,
     "compact": lambda elements: [
         text for text in _texts([item for item in _list(elements) if item is not None]) if text
