@@ -20,7 +20,8 @@ jobs:
         with: {init-shell: none, generate-run-shell: false}
       - run: |
           .ci/tools uv
-          make setup verify-page
+          make setup
+          PATH=$PWD/.venv/bin:$PATH make verify-page  # the Python of the runner is too old
           .venv/bin/auditor export --demo --sample 5 --output dist/demo-evidence.zip
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with: {name: page, path: dist/, if-no-files-found: error}
