@@ -26,6 +26,7 @@ FOR_READERS = {
     "what takes part in a verdict": {
         "exemption.dormant_reason",
         "job.inputs.selects_request",
+        "job.smokes.host",
         "deployed_branch.inputs.selects_request",
         "rollout.target_without_pods",
     },

@@ -7,6 +7,8 @@ from auditor.errors import Terminated
 from auditor.runs.store import Store
 from auditor.runs.store.folder import Folder
 
+pytestmark = pytest.mark.usefixtures("any_audit_saves")
+
 
 class Killed(BaseException):
     """Ends the audit without any further step, like SIGKILL."""

@@ -8,6 +8,8 @@ import pytest
 from auditor import schemas
 from tests.api.notify.organization import QUORUM, WAIVER, Organization
 
+pytestmark = pytest.mark.usefixtures("any_audit_saves")
+
 PARAMETER = f"  parameters: {{{QUORUM}: {{minimum: 1}}}}\n"
 
 

@@ -73,8 +73,9 @@ def test_the_verification_of_a_store_keeps_its_keys(auditor):
 
 
 @pytest.mark.parametrize("release", RELEASES)
-def test_a_stored_run_store_accepts_a_new_run(auditor, release):
+def test_a_stored_run_store_accepts_a_new_run(auditor, monkeypatch, release):
     """The store is complete before and after the new run, and no resource has another status."""
+    monkeypatch.setenv("AUDITOR_JOB_NAME", "nightly")
     shutil.unpack_archive(STORED / release / "project.zip")
     assert auditor("store", "verify").code == 0
     report = json.loads(auditor(*NEXT_AUDIT).out)
