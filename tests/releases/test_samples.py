@@ -93,7 +93,8 @@ def test_a_stored_waiver_and_baseline_accept_only_their_items(auditor, release):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("release", ADOPTED)
-def test_a_new_store_imports_each_stored_reading(auditor, release):
+def test_a_new_store_imports_each_stored_reading(auditor, monkeypatch, release):
+    monkeypatch.setenv("AUDITOR_JOB_NAME", "nightly")
     shutil.unpack_archive(STORED / release / "adoption-project.zip")
     earlier = list_imported_readings()
     shutil.rmtree("store")
@@ -104,7 +105,8 @@ def test_a_new_store_imports_each_stored_reading(auditor, release):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("release", PREPARED)
-def test_a_stored_project_keeps_its_baseline_waiver_review_and_runs(auditor, release):
+def test_a_stored_project_keeps_its_baseline_waiver_review_and_runs(auditor, monkeypatch, release):
+    monkeypatch.setenv("AUDITOR_JOB_NAME", "nightly")
     shutil.unpack_archive(STORED / release / "project.zip")
     report = json.loads(auditor(*NEXT_AUDIT).out)
     assert {entry["state"] for entry in report["known"]} == {"known"}

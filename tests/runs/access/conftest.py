@@ -62,7 +62,7 @@ class Organization:
 
 
 @pytest.fixture
-def organization(tmp_path, monkeypatch):
+def organization(tmp_path, monkeypatch, any_audit_saves):
     world = compliant.world()
     pay = world.repositories[PAY]
     pay.environments, pay.keys = [Environment("production", 71, ["sre-team"], refs=["main"])], []

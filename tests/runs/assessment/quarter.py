@@ -18,6 +18,7 @@ from auditor.model.configuration import StoreSettings, WaiverSpec
 from auditor.model.evidence import Evidence, Period
 from auditor.model.facts.hosting import Approval, Change
 from auditor.model.gap import Gap
+from auditor.model.run import Provenance
 from auditor.policy import evaluation
 from auditor.runs.store import Store
 from tests import auditing
@@ -104,7 +105,7 @@ def create_store(folder: Path, count: int = RUNS) -> Store:
         read = evidence(number)
         store = Store(settings.place)
         earlier = store.runs()
-        runs = Runs(store, settings, earlier[-1] if earlier else None, Runtime())
+        runs = Runs(store, settings, earlier[-1] if earlier else None, Runtime(), Provenance(), None)
         runs.save(evaluation.evaluate(read, library), read, library)
     return Store(settings.place)
 

@@ -110,6 +110,7 @@ def test_verify_finds_a_changed_register(run, tmp_path):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("any_audit_saves")
 def test_a_store_with_a_run(run, tmp_path):
     """All controls mark the sample of the register, the reports show its months, and pseudonyms leave it out."""
     run("audit", "--format", "html=report.html", "--format", "json=report.json")

@@ -12,6 +12,7 @@ from auditor import collect, config
 from auditor.api import Runtime
 from auditor.api.store.runs import Runs
 from auditor.model.report import Report
+from auditor.model.run import Provenance
 from auditor.policy import evaluation
 from auditor.runs.store import Store
 from tests import auditing
@@ -82,7 +83,9 @@ def audit(folder: Path, as_of: str, loaded: evaluation.LoadedPolicies) -> Report
     library, configuration = auditing.library(), config.load(folder / config.NAME)
     assert configuration.store is not None
     store = Store(str(folder / configuration.store.place))
-    runs = Runs(store, configuration.store, next(reversed(store.runs()), None), Runtime(as_of=as_of))
+    runs = Runs(
+        store, configuration.store, next(reversed(store.runs()), None), Runtime(as_of=as_of), Provenance(), None
+    )
     evidence = collect.collect(runs.with_previous_schedule(configuration), library, as_of=as_of)
     report, _ = runs.with_earlier_runs(evaluation.evaluate(evidence, library, loaded=loaded), evidence, library)
     runs.save(report, evidence, library)

@@ -97,13 +97,14 @@ class GitHub:
     def __enter__(self) -> Self:
         for server in (self._server, self._archives):
             threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.02}, daemon=True).start()
-        naming.add_server("GITHUB_API_URL", self.url)
+        self._named_url = self.url  # a test can turn this into an Enterprise Server later
+        naming.add_server("GITHUB_API_URL", self._named_url)
         return self
 
     def __exit__(
         self, kind: type[BaseException] | None, value: BaseException | None, trace: TracebackType | None
     ) -> None:
-        naming.remove_server("GITHUB_API_URL", self.url)
+        naming.remove_server("GITHUB_API_URL", self._named_url)
         for server in (self._server, self._archives):
             server.shutdown()
             server.server_close()
