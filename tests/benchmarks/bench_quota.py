@@ -72,7 +72,7 @@ def collect(github: GitHub, folder: Path, *, token: str = compliant.ADMINISTRATO
     source = f"{{repositories: [my-org/*], files: true, api_url: '{github.url}'}}"
     (folder / "auditor.yaml").write_text(f"organization: my-org\nsources: {{github: {source}}}\n{more}")
     others = {name: value for name, value in os.environ.items() if not re.match("(AUDITOR|GITHUB|GH)_", name)}
-    with mock.patch.dict(os.environ, others | {"GITHUB_TOKEN": token}, clear=True):
+    with mock.patch.dict(os.environ, others | {"GITHUB_TOKEN": token, "GITHUB_API_URL": github.url}, clear=True):
         return auditing.collect(folder, as_of=github.world.now, responses=ResponseStore(folder / "responses"))
 
 

@@ -67,8 +67,9 @@ def test_the_report_is_the_same(auditor, dask, client, tmp_path):
     assert all(client.run(lambda dask_worker: dask_worker.state.executed_count).values())
 
 
-def test_workers_download_with_their_own_token(auditor, dask, hosted, tmp_path, monkeypatch):
+def test_workers_download_with_their_own_token(auditor, dask, client, hosted, tmp_path, monkeypatch):
     """Their responses are recorded and marked for the store, and nothing that is sent to them contains a token."""
+    client.run(lambda url: os.environ.update(GITHUB_API_URL=url), os.environ["GITHUB_API_URL"])
     expected = auditor("collect", AS_OF, "--jobs=1")
     sent, share, submit = [], dask_pool.DaskPool.share, dask_pool.DaskPool._submit
     monkeypatch.setattr(dask_pool.DaskPool, "share", lambda pool, data: sent.append(data) or share(pool, data))

@@ -56,10 +56,11 @@ def test_responses_of_another_server_are_not_reused(github, api):
         assert connect(other.url, api()).client.get_stored("/repos/my-org/pay") is None
 
 
-def test_status_304_replaces_the_stored_link_but_another_server_gets_no_request(github, api):
+def test_status_304_replaces_the_stored_link_but_another_server_gets_no_request(github, api, monkeypatch):
     set_branches(github, 150)
     count_branches(api())
-    with GitHub(github.world) as other:
+    with GitHub(github.world) as other, monkeypatch.context() as patch:
+        patch.setenv("GITHUB_API_URL", github.url)
         github.order(BRANCHES, status=304, headers={"Link": f'<{other.url}{BRANCHES}?page=2>; rel="next"'})
         with pytest.raises(RequestError, match="another server"):
             count_branches(api())

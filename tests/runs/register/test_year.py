@@ -143,7 +143,8 @@ def test_the_command_waits_for_the_end_of_the_rate_limit(serve, monkeypatch):
 
 
 @pytest.mark.slow
-def test_a_nightly_audit_adds_observed_changes(serve):
+def test_a_nightly_audit_adds_observed_changes(serve, monkeypatch):
+    monkeypatch.setenv("AUDITOR_JOB_NAME", "nightly")
     team = serve()
     team.register()
     team.audit("2026-11-25T02:00:00Z")
