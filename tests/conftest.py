@@ -15,6 +15,7 @@ from auditor.readers.text import times
 from tests import real
 from tests.plugins import groups, short, speedups
 from tests.plugins.recorder import Recorder
+from tests.servers import naming
 
 if TYPE_CHECKING:
     from tests.cluster.server import Cluster
@@ -56,6 +57,7 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:
+    naming.forget_stopped_servers()
     if item.get_closest_marker("helm"):
         real.needs_helm()
 
