@@ -66,7 +66,7 @@ _TOOLS: dict[str, re.Pattern[str]] = {}
 _VARIABLES: dict[str, re.Pattern[str]] = {}
 _WORDS: dict[str, re.Pattern[str]] = {}
 _LOGINS: dict[str, re.Pattern[str]] = {}
-for _name, _platform in _TABLE.platforms.items():  # the startup cache does not keep the patterns of a comprehension
+for _name, _platform in _TABLE.platforms.items():
     _TOOLS[_name] = compile_lazily(_any_of(_platform.tools))
     _VARIABLES[_name] = compile_lazily(_any_of(_platform.variables))
     _WORDS[_name] = compile_lazily(_any_word(_platform.words))
