@@ -1,17 +1,17 @@
 """Waivers for single changes, such as a hotfix. They stay in `auditor.yaml` for the register of changes."""
 
+import re
 from collections.abc import Container, Iterable
 
 from auditor.model.configuration import REGISTER, WaiverSpec
 from auditor.model.control import BYPASS_CONTROL
 from auditor.model.report import Report, Result
-from auditor.readers.text.regex import compile_lazily
 
 FOR_THE_REGISTER = "for the register"
 """State of a waiver whose changes have no result in this run."""
 _REVIEWS = ("duties.changes_reviewed", "duties.no_direct_pushes")
 CHANGE_CONTROLS = frozenset({BYPASS_CONTROL, *_REVIEWS})
-_CHANGE = compile_lazily(r"([^@*?]+)@[^*?]+/[0-9a-f]{12}")
+_CHANGE = re.compile(r"([^@*?]+)@[^*?]+/[0-9a-f]{12}")
 """The ID of a change, with its repository."""
 
 

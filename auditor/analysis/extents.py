@@ -1,5 +1,6 @@
 """Compare findings by their fields with what a waiver, a baseline entry or an earlier report accepts."""
 
+import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import Any, NamedTuple, Protocol, Self
@@ -7,12 +8,11 @@ from typing import Any, NamedTuple, Protocol, Self
 from msgspec import UNSET, UnsetType
 
 from auditor.model.configuration import DeclaredWaiver, KnownFailure
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import plural, shorten_list
 
 PART = ": "
 """Separates an item from a part of it. The item `role admin` includes `role admin: always`."""
-_ACTOR = compile_lazily(r"(?:^|(?<=bypass by ))(?:team|app|user) [^\s:]+")
+_ACTOR = re.compile(r"(?:^|(?<=bypass by ))(?:team|app|user) [^\s:]+")
 """Matches an actor in an item. GitHub returns only its number to a token that cannot read its name."""
 
 

@@ -10,7 +10,6 @@ from msgspec import Struct
 from auditor.analysis.tools.loading import load_tool
 from auditor.model.accounts import APP_SUFFIX, AccountIndex, matches_account
 from auditor.model.readings import Contributor, Review
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import join_words
 
 Objection = Literal["", "program", "contributor", "no access"]
@@ -24,7 +23,7 @@ UNKNOWN_REQUESTER_HINT = (
     "If it is an update or release bot that no one can direct, add it to `changes.standard` in auditor.yaml."
 )
 _WORKFLOWS = "github-actions[bot]"
-_REQUESTER = compile_lazily(
+_REQUESTER = re.compile(
     r"^[ \t>*_-]*requested[ -]by\b[^\n]{0,80}?(?<![\w.])@([\w-]*[a-z\d])", re.IGNORECASE | re.MULTILINE
 )
 

@@ -5,13 +5,13 @@ A subject is a list of `CLAIM:VALUE` pairs. By default, these are the repository
 """
 # upstream: github/docs content/actions/reference/security/oidc.md, up to 2026
 
+import re
 from typing import NamedTuple
 
 from msgspec import Struct
 
 from auditor.model.facts.federation import SubjectTemplate
 from auditor.model.facts.pipelines import Job
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 CLAIMS = WordLists(__file__, "oidc_subjects.yaml").words("claims")
@@ -21,8 +21,8 @@ CONTEXT = "context"
 """The claim of the pair for `pull_request`, which has no name in a subject."""
 DEFAULT_CLAIMS = ("repo", CONTEXT)
 ANY_ENVIRONMENT = "FILL_IN_NAME"
-_ID = compile_lazily(r"@(?:\d+|\*|\$\{[^}]*\})(?=/|$)")
-_WORKFLOW = compile_lazily(r"(?P<repository>[^@]+?)/(?P<path>\.github/[^@]*)(?:@(?P<ref>.*))?")
+_ID = re.compile(r"@(?:\d+|\*|\$\{[^}]*\})(?=/|$)")
+_WORKFLOW = re.compile(r"(?P<repository>[^@]+?)/(?P<path>\.github/[^@]*)(?:@(?P<ref>.*))?")
 
 
 class Subject(NamedTuple):

@@ -4,6 +4,7 @@ A name contains no line, sentence or example person. It contains the pipeline an
 all jobs of a pipeline that are reached in the same way.
 """
 
+import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 
@@ -12,11 +13,10 @@ from auditor.model.evidence import Evidence
 from auditor.model.facts.hosting import Way
 from auditor.model.facts.services import OUTSIDER, ProductionPath
 from auditor.model.ids import repository_of_branch
-from auditor.readers.text.regex import compile_lazily
 
-_LABEL = compile_lazily(r" \([^()]*\)")
+_LABEL = re.compile(r" \([^()]*\)")
 """Matches the events of a workflow, or the leg of a matrix."""
-_WORKFLOW = compile_lazily(r"([^/]+\.ya?ml)(?:\?.*)?$")
+_WORKFLOW = re.compile(r"([^/]+\.ya?ml)(?:\?.*)?$")
 _NO_REVIEW = frozenset({"checks", "linear history", "no force push", "no deletion"})
 """Requirements of a branch that need no second person."""
 _BYPASS = "bypass by "

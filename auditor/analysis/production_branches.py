@@ -1,5 +1,6 @@
 """Determine whether a commit is on a production branch of an audited repository."""
 
+import re
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import closing, suppress
 from pathlib import Path
@@ -14,9 +15,8 @@ from auditor.readers.git.checkout import find_branch, list_branches
 from auditor.readers.git.commits import Commits, Parents, to_object_id
 from auditor.readers.git.release_commits import find_release_base
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
-COMMIT = compile_lazily(r"[0-9a-f]{40}")
+COMMIT = re.compile(r"[0-9a-f]{40}")
 _USUAL_DEFAULTS = ("main", "master")
 _UNSHALLOW = "Run `git fetch --unshallow origin` in {}, or add `fetch-depth: 0` to actions/checkout."
 

@@ -1,16 +1,16 @@
 """Recognize a promotion: a pull request that changes only which versions of images or charts are deployed."""
 
+import re
 from collections.abc import Mapping
 
 from auditor.readers.text import images
-from auditor.readers.text.regex import compile_lazily
 
 _DATA_FILES = (".yaml", ".yml", ".json", ".tfvars")
-_ASSIGNMENT = compile_lazily(r"""(?:- +)?"?(\w+)"? *[:=] *["']?([\w./:@+-]+)["']?,?(?: +#.*)?""")
+_ASSIGNMENT = re.compile(r"""(?:- +)?"?(\w+)"? *[:=] *["']?([\w./:@+-]+)["']?,?(?: +#.*)?""")
 """A line with one key and one plain value, in any of the data files."""
 _IMAGE_VERSION_KEYS = frozenset({"tag", "newtag", "imagetag", "digest", "imagedigest"})
 _CHART_VERSION_KEYS = frozenset({"version", "appversion", "chartversion", "targetrevision"})
-_RELEASE = compile_lazily(r"v?[0-9]+\.[0-9]+")
+_RELEASE = re.compile(r"v?[0-9]+\.[0-9]+")
 """The start of a chart's version. The same keys can also name a branch, which is no promotion."""
 
 

@@ -1,5 +1,6 @@
 """What `auditor init` proposes for `changes`: the ticket pattern and the bots that the merged pull requests show."""
 
+import re
 from collections.abc import Iterable, Mapping, Sequence
 
 from msgspec import Struct
@@ -10,10 +11,9 @@ from auditor.evidence.context import PatchReader
 from auditor.model.facts.hosting import Change
 from auditor.model.ids import split_branch_id
 from auditor.model.record import group_by
-from auditor.readers.text.regex import compile_lazily
 
-_TICKET = compile_lazily(r"(?<![\w-])([A-Z][A-Z0-9]{1,9})-([0-9]{1,9})(?![\w-]|\.[0-9])")
-_ROUTINE_TITLE = compile_lazily(
+_TICKET = re.compile(r"(?<![\w-])([A-Z][A-Z0-9]{1,9})-([0-9]{1,9})(?![\w-]|\.[0-9])")
+_ROUTINE_TITLE = re.compile(
     r"(?i)\w+\(deps[\w-]*\): (?:update|bump|pin) |bump \S+ from |(?:chore(?:\([^)]*\))?: )?(?:release\b|version packages)"
 )
 _WORKFLOWS = "github-actions[bot]"

@@ -7,6 +7,7 @@ can read a store than a repository, so archives and responses with secrets are o
 import contextlib
 import gzip
 import io
+import re
 import zlib
 from collections.abc import Iterable, Iterator
 from typing import Protocol
@@ -15,13 +16,12 @@ import msgspec
 
 from auditor.readers.http.response_store import ResponseStore, StoredResponse
 from auditor.readers.text import redact
-from auditor.readers.text.regex import compile_lazily
 
 NAME = "github-responses"
 MAX_BYTES = 256 * 1024 * 1024
 """The compressed size from which further responses are omitted."""
-_GITHUB = compile_lazily(r"POST /graphql#|GET (?:credential-\d+:)?/(?:repos|repositories|orgs|users?)\b")
-_CLONE_TOKEN = compile_lazily(rb'("temp_clone_token":\s*")[^"]+')
+_GITHUB = re.compile(r"POST /graphql#|GET (?:credential-\d+:)?/(?:repos|repositories|orgs|users?)\b")
+_CLONE_TOKEN = re.compile(rb'("temp_clone_token":\s*")[^"]+')
 """A token in the settings of each private repository, which no collector reads."""
 _Record = tuple[StoredResponse, str]
 """A response and its audience."""

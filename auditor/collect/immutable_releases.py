@@ -11,11 +11,10 @@ from auditor.model.facts.actions import JobImage
 from auditor.model.facts.inputs import Input
 from auditor.model.facts.pipelines import Job
 from auditor.model.ids import repository_of
-from auditor.readers.text.regex import compile_lazily
 
-_FULL_VERSION = compile_lazily(r"v?[0-9]+\.[0-9]+\.[0-9]+(?:-[0-9A-Za-z.-]+)?")
+_FULL_VERSION = re.compile(r"v?[0-9]+\.[0-9]+\.[0-9]+(?:-[0-9A-Za-z.-]+)?")
 """Tags such as `v4` are moved with each release, so they are not requested."""
-_REPOSITORY = compile_lazily(r"([A-Za-z0-9][\w-]*/(?!\.+(?:/|$))[\w.-]+)(?:/.*)?", re.ASCII)
+_REPOSITORY = re.compile(r"([A-Za-z0-9][\w-]*/(?!\.+(?:/|$))[\w.-]+)(?:/.*)?", re.ASCII)
 
 
 def mark_immutable_releases(jobs: Mapping[str, Job], context: CollectContext) -> Iterator[tuple[str, Job]]:

@@ -20,10 +20,9 @@ from auditor.model.configuration import Scope
 from auditor.model.facts.inputs import Input
 from auditor.model.facts.settings import apps_id
 from auditor.model.ids import join_id, prefixes, repository_of
-from auditor.readers.text.regex import compile_lazily
 
 KINDS = ("deployed_branch", "federation_trust", "job", "pipeline")
-_NO_BRANCH = compile_lazily(r"|\*+|tag .*|v?\d[\w.+-]*|.*\$.*")
+_NO_BRANCH = re.compile(r"|\*+|tag .*|v?\d[\w.+-]*|.*\$.*")
 """The default branch, any ref, tags, and names that are known only when the job runs."""
 
 

@@ -1,5 +1,6 @@
 """Check that a worker on another machine reads the same files as the main process."""
 
+import re
 from collections.abc import Iterable
 from pathlib import Path
 
@@ -8,9 +9,8 @@ from msgspec import Struct
 from auditor.collect.runner import Task
 from auditor.errors import WorkerError
 from auditor.evidence.context import CollectContext
-from auditor.readers.text.regex import compile_lazily
 
-_FROM_FIRST_GLOB = compile_lazily(r"[^/]*[*?\[{].*")
+_FROM_FIRST_GLOB = re.compile(r"[^/]*[*?\[{].*")
 
 
 class SharedPaths(Struct):

@@ -1,5 +1,6 @@
 """Find the edited line that causes each regression and each opened path, to show it in the diff of a pull request."""
 
+import re
 from collections.abc import Callable, Iterable, Sequence
 from difflib import get_close_matches
 from functools import cached_property
@@ -28,11 +29,10 @@ from auditor.model.place import At
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
 from auditor.readers.text.redact import is_distinctive, remove_secrets
-from auditor.readers.text.regex import compile_lazily
 
 _HIDDEN = "The effect of this edit depends on a setting that was not read."
 _LONGEST = 400
-_WORD = compile_lazily(r"[\w.-]{3,}")
+_WORD = re.compile(r"[\w.-]{3,}")
 _MOST_COMPARED = 50
 """Maximum number of removed lines among which the earlier version of a line is searched."""
 

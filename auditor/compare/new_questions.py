@@ -1,5 +1,6 @@
 """Find the open questions that are new, or whose subject changed. They are regressions, whatever the results were."""
 
+import re
 from collections import Counter
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
@@ -15,10 +16,9 @@ from auditor.model.ids import local_name, parent_of
 from auditor.model.question import Question
 from auditor.model.report import Report, Result, needs_unconfigured_source
 from auditor.policy.selection import matches_any
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import plural
 
-_NAME = compile_lazily(r"(?<!\S)[^\s@]*@\S+|[\w-]+(?:\.[\w-]+)*")
+_NAME = re.compile(r"(?<!\S)[^\s@]*@\S+|[\w-]+(?:\.[\w-]+)*")
 """Matches a name. A reference such as `acme/deploy@main` is one name, so that no job has it."""
 _MOST_DESCRIBED = 2
 

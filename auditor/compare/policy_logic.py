@@ -1,14 +1,14 @@
 """Distinguish changes of a policy that can change its results from changes of its descriptions."""
 
-from auditor.readers.text.regex import compile_lazily
+import re
 
-_METADATA = compile_lazily(r"(?m)^# METADATA[ \t]*\n(?:#.*\n)*(?=package\s)")
-_DESCRIPTIONS = compile_lazily(
+_METADATA = re.compile(r"(?m)^# METADATA[ \t]*\n(?:#.*\n)*(?=package\s)")
+_DESCRIPTIONS = re.compile(
     r"(?m)^#( +)(?:title|description|related_resources|risk|summary|subjects_description|frameworks|remediation"
     r"|remediation_examples|examples|added_in):.*\n(?:#(?:\1[ -].*| *)\n)*"
 )
 """A key of METADATA that no evaluation reads, with its value."""
-_PARAMETERS = compile_lazily(r"(?m)^#( +)parameters:.*\n(?:#(?:\1 .*| *)\n)*")
+_PARAMETERS = re.compile(r"(?m)^#( +)parameters:.*\n(?:#(?:\1 .*| *)\n)*")
 
 
 def has_same_logic(before: str | None, after: str | None) -> bool:

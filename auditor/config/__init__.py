@@ -19,6 +19,7 @@ The *baseline* is a second file, with existing findings that do not fail the aud
 import hashlib
 import json
 import os
+import re
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
@@ -65,7 +66,6 @@ from auditor.model.previous_run import PreviousRun
 from auditor.model.record import ORGANIZATION, Record
 from auditor.readers.text import files, redact
 from auditor.readers.text.decode import Mismatch, decode_node
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, decode, parse, split_lines
 
 __all__ = [
@@ -96,7 +96,7 @@ REVIEWS_FOLDER = "access-reviews"
 _MAX_FILE_SIZE = 1024 * 1024
 _MAX_QUOTED_LINE = 400
 """Number of characters of each line that the evidence keeps."""
-_EMPTY_IMAGES = compile_lazily(
+_EMPTY_IMAGES = re.compile(
     r"(?m)^ +images: \[\] +# (?:images that production can run, such as|such as ghcr\.io/my-org/\*: the images)"
 )
 """Matches the line that `auditor init` of earlier releases writes if it finds no first-party image."""

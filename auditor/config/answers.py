@@ -1,14 +1,14 @@
 """Adapt suggested settings to an `auditor.yaml` that has `scope`, where a second `scope` would be a duplicate key."""
 
+import re
 from collections.abc import Container
 
 from msgspec.structs import replace
 
 from auditor.model.gap import Gap
-from auditor.readers.text.regex import compile_lazily
 
-_LINE = compile_lazily(r"scope: \{(\w+): (?:\{(\w+): )?\[(.+)\]\}\}?")
-_IN_HINT = compile_lazily(r"`(scope: \{[^`]+)` to auditor\.yaml|them to auditor\.yaml: `(scope: \{[^`]+)`")
+_LINE = re.compile(r"scope: \{(\w+): (?:\{(\w+): )?\[(.+)\]\}\}?")
+_IN_HINT = re.compile(r"`(scope: \{[^`]+)` to auditor\.yaml|them to auditor\.yaml: `(scope: \{[^`]+)`")
 
 
 def nest_line(line: str, keys: Container[str]) -> tuple[str, str]:

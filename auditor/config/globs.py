@@ -1,14 +1,14 @@
 """Expand the alternatives in the globs of `auditor.yaml`, because some comparisons do not support them."""
 
+import re
 from collections.abc import Iterable, Iterator
 from itertools import islice
 
 from auditor.readers.text.decode import Mismatch
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 MAX_ALTERNATIVES = 100
-_BRACES = compile_lazily(r"\{([^{}]*)\}")
+_BRACES = re.compile(r"\{([^{}]*)\}")
 
 
 def expand_globs(patterns: Iterable[str], key: str, node: Node) -> list[str]:

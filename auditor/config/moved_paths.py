@@ -2,6 +2,7 @@
 
 import hashlib
 import posixpath
+import re
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from functools import cached_property
@@ -12,12 +13,11 @@ from auditor.model.gap import Gap
 from auditor.model.ids import container_of, prefixes
 from auditor.readers.folders import walk
 from auditor.readers.text import files
-from auditor.readers.text.regex import compile_lazily
 
 MAX_COPIES = 20
 """Maximum number of equal files with the same name. More of them do not identify a folder."""
-_ABSENT = compile_lazily("does not exist|no such file|no folder|not a folder")
-_WORD = compile_lazily(r"[^\s`,;:()]+")
+_ABSENT = re.compile("does not exist|no such file|no folder|not a folder")
+_WORD = re.compile(r"[^\s`,;:()]+")
 
 
 def absent_paths(gaps: Iterable[Gap]) -> set[str]:

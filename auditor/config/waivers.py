@@ -1,5 +1,6 @@
 """Check `waivers` in `auditor.yaml`. Whether a waiver is valid depends on the day and the results of the audit."""
 
+import re
 from collections.abc import Sequence
 from typing import get_args
 
@@ -8,10 +9,9 @@ from auditor.config.shared_entries import expand_entries
 from auditor.model.configuration import REGISTER, WaiverEntry, WaiverSpec
 from auditor.model.place import At
 from auditor.readers.text.decode import Mismatch
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
-ACCOUNT_NAME = compile_lazily(r"[A-Za-z0-9_*?\[\]-]+")
+ACCOUNT_NAME = re.compile(r"[A-Za-z0-9_*?\[\]-]+")
 ACCOUNT_HINT = "Use the login of the account. The login of a GitHub App ends in `[bot]`."
 _BOT_HINT = "To waive only the changes of a bot, use `authors` or `approvers`, alone or with one of them."
 

@@ -4,6 +4,7 @@ Each collector has a subclass of `Discovery`. All subclasses get each file once.
 names, `owns` and `options` are sufficient.
 """
 
+import re
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
@@ -21,7 +22,6 @@ from auditor.readers.folders import is_below, is_in_dependencies, parents_of
 from auditor.readers.git.missing import submodule_names
 from auditor.readers.git.placeholders import mark_search
 from auditor.readers.text import files
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, decode
 
 MAX_FILE = 2 * 1024 * 1024
@@ -40,18 +40,18 @@ ARCHIVES = frozenset(
     )
 )
 """Folders with outdated files, also with a leading dot or `_`. They are omitted in the same way."""
-WORKFLOW_MARKS = compile_lazily(rb"helm|argocd|apiVersion:|\0")
+WORKFLOW_MARKS = re.compile(rb"helm|argocd|apiVersion:|\0")
 """Matches workflows that may deploy a chart or contain a manifest, and files in UTF-16."""
-_DEPLOYMENTS = compile_lazily(
+_DEPLOYMENTS = re.compile(
     r"(?i)k8s|kube|manifest|deploy|gitops|flux|argo|cluster|infra|helm|chart|kustom|polic|environ|platform|kyverno"
     r"|admission|cosign|sigstore|connaisseur|(?<![a-z])(?:envs?|ops|apps(?!/))(?![a-z])"
 )
 """Matches paths and addresses of repositories that may contain manifests or charts."""
-_OWNER = compile_lazily(r" (?:\w{1,20}://|\w{1,40}@)[^/: ]{1,200}[:/][^/ ]{1,200}/")
+_OWNER = re.compile(r" (?:\w{1,20}://|\w{1,40}@)[^/: ]{1,200}[:/][^/ ]{1,200}/")
 """The host and owner in an address. They do not describe the content of a repository."""
-_SETTING = compile_lazily(rb"[\w\"'][ \t]*[:={]")
+_SETTING = re.compile(rb"[\w\"'][ \t]*[:={]")
 """A key with a value, which shows that a file is text although it has no valid encoding."""
-_TEST_FOLDER = compile_lazily(r"(?i)(?<![a-z])tests?(?![a-z])")
+_TEST_FOLDER = re.compile(r"(?i)(?<![a-z])tests?(?![a-z])")
 
 
 class Tree:

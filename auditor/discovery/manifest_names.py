@@ -1,9 +1,10 @@
 """Recognize likely manifests without opening them."""
 
-from auditor.discovery.base import File
-from auditor.readers.text.regex import compile_lazily
+import re
 
-_MANIFEST_PATH = compile_lazily(
+from auditor.discovery.base import File
+
+_MANIFEST_PATH = re.compile(
     r"(?i)k8s|k3s|kube|kustomiz|helmfile|gitops|kyverno|connaisseur|(?<![a-z])(?:argo|flux)(?:cd)?(?![a-z])"
     r"|(?<![a-z])(?:clusters?|deploy|deployments?|helm|manifests|overlays|policies)/"
     r"|/(?!test_)[^/]*(?:cronjob|daemonset|deployment|helmrelease|policy|rollout|statefulset"
@@ -11,7 +12,7 @@ _MANIFEST_PATH = compile_lazily(
     r"|/job\.ya?ml$"
 )
 """Matches paths that name a Kubernetes tool, a usual folder for manifests, or a kind of object."""
-_JSON_FOLDER = compile_lazily(r"(?i)(?<![a-z])(?:k8s|kubernetes|manifests)/")
+_JSON_FOLDER = re.compile(r"(?i)(?<![a-z])(?:k8s|kubernetes|manifests)/")
 
 
 def is_named_like_manifest(file: File) -> bool:

@@ -7,21 +7,18 @@ from pathlib import Path
 from auditor.discovery.base import MAX_FILE
 from auditor.readers.folders import is_below, walk
 from auditor.readers.text import files
-from auditor.readers.text.regex import compile_lazily
 
 _WITHOUT_COMMANDS = frozenset({".md", ".rst", ".adoc", ".png", ".jpg", ".jpeg", ".gif", ".svg", ".pdf", ".ico"})
 """Suffixes of documents and pictures, which deploy nothing."""
-_TOOL_SETTINGS = compile_lazily(
-    r"CODEOWNERS|\.?(?:renovate|dependabot|labeler|yamllint|pre-commit-config).*|\.\w+ignore"
-)
+_TOOL_SETTINGS = re.compile(r"CODEOWNERS|\.?(?:renovate|dependabot|labeler|yamllint|pre-commit-config).*|\.\w+ignore")
 """Matches the settings of tools that list folders, but deploy nothing."""
 _ANY_FOLDER = rb"kind\W{1,4}ApplicationSet\b|helm(?<!\whelm) (?:package|push)\b|chart-releaser|helm-gh-pages"
 """Matches what can deploy or publish a folder without naming it."""
-_OWN_FOLDER = compile_lazily(
+_OWN_FOLDER = re.compile(
     rb"""(?:-R?f|--filename|find(?<!\wfind))[ =]["']?\./?(?![\w./$-])|for(?<!\wfor) \w+ in (?:\./)?\*"""
 )
 """Matches a command that reads everything in its working folder."""
-_PATH_FILTER = compile_lazily(rb"^[ \t]+paths(?:-ignore)?:[^\n]*\n(?:[ \t]+[-#][^\n]*\n)*", re.MULTILINE)
+_PATH_FILTER = re.compile(rb"^[ \t]+paths(?:-ignore)?:[^\n]*\n(?:[ \t]+[-#][^\n]*\n)*", re.MULTILINE)
 """Matches the paths that start a workflow."""
 
 

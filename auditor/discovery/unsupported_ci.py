@@ -1,5 +1,6 @@
 """Find pipelines of CI systems that this version cannot read, so that reports can list them as not evaluated."""
 
+import re
 from collections.abc import Collection, Iterable, Iterator
 from contextlib import suppress
 from pathlib import Path
@@ -8,7 +9,6 @@ from auditor.discovery.unsupported_deployments import is_in_use
 from auditor.readers.folders import walk_names
 from auditor.readers.text import files
 from auditor.readers.text.globs import matches_pieces
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.unchanged_folder import ListedFile
 from auditor.readers.text.yaml import Node, TextError, parse
 
@@ -35,10 +35,10 @@ _PATTERNS = {
 }
 """Product -> the folder of each path, and the texts between the wildcards of its name."""
 _WORKFLOWS = ".github/workflows"
-_SUBMIT = compile_lazily(r"(?m)^[ \t]*(?:\w+=\"?\$\()?gcloud [^#\n]{0,200}?builds submit\b(.*)")
-_CONFIG = compile_lazily(r"""--config[= ]+["']?([^\s"');]+)""")
-_WITHOUT_CONFIG = compile_lazily(r" (?:--pack|--tag|-t)\b")
-_CHANGES_FOLDER = compile_lazily(r"(?<![\w-])(?:cd|pushd) ")
+_SUBMIT = re.compile(r"(?m)^[ \t]*(?:\w+=\"?\$\()?gcloud [^#\n]{0,200}?builds submit\b(.*)")
+_CONFIG = re.compile(r"""--config[= ]+["']?([^\s"');]+)""")
+_WITHOUT_CONFIG = re.compile(r" (?:--pack|--tag|-t)\b")
+_CHANGES_FOLDER = re.compile(r"(?<![\w-])(?:cd|pushd) ")
 _SETTINGS = frozenset({"on", "env", "with", "inputs", "variables", "services", "docker"})
 """Keys below which `environment` has another meaning."""
 

@@ -1,6 +1,7 @@
 """Find files that deploy something, but that `auditor` does not read. Reports list them, so that readers do not assume
 that they were evaluated."""
 
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -10,7 +11,6 @@ from auditor.readers.folders import is_in_dependencies, walk_names
 from auditor.readers.git.placeholders import mark_search
 from auditor.readers.text import files
 from auditor.readers.text.globs import matches_pieces
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 from auditor.readers.text.unchanged_folder import ListedFile
 
@@ -114,10 +114,10 @@ _TEXTS = (
     ),
 )
 """Product, suffixes, a text that each of its files contains, and the expression that identifies them."""
-_PATTERNS = tuple((product, suffixes, text, compile_lazily(pattern)) for product, suffixes, text, pattern in _TEXTS)
+_PATTERNS = tuple((product, suffixes, text, re.compile(pattern)) for product, suffixes, text, pattern in _TEXTS)
 _SUFFIXES = tuple(_YAML | _HCL)
 _UNUSED_FOLDERS = NOT_LIVE | ARCHIVES
-_OPENSHIFT = compile_lazily(rb"""apiVersion["']?\s*:\s*["']?(?:template\.openshift\.io/)?v1["']?\s*(?:[,}#\n]|$)""")
+_OPENSHIFT = re.compile(rb"""apiVersion["']?\s*:\s*["']?(?:template\.openshift\.io/)?v1["']?\s*(?:[,}#\n]|$)""")
 """The API version of OpenShift templates. Other products have objects of the same kind."""
 _ENDINGS = tuple({*_SUFFIXES, *(name.rpartition("*")[2] for names in _NAMES.values() for name in names)} - {""})
 """Endings of all files that a product can use, except those in `helmfile.d`."""

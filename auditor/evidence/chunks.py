@@ -27,7 +27,6 @@ from auditor.model.place import SourceLine
 from auditor.model.record import ORGANIZATION
 from auditor.model.report import Report, Result
 from auditor.model.run import Tree
-from auditor.readers.text.regex import compile_lazily
 
 HEAD = ("as_of", "checkout", "evidence_sha256", "period")
 """Fields that differ in each run. They are stored in its record."""
@@ -39,15 +38,15 @@ SMALL = 4096
 COUNTS = "controls.population"
 """The number of resources of each control. It is stored separately, because the other fields of a control rarely
 change."""
-_SOURCE = compile_lazily(rb's[0-9a-f]{12}"')
+_SOURCE = re.compile(rb's[0-9a-f]{12}"')
 _CHANGING_SOURCE = b'"collector":"schedule"'
 """Part of a source that differs in each run. It is stored with the organization, which has few facts."""
 _LISTS = {"gaps": "path", "results": "container"}
 """List -> field of its entries that determines the container."""
-_GAP_NUMBER = compile_lazily(rb'gap":(?<="gap":)(\d+)')
-_GAP_HASH = compile_lazily(rb'"gap":"([0-9a-f]{16})"')
+_GAP_NUMBER = re.compile(rb'gap":(?<="gap":)(\d+)')
+_GAP_HASH = re.compile(rb'"gap":"([0-9a-f]{16})"')
 _COUNT_KEY = b'"population":{"count":'
-_COUNT = compile_lazily(re.escape(_COUNT_KEY) + rb"(\d+)")
+_COUNT = re.compile(re.escape(_COUNT_KEY) + rb"(\d+)")
 _Raw = msgspec.Raw
 _Records = dict[str, _Raw]
 Read = Callable[[Iterable[str]], Iterable[bytes]]

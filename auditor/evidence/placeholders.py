@@ -1,5 +1,6 @@
 """Find the placeholders of fixes, such as `FILL_IN_HOST`. A fact with a placeholder causes no passed result."""
 
+import re
 from collections.abc import Iterable, Iterator, Mapping
 
 import msgspec
@@ -8,7 +9,6 @@ from auditor.model.facts.rollouts import Analysis, AnalysisTemplate
 from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
 from auditor.model.record import Fact
-from auditor.readers.text.regex import compile_lazily
 
 NAMES = (
     *("ADDRESS", "BRANCH", "BUILDER", "CLAIM", "COMMAND", "DIGEST", "HOST", "ID", "IMAGE", "INGRESS", "KEY", "NAME"),
@@ -16,10 +16,10 @@ NAMES = (
     *("CONTEXT", "COUNTER", "DEPLOY_JOB", "IMAGE_NAME", "JOB", "NAMESPACE", "SERVICE", "TEAM", "TRUSTED_ROOT", "URL"),
 )
 """What follows `FILL_IN_` in the texts for files. Other names can belong to the templates of a repository."""
-_PLACEHOLDER = compile_lazily(
+_PLACEHOLDER = re.compile(
     rf"\bFILL_IN_(?:{'|'.join(NAMES)})\b|(?:(?<=@sha256:)<64|(?<=@)<40) hexadecimal digits>(?=\s*$)"
 )
-_COMMENT = compile_lazily(r"# |(?:^|\s)(?:#|// (?![\"']))")
+_COMMENT = re.compile(r"# |(?:^|\s)(?:#|// (?![\"']))")
 """The start of a comment. Before a string, `//` is an operator of jq."""
 _MARKS = (b"FILL_IN_", b" hexadecimal digits>")
 

@@ -18,13 +18,12 @@ from auditor.policy.frameworks import unknown_references
 from auditor.policy.library import Library
 from auditor.policy.lint import lint
 from auditor.policy.metadata.annotations import package_of, suggestion
-from auditor.readers.text.regex import compile_lazily
 
 INPUT = frozenset({*KINDS, "as_of", "period", "scope"})
 REQUIRED_TESTS = ("test_pass_", "test_fail_", "test_unknown_")
 
 _KIND_OF = {record: kind for kind, record in KINDS.items()}
-_TESTS = compile_lazily(r"^(test_[a-z0-9_]+)\b", re.MULTILINE)
+_TESTS = re.compile(r"^(test_[a-z0-9_]+)\b", re.MULTILINE)
 
 
 def check(library: Library) -> None:

@@ -1,20 +1,20 @@
 """Find the fact types and settings that a control reads, directly or through library rules."""
 
+import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
 
 from auditor.model.evidence import KINDS
-from auditor.readers.text.regex import compile_lazily
 
-_PACKAGE = compile_lazily(r"\npackage\s+(\S+)")
-_RULE = compile_lazily(r"\n(?=[a-z_])")  # searching for a line break is much faster than searching for `^`
-_HEAD = compile_lazily(r"(?:default\s+)?([a-z_][a-z0-9_]*)")
-_COMMENT = compile_lazily(r"\n\s*#.*")
-_KIND = compile_lazily(r'\binput(?:\.|\[\s*["`])([a-z_]+)')
-_PRODUCTION = compile_lazily(r"\binput\.scope\.production\.([a-z_]+)")
-_FULL = compile_lazily(r"\bdata\.([a-z0-9_.]+)")
-_WORD = compile_lazily(r"(?<![.\w])[a-z_][a-z0-9_]*")
+_PACKAGE = re.compile(r"\npackage\s+(\S+)")
+_RULE = re.compile(r"\n(?=[a-z_])")  # searching for a line break is much faster than searching for `^`
+_HEAD = re.compile(r"(?:default\s+)?([a-z_][a-z0-9_]*)")
+_COMMENT = re.compile(r"\n\s*#.*")
+_KIND = re.compile(r'\binput(?:\.|\[\s*["`])([a-z_]+)')
+_PRODUCTION = re.compile(r"\binput\.scope\.production\.([a-z_]+)")
+_FULL = re.compile(r"\bdata\.([a-z0-9_.]+)")
+_WORD = re.compile(r"(?<![.\w])[a-z_][a-z0-9_]*")
 
 
 class Rules:

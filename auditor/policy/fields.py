@@ -12,21 +12,20 @@ from typing import Annotated, Any, NamedTuple, Union, get_args, get_origin
 import msgspec
 
 from auditor.model.evidence import KINDS, Evidence
-from auditor.readers.text.regex import compile_lazily
 
 _MAX_ARGUMENTS = 16
 _INDEX = r"\[(?:[^\[\]]|\[[^\[\]]*\])*\]"
 _CHAIN = rf"[a-z_]\w*(?:\.[A-Za-z_]\w*|{_INDEX})*"
-_ITERATION = compile_lazily(rf"\b(?:some|every)\s+(?:\w+\s*,\s*)?(\w+)\s+in\s+({_CHAIN})(?![\w(])")
-_ASSIGNMENT = compile_lazily(rf"(?<![\w.])(\w+)\s*:=\s*({_CHAIN})[ \t]*(?=$|[}};#|])", re.MULTILINE)
-_REFERENCE = compile_lazily(rf"(?<![\w.\"]){_CHAIN}(?!\w*\()")
-_STEP = compile_lazily(rf"\.([A-Za-z_]\w*)|({_INDEX})")
-_QUOTED_FIELD = compile_lazily(r'(?<=[\w\]])\["([A-Za-z_]\w*)"\]')
-_FIELD_WITH_DEFAULT = compile_lazily(rf'(\bobject\.get\(\s*{_CHAIN}),[ \t]*"([A-Za-z_]\w*)"')
-_CALL = compile_lazily(r"(?<![\w.])(\w+)\((?=([^()]*)(\)?))")
-_RULE = compile_lazily(r"^(?=[a-z_])", re.MULTILINE)
-_STRING = compile_lazily(r'"(?:[^"\\\n]|\\.)*"|`[^`]*`')
-_COMMENT = compile_lazily(r"#.*")
+_ITERATION = re.compile(rf"\b(?:some|every)\s+(?:\w+\s*,\s*)?(\w+)\s+in\s+({_CHAIN})(?![\w(])")
+_ASSIGNMENT = re.compile(rf"(?<![\w.])(\w+)\s*:=\s*({_CHAIN})[ \t]*(?=$|[}};#|])", re.MULTILINE)
+_REFERENCE = re.compile(rf"(?<![\w.\"]){_CHAIN}(?!\w*\()")
+_STEP = re.compile(rf"\.([A-Za-z_]\w*)|({_INDEX})")
+_QUOTED_FIELD = re.compile(r'(?<=[\w\]])\["([A-Za-z_]\w*)"\]')
+_FIELD_WITH_DEFAULT = re.compile(rf'(\bobject\.get\(\s*{_CHAIN}),[ \t]*"([A-Za-z_]\w*)"')
+_CALL = re.compile(r"(?<![\w.])(\w+)\((?=([^()]*)(\)?))")
+_RULE = re.compile(r"^(?=[a-z_])", re.MULTILINE)
+_STRING = re.compile(r'"(?:[^"\\\n]|\\.)*"|`[^`]*`')
+_COMMENT = re.compile(r"#.*")
 
 
 class FieldRead(NamedTuple):

@@ -1,5 +1,6 @@
 """Determine whether a failed result is worse than an earlier one: by its fields, or else by its messages."""
 
+import re
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from typing import Literal
@@ -9,9 +10,8 @@ from auditor.analysis.extents import Excess, Extent, Measured, accepts_more, fin
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.earlier_messages import count_people
 from auditor.model.report import Result
-from auditor.readers.text.regex import compile_lazily
 
-_LIST = compile_lazily(r"(`[^`]*`(?:(?:,|,? and|,? or) `[^`]*`)*)(?: and (\d{1,9}) more)?")
+_LIST = re.compile(r"(`[^`]*`(?:(?:,|,? and|,? or) `[^`]*`)*)(?: and (\d{1,9}) more)?")
 """Matches a list of names in a message, and the number of names that it omits."""
 
 

@@ -15,6 +15,7 @@ Each resource has exactly one status. If facts are replaced by gaps, no addition
 `not_applicable`.
 """
 
+import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from functools import cache, cached_property
@@ -30,9 +31,8 @@ from auditor.model.place import At
 from auditor.model.plans import Feature
 from auditor.model.record import ORGANIZATION
 from auditor.model.setting_change import GithubSetting
-from auditor.readers.text.regex import compile_lazily
 
-_LEG = compile_lazily(r" \([^()]*\)$")
+_LEG = re.compile(r" \([^()]*\)$")
 EVERYWHERE = "*"
 ALL_REPOSITORIES = "**"
 OPTIONAL_KEYS = frozenset(

@@ -6,12 +6,11 @@ from collections.abc import Iterable, Iterator, Mapping
 from auditor.model.evidence import Evidence
 from auditor.model.place import At
 from auditor.model.record import Fact
-from auditor.readers.text.regex import compile_lazily
 
 Entry = tuple[str, str]
 """A source, and the pointer to an entry of its list."""
-_ENTRY = compile_lazily(r"/items/\d+(?=/|$)")
-_URI = compile_lazily(r"kubernetes://(?P<cluster>.*?)/apis?/(?:[^/?]+/)?v[^/?]+/(?P<plural>[^/?]+)\?")
+_ENTRY = re.compile(r"/items/\d+(?=/|$)")
+_URI = re.compile(r"kubernetes://(?P<cluster>.*?)/apis?/(?:[^/?]+/)?v[^/?]+/(?P<plural>[^/?]+)\?")
 
 
 def entry(at: At) -> Entry | None:

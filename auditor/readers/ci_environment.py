@@ -2,6 +2,7 @@
 
 import getpass
 import os
+import re
 from pathlib import Path
 from typing import NamedTuple
 from urllib.parse import urlsplit
@@ -9,13 +10,12 @@ from urllib.parse import urlsplit
 import msgspec
 
 from auditor.model.run import RUNS_ARTIFACT, Provenance
-from auditor.readers.text.regex import compile_lazily
 
 _BASE_VARIABLES = ("GITHUB_BASE_REF", "CI_PULL_REQUEST_BASE")
 """The variables of GitHub Actions and gocdnext for the base branch."""
 _GITHUB_RUN_VARIABLES = ("GITHUB_SERVER_URL", "GITHUB_REPOSITORY", "GITHUB_RUN_ID")
-_RUN_NUMBER = compile_lazily(r" ?#[^ #]+$")
-_POD_SUFFIX = compile_lazily(r"(?:-[0-9]+)?-[a-z0-9]+$")
+_RUN_NUMBER = re.compile(r" ?#[^ #]+$")
+_POD_SUFFIX = re.compile(r"(?:-[0-9]+)?-[a-z0-9]+$")
 _MAX_VALUE = 200
 _MAX_EVENT = 32 * 1024 * 1024
 

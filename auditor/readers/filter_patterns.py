@@ -8,13 +8,12 @@ import re
 from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING
 
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_arguments
 
 if TYPE_CHECKING:
     from auditor.readers.github_expressions import Prefix, Values
 
-_TOKEN = compile_lazily(r"(\\.|\*+|\[[^][]+\]|.)([?+]?)", re.DOTALL)
+_TOKEN = re.compile(r"(\\.|\*+|\[[^][]+\]|.)([?+]?)", re.DOTALL)
 """One character, a wildcard or a set, and the sign that says how often it occurs."""
 _SPECIAL = frozenset("*?+[\\")
 

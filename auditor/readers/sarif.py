@@ -15,7 +15,6 @@ from msgspec import Struct
 from auditor.errors import EvidenceError
 from auditor.model.report import SARIF_LEVELS, ImportedFinding, ImportedRun, SarifLevel
 from auditor.readers.text.redact import remove_secrets
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import shorten
 
 MAX_FINDINGS = 25_000
@@ -25,8 +24,8 @@ MAX_TEXT = 1_000
 VERSION = "2.1.0"
 HINT = "Create the file again with the option of your tool for SARIF 2.1.0, such as `zizmor --format sarif .`."
 
-_PLACEHOLDER = compile_lazily(r"\{\{|\}\}|\{(\d{1,3})\}")
-_LINK = compile_lazily(r"\[([^\[\]]*)\]\((?:\d+|https?://[^()\s]*)\)")
+_PLACEHOLDER = re.compile(r"\{\{|\}\}|\{(\d{1,3})\}")
+_LINK = re.compile(r"\[([^\[\]]*)\]\((?:\d+|https?://[^()\s]*)\)")
 
 
 class _Text(Struct):

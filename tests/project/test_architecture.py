@@ -148,7 +148,7 @@ def test_help_imports_nothing_heavy(arguments):
 
 def test_a_small_audit_loads_little(tmp_path):
     """What few repositories need is not imported for one without it, and classes that every audit makes are Structs:
-    each dataclass costs a millisecond. Most patterns are compiled on first use."""
+    each dataclass costs a millisecond."""
     heavy = [
         "multiprocessing",
         "tomllib",
@@ -174,19 +174,17 @@ def test_a_small_audit_loads_little(tmp_path):
         "auditor.runs.store",
     ]
     code = (
-        "import dataclasses, re, sys; from auditor.cli import run; run(['audit', '--offline', '-q', '--format', 'json=report.json'])\n"
+        "import dataclasses, sys; from auditor.cli import run; run(['audit', '--offline', '-q', '--format', 'json=report.json'])\n"
         "ours = [module for name, module in sys.modules.items() if name.startswith('auditor')]\n"
         "made = {each for module in ours for each in vars(module).values() if isinstance(each, type) and dataclasses.is_dataclass(each)}\n"
-        "patterns = {each for module in ours for each in vars(module).values() if isinstance(each, re.Pattern)}\n"
-        f"print([name for name in {heavy} if name in sys.modules], len(made), len(patterns), sep='|')"
+        f"print([name for name in {heavy} if name in sys.modules], len(made), sep='|')"
     )
     folder = auditing.lay(auditing.FIXTURES / "base/flow", None, tmp_path / "tree")
     got = subprocess.run([sys.executable, "-c", code], cwd=folder, capture_output=True, text=True, check=True)
-    loaded, made, patterns = got.stdout.strip().split("|")
+    loaded, made = got.stdout.strip().split("|")
     assert (folder / "report.json").exists()
     assert loaded == "[]"
     assert int(made) <= 10, "make them of msgspec.Struct"
-    assert int(patterns) <= 80, "use `compile_lazily` for patterns that few repositories need"
 
 
 DEPLOYMENT = (

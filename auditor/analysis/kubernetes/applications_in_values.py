@@ -3,16 +3,16 @@
 The chart `argocd-apps` takes their `spec`. Many other charts take complete objects, such as in `extraObjects`.
 """
 
+import re
 from collections.abc import Iterator
 
 from auditor.analysis.kubernetes import embedded_applications
 from auditor.analysis.kubernetes.installation import CHARTS
 from auditor.analysis.kubernetes.objects import Object, objects
 from auditor.readers.text.document import Document
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
-_MARK = compile_lazily(rb"(?m)(?:pplications|applicationsets)[\"']?:|^[ \t-]+(?:\{.{0,80})?kind: *[\"']?Application")
+_MARK = re.compile(rb"(?m)(?:pplications|applicationsets)[\"']?:|^[ \t-]+(?:\{.{0,80})?kind: *[\"']?Application")
 
 
 def may_have_applications(data: bytes) -> bool:

@@ -14,7 +14,6 @@ from auditor.model.configuration import Scope
 from auditor.model.facts.migrations import MigrationCommand
 from auditor.model.place import At
 from auditor.readers.text.images import split
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 from auditor.readers.text.yaml import Node
 
@@ -22,9 +21,9 @@ if TYPE_CHECKING:
     from auditor.analysis.steps.context import JobContext
     from auditor.readers.shell.state import Command
 
-_WORD = compile_lazily(r"\w[\w.-]*")
-_VARIABLE = compile_lazily(r"\$\(([A-Z_][A-Z0-9_]*)\)")
-_SCRIPT_NAME = compile_lazily(r"(?i)migrat|\b(?:db|schema)[:_-]")
+_WORD = re.compile(r"\w[\w.-]*")
+_VARIABLE = re.compile(r"\$\(([A-Z_][A-Z0-9_]*)\)")
+_SCRIPT_NAME = re.compile(r"(?i)migrat|\b(?:db|schema)[:_-]")
 _COMMON_WORDS = frozenset({"ace", "payload"})
 """Names of tools that also occur in other texts. `_SCRIPT_NAME` matches each of their migration commands."""
 _UNKNOWN_STATUS = "it is unknown whether the program that starts it returns its exit code"

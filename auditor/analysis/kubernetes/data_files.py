@@ -3,16 +3,17 @@
 `kubectl`, Kustomize, Argo CD and Flux apply only documents with a `kind` at their top level. They reject arrays.
 """
 
+import re
+
 import msgspec
 
 from auditor.analysis.kubernetes.applications_in_values import may_have_applications
-from auditor.readers.text.regex import compile_lazily
 
 _TOP_LEVEL = msgspec.json.Decoder(dict[str, msgspec.Raw] | list[msgspec.Raw])
 _MANIFEST_KEYS = frozenset({"apiversion", "kind", "application", "connaisseur", "<<"})
 """Top-level keys of objects and of Connaisseur's values, in lower case, and YAML's merge key."""
 _AUDIT_GROUP = b'"audit.k8s.io/'
-_TOKEN = compile_lazily(rb'\[|\]|\{|\}|"(?:apiVersion|kind|items)"\s*:|"[^"\\\n]*(?:\\.[^"\\\n]*)*"?|#.*|//.*')
+_TOKEN = re.compile(rb'\[|\]|\{|\}|"(?:apiVersion|kind|items)"\s*:|"[^"\\\n]*(?:\\.[^"\\\n]*)*"?|#.*|//.*')
 """Matches a bracket, a key that identifies an object, another string, or a comment."""
 
 

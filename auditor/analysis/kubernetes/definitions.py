@@ -1,13 +1,14 @@
 """Parse manifests without their CustomResourceDefinitions, which are most of the text in many repositories."""
 
-from auditor.readers.text.regex import compile_lazily
+import re
+
 from auditor.readers.text.yaml import Node, parse
 
 DEFINITION = b"CustomResourceDefinition"
 # These patterns begin with a literal instead of `^`, which makes the search many times as fast.
-SEPARATOR = compile_lazily(rb"---(?<![^\n]---)")
+SEPARATOR = re.compile(rb"---(?<![^\n]---)")
 """Matches the beginning of a document."""
-TOP_LEVEL_KIND = compile_lazily(
+TOP_LEVEL_KIND = re.compile(
     rb"""kind(?:(?<![^\n]kind)|(?<=["']kind)(?<![^\n]["']kind))["']?\s{0,20}:\s{0,20}["']?([^\s"',}#]+)"""
 )
 

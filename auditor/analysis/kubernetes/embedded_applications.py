@@ -1,5 +1,6 @@
 """Converts the values of a chart to the Applications and ApplicationSets of Argo CD that it creates."""
 
+import re
 from collections.abc import Iterator
 from contextlib import suppress
 
@@ -10,15 +11,14 @@ from auditor.analysis.kubernetes.objects import Object, objects
 from auditor.analysis.kubernetes.releases import deployed_sources, releases
 from auditor.readers.text.document import Document
 from auditor.readers.text.node_builder import build_node, parse_embedded
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError
 
 _VERSION = "argoproj.io/v1alpha1"
 # upstream: argoproj/argo-helm charts/argocd-apps/values.yaml, since 0.0.1
 _SPECS = {"applications": "Application", "additionalApplications": "Application", "applicationsets": "ApplicationSet"}
-_OBJECTS = compile_lazily(r"(?i)^(?:extra|additional|raw)|(?:objects|manifests|resources|templates)$")
+_OBJECTS = re.compile(r"(?i)^(?:extra|additional|raw)|(?:objects|manifests|resources|templates)$")
 """Matches the keys that contain complete objects."""
-_ESCAPED = compile_lazily(r"\{\{ *[`\"]([^`\"]{0,200})[`\"] *\}\}")
+_ESCAPED = re.compile(r"\{\{ *[`\"]([^`\"]{0,200})[`\"] *\}\}")
 """Matches an expression for Argo CD in a value that the chart renders as a template."""
 _MAX_DEPTH = 2
 """Levels of dependencies and sections above the keys."""

@@ -10,16 +10,15 @@ from typing import Any
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import items
 from auditor.readers.text import files
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
 Parameters = dict[str, str]
 """Name in an expression, such as `path.basename` -> value."""
 MAX_PARAMETERS = 2_000
-EXPRESSION = compile_lazily(r"\{\{([^{}]*)\}\}")
-_INDEX = compile_lazily(r"index\s+\.?([\w.]+)\s+\"?(\w+)\"?")
-_BRACKETS = compile_lazily(r"^path(?:\.segments)?\[(\d+)\]$")
-_NOT_NORMAL = compile_lazily(r"[^-a-z0-9.]")
+EXPRESSION = re.compile(r"\{\{([^{}]*)\}\}")
+_INDEX = re.compile(r"index\s+\.?([\w.]+)\s+\"?(\w+)\"?")
+_BRACKETS = re.compile(r"^path(?:\.segments)?\[(\d+)\]$")
+_NOT_NORMAL = re.compile(r"[^-a-z0-9.]")
 
 
 def fill(text: str, parameters: Mapping[str, str]) -> str:

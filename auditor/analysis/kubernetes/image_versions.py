@@ -1,13 +1,13 @@
 """Separate the tags and digests in `images` from the rest of a kustomization. A release often changes nothing else."""
 
+import re
 from pathlib import Path
 
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, parse
 
-_VERSION = compile_lazily(r"\w[\w.:-]*")
-_NUMBER = compile_lazily(r"\bv?[0-9a-f]+\b")
+_VERSION = re.compile(r"\w[\w.:-]*")
+_NUMBER = re.compile(r"\bv?[0-9a-f]+\b")
 _SEARCHED_START = 4096
 """Discovery finds some keys only within this number of bytes, so the size of a larger file matters."""
 

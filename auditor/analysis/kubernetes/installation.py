@@ -8,10 +8,9 @@ from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS
 from auditor.analysis.vocabulary.controllers import CONTROLLERS, ENGINES
 from auditor.readers.text.files import TERRAFORM
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, is_template
 
-_UPSTREAM = compile_lazily(
+_UPSTREAM = re.compile(
     r"(?:^|[/:])(?:argoproj/(argo-rollouts)|fluxcd/(flagger)|kyverno/(kyverno)|sigstore/(policy-controller))"
     r"(?:$|[:@?]|\.git|/+(?:releases|manifests|kustomize|config|[^/]+/(?:manifests|config))\b)"
 )
@@ -23,8 +22,8 @@ _OBJECTS = frozenset({"HelmRelease", "Application", "ApplicationSet", "HelmChart
 CHARTS = _OBJECTS | {HELMFILE, HELM_RELEASE}
 """Kinds of objects that install a chart: of Flux, Argo CD, K3s, kustomize, helmfile and Terraform."""
 _FETCHING = (b"helm.toolkit.fluxcd.io/", b"source.toolkit.fluxcd.io/", b"helm.cattle.io/")
-_RELEASES = compile_lazily(rb"releases:(?<![^\n]releases:)")
-_OBJECT = compile_lazily(rb"^apiVersion:", re.MULTILINE)
+_RELEASES = re.compile(rb"releases:(?<![^\n]releases:)")
+_OBJECT = re.compile(rb"^apiVersion:", re.MULTILINE)
 _TELLING = _OBJECTS | {"HelmChartConfig", "OCIRepository", "ConfigMap", "Secret", "Deployment", "List"}
 
 

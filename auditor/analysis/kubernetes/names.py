@@ -1,6 +1,7 @@
 """Finds the files that kustomizations and tests refer to, without building them."""
 
 import contextlib
+import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from os.path import isfile, normpath
 from pathlib import Path
@@ -8,7 +9,6 @@ from pathlib import Path
 from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.readers.folders import shared_path
 from auditor.readers.text.kustomization_keys import parse_kustomization_file
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
 # upstream: kubernetes-sigs/kustomize api/konfig/general.go, since 5.0
@@ -18,7 +18,7 @@ TESTS = frozenset({"kyverno-test.yaml", "kyverno-test.yml", "chainsaw-test.yaml"
 """File names that mark a folder as a test of Kyverno or Chainsaw. Its manifests are not applied to a cluster."""
 TEST_GROUPS = ("cli.kyverno.io", "chainsaw.kyverno.io")
 """API groups of the objects in these files."""
-_WORD = compile_lazily(rb"[^\s'\"\[\]{},:#%]{1,400}")
+_WORD = re.compile(rb"[^\s'\"\[\]{},:#%]{1,400}")
 MOST_WORDS = 20_000
 _LISTS = ("resources", "bases", "components")
 

@@ -3,6 +3,7 @@
 An unknown value becomes OPEN. If a condition is unknown, all of its branches are kept.
 """
 
+import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -14,11 +15,10 @@ from auditor.analysis.kubernetes.template_functions import MAX_DEPTH, MAX_TEXT, 
 from auditor.analysis.kubernetes.template_syntax import Action, Text, parse_template, split_action
 from auditor.analysis.kubernetes.values import OPEN
 from auditor.readers.text.node_builder import with_lines
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
 MAX_STEPS = 100_000
-_RELEASE = compile_lazily(r"(?<![\w)])\.Release\.")
+_RELEASE = re.compile(r"(?<![\w)])\.Release\.")
 
 
 class Rendered(Struct, frozen=True):

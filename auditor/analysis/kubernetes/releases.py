@@ -11,7 +11,6 @@ from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import is_open, items
 from auditor.analysis.vocabulary.controllers import FLAGGER
 from auditor.readers.text import scalars
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 Layer = tuple[str, Node]
@@ -20,7 +19,7 @@ the chart; `beside`: a file beside the object; `held`: a ConfigMap or Secret; `s
 values that cannot be read."""
 FILE = "file"
 """Tag of a value that is the content of a file beside the object. The node's text is the path."""
-_INDEXED = compile_lazily(r"[\[{]")
+_INDEXED = re.compile(r"[\[{]")
 _HELMFILE_CHANGES = ("jsonPatches", "strategicMergePatches", "transformers", "postRenderer")
 
 

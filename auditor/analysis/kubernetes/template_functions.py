@@ -6,13 +6,12 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 from auditor.analysis.kubernetes.values import OPEN
-from auditor.readers.text.regex import compile_lazily
 
 UNKNOWN = OPEN
 MAX_TEXT = 1024 * 1024
 """Maximum length of a value, and of the output of a template."""
 MAX_DEPTH = 30
-_TOKEN = compile_lazily(r'"(?>[^"\\\n]|\\.)*+"|`[^`]*+`|\)(?:\.\w+)*|[(|]|[^\s()|"`]+')
+_TOKEN = re.compile(r'"(?>[^"\\\n]|\\.)*+"|`[^`]*+`|\)(?:\.\w+)*|[(|]|[^\s()|"`]+')
 _CONSTANTS = {"true": True, "false": False, "nil": None}
 _ENVIRONMENT_VARIABLES = ("ENV", "ENVIRONMENT")
 """Variables that usually contain the name of the environment."""

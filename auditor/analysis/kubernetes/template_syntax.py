@@ -4,12 +4,10 @@ import re
 
 from msgspec import Struct
 
-from auditor.readers.text.regex import compile_lazily
-
-_ACTION = compile_lazily(
+_ACTION = re.compile(
     r'(?s)\{\{(-\s)?\s*+(/\*.*?\*/|(?>"(?>[^"\\\n]|\\.)*+"|`[^`]*+`|(?!\s-\}\}|\}\})[^"`])*+)\s*?(\s-)?\}\}'
 )
-_KEYWORD = compile_lazily(r"(?s)(?:(if|with|range|define|block|else|end)\b)?\s*(?:(\$[\w$, ]*+)(:?=))?(.*)")
+_KEYWORD = re.compile(r"(?s)(?:(if|with|range|define|block|else|end)\b)?\s*(?:(\$[\w$, ]*+)(:?=))?(.*)")
 _BLOCKS = frozenset({"if", "with", "range", "define", "block"})
 
 

@@ -1,18 +1,18 @@
 """Reads typed values of an object. A value of the wrong type is a defect, because the API server rejects the object."""
 
+import re
 from collections.abc import Iterator
 from typing import TypeGuard
 
 from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.text.document import Document
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.validation_rules import describe_value
 from auditor.readers.text.yaml import Node
 
 OPEN = "$()"
 """Stands for a value, or a part of one, that is unknown."""
-_SUBSTITUTED = compile_lazily(r"\$\(|\$\{|\{\{")
+_SUBSTITUTED = re.compile(r"\$\(|\$\{|\{\{")
 """Matches placeholders that Kubernetes, Flux, an ApplicationSet, Terraform or helmfile replaces."""
 
 

@@ -5,8 +5,6 @@ from typing import Literal
 
 from msgspec import Struct, structs
 
-from auditor.readers.text.regex import compile_lazily
-
 Verb = Literal[
     "create",
     "drop",
@@ -49,7 +47,7 @@ GENERATED = "generated"
 """`what` of a new table with columns that are only known at run time, or of `no default` if the new default may be
 NULL."""
 
-_QUOTES = compile_lazily(r'"([^"]*)"|`([^`]*)`|\[([^\]]*)\]')
+_QUOTES = re.compile(r'"([^"]*)"|`([^`]*)`|\[([^\]]*)\]')
 
 
 class Opaque(Exception):

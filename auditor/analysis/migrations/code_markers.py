@@ -1,35 +1,36 @@
 """Recognize migrations in programming languages by the library that they use. Their files can have any name."""
 
+import re
+
 from auditor.analysis.migrations.presence import LANGUAGES, is_test
-from auditor.readers.text.regex import compile_lazily
 
 BUILDER_SUFFIXES = (".cjs", ".cs", ".exs", ".js", ".mjs", ".php", ".ts")
 """The languages that the package `builders` reads."""
-_SCRIPT = compile_lazily(
+_SCRIPT = re.compile(
     rb"\bimplements\s+MigrationInterface\b"  # TypeORM
     rb"|\bclass\s+\w+\s+extends\s+Migration\b"  # MikroORM
     rb"|\b(?:queryInterface|pgm)\s*\.\s*(?:create|drop|add|remove|rename|change|alter)(?:Table|Column)"
     rb"|\bup\b[^\n]{0,120}\n(?:[^\n]{0,200}\n){0,5}?[^\n]{0,80}\b(?:knex|db)\s*\.\s*schema\b"  # Knex, Kysely
 )
-_JVM = compile_lazily(
+_JVM = re.compile(
     rb"(?:\bextends|\bimplements|:)\s+(?:Base)?JavaMigration\b"  # Flyway
     rb"|@Change(?:Unit|Set)\s*\("  # Mongock, Mongobee
 )
 _MARKERS = {
-    "C#": compile_lazily(
+    "C#": re.compile(
         rb"[\[,][ \t]*(?:FluentMigrator\.)?\w{0,40}Migration(?:Attribute)?\("
         rb"|\bUp\(\s*MigrationBuilder\b"  # Entity Framework
     ),
-    "Elixir": compile_lazily(rb"\buse\s+Ecto\.Migration\b"),
-    "Go": compile_lazily(
+    "Elixir": re.compile(rb"\buse\s+Ecto\.Migration\b"),
+    "Go": re.compile(
         rb"\b(?:gormigrate|xormigrate|migrate|darwin)\.Migration\s*\{"
         rb"|\b[mM]igrations\.(?:Must)?Register(?:Tx)?\("  # Bun, go-pg
         rb"|\.Migrator\(\)\s*\.(?:Drop|Rename|Alter)(?:Column|Table)\("  # GORM
         rb"|\bgoose\.Add\w*Migration"
     ),
     "Java": _JVM,
-    "PHP": compile_lazily(rb"\bextends\s+(?:Abstract)?Migration\b"),  # Doctrine, Phinx, Laravel
-    "Rust": compile_lazily(rb"\bimpl\s+MigrationTrait\s+for\b"),  # SeaORM
+    "PHP": re.compile(rb"\bextends\s+(?:Abstract)?Migration\b"),  # Doctrine, Phinx, Laravel
+    "Rust": re.compile(rb"\bimpl\s+MigrationTrait\s+for\b"),  # SeaORM
     "JavaScript": _SCRIPT,
 }
 

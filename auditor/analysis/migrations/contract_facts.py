@@ -16,9 +16,8 @@ from auditor.model.gap import Gap, gap_at
 from auditor.model.ids import join_id
 from auditor.model.place import At
 from auditor.model.record import Fact, Remark
-from auditor.readers.text.regex import compile_lazily
 
-DECLARES = compile_lazily(r"\bcontract-of:[ \t]*[\"']?([^\s\"',;]+)", re.IGNORECASE)
+DECLARES = re.compile(r"\bcontract-of:[ \t]*[\"']?([^\s\"',;]+)", re.IGNORECASE)
 _MOST = 500
 _KINDS: dict[Change, str] = {"drop table": "drop", "drop column": "drop"}
 _WHOLE = frozenset({"drop table", "drop"})

@@ -3,7 +3,6 @@
 import re
 
 from auditor.analysis.migrations.actions import Column, Type
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "datatypes.yaml")
@@ -26,9 +25,7 @@ _TEXTS = {
 _BYTES = {"tinyblob": 255, "smallblob": 2**16 - 1, "blob": _ENDLESS, "mediumblob": 2**24 - 1, "longblob": _ENDLESS}
 _NAMES = _LISTS.mapping("synonyms")
 _STANDARD = frozenset({*_NAMES.values(), *_WHOLE, *_TEXTS, *_BYTES, "array", "date", "enum", "interval", "time"})
-_WRITTEN = compile_lazily(
-    r"\s*([A-Za-z_][\w ]*?)\s*(?:\(([^)]*)\))?\s*(unsigned)?\s*(\[\s*\d*\s*\])?\s*\Z", re.IGNORECASE
-)
+_WRITTEN = re.compile(r"\s*([A-Za-z_][\w ]*?)\s*(?:\(([^)]*)\))?\s*(unsigned)?\s*(\[\s*\d*\s*\])?\s*\Z", re.IGNORECASE)
 
 
 def type_by_name(name: str, sizes: tuple[int, ...] = (), values: tuple[str, ...] = (), *, many: bool = False) -> Type:

@@ -13,10 +13,9 @@ from auditor.readers.folders import is_in_dependencies
 from auditor.readers.git.placeholders import mark_search
 from auditor.readers.text import memo
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, decode
 
-_ASIDE = compile_lazily(r"<!--.*?(?:-->|\Z)", re.DOTALL)
+_ASIDE = re.compile(r"<!--.*?(?:-->|\Z)", re.DOTALL)
 
 
 def documented_policies(text: str) -> tuple[list[str], int]:

@@ -1,15 +1,15 @@
 """Decode migrations that are saved in different encodings."""
 
 import codecs
+import re
 
 from auditor.analysis.migrations.sql.dumps import remove_rows
 from auditor.readers.text.files import MAX_BYTES
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, decode
 
 _TOLERANT = (".cjs", ".cs", ".java", ".js", ".kt", ".mjs", ".php", ".sql", ".ts")
-_BINARY = compile_lazily(rb"[\x00-\x08\x0e-\x1f\x7f]")
-_WIDE = compile_lazily(rb"[\x80-\xff][\\`]")
+_BINARY = re.compile(rb"[\x00-\x08\x0e-\x1f\x7f]")
+_WIDE = re.compile(rb"[\x80-\xff][\\`]")
 """In Shift JIS, Big5 and GBK, the second byte of a character can be a backslash or backtick, which would change where a
 text ends."""
 

@@ -19,7 +19,6 @@ from auditor.analysis.migrations.presence import (
 )
 from auditor.analysis.migrations.settings import DIALECTS, Settings, is_settings_file
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "finding.yaml")
@@ -30,49 +29,49 @@ _BUILT_OR_NOT_RUN = NOT_RUN | {"__tests__", "build", "dist"}
 _LIKELY = _LISTS.words("schema_folders")
 _READS = frozenset({"report", "reports", "query", "queries", "analytics", "dashboards", "benchmark", "benchmarks"})
 _BACK = frozenset({"down", "rollback", "rollbacks", "revert", "undo", "seeds", "seed"})
-_NUMBERED = compile_lazily(r"(?:[vV]|[Ss]cript_?|[Mm]igration_?)?\d[\d._-]*")
-_FLYWAY = compile_lazily(r"(?:[VUB]\d[\d._]*|R)__.+\.(?:sql|java|kt)")
-_DOWN = compile_lazily(r"(?:.+[._-])?(?:down|undo|rollback|revert)\.sql|U\d[\d._]*__.+\.sql", re.IGNORECASE)
-_NO_MIGRATION = compile_lazily(r"(?:seeds?|schema|structure|dump|fixtures?|latest)(?:[._-].*)?\.sql", re.IGNORECASE)
-_DUMP = compile_lazily(r"(?:\b|_)(?:backup|dump|export)(?:\b|_)", re.IGNORECASE)
-_UP = compile_lazily(r"\d+_.+\.up\.sql")
+_NUMBERED = re.compile(r"(?:[vV]|[Ss]cript_?|[Mm]igration_?)?\d[\d._-]*")
+_FLYWAY = re.compile(r"(?:[VUB]\d[\d._]*|R)__.+\.(?:sql|java|kt)")
+_DOWN = re.compile(r"(?:.+[._-])?(?:down|undo|rollback|revert)\.sql|U\d[\d._]*__.+\.sql", re.IGNORECASE)
+_NO_MIGRATION = re.compile(r"(?:seeds?|schema|structure|dump|fixtures?|latest)(?:[._-].*)?\.sql", re.IGNORECASE)
+_DUMP = re.compile(r"(?:\b|_)(?:backup|dump|export)(?:\b|_)", re.IGNORECASE)
+_UP = re.compile(r"\d+_.+\.up\.sql")
 _PAIRED = frozenset({"up.sql", "migration.sql", "down.sql"})
-_OWN_FOLDER = compile_lazily(r"(?:.*/)?\d{4,}_[^/]+/(?:up|migration)\.sql")
+_OWN_FOLDER = re.compile(r"(?:.*/)?\d{4,}_[^/]+/(?:up|migration)\.sql")
 """A migration in a folder of its own, whose name begins with a number or time."""
-_VERSION_FOLDER = compile_lazily(r"(?:v|ver|version|r|rel|release)?[._-]?\d+(?:[._-]\d+)*", re.IGNORECASE)
+_VERSION_FOLDER = re.compile(r"(?:v|ver|version|r|rel|release)?[._-]?\d+(?:[._-]\d+)*", re.IGNORECASE)
 _CODE = (
-    (compile_lazily(r"(?:.*/)?migrations/\d{4}_\w+\.py"), "Python"),
-    (compile_lazily(r"(?:.*/)?(?:alembic|migrations?)/versions/\w+\.py"), "Python"),
-    (compile_lazily(r"(?:.*/)?db/(?:\w+_)?migrate/\d+_[\w.]+\.rb"), "Ruby"),
-    (compile_lazily(r"(?:.*/)?migrations?/(?:.*/)?(?:[vV]|Migration)?\d[\w.-]*\.(?:js|ts|cjs|mjs)"), "JavaScript"),
-    (compile_lazily(r"(?:.*/)?\w*[mM]igrations?/(?:.*/)?(?:Version)?\d[\w.-]*\.php"), "PHP"),
-    (compile_lazily(r"(?:.*/)?migrations/\d{8,}_\w+\.exs"), "Elixir"),
-    (compile_lazily(r"(?:.*/)?migrations?/(?:.*/)?(?:m\d+_\w+|V\d\w*__\w+)\.rs"), "Rust"),
-    (compile_lazily(r"(?:.*/)?migrations?/\d[\w.-]*\.go"), "Go"),
+    (re.compile(r"(?:.*/)?migrations/\d{4}_\w+\.py"), "Python"),
+    (re.compile(r"(?:.*/)?(?:alembic|migrations?)/versions/\w+\.py"), "Python"),
+    (re.compile(r"(?:.*/)?db/(?:\w+_)?migrate/\d+_[\w.]+\.rb"), "Ruby"),
+    (re.compile(r"(?:.*/)?migrations?/(?:.*/)?(?:[vV]|Migration)?\d[\w.-]*\.(?:js|ts|cjs|mjs)"), "JavaScript"),
+    (re.compile(r"(?:.*/)?\w*[mM]igrations?/(?:.*/)?(?:Version)?\d[\w.-]*\.php"), "PHP"),
+    (re.compile(r"(?:.*/)?migrations/\d{8,}_\w+\.exs"), "Elixir"),
+    (re.compile(r"(?:.*/)?migrations?/(?:.*/)?(?:m\d+_\w+|V\d\w*__\w+)\.rs"), "Rust"),
+    (re.compile(r"(?:.*/)?migrations?/\d[\w.-]*\.go"), "Go"),
     (
-        compile_lazily(
+        re.compile(
             r"(?:.*/)?\w*Migrations?/(?:.*/)?(?:(?:[Mm]igration|[MVmv]|[Vv]ersion)?_?)\d[\w.-]*(?<!\.Designer)\.cs"
         ),
         "C#",
     ),
-    (compile_lazily(r"(?:.*/)?[VRB]\w*__\w+\.(?:java|kt)"), "Java"),
+    (re.compile(r"(?:.*/)?[VRB]\w*__\w+\.(?:java|kt)"), "Java"),
 )
-_IN_CHANGELOG = compile_lazily(r"db\.changelog|(?:^|/)(?:changelog|liquibase)/.+\.(?:xml|ya?ml|json)\Z")
-_PGROLL = compile_lazily(r"(?:.*/)?(?:migrations?|pgroll)/\d[\w.-]*\.(?:json|ya?ml)")
-_OPERATIONS = compile_lazily(rb"operations[\"']?\s*:")
-_GOOSE = compile_lazily(rb"^[ \t]*--[ \t]*\+goose[ \t]+Up\b", re.MULTILINE | re.IGNORECASE)
-_MARKED = compile_lazily(
+_IN_CHANGELOG = re.compile(r"db\.changelog|(?:^|/)(?:changelog|liquibase)/.+\.(?:xml|ya?ml|json)\Z")
+_PGROLL = re.compile(r"(?:.*/)?(?:migrations?|pgroll)/\d[\w.-]*\.(?:json|ya?ml)")
+_OPERATIONS = re.compile(rb"operations[\"']?\s*:")
+_GOOSE = re.compile(rb"^[ \t]*--[ \t]*\+goose[ \t]+Up\b", re.MULTILINE | re.IGNORECASE)
+_MARKED = re.compile(
     rb"^[ \t]*(?:--[ \t]*\+migrate[ \t]+up\b|--[ \t]*migrate:[ \t]*up\b|#[ \t]*---[ \t]*!Ups\b"
     rb"|--[ \t]*//[ \t]*@UNDO\b|-{4,}[ \t]*create above)",
     re.MULTILINE | re.IGNORECASE,
 )
 """Lines that only a migration tool reads: sql-migrate, dbmate, Play, MyBatis Migrations, tern."""
-_FORMATTED = compile_lazily(rb"\A\s*--[ \t]*liquibase[ \t]+formatted[ \t]+sql", re.IGNORECASE)
-_LOGS = compile_lazily(r"changelog|liquibase", re.IGNORECASE)
-_CHANGELOG = compile_lazily(rb"databaseChangeLog")
+_FORMATTED = re.compile(rb"\A\s*--[ \t]*liquibase[ \t]+formatted[ \t]+sql", re.IGNORECASE)
+_LOGS = re.compile(r"changelog|liquibase", re.IGNORECASE)
+_CHANGELOG = re.compile(rb"databaseChangeLog")
 _VENDORS = _LISTS.words("database_folders")
-_SUFFIX = compile_lazily(rf"\.({'|'.join(DIALECTS)})\.(?:up\.|down\.)?sql\Z", re.IGNORECASE)
-_PLAIN = compile_lazily(r"\.(?:up\.|down\.)?sql\Z", re.IGNORECASE)
+_SUFFIX = re.compile(rf"\.({'|'.join(DIALECTS)})\.(?:up\.|down\.)?sql\Z", re.IGNORECASE)
+_PLAIN = re.compile(r"\.(?:up\.|down\.)?sql\Z", re.IGNORECASE)
 
 
 _NOTHING = Declarations()

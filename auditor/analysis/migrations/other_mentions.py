@@ -7,13 +7,12 @@ from auditor.analysis.migrations.migration_files import MigrationFiles
 from auditor.analysis.migrations.releases.releases import Release, Releases
 from auditor.analysis.migrations.steps import Folder
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
-_WORD = compile_lazily(r"\w+")
-_OF_TRIGGERS = compile_lazily(r"\bfunction\s+(\w+)\s*\([^)]*\)\s*returns\s+trigger\b")
+_WORD = re.compile(r"\w+")
+_OF_TRIGGERS = re.compile(r"\bfunction\s+(\w+)\s*\([^)]*\)\s*returns\s+trigger\b")
 """Trigger functions, which code does not call."""
 _DUMPS = ("schema.rb", "structure.sql")
-_TABLE = compile_lazily(r"^\s*(?:create_table\s+\"|CREATE TABLE (?:public\.)?)(\w+)", re.MULTILINE)
+_TABLE = re.compile(r"^\s*(?:create_table\s+\"|CREATE TABLE (?:public\.)?)(\w+)", re.MULTILINE)
 
 
 class UnparsedMigrations:

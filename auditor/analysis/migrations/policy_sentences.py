@@ -4,35 +4,34 @@ import re
 from collections.abc import Iterator
 
 from auditor.analysis.migrations.topics import has_match, is_about_migrations
-from auditor.readers.text.regex import compile_lazily
 
-_ITEM = compile_lazily(r"\s*(?:[-*+|]|\d+[.)])\s|\s*\|")
-_OPEN = compile_lazily(
+_ITEM = re.compile(r"\s*(?:[-*+|]|\d+[.)])\s|\s*\|")
+_OPEN = re.compile(
     r"\b(?:TODO|TBD|FIXME|tbc)\b|\bto be (?:written|done|decided|defined)\b|\bcoming soon\b|\blorem ipsum\b|\bplaceholder\b",
     re.IGNORECASE,
 )
-_NO = compile_lazily(
+_NO = re.compile(
     r"\b(?:not|never|don['’]t|doesn['’]t|isn['’]t|aren['’]t|without|no longer|instead of|skip|ignore|unlike|optional)\b[^,;:.!?]{0,40}\Z",
     re.IGNORECASE,
 )
-_NO_AFTER = compile_lazily(
+_NO_AFTER = re.compile(
     r"\A[^,;:.!?]{0,12}\b(?:is|are|was)(?:\s+not\b|n['’]t\b|\s+optional\b|\s+overkill\b)", re.IGNORECASE
 )
 _SAYS = {
-    "forward-only": compile_lazily(
+    "forward-only": re.compile(
         r"\bforward[- ]only\b|\b(?:roll|fix(?:es|ed)?|fixing|rolls|rolled)[- ]forward\b"
         r"|\bno\s+`?(?:goose\s+)?(?:down|undo|rollback)\b|\bno\s+\S+\s+(?:down|undo)\b"
         r"|\bcorrective migrations?\b"
         r"|\bcorrected by (?:another|a new) migration\b|\bnever\s+(?:run|use|roll|write)s?\b[^.\n]{0,40}\b(?:down|back|undo)\b",
         re.IGNORECASE,
     ),
-    "expand/contract": compile_lazily(r"\bexpand\b[^.\n]{0,30}\bcontract\b|\bparallel change\b", re.IGNORECASE),
-    "compatible": compile_lazily(
+    "expand/contract": re.compile(r"\bexpand\b[^.\n]{0,30}\bcontract\b|\bparallel change\b", re.IGNORECASE),
+    "compatible": re.compile(
         r"\bbackwards?[- ]compatib|\b(?:previous|before it|prior|old|older|last)\b[^.\n]{0,30}"
         r"\b(?:code|deploy|release|version)|\bcode of the (?:deploy|release) before\b",
         re.IGNORECASE,
     ),
-    "destructive gate": compile_lazily(r"\bdestructive\b", re.IGNORECASE),
+    "destructive gate": re.compile(r"\bdestructive\b", re.IGNORECASE),
 }
 _KEYWORDS = {
     "forward-only": ("forward", "down", "undo", "back", "correct"),

@@ -2,10 +2,8 @@
 
 import re
 
-from auditor.readers.text.regex import compile_lazily
-
 _DOCUMENT_SUFFIXES = (".md", ".markdown", ".rst", ".adoc", ".txt")
-_DOCUMENT = compile_lazily(
+_DOCUMENT = re.compile(
     r"(?:docs?|documentation)/.+\.(?:md|markdown|rst|adoc|txt)"
     r"|(?!(?:(?!docs?/|documentation/)[^/]+/)*(?:tests?|testdata|fixtures)/)"  # these folders describe tests
     r"(?:(?:[^/]+/)?(?:README|CONTRIBUTING)[^/]*"
@@ -13,7 +11,7 @@ _DOCUMENT = compile_lazily(
     r"|.+/(?:README|MIGRATIONS?|[^/]*migration[^/]*)\.(?:md|markdown|rst))",
     re.IGNORECASE,
 )
-_DATABASE_CODE = compile_lazily(
+_DATABASE_CODE = re.compile(
     r"/(?i:data|database|datastore|db|persistence|schema|sqlstore|storage|store)(?:/[^/]+|\.\w+)\Z"
 )
 """A file that has the name of the database layer, or is directly in such a folder."""

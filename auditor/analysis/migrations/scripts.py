@@ -18,20 +18,19 @@ from auditor.analysis.migrations.sql.splitting import cut
 from auditor.analysis.migrations.steps import Folder, Key, Statement, StatementAction, Step
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import MAX_BYTES
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError
 
 NO_GOOSE_UP = "goose rejects a file without `-- +goose Up` and stops"
-_MARK = compile_lazily(
+_MARK = re.compile(
     r"[ \t]*--[ \t]*\+goose[ \t]+(?P<goose>.*)|[ \t]*--[ \t]*\+migrate[ \t]+(?P<migrate>\w+).*"
     r"|[ \t]*--[ \t]*migrate:[ \t]*(?P<dbmate>up|down)\b.*|[ \t]*#[ \t]*---[ \t]*!(?P<play>Ups|Downs).*"
     r"|[ \t]*-{4,}[ \t]*create above[ \t]*/[ \t]*(?P<tern>drop) below.*|[ \t]*--[ \t]*//[ \t]*(?P<mybatis>@UNDO)\b.*",
     re.IGNORECASE,
 )
-_FLYWAY = compile_lazily(r"(?P<kind>[VB])(?P<version>\d[\d._]*)__|(?P<again>R)__")
-_VERSION = compile_lazily(r"(?:[vV]|[Ss]cript_?|[Mm]igration_?)?(\d+(?:[._-]\d+)*)")
-_GOOSE = compile_lazily(r"^[ \t]*--[ \t]*\+goose[ \t]+up\b", re.MULTILINE | re.IGNORECASE)
-_UP = compile_lazily(r"\.up\.sql\Z|\.sql\Z", re.IGNORECASE)
+_FLYWAY = re.compile(r"(?P<kind>[VB])(?P<version>\d[\d._]*)__|(?P<again>R)__")
+_VERSION = re.compile(r"(?:[vV]|[Ss]cript_?|[Mm]igration_?)?(\d+(?:[._-]\d+)*)")
+_GOOSE = re.compile(r"^[ \t]*--[ \t]*\+goose[ \t]+up\b", re.MULTILINE | re.IGNORECASE)
+_UP = re.compile(r"\.up\.sql\Z|\.sql\Z", re.IGNORECASE)
 
 
 def folder(

@@ -7,7 +7,6 @@ from msgspec import Struct
 
 from auditor.analysis.migrations.python.django_apps import app_label
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "settings.yaml")
@@ -31,13 +30,13 @@ DIALECTS = {
 GRAMMARS = {"cockroach": "postgres"}
 """Dialects that are parsed with the grammar of another dialect."""
 KNOWN = frozenset(DIALECTS.values())
-_SCRIPTS = compile_lazily(r"^\s*script_location\s*=\s*(\S+)", re.MULTILINE)
-_CHANGE = compile_lazily(r"^(?![%@#\s])(\S+)", re.MULTILINE)
-_PROVIDER = compile_lazily(r"""["']?(?:dialect|provider)["']?\s*[:=]\s*["'](\w+)["']""")
+_SCRIPTS = re.compile(r"^\s*script_location\s*=\s*(\S+)", re.MULTILINE)
+_CHANGE = re.compile(r"^(?![%@#\s])(\S+)", re.MULTILINE)
+_PROVIDER = re.compile(r"""["']?(?:dialect|provider)["']?\s*[:=]\s*["'](\w+)["']""")
 _NAMES = _LISTS.words("settings_files")
-_ADAPTER = compile_lazily(r"^\s+adapter:\s*[\"']?(\w+)", re.MULTILINE)
-_PRODUCTION = compile_lazily(r"^production:.*?(?=^\w|\Z)", re.MULTILINE | re.DOTALL)
-_GEMS = compile_lazily(r"^\s*gem\s*\(?\s*[\"'](pg|mysql2|trilogy|sqlite3)[\"']", re.MULTILINE)
+_ADAPTER = re.compile(r"^\s+adapter:\s*[\"']?(\w+)", re.MULTILINE)
+_PRODUCTION = re.compile(r"^production:.*?(?=^\w|\Z)", re.MULTILINE | re.DOTALL)
+_GEMS = re.compile(r"^\s*gem\s*\(?\s*[\"'](pg|mysql2|trilogy|sqlite3)[\"']", re.MULTILINE)
 _RAILS = {"postgresql": "postgres", "postgis": "postgres", "pg": "postgres", "mysql2": "mysql", "trilogy": "mysql"}
 _RAILS |= {"sqlite3": "sqlite"}
 

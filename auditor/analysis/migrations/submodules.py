@@ -1,32 +1,30 @@
 """Determine which submodules that are not checked out may contain migrations."""
 
+import re
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from auditor.analysis.migrations.finding import NOT_RUN
 from auditor.readers.git.missing import submodule_names
 from auditor.readers.text import files
-from auditor.readers.text.regex import compile_lazily
 
 MAX_FILES = 100
-_WITHOUT_SCHEMA = compile_lazily(
+_WITHOUT_SCHEMA = re.compile(
     r"(?i)^docs?(?:/|$)|(?:^|/)(?:profiles?|themes?)(?:/|$)|(?:^|[/_-])(?:configs?|json[_-]?schemas?|secrets?|themes?|ya?ml)$"
     r"|(?:grafonnet|jsonnet|grafana-dashboards|googletest|forge-std|openzeppelin)[^/]*$|(?:^|[/_-])(?:fonts|icons|locales)$"
 )
 """Paths of submodules with documentation, settings, themes or libraries without a database."""
-_SERVICE = compile_lazily(r"(?i)api|app|back|core|model|schema|serv|stor(?:age|e)")
-_DATABASE = compile_lazily(
+_SERVICE = re.compile(r"(?i)api|app|back|core|model|schema|serv|stor(?:age|e)")
+_DATABASE = re.compile(
     r"(?i)sql|db\b|\bdb_|dbc|database|migrat|postg|\bpg|pg\b|psycopg|lib/pq|(?<!f)(?<!st)orm\b|alembic|cassandra"
     r"|clickhouse|diesel|django|doctrine|drizzle|entityframework|flyway|hibernate|jpa|knex|laravel|liquibase|mongo|oracle|prisma|rails"
     r"|sequel|supabase"
 )
-_DEPENDENCIES = compile_lazily(
+_DEPENDENCIES = re.compile(
     r"(?:^|/)(?:Cargo\.toml|Gemfile|Pipfile|build\.gradle(?:\.kts)?|(?:composer|package)\.json|go\.mod|mix\.exs|pom\.xml"
     r"|pyproject\.toml|requirements[^/]*\.txt)$|\.csproj$"
 )
-_SETTINGS = compile_lazily(
-    r"(?:^|/)(?:(?:docker-)?compose[^/]*\.ya?ml|\.gitmodules)$|^\.(?:github/workflows|gocdnext)/"
-)
+_SETTINGS = re.compile(r"(?:^|/)(?:(?:docker-)?compose[^/]*\.ya?ml|\.gitmodules)$|^\.(?:github/workflows|gocdnext)/")
 
 
 def select_possible(

@@ -2,10 +2,8 @@
 
 import re
 
-from auditor.readers.text.regex import compile_lazily
-
 _TOPICS = ("migration", "schema", "database", "column", "table", "ddl")
-_ABOUT = compile_lazily(r"\b(?:(?:migration|schema|database|column|table)s?|DDL)\b", re.IGNORECASE)
+_ABOUT = re.compile(r"\b(?:(?:migration|schema|database|column|table)s?|DDL)\b", re.IGNORECASE)
 _SPECIAL_I = "\u0130\u0131"
 """Letters that match `i` in patterns, but not after `casefold`."""
 

@@ -1,19 +1,19 @@
 """Find the names of the images that scripts, Compose files and skaffold build."""
 
+import re
 from collections.abc import Iterator
 
 from auditor.readers.text.images import split
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, parse
 
-_SCRIPT = compile_lazily(r"(?i)makefile|justfile|jenkinsfile.*|taskfile\.ya?ml|\.gitlab-ci\.yml|.*\.(?:sh|mk)")
-_DECLARATION = compile_lazily(r"(?:(?:docker-)?compose(?:[.-].*)?|skaffold)\.ya?ml")
-_BUILD = compile_lazily(
+_SCRIPT = re.compile(r"(?i)makefile|justfile|jenkinsfile.*|taskfile\.ya?ml|\.gitlab-ci\.yml|.*\.(?:sh|mk)")
+_DECLARATION = re.compile(r"(?:(?:docker-)?compose(?:[.-].*)?|skaffold)\.ya?ml")
+_BUILD = re.compile(
     r"\b(?:docker|podman|buildah|nerdctl) (?:(?:image )?push|(?:buildx )?(?:build|bud)\b[^\n;&|]{0,400}? (?:-t|--tag))"
     r"[ =]+[\"']?([^\s\"']{1,300})"
 )
-_ASSIGNMENT = compile_lazily(r"(?m)^[ \t]{0,40}(?:export )?(\w{1,60}) ?(?:[?:]?=|:) ?[\"']?([^\s\"']{1,300})")
-_VARIABLE = compile_lazily(r"\$[({]?(\w+)[)}]?")
+_ASSIGNMENT = re.compile(r"(?m)^[ \t]{0,40}(?:export )?(\w{1,60}) ?(?:[?:]?=|:) ?[\"']?([^\s\"']{1,300})")
+_VARIABLE = re.compile(r"\$[({]?(\w+)[)}]?")
 
 
 def may_build_images(name: str) -> bool:

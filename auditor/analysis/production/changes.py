@@ -1,5 +1,6 @@
 """Describe one change of a job: whether it deploys, and with which access."""
 
+import re
 from typing import Literal
 
 from msgspec import Struct
@@ -20,17 +21,16 @@ from auditor.analysis.vocabulary.purposes import (
 )
 from auditor.model.configuration import TARGET_SETTINGS, Scope
 from auditor.model.facts.actions import Touch
-from auditor.readers.text.regex import compile_lazily
 
 _DEPLOYING_COMMANDS = frozenset(
     {"create-invalidation", "run-command", "send-command", "ssh", "start-instance-refresh", "update-container"}
 )
 """Commands of cloud clients that run commands on servers, replace servers, or publish the files of a site."""
 OUTPUTS = "(?:_site|build|dist|out|public)"
-_FILLS_BUCKET = compile_lazily(rf"sync (?:-\S+ ){{0,4}}(?:\S{{1,200}}/)?{OUTPUTS}/? (?:gs|s3)://[\w.-]+/?(?: |$)")
+_FILLS_BUCKET = re.compile(rf"sync (?:-\S+ ){{0,4}}(?:\S{{1,200}}/)?{OUTPUTS}/? (?:gs|s3)://[\w.-]+/?(?: |$)")
 """The output of a build becomes the content of a whole bucket, as for a site."""
 PAGES_TOOLS = frozenset({"gh-pages", "github-pages"})
-_BYPRODUCT = compile_lazily(
+_BYPRODUCT = re.compile(
     r"(?:aws s3|gcloud storage|gsutil) (?:cp|r?sync) (?:\./)?"
     r"(?:\.\w*cache|coverage|htmlcov|(?:allure|coverage|playwright|test)-(?:reports?|results))/? "
     r"|aws (?:cloudwatch put-metric-data|ecr create-repository) |gcloud (?:artifacts repositories create|firebase test) "

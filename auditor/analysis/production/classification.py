@@ -41,14 +41,13 @@ from auditor.analysis.vocabulary.stages import (
 from auditor.analysis.vocabulary.words import split_words
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch
-from auditor.readers.text.regex import compile_lazily
 
-_LOGIN_URL = compile_lazily(r"^https?://\S+/(?:tokens?|login|access_tokens?)/?$")
-_HOST = compile_lazily(r"https?://[^/]+")
-_DOMAIN = compile_lazily(r"(://(?:[\w-]+\.){0,5})([\w-]+\.[a-z]+)(?![\w.-])")
+_LOGIN_URL = re.compile(r"^https?://\S+/(?:tokens?|login|access_tokens?)/?$")
+_HOST = re.compile(r"https?://[^/]+")
+_DOMAIN = re.compile(r"(://(?:[\w-]+\.){0,5})([\w-]+\.[a-z]+)(?![\w.-])")
 """A registered domain that can be named after its owner, such as `acme-dev.com`."""
-_PHASE = compile_lazily(r"(?i)(?<! to)(?<! on) stage$")
-NAME = compile_lazily(r"\w[\w-]*")
+_PHASE = re.compile(r"(?i)(?<! to)(?<! on) stage$")
+NAME = re.compile(r"\w[\w-]*")
 
 
 def read_changes(job: JobSigns, scope: Scope) -> list[Change]:

@@ -1,5 +1,7 @@
 """Find the changes whose sign is contradicted by another name in their job or pipeline."""
 
+import re
+
 from auditor.analysis.production.changes import (
     Change,
     has_declared_targets,
@@ -20,17 +22,16 @@ from auditor.analysis.vocabulary.purposes import (
 from auditor.analysis.vocabulary.stages import ends_with_other_environment, mentions_production, names_production
 from auditor.model.facts.actions import Touch
 from auditor.readers.text.references import mask_references
-from auditor.readers.text.regex import compile_lazily
 
 _REGISTRIES = frozenset({"acr", "artifacts", "codeartifact", "ecr", "ecr-public", "registry"})
-_UPLOADS_INSTALLER = compile_lazily(
+_UPLOADS_INSTALLER = re.compile(
     r"(?i)\b(?:gsutil|s3|storage) cp (?:(?!://| -).){0,300}"
     r"(?:\.(?:aab|apk|appimage|dmg|ipa|msix?|pkg|vsix)|(?:installer|setup)[^/]{0,80}\.(?:exe|run)) (?:\$|gs://|s3://)"
 )
-_BUILD_MODE = compile_lazily(r"^--prod|\.env\.prod|\$")
+_BUILD_MODE = re.compile(r"^--prod|\.env\.prod|\$")
 """Words that name production in other stages too, or whose value is unknown."""
-_BUILD_OPTION = compile_lazily(r"--build-target")
-_ANGULAR_OPTION = compile_lazily(r"--build-target|--configuration")
+_BUILD_OPTION = re.compile(r"--build-target")
+_ANGULAR_OPTION = re.compile(r"--build-target|--configuration")
 
 
 def has_production_job_name(change: Change) -> bool:

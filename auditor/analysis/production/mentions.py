@@ -1,6 +1,7 @@
 """Guess which namespaces and environments are production or staging if `scope` does not declare them, based on names in
 files and the deployments of jobs."""
 
+import re
 from collections.abc import Iterable
 
 from msgspec import Struct, field
@@ -19,9 +20,8 @@ from auditor.analysis.vocabulary.stages import (
 from auditor.model.configuration import Production, Scope, Stage
 from auditor.model.facts.pipelines import Job
 from auditor.model.ids import local_name, name_below
-from auditor.readers.text.regex import compile_lazily
 
-_NAMESPACE = compile_lazily(r"[a-z0-9](?:[a-z0-9-]*[a-z0-9])?")
+_NAMESPACE = re.compile(r"[a-z0-9](?:[a-z0-9-]*[a-z0-9])?")
 """Matches the names that Kubernetes accepts. Others, such as `SERVICE_NAME-prod`, are placeholders."""
 
 UNDECLARED = Scope(production=Production(namespaces=[], environments=[], secrets=[]))

@@ -1,5 +1,6 @@
 """Find the deployment of a job that only copies files or runs commands on a server, from the names around them."""
 
+import re
 from collections.abc import Sequence
 from itertools import pairwise
 from typing import Literal
@@ -24,23 +25,22 @@ from auditor.analysis.vocabulary.purposes import (
 )
 from auditor.model.facts.actions import Platform, Smoke, Touch
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 
 _STORAGE = frozenset({"gsutil", "s3", "storage"})
 _FOLDER_COPIES = frozenset({"--recursive", "-r", "rsync", "sync", "upload-batch"})
-_SERVED_FILE = compile_lazily(r"\.(?:css|html?|pdf|php|png|svg|wasm)$|(?:dist|html|public|site|www)/\*$")
-_KEEPS_FILES = compile_lazily(r"(?i)invalidat|purge|^put-(?:bucket|object)-")
-_PIPELINE = compile_lazily(
+_SERVED_FILE = re.compile(r"\.(?:css|html?|pdf|php|png|svg|wasm)$|(?:dist|html|public|site|www)/\*$")
+_KEEPS_FILES = re.compile(r"(?i)invalidat|purge|^put-(?:bucket|object)-")
+_PIPELINE = re.compile(
     r"\b(?:builds triggers run|pipelines (?:release create|run)|ssm send-command|start-pipeline-execution)\b"
 )
 """Commands that start a pipeline or a script through the API of a cloud."""
-_PIPELINE_URL = compile_lazily(
+_PIPELINE_URL = re.compile(
     r"(?i:bamboo|buildkite|circleci|jenkins|rundeck|teamcity)|/buildWithParameters|/rest/api/\w+/queue/|/trigger/pipeline"
 )
-_DETAIL = compile_lazily(r"(?i)\([^()]*\)|\brestart\b")
-_OUTPUT_FOLDER = compile_lazily(rf"(?:^|/){OUTPUTS}[/*]*$")
-_BUCKET = compile_lazily(r"(?:gs|s3)://[^/]+")
-_PACKAGE = compile_lazily(r"\.(?:ear|jar|tar|tar\.gz|tgz|war|zip)$")
+_DETAIL = re.compile(r"(?i)\([^()]*\)|\brestart\b")
+_OUTPUT_FOLDER = re.compile(rf"(?:^|/){OUTPUTS}[/*]*$")
+_BUCKET = re.compile(r"(?:gs|s3)://[^/]+")
+_PACKAGE = re.compile(r"\.(?:ear|jar|tar|tar\.gz|tgz|war|zip)$")
 
 
 def mark_named_deployment(job: JobSigns) -> None:

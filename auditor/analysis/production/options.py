@@ -14,10 +14,9 @@ from auditor.model.configuration import Scope
 from auditor.model.evidence import Assumed
 from auditor.model.facts.actions import Touch
 from auditor.model.question import with_values
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
-MAY_BE_PRODUCTION = compile_lazily(
+MAY_BE_PRODUCTION = re.compile(
     r"(?i)(?<![a-z])(?:all|both|every\w*|default|main|master|stable|release|public|blue|green|canary|primary|secondary|dr"
     r"|eu|us|uk|ap|emea|apac|europe|asia|(?:north|south|east|west|central)+(?:eu|europe|us|asia)?)(?![a-z])|^$"
 )

@@ -1,5 +1,6 @@
 """Recognize deployments that only resemble those of production, by comparing them with the production jobs."""
 
+import re
 from collections.abc import Collection, Sequence
 from itertools import pairwise
 
@@ -28,16 +29,15 @@ from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch
 from auditor.model.ids import remove_label
 from auditor.model.place import At
-from auditor.readers.text.regex import compile_lazily
 
-_EARLY_STAGE = compile_lazily(r"(?i)(?<![a-z])(?<!from[ _-])(?:alpha|beta|unstable)$")
+_EARLY_STAGE = re.compile(r"(?i)(?<![a-z])(?<!from[ _-])(?:alpha|beta|unstable)$")
 _CHANNELS = frozenset({"alpha", "beta", "canary", "edge", "next", "nightly", "stable", "unstable"})
 EARLY_CHANNELS = _CHANNELS - {"canary", "edge", "stable"}
 """Channels that are stages of their own in a matrix of stages. A canary receives production traffic."""
-_LASTING_BRANCH = compile_lazily(r"(?i)main|master|trunk|stable|release|deploy|publish|hotfix|^[v*\d]")
-_REQUEST_TARGET = compile_lazily(r"(?i)^pr$|(?<![a-z])pr[-_]?[$\d]")
-_TARGET_OPTION = compile_lazily(r"(?is).*\b(?:zone|namespace|name|app|stage|env|environment|alias|workspace)=\S*\$")
-_SITE = compile_lazily(
+_LASTING_BRANCH = re.compile(r"(?i)main|master|trunk|stable|release|deploy|publish|hotfix|^[v*\d]")
+_REQUEST_TARGET = re.compile(r"(?i)^pr$|(?<![a-z])pr[-_]?[$\d]")
+_TARGET_OPTION = re.compile(r"(?is).*\b(?:zone|namespace|name|app|stage|env|environment|alias|workspace)=\S*\$")
+_SITE = re.compile(
     r"(?:--site|-s|--project|--project-name)="
     r"(?:\$\{\{ *(?:secrets|vars)\.(\w+?)(?:_NETLIFY|_VERCEL)?(?:_PROJECT|_SITE)?(?:_ID)? *\}\}|([\w-]+)|(?s:.*))"
 )

@@ -1,5 +1,6 @@
 """Find the deployments of images that a run pushes, if no command names them."""
 
+import re
 from collections.abc import Iterator, Sequence
 from itertools import islice
 
@@ -22,15 +23,14 @@ from auditor.analysis.vocabulary.stages import (
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import PULLED_IMAGE, ImageSetting, Publish, Touch, Trace
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
-_SELECTED = compile_lazily(r"(?:&&|\|\|) *'(\w+)'")
-_COMPOSE_IMAGE = compile_lazily(r"(?m)^ {1,20}image: \S{0,200}/([\w.-]+)")
-_CLOUD_REGISTRY = compile_lazily(
+_SELECTED = re.compile(r"(?:&&|\|\|) *'(\w+)'")
+_COMPOSE_IMAGE = re.compile(r"(?m)^ {1,20}image: \S{0,200}/([\w.-]+)")
+_CLOUD_REGISTRY = re.compile(
     r"(?i)^(?!.*public).*(?:(?<![a-z])ecr(?![a-z])|\.azurecr\.io/|gcr\.io/|-docker\.pkg\.dev/|registry\.digitalocean\.com/)"
 )
 """The registry of a cloud account. Most products can also serve public images."""
-_PRIVATE_REGISTRY = compile_lazily(r"(?i)\.dkr\.ecr\.|registry\.digitalocean\.com/")
+_PRIVATE_REGISTRY = re.compile(r"(?i)\.dkr\.ecr\.|registry\.digitalocean\.com/")
 """The registries that never allow anonymous access."""
 _MAX_FILES = 50
 

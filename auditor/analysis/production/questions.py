@@ -4,6 +4,7 @@ The question is a gap of the kind `job.touches.production`. Only the controls th
 the job. The other controls have no result for it if another job deploys.
 """
 
+import re
 from collections.abc import Container, Sequence
 
 from auditor.analysis.production.changes import PAGES_TOOLS, Change, has_declared_targets
@@ -40,13 +41,12 @@ from auditor.model.facts.actions import PossibleChange, Touch, UnknownCommand
 from auditor.model.place import At
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
-from auditor.readers.text.regex import compile_lazily
 
 PULLED_TAG = "It is unknown whether production pulls the mutable tag that the job pushes."
 _POSSIBLE_CHANGES: dict[str, PossibleChange] = {"deploy": "deploy", "migrate": "migrate"}
-_SCRIPT = compile_lazily(r"\.(?:[cm]?[jt]s|php|py|rb|sh)(?: |$)")
+_SCRIPT = re.compile(r"\.(?:[cm]?[jt]s|php|py|rb|sh)(?: |$)")
 _CONFIGURATIONS = (".hcl", ".json", ".toml", ".yaml", ".yml")
-_IMAGE_BUILD = compile_lazily(r"(?im)^[^#\n]{0,500}?(?:(?:container|docker)file|\bdocker\b(?![./-]))")
+_IMAGE_BUILD = re.compile(r"(?im)^[^#\n]{0,500}?(?:(?:container|docker)file|\bdocker\b(?![./-]))")
 
 
 def _points_to_production(job: JobSigns, places: list[At]) -> bool:

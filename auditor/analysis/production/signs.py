@@ -1,5 +1,6 @@
 """Describe a job by what shows whether it changes production, independent of the CI system."""
 
+import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from typing import NamedTuple
 
@@ -26,21 +27,18 @@ from auditor.model.configuration import Scope
 from auditor.model.evidence import Assumed, declare_job
 from auditor.model.ids import pipeline_name, repository_of
 from auditor.model.place import At
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_arguments
 
 TYPED_COMMAND = "a command from an input"
 """The tool of a change whose command the person who starts the job types."""
-_IMAGE_TAG = compile_lazily(r"(?<=[\w}]):\w[\w.-]{0,60}-\$[^/:@]{1,60}$")
+_IMAGE_TAG = re.compile(r"(?<=[\w}]):\w[\w.-]{0,60}-\$[^/:@]{1,60}$")
 """A tag with a prefix before the commit or version. Copied workflows often keep the prefix of another environment."""
-_COMPARISON = compile_lazily(r"[!=]= *'[\w-]+'")
+_COMPARISON = re.compile(r"[!=]= *'[\w-]+'")
 """A test for a stage. It does not show that pull requests reach this stage."""
-_EXCLUSION = compile_lazily(r"!= *'(?!pro?d)[\w-]+'")
+_EXCLUSION = re.compile(r"!= *'(?!pro?d)[\w-]+'")
 """A test that excludes another stage, and therefore does not indicate it."""
-_SEPARATOR = compile_lazily(r"[ ./_-]")
-_REQUEST_VALUE = compile_lazily(
-    r"(?:-[\w-]+=)?\$\{\{ *github\.(?:event\.(?:number|pull_request\.[\w.]+)|head_ref) *\}\}"
-)
+_SEPARATOR = re.compile(r"[ ./_-]")
+_REQUEST_VALUE = re.compile(r"(?:-[\w-]+=)?\$\{\{ *github\.(?:event\.(?:number|pull_request\.[\w.]+)|head_ref) *\}\}")
 _RELEASING = frozenset({"manual", "push", "tag", "upstream", "poll", "dispatch", "release"})
 
 

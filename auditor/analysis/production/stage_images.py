@@ -4,6 +4,7 @@ A push, known or possible, of a job for another environment is no release unless
 production names the image, follows in the same pipeline, or has no build of its own.
 """
 
+import re
 from collections.abc import Collection, Sequence
 
 from msgspec.structs import replace
@@ -18,9 +19,8 @@ from auditor.analysis.vocabulary.stages import PRODUCTION_WORDS, names_stage
 from auditor.model.facts.actions import Publish
 from auditor.model.record import Remark
 from auditor.readers.text.images import split
-from auditor.readers.text.regex import compile_lazily
 
-_STAGE_VARIABLE = compile_lazily(r"(?i)\{\{ vars\.(?!\w*(?:ORG|OWNER|USER))")
+_STAGE_VARIABLE = re.compile(r"(?i)\{\{ vars\.(?!\w*(?:ORG|OWNER|USER))")
 """A variable in the name of an image. Environments usually share the account of a public registry."""
 
 

@@ -1,5 +1,7 @@
 """Determine the purpose of an unknown command or action from its words and the names around it."""
 
+import re
+
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.commands.migrations.migration_names import requests_migration
 from auditor.analysis.steps.context import Clues
@@ -19,31 +21,30 @@ from auditor.analysis.vocabulary.purposes import (
     stages_of_title,
 )
 from auditor.model.facts.actions import UnknownCommand
-from auditor.readers.text.regex import compile_lazily
 
-ACTION = compile_lazily(r"[\w.-]+/[\w./-]+@\S+")
-SERVES = compile_lazily(
+ACTION = re.compile(r"[\w.-]+/[\w./-]+@\S+")
+SERVES = re.compile(
     r"(?i)inetpub|^iisreset|^(?:Stop|Start|Restart)-(?:WebAppPool|Website|IISSite)"
     rf"|^(?:{'|'.join(sorted(SERVICE_MANAGERS))})(?!.* (?:containerd|docker|mysql|postgres|redis)).* (?:re)?(?:start|load)"
 )
 """Commands that change what a server runs, except for the services that a build needs."""
-_SETS_UP = compile_lazily(
+_SETS_UP = re.compile(
     r"\S+/set-(?:kubeconfig|kubectl|kubelogin|up)[\w-]*|(?:npx )?[\w-]+ (?:link|login|logout)(?: -.*)?"
 )
-_COMPARES = compile_lazily(
+_COMPARES = re.compile(
     r"(?:\w+ )?\S*/\S+ (?:diff|lint|plan|status|validate)(?!\S|.*\b(?:apply|deploy|publish|push|release|up)\b)"
 )
 """A subcommand that only reads. It counts more than the path of its script, such as `deploy/cli.ts`."""
-_APPLIES_OBJECT = compile_lazily(r"(?:npx )?[\w-]+ [a-z]+ (?:apply|reload)(?!\S|.*dry-run)")
+_APPLIES_OBJECT = re.compile(r"(?:npx )?[\w-]+ [a-z]+ (?:apply|reload)(?!\S|.*dry-run)")
 """A command such as `TOOL metadata apply`, in which the verb counts more than its object."""
-_LOOPBACK = compile_lazily(r"\b(?:localhost|127\.0\.0\.1|0\.0\.0\.0)\b")
-_TYPED = compile_lazily(r"\$\{\{ *(?:github\.event\.)?inputs\.")
-_OPTION_VALUE = compile_lazily(r"(--(?:app|name|project|service))[ =]\S+")
-_SCRIPT = compile_lazily(r"\.(?:[cm]?[jt]s|py|rb|php)(?: |$)")
-_OUTPUT_FILE = compile_lazily(r" --out(?:put)?(?:-?file)?[ =][\w/-]*\.[\w./-]+(?!\S)")
-_FOLDER = compile_lazily(r"(?i)(?<![\w-])deploy\w{0,5}/")
-_PROMOTE = compile_lazily(r"(?i)promote")
-_SOFTWARE = compile_lazily(r"(?i)artifact|build|canary|image|release|revision|slot|traffic|version|\b(?:app|tag)\b")
+_LOOPBACK = re.compile(r"\b(?:localhost|127\.0\.0\.1|0\.0\.0\.0)\b")
+_TYPED = re.compile(r"\$\{\{ *(?:github\.event\.)?inputs\.")
+_OPTION_VALUE = re.compile(r"(--(?:app|name|project|service))[ =]\S+")
+_SCRIPT = re.compile(r"\.(?:[cm]?[jt]s|py|rb|php)(?: |$)")
+_OUTPUT_FILE = re.compile(r" --out(?:put)?(?:-?file)?[ =][\w/-]*\.[\w./-]+(?!\S)")
+_FOLDER = re.compile(r"(?i)(?<![\w-])deploy\w{0,5}/")
+_PROMOTE = re.compile(r"(?i)promote")
+_SOFTWARE = re.compile(r"(?i)artifact|build|canary|image|release|revision|slot|traffic|version|\b(?:app|tag)\b")
 _WORKFLOWS = "/.github/workflows/"
 """What precedes this in a call is the name of a repository, such as `ci-cd`, which shows no purpose."""
 

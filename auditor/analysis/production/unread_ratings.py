@@ -1,5 +1,6 @@
 """Determine whether one unknown command or action deploys or may do so, from its credentials and its purpose."""
 
+import re
 from typing import NamedTuple
 
 from auditor.analysis.production.signs import JobSigns
@@ -48,14 +49,13 @@ from auditor.analysis.vocabulary.secrets import (
     may_only_read,
 )
 from auditor.model.facts.actions import UnknownCommand
-from auditor.readers.text.regex import compile_lazily
 
-_PAGES = compile_lazily(r"gh-deploy|gh-pages|github-pages")
-_PAGES_TOOL = compile_lazily(r"(?:docusaurus deploy|gh-pages|mkdocs gh-deploy)(?: |$)")
-_REQUEST = compile_lazily(r"(?i)^curl$|webhook|http-?request")
-DEPLOY_ACTION = compile_lazily(r"\./\S+/deploy|[\w.-]+/[\w./-]*(?<![a-z])deploy@\S+")
+_PAGES = re.compile(r"gh-deploy|gh-pages|github-pages")
+_PAGES_TOOL = re.compile(r"(?:docusaurus deploy|gh-pages|mkdocs gh-deploy)(?: |$)")
+_REQUEST = re.compile(r"(?i)^curl$|webhook|http-?request")
+DEPLOY_ACTION = re.compile(r"\./\S+/deploy|[\w.-]+/[\w./-]*(?<![a-z])deploy@\S+")
 """An action whose name ends with the verb. Others only record a deployment on GitHub."""
-_SELECTED_STAGE = compile_lazily(r"(?<!\S)--(?:env|environment|namespace|stack|stage)[ =]([\w./-]*)")
+_SELECTED_STAGE = re.compile(r"(?<!\S)--(?:env|environment|namespace|stack|stage)[ =]([\w./-]*)")
 """The literal start of the name that an option selects."""
 RUNNER = "the access of its runner"
 

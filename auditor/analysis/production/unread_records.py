@@ -1,5 +1,6 @@
 """Record unknown commands and actions as changes of their job, or as its open question."""
 
+import re
 from typing import Any
 
 from auditor.analysis.production.named_deployments import mark_named_deployment
@@ -28,10 +29,9 @@ from auditor.analysis.vocabulary.purposes import (
 )
 from auditor.model.facts.actions import ImageSetting, Touch, Trace, UnknownCommand
 from auditor.model.place import At
-from auditor.readers.text.regex import compile_lazily
 
-_APPLIES_TERRAFORM = compile_lazily(r"(?:terraform|tofu)[-/]apply(?:-action)?/?$")
-_FOR_KUBERNETES = compile_lazily(r"(?:gke|k8s|kube)[\w-]*$")
+_APPLIES_TERRAFORM = re.compile(r"(?:terraform|tofu)[-/]apply(?:-action)?/?$")
+_FOR_KUBERNETES = re.compile(r"(?:gke|k8s|kube)[\w-]*$")
 _MAX_CREDENTIALS = 3
 _IDENTITY = "an OIDC token"
 

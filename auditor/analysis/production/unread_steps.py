@@ -1,5 +1,7 @@
 """Select the unknown commands and actions of a job that deploy or may do so, unless its known changes explain them."""
 
+import re
+
 from auditor.analysis.production.changes import is_byproduct, list_credentials
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.production.unread_purposes import (
@@ -23,9 +25,8 @@ from auditor.analysis.vocabulary.secrets import is_for_hosting
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch, UnknownCommand
 from auditor.model.record import group_by
-from auditor.readers.text.regex import compile_lazily
 
-_WEB_ROOT = compile_lazily(r"(?i)inetpub|^/(?:usr/share/nginx|var/www)/")
+_WEB_ROOT = re.compile(r"(?i)inetpub|^/(?:usr/share/nginx|var/www)/")
 
 
 def find_unread_steps(job: JobSigns, scope: Scope) -> list[UnreadStep]:

@@ -1,5 +1,6 @@
 """List what a report assumes, and what it does not cover although no result is unknown."""
 
+import re
 from collections.abc import Iterator, Mapping
 
 from msgspec.structs import replace
@@ -26,14 +27,13 @@ from auditor.model.question import Answer, Assumption, Topic
 from auditor.model.record import ORGANIZATION, group_by
 from auditor.model.report import MissingProduction, Report
 from auditor.readers.text.flow_style import flow_style
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.times import days_before
 from auditor.words import capitalize, inflect, plural, sentence, shorten_list
 
-_SETTING = compile_lazily(r"(?:(?P<action>[^:{]+ this line[^:{]*): (?P<placed>.+)|\w+: [{\[].*)")
-_ABOUT_JOB = compile_lazily(rf"({PRODUCTION_JOB}|[a-z ]+? in )([^#]+#.+)")
+_SETTING = re.compile(r"(?:(?P<action>[^:{]+ this line[^:{]*): (?P<placed>.+)|\w+: [{\[].*)")
+_ABOUT_JOB = re.compile(rf"({PRODUCTION_JOB}|[a-z ]+? in )([^#]+#.+)")
 _LIST = '["'
-_ENTRY = compile_lazily(r'"((?:[^"\\]|\\.)*)"')
+_ENTRY = re.compile(r'"((?:[^"\\]|\\.)*)"')
 _MOST_NAMES = 12
 _DECLARE = Answer(type="declaration", text="If a job or another system deploys, add it to `services` in auditor.yaml.")
 _NO_DEPLOYMENT = Doubt(

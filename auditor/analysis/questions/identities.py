@@ -1,12 +1,12 @@
 """The parts of the IDs of questions. They stay the same if lines move, or if a workflow gets another event."""
 
 import hashlib
+import re
 from collections.abc import Container, Iterable, Sequence
 
 from auditor.model.ids import join_id, local_name, resource_id
 from auditor.model.question import Topic
 from auditor.model.record import ORGANIZATION
-from auditor.readers.text.regex import compile_lazily
 
 ASSUMED_PRODUCTION = "assumed-production"
 """Last part of the ID of the assumption that a job changes production."""
@@ -18,12 +18,10 @@ OUTAGE = join_id(ORGANIZATION, "outage")
 """The question about all requests that may succeed later."""
 MISSING_PERMISSION = join_id(ORGANIZATION, "permission/")
 """Beginning of the ID of a question about a permission or role that the token lacks."""
-_OF_UNREAD_SETTING = compile_lazily(r"(?:apps|runners|secrets)/unread|forks|agent/[^/]+|secret/[^/]+/rules")
-_VARIANT = compile_lazily(r" \([^()]*\)(?=$|[/#@|])")
-_LINE = compile_lazily(
-    r"(?<=\bline )\d+|(?<=\bcolumn )\d+|(?<=\bstep )\d+|(?<=[a-z]):\d+(?::\d+)?(?=$|[ ,;)]|\.(?!\w))"
-)
-_WORD = compile_lazily(r"[\w.@*][\w./@*-]*")
+_OF_UNREAD_SETTING = re.compile(r"(?:apps|runners|secrets)/unread|forks|agent/[^/]+|secret/[^/]+/rules")
+_VARIANT = re.compile(r" \([^()]*\)(?=$|[/#@|])")
+_LINE = re.compile(r"(?<=\bline )\d+|(?<=\bcolumn )\d+|(?<=\bstep )\d+|(?<=[a-z]):\d+(?::\d+)?(?=$|[ ,;)]|\.(?!\w))")
+_WORD = re.compile(r"[\w.@*][\w./@*-]*")
 
 
 def remove_variants(resource: str) -> str:

@@ -1,5 +1,6 @@
 """Build the question about an unknown command, action or called workflow, which one description settles for all jobs."""
 
+import re
 from collections.abc import Mapping
 
 from auditor.analysis.questions.identities import build_id, join_as_name
@@ -11,10 +12,9 @@ from auditor.model.ids import repository_of
 from auditor.model.place import At
 from auditor.model.question import Answer, Topic
 from auditor.model.record import ORGANIZATION
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import sentence
 
-_COMMIT = compile_lazily(r"@(?:sha256:)?[0-9a-f]{40,64}$")
+_COMMIT = re.compile(r"@(?:sha256:)?[0-9a-f]{40,64}$")
 _WAITS = " `waits` is `always` if the step waits until the new version is healthy."
 
 

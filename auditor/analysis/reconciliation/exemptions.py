@@ -6,14 +6,13 @@ from collections.abc import Iterator
 from fnmatch import fnmatchcase
 from functools import cache
 
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_arguments
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "exemptions.yaml")
-_MIGRATING = compile_lazily("(?i)" + "|".join(sorted(_LISTS.words("migrating"))))
-_SEPARATOR = compile_lazily(r"[\n;|]|&&")
-_SHELL_START = compile_lazily(r"\s*(?:(?:\S*sh -\w+|do|else|if|then|until|while|!)\s+)*")
+_MIGRATING = re.compile("(?i)" + "|".join(sorted(_LISTS.words("migrating"))))
+_SEPARATOR = re.compile(r"[\n;|]|&&")
+_SHELL_START = re.compile(r"\s*(?:(?:\S*sh -\w+|do|else|if|then|until|while|!)\s+)*")
 
 
 @cache

@@ -1,17 +1,17 @@
 """Search a YAML document for the names of images, without knowing its kind."""
 
+import re
 from collections.abc import Container, Iterator
 
 from auditor.analysis.reconciliation.exemptions import hash_content, list_words
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
-_IN_TEXT = compile_lazily(
+_IN_TEXT = re.compile(
     r"(?<![\w./:@-])[\w-]{1,63}\.[\w.-]{1,200}(?::\d{1,5})?/[\w./-]{1,255}"
     r"(?::\w[\w.-]{0,127}(?:@sha256:[0-9a-f]{64})?|@sha256:[0-9a-f]{64})(?![\w*/$])"
 )
 """Matches a reference with a registry, and with a tag or digest. Other names in a text can be anything."""
-_REFERENCE = compile_lazily(r"\w[\w.:-]*/[^\s*]+")
+_REFERENCE = re.compile(r"\w[\w.:-]*/[^\s*]+")
 
 
 def walk(root: Node, skipped: Container[str] | None = None) -> Iterator[tuple[str, Node]]:

@@ -3,21 +3,19 @@
 import math
 import re
 
-from auditor.readers.text.regex import compile_lazily
-
 MAX_LENGTH = 4000
 MAX_DEPTH = 12
-_COMPARISON = compile_lazily(r"^(.{1,500}?)\s*(==|!=|<=|>=|<|>)\s*(.{1,500})$", re.DOTALL)
-_NUMBER = compile_lazily(r"^-?[0-9]{1,12}(?:\.[0-9]{1,12})?$")
-_LENGTH = compile_lazily(r"^(?:len|count)\([^()]{0,200}\)$")
+_COMPARISON = re.compile(r"^(.{1,500}?)\s*(==|!=|<=|>=|<|>)\s*(.{1,500})$", re.DOTALL)
+_NUMBER = re.compile(r"^-?[0-9]{1,12}(?:\.[0-9]{1,12})?$")
+_LENGTH = re.compile(r"^(?:len|count)\([^()]{0,200}\)$")
 _VALUE = r"(?:result(?:\[[0-9]{1,4}\])?|as(?:Float|Int)\(result(?:\[[0-9]{1,4}\])?\))"
-_RESULT = compile_lazily(f"^{_VALUE}$")
-_DEFAULT = compile_lazily(rf"^default\({_VALUE}, ?(-?[0-9]{{1,12}}(?:\.[0-9]{{1,12}})?)\)$")
-_EACH = compile_lazily(r"^(?:all|any)\(result, ?(.{1,500})\)$", re.DOTALL)
-_HAS_RESULT = compile_lazily(
+_RESULT = re.compile(f"^{_VALUE}$")
+_DEFAULT = re.compile(rf"^default\({_VALUE}, ?(-?[0-9]{{1,12}}(?:\.[0-9]{{1,12}})?)\)$")
+_EACH = re.compile(r"^(?:all|any)\(result, ?(.{1,500})\)$", re.DOTALL)
+_HAS_RESULT = re.compile(
     rf"len\(result\)(?:>0|!=0|>=1)|0<len\(result\)|(?:!|not)is(?:NaN|Nil|Inf)\({_VALUE}\)|{_VALUE}!=nil"
 )
-_HAS_NO_RESULT = compile_lazily(
+_HAS_NO_RESULT = re.compile(
     rf"len\(result\)(?:<1|==0|<=0)|0==len\(result\)|is(?:NaN|Nil|Inf)\({_VALUE}\)|{_VALUE}==nil"
 )
 """Conditions that only check whether there is a result."""

@@ -1,24 +1,24 @@
 """Determine what a PromQL query measures: its namespaces, and the error rate that its limits tolerate."""
 
 import math
+import re
 from collections.abc import Callable
 
 from msgspec import UNSET, UnsetType
 
 from auditor.analysis.rollouts.queries import MAX_LENGTH, find_share
 from auditor.analysis.vocabulary.stages import ends_with_other_environment, may_be_product_name
-from auditor.readers.text.regex import compile_lazily
 
-_SELECTOR = compile_lazily(r"[\w:]{0,200} ?\{([^{}]*)\}")
-_ARGUMENT = compile_lazily(r"\{\{[^{}]*\}\}")
-_NAMESPACE = compile_lazily(r"\b(|exported_|kubernetes_|destination_\w{1,20}_)namespace ?=~? ?[\"']([^\"']*)[\"']")
-_NAMES = compile_lazily(r"[a-z0-9|-]+")
-_SYNTAX = compile_lazily(
+_SELECTOR = re.compile(r"[\w:]{0,200} ?\{([^{}]*)\}")
+_ARGUMENT = re.compile(r"\{\{[^{}]*\}\}")
+_NAMESPACE = re.compile(r"\b(|exported_|kubernetes_|destination_\w{1,20}_)namespace ?=~? ?[\"']([^\"']*)[\"']")
+_NAMES = re.compile(r"[a-z0-9|-]+")
+_SYNTAX = re.compile(
     r"\[[^\[\]]*\]|\b(?:by|without|on|ignoring) ?\([^()]*\)|\b\w{1,100}(?= ?\(| by\b| without\b)"
     r"|\b(?:or|and|unless|bool)\b"
 )
-_METRIC_NAME = compile_lazily(r"\b[a-zA-Z_]")
-_SERVER_ERRORS = compile_lazily(r"\w*(?:status|code)\w* ?(=~?|!=|!~) ?[\"']\^?5(?:\.\.|\.[*+]|xx)\$?[\"']")
+_METRIC_NAME = re.compile(r"\b[a-zA-Z_]")
+_SERVER_ERRORS = re.compile(r"\w*(?:status|code)\w* ?(=~?|!=|!~) ?[\"']\^?5(?:\.\.|\.[*+]|xx)\$?[\"']")
 
 
 def find_namespaces(query: str) -> list[str] | UnsetType:

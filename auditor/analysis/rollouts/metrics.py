@@ -13,7 +13,6 @@ from auditor.analysis.rollouts.queries import result_range
 from auditor.analysis.rollouts.values import Defects, parse_duration
 from auditor.evidence.placeholders import find_in_value
 from auditor.model.facts.rollouts import Metric
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.validation_rules import describe_value
 from auditor.readers.text.yaml import Node
 from auditor.words import plural
@@ -45,7 +44,7 @@ DEFAULT_ERROR_LIMIT = 4
 RETRY_SECONDS = 10.0
 """Seconds between an error and the next measurement."""
 UNKNOWN_ARGUMENT = "whether it can fail depends on an argument whose value is not in the files."
-_ARGUMENT = compile_lazily(r"\{\{\s{0,20}args\.([A-Za-z0-9_.-]{1,100})\s{0,20}\}\}")
+_ARGUMENT = re.compile(r"\{\{\s{0,20}args\.([A-Za-z0-9_.-]{1,100})\s{0,20}\}\}")
 
 Arguments = Mapping[str, str | None]
 """Name -> value; None if the value is not in the files, such as that of a secret."""
@@ -187,7 +186,7 @@ def _runs_nothing(containers: Node | None) -> bool:
     return bool(commands) and all(NO_OPERATION.fullmatch(words) for words in commands)
 
 
-NO_OPERATION = compile_lazily(r"(?:(?:/bin/)?(?:ba)?sh -c )?(?:(?:/bin/)?true|exit 0)")
+NO_OPERATION = re.compile(r"(?:(?:/bin/)?(?:ba)?sh -c )?(?:(?:/bin/)?true|exit 0)")
 
 
 def _why_limits_never_fail(

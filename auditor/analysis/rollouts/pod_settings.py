@@ -1,5 +1,6 @@
 """Describe how the Pods of a Deployment are scaled, so that a new Rollout can take them over."""
 
+import re
 from collections.abc import Callable, Iterable
 
 from msgspec import UNSET
@@ -8,11 +9,10 @@ from auditor.analysis.kubernetes.pods import list_containers
 from auditor.analysis.rollouts import SCALERS, find_node
 from auditor.model.facts.kubernetes import Autoscaler, PodSettings
 from auditor.model.place import At
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 Locate = Callable[[Node], At]
-_INTERNAL_PORT = compile_lazily(r"metrics|prom|health|probe|debug|pprof")
+_INTERNAL_PORT = re.compile(r"metrics|prom|health|probe|debug|pprof")
 """The names of ports on which a workload serves no users."""
 
 

@@ -5,29 +5,28 @@ import re
 from typing import NamedTuple
 
 from auditor.analysis.rollouts.constant_conditions import ANY_NUMBER, Range, split_expression, strip_brackets
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "queries.yaml")
 
 MAX_LENGTH = 4000
-_LABELS = compile_lazily(r"\{[^{}]*\}")
-_TEMPLATE_ARGUMENT = compile_lazily(r"\{\{[^{}]*\}\}")
+_LABELS = re.compile(r"\{[^{}]*\}")
+_TEMPLATE_ARGUMENT = re.compile(r"\{\{[^{}]*\}\}")
 """Arguments that Argo Rollouts and Flagger replace."""
-_WINDOW = compile_lazily(r"\[[^\[\]]*\]")
-_NUMBER = compile_lazily(r"(?:vector|scalar)?\(?(-?[0-9]{1,12}(?:\.[0-9]{1,12})?)\)?")
-_ON_NO_LABEL = compile_lazily(r"\Aon ?\( ?\) ?")
+_WINDOW = re.compile(r"\[[^\[\]]*\]")
+_NUMBER = re.compile(r"(?:vector|scalar)?\(?(-?[0-9]{1,12}(?:\.[0-9]{1,12})?)\)?")
+_ON_NO_LABEL = re.compile(r"\Aon ?\( ?\) ?")
 """The modifier in `or on() vector(0)`."""
-_GUARDED_DIVISOR = compile_lazily(r"clamp_min ?\((.*), ?[0-9.]{1,24}\)|(.*?) ?(?:>|!=) ?0")
+_GUARDED_DIVISOR = re.compile(r"clamp_min ?\((.*), ?[0-9.]{1,24}\)|(.*?) ?(?:>|!=) ?0")
 """Ways to avoid a division by zero, none of which lowers the divisor."""
-_NEVER_NEGATIVE = compile_lazily(
+_NEVER_NEGATIVE = re.compile(
     r"\b(?:(?:rate|irate|increase|count|histogram_quantile)\b|[a-zA-Z0-9_:]{1,200}_(?:total|count|bucket)\b)"
 )
 """Functions and names of counters whose values are never negative."""
-_POSSIBLY_NEGATIVE = compile_lazily(r"-|\b(?:i?delta|deriv|predict_linear|ln|log2|log10|sin|cos|tan|holt_winters)\b")
-_KEEPS_RANGE = compile_lazily(r"(?:avg|min|max|scalar) ?(\(.*\))", re.DOTALL)
+_POSSIBLY_NEGATIVE = re.compile(r"-|\b(?:i?delta|deriv|predict_linear|ln|log2|log10|sin|cos|tan|holt_winters)\b")
+_KEEPS_RANGE = re.compile(r"(?:avg|min|max|scalar) ?(\(.*\))", re.DOTALL)
 """Functions whose result is within the range of their argument."""
-_FUNCTION_CALL = compile_lazily(r"\b([a-z_0-9]{1,100}) ?\(")
+_FUNCTION_CALL = re.compile(r"\b([a-z_0-9]{1,100}) ?\(")
 _ADDITIVE_FUNCTIONS = _LISTS.words("additive_functions")
 """Functions whose result for a subset is never greater than for the whole set."""
 

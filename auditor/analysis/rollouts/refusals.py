@@ -1,17 +1,17 @@
 """Rules for which the API server or a controller rejects Rollouts and Canaries. A rejected object performs no steps."""
 
+import re
 from collections.abc import Callable, Iterator
 
 from auditor.analysis.rollouts import find_node
 from auditor.analysis.rollouts.values import mappings
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.validation_rules import ValidationRule
 from auditor.readers.text.yaml import Node, text_of
 
 _CANARY = "strategy.canary"
 _ROUTING, _STEP = f"{_CANARY}.trafficRouting", f"{_CANARY}.steps[]"
 _ZERO = frozenset({"0", "0%"})
-_INTERVAL = compile_lazily(r"[0-9]+[ms]")
+_INTERVAL = re.compile(r"[0-9]+[ms]")
 _MATCHES = ("exact", "regex", "prefix")
 
 

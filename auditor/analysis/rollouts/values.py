@@ -1,13 +1,13 @@
 """Read typed values of rollout objects like the API server and the controllers, and collect the values that they
 reject."""
 
+import re
 from collections.abc import Iterable
 
 from msgspec import UNSET, Struct
 
 from auditor.analysis.rollouts import Item, find_node
 from auditor.model.record import Remark, RemarkCause
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.validation_rules import ValidationRule, describe_value, find_violations
 from auditor.readers.text.yaml import Node
 from auditor.words import sentence
@@ -15,7 +15,7 @@ from auditor.words import sentence
 MAX_NUMBER = 2**31
 SERVED = {"argoproj.io": "argoproj.io/v1alpha1", "flagger.app": "flagger.app/v1beta1"}
 """The only version in which each API group was ever served."""
-_DURATION_PART = compile_lazily(r"([0-9]{1,9}(?:\.[0-9]{0,9})?|\.[0-9]{1,9})(ns|us|µs|ms|s|m|h)")
+_DURATION_PART = re.compile(r"([0-9]{1,9}(?:\.[0-9]{0,9})?|\.[0-9]{1,9})(ns|us|µs|ms|s|m|h)")
 _SECONDS = {"ns": 1e-9, "us": 1e-6, "µs": 1e-6, "ms": 1e-3, "s": 1.0, "m": 60.0, "h": 3600.0}
 
 

@@ -1,5 +1,6 @@
 """Determine which images an organization builds, from `scope`, the owner of the repository and the images in use."""
 
+import re
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from functools import cache
@@ -10,15 +11,12 @@ from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
 from auditor.readers.text.flow_style import flow_style
 from auditor.readers.text.images import Image, NotAnImage, is_first_party, parse, split
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
-_COMMIT_TAG = compile_lazily(r"(?:(?:sha|git|main|master)-)?(?=.*[a-f])(?=.*\d)[0-9a-f]{7,40}")
-_RELEASE_TAG = compile_lazily(r"v?\d{1,4}(?:\.\d{1,4}){0,3}(?:-[a-z][\w.-]{0,40})?|lts|stable")
+_COMMIT_TAG = re.compile(r"(?:(?:sha|git|main|master)-)?(?=.*[a-f])(?=.*\d)[0-9a-f]{7,40}")
+_RELEASE_TAG = re.compile(r"v?\d{1,4}(?:\.\d{1,4}){0,3}(?:-[a-z][\w.-]{0,40})?|lts|stable")
 _OFFICIAL = ("docker.io/library/", "mirror.gcr.io/library/")
-_MIRROR = compile_lazily(
-    r"(?:^|[/_-])(?:docker-?hub|docker[.-]io|quay|ghcr|ecr-public|mirror|proxy|cache|remote)[\w.-]*/"
-)
+_MIRROR = re.compile(r"(?:^|[/_-])(?:docker-?hub|docker[.-]io|quay|ghcr|ecr-public|mirror|proxy|cache|remote)[\w.-]*/")
 """The part of a path after which a pull-through cache repeats the name of an image."""
 _MOST_SUGGESTED = 3
 _MIN_COMMIT_IMAGES = 2

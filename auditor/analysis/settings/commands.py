@@ -5,6 +5,7 @@ GitHub can reset the settings that a request omits. A command therefore reads th
 """
 
 import json
+import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from shlex import quote
@@ -15,7 +16,6 @@ from auditor.analysis.questions.accepted_bypasses import is_declared
 from auditor.model.place import SourceLine
 from auditor.model.setting_change import REQUIREMENT_TYPES, REVIEW_TYPES, GithubSetting
 from auditor.readers.github_servers import PUBLIC_API, build_site
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import join_quoted
 
 _APPROVALS, _LAST_PUSH = "required_approving_review_count", "require_last_push_approval"
@@ -39,7 +39,7 @@ _NOTES = {
 _NEED_VALUES = ("checks", "environment_branches")
 _ACTIONS_APP = "15368"
 """ID of GitHub Actions on github.com. Another server can have another ID."""
-_REQUIRED_APP = compile_lazily(rf'(?<="integration_id": ){_ACTIONS_APP}\b')
+_REQUIRED_APP = re.compile(rf'(?<="integration_id": ){_ACTIONS_APP}\b')
 _PLAIN_RULES = ("deletion", "non_fast_forward", "required_linear_history")
 _REVIEW_DEFAULTS = (
     f"{{{_APPROVALS}: 0, dismiss_stale_reviews_on_push: false,\n"
@@ -61,7 +61,7 @@ _RULESET_BODY = (
     "{name, target, enforcement, conditions, rules, bypass_actors}",
     '.bypass_actors |= (. // error("This account cannot change the ruleset."))',
 )
-_ENDPOINT = compile_lazily(r"(?<=gh api )((?:-X [A-Z]+ )?)(?=(?:repos|orgs|apps)/)")
+_ENDPOINT = re.compile(r"(?<=gh api )((?:-X [A-Z]+ )?)(?=(?:repos|orgs|apps)/)")
 _ENVIRONMENT_TYPES = frozenset({"self_review", "environment_bypass", "environment_branches"})
 _ENVIRONMENT_BODY = (
     ". + (.protection_rules // [] | add)",

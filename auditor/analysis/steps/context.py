@@ -5,6 +5,7 @@ command, `${{ ... }}` for an expression of the CI product. The collector of the 
 (`references`, `resolves_in_scripts`).
 """
 
+import re
 from collections.abc import Callable, Mapping
 from typing import Literal, NamedTuple
 
@@ -56,7 +57,6 @@ from auditor.model.record import Remark
 from auditor.readers.shell.state import Command, Script
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.references import is_reference, split_words
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 READABLE = "Make it readable for the user who runs the audit."
@@ -65,10 +65,10 @@ _WRITE_VALUE = "Write the value in the pipeline file."
 # Marks an expression that the CI product does not replace.
 UNRESOLVED = "\ue000"
 
-_VARIABLE = compile_lazily(r"\$(?:\{([A-Za-z_][A-Za-z0-9_]*)(?:(?:#[\w.-]+)?\})?|([A-Za-z_][A-Za-z0-9_]*))")
-_NAME = compile_lazily(r"[A-Za-z_][A-Za-z0-9_]*")
-_OUTPUT_OF_JOB = compile_lazily(r"\$\{\{ jobs\.(?:[^\s{}]*/)?")
-_STEP_OF_ACTION = compile_lazily(r"\bsteps\.(?:[\w -]{1,100}/){1,10}(?=[\w-]+\.)")
+_VARIABLE = re.compile(r"\$(?:\{([A-Za-z_][A-Za-z0-9_]*)(?:(?:#[\w.-]+)?\})?|([A-Za-z_][A-Za-z0-9_]*))")
+_NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_]*")
+_OUTPUT_OF_JOB = re.compile(r"\$\{\{ jobs\.(?:[^\s{}]*/)?")
+_STEP_OF_ACTION = re.compile(r"\bsteps\.(?:[\w -]{1,100}/){1,10}(?=[\w-]+\.)")
 CheckKind = Literal["build", "lint", "secrets", "tests", "vulnerabilities"]
 TagKind = Literal["release", "candidate", "commit", "pull_request", "moving", "other"]
 

@@ -18,7 +18,6 @@ from auditor.model.installation import UNKNOWN, JobInstallation
 from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.text.references import is_reference, mask_references
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import sentence
 
 ACTIONS = (
@@ -40,15 +39,15 @@ ACTIONS = (
 Publication = Literal["release", "preview", "stage"]
 """What an image of a job can be: a release, a preview or test image, or a build for another environment."""
 _get_lists = attrgetter(*ACTIONS)
-_FOLDER = compile_lazily(r"[\w.-]+(?:/[\w.-]+)+/?")
-_LONG_OPTION = compile_lazily(r" --(?!\S*(?:docker|push|publish))\S+|(?i:pre-?release|release[-_ ]?(?:notes|drafter))")
-_PUBLISHES = compile_lazily(r"push|publish|release|promote|bake|jib", re.IGNORECASE)
-_NAMES_IMAGE = compile_lazily(r"(?i)(?:docker|image)(?!_)")
-_OTHER_VERB = compile_lazily(
+_FOLDER = re.compile(r"[\w.-]+(?:/[\w.-]+)+/?")
+_LONG_OPTION = re.compile(r" --(?!\S*(?:docker|push|publish))\S+|(?i:pre-?release|release[-_ ]?(?:notes|drafter))")
+_PUBLISHES = re.compile(r"push|publish|release|promote|bake|jib", re.IGNORECASE)
+_NAMES_IMAGE = re.compile(r"(?i)(?:docker|image)(?!_)")
+_OTHER_VERB = re.compile(
     r"(?i)(?<![a-z])(?:check|clean(?:up)?|delete|exists?|inspect|list|logs?|prune|scan|stack|verify)(?![a-z])"
 )
-_CREATING_VERB = compile_lazily(r"(?i)build|copy|mirror|retag|upload")
-_LOCAL_TASK = compile_lazily(
+_CREATING_VERB = re.compile(r"(?i)build|copy|mirror|retag|upload")
+_LOCAL_TASK = re.compile(
     r"\b(?:lint|pull|run|start|stop|test)(?:[-:]all)?[-:]docker\b|\bdocker[-:](?:down|lint|pull|run|start|stop|test|up)\b"
 )
 

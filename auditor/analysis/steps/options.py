@@ -1,15 +1,15 @@
 """Parse the arguments of a command."""
 
+import re
 from collections.abc import Container, Iterable, Mapping
 
 from msgspec import Struct
 
 from auditor.readers.shell.expand import create_field
-from auditor.readers.text.regex import compile_lazily
 
 HTTP_CLIENTS = frozenset({"curl", "wget", "http", "https", "xh"})
 """Programs that send an HTTP request."""
-READS_INPUT = compile_lazily(r"(?:^| )(?:[\w/]{0,20}/)?(?:ba|z)?sh(?: -([a-bd-z]{1,6}))?(?:$|(?<=s) (?!-c))")
+READS_INPUT = re.compile(r"(?:^| )(?:[\w/]{0,20}/)?(?:ba|z)?sh(?: -([a-bd-z]{1,6}))?(?:$|(?<=s) (?!-c))")
 """Matches a shell that runs its standard input, and captures its flags."""
 
 

@@ -1,5 +1,6 @@
 """Find the row of a description that applies to a command or action."""
 
+import re
 from collections.abc import Iterable, Sequence
 from functools import partial
 from itertools import dropwhile
@@ -16,9 +17,8 @@ from auditor.analysis.tools.loading import Tool, find_program
 from auditor.analysis.tools.schema import Rule
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 
-_VERSION = compile_lazily(r"[-_]?v?\d[\d.]*$")
+_VERSION = re.compile(r"[-_]?v?\d[\d.]*$")
 RELEASE_TRACKS = frozenset({"alpha", "beta"})
 _WITHOUT_CHANGE = frozenset({"check", "none", "observe", "scan"})
 Waiting = Literal["", "deployment", "unknown"]

@@ -1,5 +1,6 @@
 """Return what descriptions state about commands and actions whose effect is unknown, in case they deploy."""
 
+import re
 from collections.abc import Mapping
 from itertools import pairwise
 
@@ -16,17 +17,16 @@ from auditor.analysis.vocabulary.purposes import find_action_tool
 from auditor.model.facts.actions import Platform
 from auditor.model.place import At
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
-_STATIC_SITE = compile_lazily(r"(?i)/.*\bstatic-(?:assets|files|(?:web)?site)\b|gh-deploy|gh-pages|github-pages")
+_STATIC_SITE = re.compile(r"(?i)/.*\bstatic-(?:assets|files|(?:web)?site)\b|gh-deploy|gh-pages|github-pages")
 """Actions that upload files, which are served as soon as they are written."""
-_UPLOADS_SITE = compile_lazily(
+_UPLOADS_SITE = re.compile(
     r"(?:cdn|pages|static) (?:deploy|publish|sync|upload) (?:\S*/)?(?:_site|build|dist|out|public)/?(?!\S)"
     r"(?!.*--(?:async|detach|no-wait))"
 )
 """Arguments with which any tool uploads the built folder of a static site."""
-_NAMES_IMAGE = compile_lazily(r"docker|container|image")
-_WAITING_INPUT = compile_lazily(
+_NAMES_IMAGE = re.compile(r"docker|container|image")
+_WAITING_INPUT = re.compile(
     r"atomic|(?:helm[-_])?wait(?:[-_](?:for|until))?"
     r"(?:[-_]?(?:completion|deploy|deployment|finish|healthy|ready|rollout|service[-_]stability|stable|success))?"
 )

@@ -17,7 +17,6 @@ from auditor.analysis.vocabulary.stages import (
     resembles_production,
 )
 from auditor.analysis.vocabulary.words import WordGroups, normalize, split_words, translate
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_arguments, cache_by_text
 from auditor.readers.text.word_lists import WordLists
 
@@ -29,7 +28,7 @@ _DEPLOYMENT = _LISTS.words("deployment")
 _AROUND_DEPLOYMENTS = _LISTS.words("around_deployments")
 _OTHER_WORK = _LISTS.words("other_work")
 _MAINTENANCE = _LISTS.words("maintenance")
-_MAINTENANCE_PHRASE = compile_lazily(r"maintenance mode|^clear (?:\w+ ){0,4}ind(?:ex|exes|ices)\b")
+_MAINTENANCE_PHRASE = re.compile(r"maintenance mode|^clear (?:\w+ ){0,4}ind(?:ex|exes|ices)\b")
 _PUBLICATION = _LISTS.words("publication")
 _DOCUMENTATION = _LISTS.words("documentation")
 _DOCUMENTATION_SITES = _LISTS.words("documentation_sites")
@@ -53,38 +52,38 @@ _CLEANUP = _LISTS.words("cleanup")
 _DNS = _LISTS.words("dns")
 _AROUND_DNS = _LISTS.words("around_dns")
 _IMAGE_STORES = _LISTS.words("image_stores")
-_FOR_DEPLOYMENT = compile_lazily(r"(?i)[ _-]for[ _-]deploy\w*")
-_COPIED_BUILD = compile_lazily(r"(?i)^(?:copy|r?sync|transfer) (?:the )?build\b")
-_NO_CHANGE = compile_lazily(
+_FOR_DEPLOYMENT = re.compile(r"(?i)[ _-]for[ _-]deploy\w*")
+_COPIED_BUILD = re.compile(r"(?i)^(?:copy|r?sync|transfer) (?:the )?build\b")
+_NO_CHANGE = re.compile(
     r"^mix assets\.deploy$|--dry-run|can-i-deploy(?! deploy)|deploy validate|grafana[ _-]annotation|\.(?:spec|test)\.[cm]?[jt]s$"
     r"|(?i:^(?:mark|record|tag|track) (?:the )?deployment$|^[\w-]+/(?:record|track)-deployment(?:-action)?(?:@|$))"
     r"|(?i:^(?:start|stop)[ _-](?:(?:aws|ec2|self.hosted|the)[ _-]){0,3}runner$)"
 )
-_PACKAGING = compile_lazily(r"(?:(?:npx|uv run|poetry run) )?[a-z][\w-]* package(?: -|$)")
+_PACKAGING = re.compile(r"(?:(?:npx|uv run|poetry run) )?[a-z][\w-]* package(?: -|$)")
 """The subcommand with which tools such as Chalice build for a stage."""
-_DATABASE = compile_lazily(r"(?i)migrat|database|schema|sql|postgres|mongo|(?<![a-z])(?:db|pg)(?![a-z])")
-_CHANGELOG = compile_lazily(r"(?i)change[ _-]log")
-_SETUP = compile_lazily(
+_DATABASE = re.compile(r"(?i)migrat|database|schema|sql|postgres|mongo|(?<![a-z])(?:db|pg)(?![a-z])")
+_CHANGELOG = re.compile(r"(?i)change[ _-]log")
+_SETUP = re.compile(
     r"(?i)^set up(?= )|(?:(?<=[/-])|(?<=add )|(?<=ssh ))deploy(?:ment)?[ _-](?:keys?|token)(?:-action)?(?=@|$)"
 )
 """Other words for `setup`, and the end of a name for a step that only provides a key."""
-_DEV_OPS = compile_lazily(r"(?i)dev[_-]?(?:sec[_-]?)?ops")
-_HASH = compile_lazily(r"\b[0-9a-f]{12,}\b")
+_DEV_OPS = re.compile(r"(?i)dev[_-]?(?:sec[_-]?)?ops")
+_HASH = re.compile(r"\b[0-9a-f]{12,}\b")
 """A commit or digest. Its letters can form words such as `cd`."""
 _ENVIRONMENT_WORDS = frozenset({"env", "environment", "environments", "envs"})
 _PREPARATIONS = _LISTS.words("preparations")
 _COPIES = _LISTS.words("copies")
-_CONJUNCTION = compile_lazily(r"(?i)(?<![a-z])(?:(?:and|or|then|after|with|without)(?![a-z])|(?=smoke))|[,&+/|]")
-_PRODUCTS = compile_lazily(
+_CONJUNCTION = re.compile(r"(?i)(?<![a-z])(?:(?:and|or|then|after|with|without)(?![a-z])|(?=smoke))|[,&+/|]")
+_PRODUCTS = re.compile(
     r"(?i)^azure-dev$|\bstage=|^stage \d+(?=\W+\w)|dev[ _-]containers?|(?<=trigger)[. _-]dev\b|(?<=[a-z])\.dev\b(?![.-])"
     r"|(?<![a-z])(?<!to[ _-])(?:integration|review|training)(?=[ _-]?(?:bot|(?:micro)?service|svc)(?![a-z]))"
 )
 """Products, settings and numbered steps that contain the name of an environment. The Azure Developer CLI writes `azure-dev.yml`."""
-_PREVIEW = compile_lazily(
+_PREVIEW = re.compile(
     r"(?i)(?<![a-z])(?<!code[ _-])(?:review[ _-]?apps?|^review[ _-]deploy(?:ment)?$"
     r"|(?:review|pr|ephemeral)[ _-]env(?:ironment)?s?)(?![a-z])"
 )
-_NO_TARGET = compile_lazily(
+_NO_TARGET = re.compile(
     r"(?<![\w.}])/dev/\w+|\.dev\b(?![.-])|\b(?:NODE|RAILS|RACK|MIX|BABEL)_ENV=\S*|compose[.-]prod\w*|Dockerfile\S*"
     r"|(?<![\w.-])demo(?=(?:-[\d*][\w.*-]{0,40})?\.[jw]ar\b)"
     r"|(?<![\w./-])[\w.-]+@(?!sha256)|/home/\w+|\$[{ ]{0,3}(?:\w{1,40}_)?(?:STAGE|stage)(?:_NAME)?\b\}?"
@@ -92,23 +91,21 @@ _NO_TARGET = compile_lazily(
 )
 """Devices, the domain `.dev`, user names, and build modes, which are `production` in staging too. A variable such as
 `$STAGE` can contain any environment, so its name does not indicate staging. `demo.jar` is the default of Spring."""
-_RESULT = compile_lazily(r"(?:&&|\|\|) *'([^']*)'(?=[ )]*(\|\||\}\}))")
+_RESULT = re.compile(r"(?:&&|\|\|) *'([^']*)'(?=[ )]*(\|\||\}\}))")
 """A literal that an expression can select, and the operator or the braces after it."""
-_IGNORED_OPTION = compile_lazily(
-    r"-m|--(?:exclude|ignore|omit|skip|without|message|description|comment|mode|state$)[\w-]*"
-)
-_SETTINGS_OPTION = compile_lazily(r"--(?:set-|update-)?(?:env-vars|secrets)")
+_IGNORED_OPTION = re.compile(r"-m|--(?:exclude|ignore|omit|skip|without|message|description|comment|mode|state$)[\w-]*")
+_SETTINGS_OPTION = re.compile(r"--(?:set-|update-)?(?:env-vars|secrets)")
 """Options with the settings of an application. Production can also use a database named `test`."""
-_SETS_STAGE = compile_lazily(r"(?:ENV|ENVIRONMENT|PROFILES_ACTIVE|STAGE)=")
-_SENTENCE = compile_lazily(r"(?::\w{1,40}:)?[^\w$/.-]{0,9}[A-Z][a-z]+[*:,!]{0,3} [a-z]\S* \S")
-_SHELL_SYNTAX = compile_lazily(r"--?[a-z]|[&|<>]|\./|[\w.-]+=")
-_QUOTED = compile_lazily(r"""(?<![^\s=])(["'])([^"']{1,2000})\1""")
-_ASSIGNED_NAME = compile_lazily(r"(?<![^,=\s])[\w.\[\]-]+=(?!=)")
-_EXPRESSION = compile_lazily(r"\$\{\{.*?\}\}")
-_VERSION = compile_lazily(r"(?i)\b(?:github[._](?:ref|ref_name|sha)|release\.tag_name|CI_COMMIT_SHA|CI_TAG_NAME)\b")
-_SEPARATOR = compile_lazily(r"[\s:=,'\"]+")
-_STAGE_OPTION = compile_lazily(r"--(?:prod|production|staging|stage|preview|dev)(?:=true)?")
-_PULL_REQUEST = compile_lazily(
+_SETS_STAGE = re.compile(r"(?:ENV|ENVIRONMENT|PROFILES_ACTIVE|STAGE)=")
+_SENTENCE = re.compile(r"(?::\w{1,40}:)?[^\w$/.-]{0,9}[A-Z][a-z]+[*:,!]{0,3} [a-z]\S* \S")
+_SHELL_SYNTAX = re.compile(r"--?[a-z]|[&|<>]|\./|[\w.-]+=")
+_QUOTED = re.compile(r"""(?<![^\s=])(["'])([^"']{1,2000})\1""")
+_ASSIGNED_NAME = re.compile(r"(?<![^,=\s])[\w.\[\]-]+=(?!=)")
+_EXPRESSION = re.compile(r"\$\{\{.*?\}\}")
+_VERSION = re.compile(r"(?i)\b(?:github[._](?:ref|ref_name|sha)|release\.tag_name|CI_COMMIT_SHA|CI_TAG_NAME)\b")
+_SEPARATOR = re.compile(r"[\s:=,'\"]+")
+_STAGE_OPTION = re.compile(r"--(?:prod|production|staging|stage|preview|dev)(?:=true)?")
+_PULL_REQUEST = re.compile(
     r"(?i)head[_.]ref|pull_request\.(?:number|head\.ref)|event\.number|PR_NUMBER|outputs\.pr[_-]name|(?<![a-z])pr-\$"
 )
 

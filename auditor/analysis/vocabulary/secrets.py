@@ -13,7 +13,6 @@ from msgspec import Struct
 from auditor.analysis.tools.loading import find_key, find_program
 from auditor.analysis.vocabulary.stages import STAGE_WORDS, mentions_production, names_reader
 from auditor.analysis.vocabulary.words import Condition, WordGroups, normalize
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_arguments, cache_by_text
 from auditor.readers.text.word_lists import load_table
 
@@ -59,24 +58,24 @@ _TABLE = msgspec.convert(load_table(Path(__file__).with_suffix(".yaml")), _Table
 _GROUPS = WordGroups(_TABLE.groups)
 _has = _GROUPS.occur_in
 _PUBLISHING = ("image_registry", "package_registry", "app_store", "gpg", "signing")
-_KEY = compile_lazily(_any_word(_TABLE.keys))
-_SECRET_URL = compile_lazily(_any_word(_TABLE.secret_urls))
-_SETTING = compile_lazily(rf"(?:^|_){_any_of(_TABLE.settings)}$")
+_KEY = re.compile(_any_word(_TABLE.keys))
+_SECRET_URL = re.compile(_any_word(_TABLE.secret_urls))
+_SETTING = re.compile(rf"(?:^|_){_any_of(_TABLE.settings)}$")
 _TOOLS: dict[str, re.Pattern[str]] = {}
 _VARIABLES: dict[str, re.Pattern[str]] = {}
 _WORDS: dict[str, re.Pattern[str]] = {}
 _LOGINS: dict[str, re.Pattern[str]] = {}
 for _name, _platform in _TABLE.platforms.items():
-    _TOOLS[_name] = compile_lazily(_any_of(_platform.tools))
-    _VARIABLES[_name] = compile_lazily(_any_of(_platform.variables))
-    _WORDS[_name] = compile_lazily(_any_word(_platform.words))
-    _LOGINS[_name] = compile_lazily(_any_of(_platform.logins))
+    _TOOLS[_name] = re.compile(_any_of(_platform.tools))
+    _VARIABLES[_name] = re.compile(_any_of(_platform.variables))
+    _WORDS[_name] = re.compile(_any_word(_platform.words))
+    _LOGINS[_name] = re.compile(_any_of(_platform.logins))
 
-_DATABASE_LOGIN = compile_lazily(
+_DATABASE_LOGIN = re.compile(
     r"(?:^|_)(?:DB|DATABASE|MARIADB|MONGO(?:DB)?|MSSQL|MYSQL|PG|POSTGRES(?:QL)?|SQL|TURSO)_?(?:[A-Z]+_){0,3}"
     r"(?:CONNECTION|DSN|STRING|PASS(?:WORD)?|PWD|TOKEN|UR[IL])(?:_|$)"
 )
-_PLAIN = compile_lazily(
+_PLAIN = re.compile(
     r"(?:^|_)(?:USER|USERNAME|USER_NAME|LOGIN|EMAILS?|HOST|HOSTNAME|PORT|REGION|ZONE|REGISTRY|REGISTRY_UR[IL]|NAMESPACE"
     r"|ENDPOINT|BUCKET|ORG|ORGANI[SZ]ATION|OWNER|CHANNEL|DOMAIN|DATABASE|POOL|SERVICENAME)$|_NAME$"
     r"|(?:^|_)E?MAIL_(?:B?CC|COPY|FROM|RECIPIENTS?|(?:REPLY_)?TO|SENDER)$"
@@ -86,39 +85,39 @@ _PLAIN = compile_lazily(
     r"(?:CONTAINER|LOCALE|MESSAGE|SCHEMA|SKU|TIMEZONE|TITLE)$",
     re.IGNORECASE,
 )
-_IDENTIFIER = compile_lazily(
+_IDENTIFIER = re.compile(
     r"(?:CLIENT|TENANT|PROJECT|ACCOUNT|KEY|SUBSCRIPTION|APP|CHAT|TEAM|ORG|SITE|ZONE|ROOM)_?ID$"
     r"|^(?:REACT_APP|VITE)_|(?:^|_)PROJECT(?:_REF)?$|ROLE_ARN$"
     r"|^(?!.*SECRET).*ACCESS_KEY_ID_|(?:CAPTCHA|TURNSTILE)_(?:V\d_)?SITE_?KEY(?:_V\d)?$",
     re.IGNORECASE,
 )
-CREDENTIAL_WORD = compile_lazily(
+CREDENTIAL_WORD = re.compile(
     r"KEY|PASS|PWD|SECRET|TOKEN|CRED|CERT|CONFIG|CONN|JSON|HOOK|SIGN|PRIVATE|BASE64|AUTH(?!_?UR)"
     r"|(?<![A-Z])(?:B64|CODE|DSN|ENV|JWT|PAT|PEM|PW|SAS?|SSH)(?![A-Z])|(?:DB|DATABASE|MONGO|MQ|POSTGRES|REDIS|SQL).*UR[IL]"
 )
-_SWITCH = compile_lazily(
+_SWITCH = re.compile(
     r"^(?!.*(?:BYPASS|CAPTCHA|HEADER|OTP|PIN|SALT|SEED|UR[IL]))"
     r"(?:(?:.*_)?(?:USE|ENABLE|DISABLE|SKIP)_[A-Z0-9_]+|(?:.*_)?(?:DEBUG|DISABLED|DRY_RUN|ENABLED))$"
 )
 # Words that indicate a key anywhere in a name. A later noun only says what the key is for.
-_KEY_WORD = compile_lazily(
+_KEY_WORD = re.compile(
     r"KEY(?!CLOAK)|PASS|PWD|PWORD|SECRET|TOKEN|CRED|CONF|CONN|JSON|HOOK|PROFILE|BASE64|SERVICE_ACCOUNT|SQL_SERVER_$"
     r"|_(B64|DSN|PAT|PEM|PW|SAS?)_|(DATA_?BASE|DB|DEPLOY|MONGO|MQ|POSTGRES|REDIS|SQL).*UR[IL]|NTFY_TOPIC"
     r"|_(CARD|DOTENV|GH|GITHUB|SESSION)_(APP|ID|NUMBER|PACKAGES?|PROJECT|REPO|SERVER)_"
 )
 # Endings of settings, even after a word such as `TOKEN`.
-_PROPERTY_OF_KEY = compile_lazily(
+_PROPERTY_OF_KEY = re.compile(
     r"(?<!_NO)(?<!_NEVER)(?<!_LONG)_(ALGORITHM|FILE_?NAME|LENGTH"
     r"|(DURATION|EXPIRATION|EXPIRES?|EXPIRY|LIFETIME|TTL)(_IN)?(_DAYS|_HOURS|_MINUTES|_MS|_SECONDS|_TIME)?"
     r"|KEY_(ALIAS|LOCATION)|APP_UUID|SITE_VERIFICATION|REST_URL|TF_?STATE_KEY|(AUTHSERVER|LOGOUT|REDIRECT\w{0,7})_?UR[IL])_$"
 )
-_KEY_OF_RESOURCE = compile_lazily(
+_KEY_OF_RESOURCE = re.compile(
     r"ACCESS_KEY(?!_ID)|CREDENTIAL|PASSW|PRIVATE|SECRET|(?<![A-Z])PAT(?![A-Z])"
     r"|(?:DEPLOY|ECR|GH|HUB|NPM|REGISTRY|REPO)\w{0,20}_(?:KEY|TOKEN)"
 )
 # Names of resources, which commands take as arguments. Their keys are passed in files.
 # A DSN of Sentry, the project key of PostHog and publishable keys are made for browsers.
-_RESOURCE = compile_lazily(
+_RESOURCE = re.compile(
     r"(?:^|_)(?:AUDIENCE|ISSUER|RESOURCE|RESOURCE_GROUP|ACCOUNT"
     r"|ARN|PATH|DIR|SENTRY_(?:LARAVEL_)?DSN|(?:SITE|BASE|APP)_URL|CF_API|KEY_?(?:STORE_?)?ALIAS"
     r"|CA_(?:BUNDLE|CERT(?:IFICATE)?|CRT)|(?<!SECRET_)(?<!SESSION_)(?<!HOOK_)(?<=_)ID)$"
@@ -128,7 +127,7 @@ _RESOURCE = compile_lazily(
     re.IGNORECASE,
 )
 # Words for a setting, anywhere in a name, unless another word indicates a key or a URL with a password.
-_ADDRESS = compile_lazily(
+_ADDRESS = re.compile(
     r"(?<![A-Z])(?:BACKENDS|VERIFY|(?:ACCOUNT|GROUP)_SID|(?:API_GATEWAY|BUCKET|CLUSTER|DOMAIN|HOST)_UR[IL]"
     r"|(?:API|APP|AUTH|BACKEND|BASE|CALLBACK|CDN|ENDPOINT|FRONTEND|HEALTH|REDIRECT|SERVER|SITE|SUPABASE|TEST|WEB"
     r"|ARGOCD|GRAFANA|ISSUER|JIRA|SENTRY|SONAR|VAULT|WEBSITE)_?UR[IL])(?![A-Z])"

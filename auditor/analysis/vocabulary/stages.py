@@ -10,7 +10,6 @@ import re
 from collections.abc import Collection, Iterable
 
 from auditor.analysis.vocabulary.words import split_words, translate
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
@@ -31,7 +30,7 @@ _READ_ONLY = _LISTS.words("read_only")
 ACTIVITIES = _LISTS.words("activities") | WHOLE_NAMES
 _SERVICES = _LISTS.words("services")
 _SHARED = _LISTS.words("shared")
-_REGION = compile_lazily(
+_REGION = re.compile(
     r"(?i)\d+[a-z]?|(?:eu|us|uk|ap|emea|apac|latam|europe|asia|america|(?:north|south|east|west|central)+)\d*"
 )
 _FOR_BUILDS = _LISTS.words("for_builds")

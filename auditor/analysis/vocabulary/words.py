@@ -1,14 +1,14 @@
 """Split names into words, and search them for the groups of words in the YAML files of this package."""
 
+import re
 from collections.abc import Mapping
 
 from msgspec import Struct
 
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 
-_WORD = compile_lazily(r"e2e|E2E|i18n|[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
-_BOUNDARY = compile_lazily(r"(?<=[a-z])(?=[A-Z])|[^A-Za-z0-9]+")
+_WORD = re.compile(r"e2e|E2E|i18n|[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
+_BOUNDARY = re.compile(r"(?<=[a-z])(?=[A-Z])|[^A-Za-z0-9]+")
 _TRANSLATIONS = {
     "deploy": "bereitstell(?:en|ung)|mise[ _-]en[ _-]ligne|d[eé]ploiement|déployer|desplegar|despliegue|implantar|деплой|デプロイ|部署|배포",
     "nonprod": "n[aã]o[ _-]produ[cç][aã]o|非生产|非本番",
@@ -17,7 +17,7 @@ _TRANSLATIONS = {
     "staging": "abnahme|homologação|homologation|recette|ステージング|測試環境|测试环境|검증 ?환경|스테이징",
     "development": "desarrollo|desenvolvimento|開発環境|开发环境|개발 ?(?:서버|환경)",
 }
-_FOREIGN_WORD = compile_lazily(
+_FOREIGN_WORD = re.compile(
     "(?i)(?<![a-z])(?:" + "|".join(f"(?P<{word}>{pattern})" for word, pattern in _TRANSLATIONS.items()) + ")(?![a-z])"
 )
 

@@ -3,6 +3,7 @@
 import hashlib
 import itertools
 import os
+import re
 import shutil
 from collections.abc import Iterator
 from pathlib import Path
@@ -16,7 +17,6 @@ from auditor.config import NAMES, Configuration
 from auditor.model.report import Report
 from auditor.readers.text import times
 from auditor.readers.text.files import git_root
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 from auditor.version import full_version
 
@@ -30,7 +30,7 @@ _DISPLAY_VARIABLES = frozenset(
 )
 """The variables that a shell changes by itself, or that only affect the output. Any other variable counts, because a
 kubeconfig or a credential helper can use any name for a token."""
-_CREDENTIAL_VARIABLE = compile_lazily(r"KUBECONFIG|KEY|TOKEN|AUTH_FILE|CREDENTIALS|CERT_FILE|CA_BUNDLE")
+_CREDENTIAL_VARIABLE = re.compile(r"KUBECONFIG|KEY|TOKEN|AUTH_FILE|CREDENTIALS|CERT_FILE|CA_BUNDLE")
 """Matches the names of variables whose value can be the path of a file with credentials."""
 _USER_FILES = (
     "~/.kube/config",
@@ -42,7 +42,7 @@ _USER_FILES = (
     "$XDG_RUNTIME_DIR/containers/auth.json",
 )
 _PROGRAMS = ("helm", "opa")
-_GLOB_PART = compile_lazily(r"[^/]*[*?\[{].*")
+_GLOB_PART = re.compile(r"[^/]*[*?\[{].*")
 """Matches a path from its first part with a wildcard."""
 
 

@@ -3,6 +3,7 @@ artifact of the nightly workflow. Each line is one reading as JSON."""
 
 import codecs
 import os
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
@@ -16,7 +17,6 @@ from auditor.evidence.chunks import hash_content
 from auditor.model.readings import READING_VERSION, Imported, Reading
 from auditor.model.run import READINGS_FILE
 from auditor.readers.text import redact
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.times import seconds_between
 from auditor.runs.register.identities import Identities
 from auditor.runs.register.imports import reduce_reading, select_own
@@ -26,7 +26,7 @@ from auditor.words import plural, shorten_list
 
 MAX_BYTES = 50 * 1024 * 1024
 """GitHub warns of larger files."""
-_TIME = compile_lazily(r"2\d{3}-\d\d-\d\dT\d\d:\d\d:\d\dZ")
+_TIME = re.compile(r"2\d{3}-\d\d-\d\dT\d\d:\d\d:\d\dZ")
 _RESTORE = "Restore the file from Git, or delete it and run `auditor changes --save-readings` where it was written."
 _REPAIR = "Restore the file from Git, or remove this line. After a merge conflict, keep the lines of both sides."
 

@@ -1,13 +1,13 @@
 """Find out whom the key `by` of a decision names."""
 
+import re
 from collections.abc import Iterable, Mapping
 
 from auditor.model.access import AccessRecord
 from auditor.model.approvals import person
 from auditor.model.facts.reviews import Leaver
-from auditor.readers.text.regex import compile_lazily
 
-NAME_BREAK = compile_lazily(r"[,;&()]| and | - ")
+NAME_BREAK = re.compile(r"[,;&()]| and | - ")
 """Separates the names and roles in `by`, as in `sam (team lead)`."""
 
 

@@ -1,5 +1,6 @@
 """Select the facts of an earlier evidence document that local files cannot replace."""
 
+import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
@@ -20,9 +21,8 @@ from auditor.model.gap import Gap
 from auditor.model.ids import container_of, is_within
 from auditor.model.place import Source, source_id
 from auditor.model.record import ORGANIZATION, Fact
-from auditor.readers.text.regex import compile_lazily
 
-_SOURCE = compile_lazily(rb'"source":"(s[0-9a-f]{12})"')
+_SOURCE = re.compile(rb'"source":"(s[0-9a-f]{12})"')
 _OF_CLUSTERS = frozenset({kubernetes.__name__, attestations.__name__})
 _OF_BOTH = frozenset({reconciliation.__name__, rollouts.__name__})
 """Modules with the fact types that only clusters have, and that both clusters and repositories can have."""

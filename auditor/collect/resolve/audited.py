@@ -1,5 +1,6 @@
 """Find the repositories of an audit by the names that workflows use, and the files in them."""
 
+import re
 from collections.abc import Mapping
 from functools import cached_property
 
@@ -8,9 +9,8 @@ from auditor.evidence.context import CollectContext
 from auditor.model.ids import repository_of
 from auditor.model.place import At, Source
 from auditor.readers.github_servers import find_github_site
-from auditor.readers.text.regex import compile_lazily
 
-_ARCHIVED = compile_lazily(r"([^@]+)@[0-9a-f]{12}/(.+)")
+_ARCHIVED = re.compile(r"([^@]+)@[0-9a-f]{12}/(.+)")
 
 
 class AuditedRepositories:

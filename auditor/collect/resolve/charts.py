@@ -21,12 +21,11 @@ from auditor.model.ids import is_within, prefixes, remove_label, repository_of
 from auditor.model.installation import JobInstallation
 from auditor.model.place import At
 from auditor.model.record import ORGANIZATION, parent_folders
-from auditor.readers.text.regex import compile_lazily
 
 UNREAD = "a pipeline that may deploy the chart to production could not be read"
-_REFERENCE = compile_lazily(r"\$\{\{.*?\}\}|\$\{[^{}]*\}|\$\([^()]*\)|\$\w+")
+_REFERENCE = re.compile(r"\$\{\{.*?\}\}|\$\{[^{}]*\}|\$\([^()]*\)|\$\w+")
 """Matches variables and expressions in the path of a chart."""
-_PROPOSED_ENTRY = compile_lazily(r'sources: \{helm: \{charts: \[\{"path": "([^"]*)"')
+_PROPOSED_ENTRY = re.compile(r'sources: \{helm: \{charts: \[\{"path": "([^"]*)"')
 HINT = "Add the chart to `sources.helm.charts`, with the values for production."
 ELSEWHERE = "Deploy a chart from this repository, or a chart that your organization publishes from these files."
 

@@ -4,6 +4,7 @@ Production workloads in the changed files decide. Otherwise, the names of files,
 """
 
 import posixpath
+import re
 from bisect import bisect_left
 from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
@@ -24,10 +25,9 @@ from auditor.model.facts.actions import Commit, ProductionReason, Touch
 from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap
 from auditor.readers.text.images import split
-from auditor.readers.text.regex import compile_lazily
 
 UNKNOWN_TARGET = "job.touches.namespace"
-_WILDCARD = compile_lazily(r"[*?]")
+_WILDCARD = re.compile(r"[*?]")
 
 
 def resolve_commit_targets(

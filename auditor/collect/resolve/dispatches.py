@@ -4,6 +4,7 @@ The receiving workflow is evaluated in its own repository. It gets a trigger tha
 the values that it receives. If it was not read, the names around the dispatch decide, or its effect is unknown.
 """
 
+import re
 from collections.abc import Iterable, Iterator, Mapping
 from fnmatch import fnmatchcase
 from typing import Any
@@ -52,9 +53,8 @@ from auditor.model.facts.inputs import Input
 from auditor.model.facts.pipelines import Job, Pipeline, Start
 from auditor.model.gap import Gap
 from auditor.model.ids import container_of, local_name, prefixes, repository_of
-from auditor.readers.text.regex import compile_lazily
 
-_RECEIVED = compile_lazily(r"\b(?:inputs|client_payload)(?:\.[\w-]+)*\.([\w-]+)")
+_RECEIVED = re.compile(r"\b(?:inputs|client_payload)(?:\.[\w-]+)*\.([\w-]+)")
 _TRACED = frozenset({"build", "check", "promotion"})
 
 

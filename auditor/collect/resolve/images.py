@@ -1,5 +1,6 @@
 """Find the images that pipelines set when they apply manifests. These run instead of the images in the files."""
 
+import re
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from posixpath import basename
@@ -19,18 +20,17 @@ from auditor.model.gap import Gap, gap_at
 from auditor.model.ids import remove_label
 from auditor.readers.text.images import split
 from auditor.readers.text.references import split_words
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import sentence
 
 Texts = Callable[[], Iterable[tuple[str, str, str | None]]]
 """Returns the pipelines of unsupported products as (source, name, text). The text is None if it is unreadable."""
-_SETS = compile_lazily(r"\b(?:kustomize\s+edit|kubectl(?:[ =][\w./-]{1,80}){0,6})\s+set\s+image\s+([^\n;&]+)")
-_CONTINUED = compile_lazily(r"\\\r?\n\s*")
-_KEEPS = compile_lazily(r"git\s+(?:-C\s+\S+\s+)?(?:commit|push)\b|create-pull-request|git-auto-commit|add-and-commit")
+_SETS = re.compile(r"\b(?:kustomize\s+edit|kubectl(?:[ =][\w./-]{1,80}){0,6})\s+set\s+image\s+([^\n;&]+)")
+_CONTINUED = re.compile(r"\\\r?\n\s*")
+_KEEPS = re.compile(r"git\s+(?:-C\s+\S+\s+)?(?:commit|push)\b|create-pull-request|git-auto-commit|add-and-commit")
 """Commands that commit the changed files. The files in the repository then contain the image that runs."""
-_CLIENT = compile_lazily(r"\b(?:kubectl|oc|argocd)\b")
-_APPLIES = compile_lazily(r"\b(?:apply|set\s+image|app\s+(?:sync|set))\b")
-_PLACE = compile_lazily(
+_CLIENT = re.compile(r"\b(?:kubectl|oc|argocd)\b")
+_APPLIES = re.compile(r"\b(?:apply|set\s+image|app\s+(?:sync|set))\b")
+_PLACE = re.compile(
     r"(?:\benvironment:\s*(?:name:\s*)?|\b(?:overlays|env(?:ironment)?s?|clusters?)/|\s(?:-n|--namespace|--context)[ =])([\w-]+)"
 )
 _TOOLS = ("kubectl", "argocd")

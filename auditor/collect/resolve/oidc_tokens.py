@@ -15,7 +15,6 @@ from msgspec import Struct
 
 from auditor.analysis.oidc_subjects import CONTEXT, PROPERTY, parse_subject, parse_workflow_ref, remove_ids
 from auditor.model.facts.federation import ClaimPatterns, FederationTrust
-from auditor.readers.text.regex import compile_lazily
 
 ANY = "qzx"
 """An arbitrary name: a pattern that matches it matches whatever name someone chooses."""
@@ -27,11 +26,11 @@ _CHOSEN = frozenset({"workflow", "runner_environment", "run_attempt", "repositor
 _OWNER_IDS = frozenset({"repository_owner_id", "enterprise", "enterprise_id"})
 _EVENTS_OF_ANY_REF = ("push", "workflow_dispatch", "create", "deployment", "deployment_status")
 _EVENTS_OF_PULL_REQUESTS = ("pull_request", "pull_request_review", "pull_request_review_comment")
-_UNKNOWN = compile_lazily(r"\$\{[^}]*\}")
+_UNKNOWN = re.compile(r"\$\{[^}]*\}")
 """A part of a value that is known only when Terraform runs."""
-_OF_LOOP = compile_lazily(r"\$\{(?:\.\.\.|\w+)\}")
+_OF_LOOP = re.compile(r"\$\{(?:\.\.\.|\w+)\}")
 """An unknown part that can have several values."""
-_PARTS = compile_lazily(r"\$\{[^}]*\}|.", re.DOTALL)
+_PARTS = re.compile(r"\$\{[^}]*\}|.", re.DOTALL)
 _MAX_WILDCARDS = 4
 
 

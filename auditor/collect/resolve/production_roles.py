@@ -1,5 +1,6 @@
 """Find the cloud roles that reach a deployment or publish its image, although no tool names them."""
 
+import re
 from collections.abc import Iterable, Iterator
 
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production, names_reader
@@ -9,10 +10,9 @@ from auditor.model.facts.pipelines import Job
 from auditor.model.facts.settings import StoreType
 from auditor.model.place import At
 from auditor.readers.text.images import CLOUD_REGISTRIES
-from auditor.readers.text.regex import compile_lazily
 
-_FOR_BUILDS = compile_lazily(r"(?i)cache|code-?artifact|(?<![a-z])(?:maven|npm|pull|pypi)(?![a-z])")
-STORED_VALUE = compile_lazily(r"\$\{\{\s*(secrets|vars)\.([\w-]+)\s*\}\}")
+_FOR_BUILDS = re.compile(r"(?i)cache|code-?artifact|(?<![a-z])(?:maven|npm|pull|pypi)(?![a-z])")
+STORED_VALUE = re.compile(r"\$\{\{\s*(secrets|vars)\.([\w-]+)\s*\}\}")
 
 
 def list_stored_parts(role: str) -> list[tuple[StoreType, str]]:

@@ -1,5 +1,6 @@
 """Find the OIDC subjects that a trust policy must accept, and the production jobs that their role rejects."""
 
+import re
 from collections.abc import Collection, Iterator, Mapping
 from os.path import commonprefix
 from typing import Any
@@ -25,10 +26,9 @@ from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.record import Fact
-from auditor.readers.text.regex import compile_lazily
 
 MAX_SUBJECTS = 8
-_WILDCARD = compile_lazily(r"[*\[+]|.\?")
+_WILDCARD = re.compile(r"[*\[+]|.\?")
 """Where the fixed beginning of a filter of GitHub Actions ends. `?` makes the preceding character optional."""
 
 

@@ -28,12 +28,11 @@ from auditor.model.configuration import Scope
 from auditor.model.facts.federation import CloudLogin, CloudRole, FederationTrust
 from auditor.model.facts.pipelines import Job, Pipeline
 from auditor.model.ids import local_name, parent_of, remove_label
-from auditor.readers.text.regex import compile_lazily
 
 EXACT_HINT = "In the trust policy, compare the whole subject (`sub`) with an exact value."
 PRODUCT = "GitHub Actions"
-_COMMIT = compile_lazily(r"[0-9a-f]{40}")
-_EXPRESSION = compile_lazily(r"\$\{\{.*?\}\}|\$\{?\w+\}?")
+_COMMIT = re.compile(r"[0-9a-f]{40}")
+_EXPRESSION = re.compile(r"\$\{\{.*?\}\}|\$\{?\w+\}?")
 _NAMES = {
     "role": re.compile(r"(?:arn:[^:]*:iam::(?P<account>[^:]*):role/)?(?:.*/)?(?P<name>[^/]*)"),
     "service account": re.compile(r"(?P<name>[^@]*)(?:@(?P<account>[^.]*)\.iam\.gserviceaccount\.com|@.*)?"),

@@ -23,10 +23,9 @@ from auditor.model.facts.federation import FederationTrust
 from auditor.model.gap import Gap
 from auditor.model.ids import container_of, id_prefix, is_within, join_id
 from auditor.model.record import Remark, group_by
-from auditor.readers.text.regex import compile_lazily
 
-_KEPT = compile_lazily(r"main|master|trunk|mainline|default|stable|(?:releases?|rel)(?:[-/_].*)?|v?\d.*", re.IGNORECASE)
-_FOR_ONE_CHANGE = compile_lazily(
+_KEPT = re.compile(r"main|master|trunk|mainline|default|stable|(?:releases?|rel)(?:[-/_].*)?|v?\d.*", re.IGNORECASE)
+_FOR_ONE_CHANGE = re.compile(
     (
         r"(?:feat|features?|fix|fixes|bugfix|bug|chore|docs|refactor|topic|task|wip|spike|poc|experiment"
         r"|dependabot|renovate|users?)[-/_].+|pull/.+"

@@ -2,6 +2,7 @@
 permission."""
 # ruff: noqa: SLF001 - an API passes requests to the API of other credentials
 
+import re
 import threading
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
@@ -32,13 +33,12 @@ from auditor.readers.http.errors import RETRY_HINT, RequestError
 from auditor.readers.http.response_store import Response, StoredResponse
 from auditor.readers.text import redact
 from auditor.readers.text.json_locations import ResponseDocument
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import sentence
 
 _REPOSITORIES = "/repos/"
 _PAGE_SIZE = 100
-_REPOSITORY = compile_lazily(r"/repos/([^/?]+)/([^/?]+)")
-_VARIABLES = compile_lazily(r'"owner":"([^"]+)".*"repository":"([^"]+)"')
+_REPOSITORY = re.compile(r"/repos/([^/?]+)/([^/?]+)")
+_VARIABLES = re.compile(r'"owner":"([^"]+)".*"repository":"([^"]+)"')
 
 
 @dataclass

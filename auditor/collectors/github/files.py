@@ -1,6 +1,7 @@
 """Read single files of any repository on GitHub, such as the workflows and actions that a repository uses."""
 
 import base64
+import re
 from fnmatch import fnmatchcase
 from itertools import islice
 from typing import Any
@@ -19,12 +20,11 @@ from auditor.readers.http.response_store import StoredResponse
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.json_locations import ResponseDocument
 from auditor.readers.text.redact import MARK
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 MAX_REQUESTS = 50
 """Requests of one run for files and releases of repositories that the audit does not contain."""
-_COMMIT = compile_lazily(r"[0-9a-f]{40}")
+_COMMIT = re.compile(r"[0-9a-f]{40}")
 _NOT_FOUND = frozenset({404, 422})
 
 

@@ -2,6 +2,7 @@
 include archived repositories, forks and excluded ones; these are listed with the reason."""
 
 import json
+import re
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
@@ -13,9 +14,8 @@ from auditor.collectors.github.api import Api
 from auditor.model.evidence import Assumed
 from auditor.model.question import with_values
 from auditor.readers.http.errors import RequestError
-from auditor.readers.text.regex import compile_lazily
 
-_ENTRY = compile_lazily(r"!?[A-Za-z0-9][A-Za-z0-9_-]*/(?!\.{1,2}$)[A-Za-z0-9._*?\[\]!-]+")
+_ENTRY = re.compile(r"!?[A-Za-z0-9][A-Za-z0-9_-]*/(?!\.{1,2}$)[A-Za-z0-9._*?\[\]!-]+")
 _GLOB = frozenset("*?[")
 _EXCLUDED_SETTINGS = {"archived": "archived repositories", "fork": "forks"}
 """Settings of repositories that globs do not include."""

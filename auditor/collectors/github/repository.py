@@ -1,6 +1,7 @@
 """A repository on GitHub with its requests, and gaps for failed requests."""
 
 import functools
+import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any
@@ -23,9 +24,8 @@ from auditor.model.place import At
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text import redact
 from auditor.readers.text.json_locations import ResponseDocument
-from auditor.readers.text.regex import compile_lazily
 
-_COMMIT = compile_lazily(r"[0-9a-f]{40}(?:[0-9a-f]{24})?")
+_COMMIT = re.compile(r"[0-9a-f]{40}(?:[0-9a-f]{24})?")
 _OVERVIEW = """query($owner: String!, $repository: String!) { repository(owner: $owner, name: $repository) { isEmpty
   mergeCommitAllowed squashMergeAllowed rebaseMergeAllowed squashMergeCommitTitle planFeatures { codeowners } codeowners { errors { line } }
   refs(refPrefix: "refs/tags/", first: 100, orderBy: {field: TAG_COMMIT_DATE, direction: DESC}) { nodes { name } }

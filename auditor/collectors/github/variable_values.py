@@ -1,10 +1,10 @@
 """Remove the values from GitHub's lists of variables, before a response is stored or quoted."""
 
+import re
+
 import msgspec
 
-from auditor.readers.text.regex import compile_lazily
-
-_LIST = compile_lazily(r"/(?:actions/(?:organization-)?|environments/[^/]+/)variables(?:\?|$)")
+_LIST = re.compile(r"/(?:actions/(?:organization-)?|environments/[^/]+/)variables(?:\?|$)")
 
 
 class _Variable(msgspec.Struct):

@@ -29,7 +29,6 @@ from auditor.model.evidence import Assumed
 from auditor.model.gap import Gap
 from auditor.model.record import Fact, Record
 from auditor.readers.text.decode import Mismatch
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 from auditor.sources import Unsupported
 
@@ -41,7 +40,7 @@ PRODUCT: Final = "GitHub Actions"
 ELSEWHERE = dict.fromkeys(
     ("implementation", "operation"), Unsupported("the run history on GitHub, which is not supported")
 )
-DECLARED_VALUE = compile_lazily(r"(env|with|inputs)\.([\w-]+)")
+DECLARED_VALUE = re.compile(r"(env|with|inputs)\.([\w-]+)")
 """A variable or input of the step, in the declaration of an action."""
 
 

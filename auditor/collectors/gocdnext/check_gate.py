@@ -1,15 +1,16 @@
 """Checks for approval gates: errors for which gocdnext rejects the file."""
 
+import re
+
 from auditor.collectors.gocdnext import Version, scalars
 from auditor.collectors.gocdnext.pipeline import Job, text_of
 from auditor.model.place import At
 from auditor.readers.text.located import Diagnostic
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip, inflect, join_quoted
 
-_LABEL = compile_lazily(r"[a-z0-9][a-z0-9._/-]*")
-_DOCUMENTED_LABEL = compile_lazily(r"[a-z0-9][a-z0-9._/:-]*")
-_SUBJECT = compile_lazily(r"sub:[^\s:]{1,64}:\S{1,255}")
+_LABEL = re.compile(r"[a-z0-9][a-z0-9._/-]*")
+_DOCUMENTED_LABEL = re.compile(r"[a-z0-9][a-z0-9._/:-]*")
+_SUBJECT = re.compile(r"sub:[^\s:]{1,64}:\S{1,255}")
 _MAX_LABELS = 16
 _MIN_TIMEOUT, _MAX_TIMEOUT = 60.0, 2160 * 3600.0
 

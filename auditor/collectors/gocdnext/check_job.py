@@ -8,19 +8,18 @@ from auditor.collectors.gocdnext.check_gate import check_gate
 from auditor.collectors.gocdnext.pipeline import Job, Pipeline, text_of
 from auditor.model.place import At
 from auditor.readers.text.located import Diagnostic, Text, position_of
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 from auditor.words import clip
 
-CLUSTER = compile_lazily(r"[a-z0-9][a-z0-9_-]{0,62}")
-ENVIRONMENT = compile_lazily(r"[a-zA-Z0-9][a-zA-Z0-9._-]{0,63}")
-ALIAS = compile_lazily(r"[a-z][a-zA-Z0-9_-]*")
-VARIABLE = compile_lazily(r"[A-Za-z_][A-Za-z0-9_]*")
-_ALLOWED_REFERENCE = compile_lazily(r"needs\.[A-Za-z0-9_-]+\.outputs\.[a-z][a-zA-Z0-9_-]*|CI_[A-Z0-9_]+")
-_VARIABLE_REFERENCE = compile_lazily(r"vars\.[A-Za-z_][A-Za-z0-9_]*")
-_KEY_EXPRESSION = compile_lazily(r'\{\{\s*(\w+)\s+"([^"]*)"\s*\}\}', re.ASCII)
-_KEY_LITERAL = compile_lazily(r"[a-zA-Z0-9\-_.]*")
-_SPACE = compile_lazily(r"[ \t\n]")
+CLUSTER = re.compile(r"[a-z0-9][a-z0-9_-]{0,62}")
+ENVIRONMENT = re.compile(r"[a-zA-Z0-9][a-zA-Z0-9._-]{0,63}")
+ALIAS = re.compile(r"[a-z][a-zA-Z0-9_-]*")
+VARIABLE = re.compile(r"[A-Za-z_][A-Za-z0-9_]*")
+_ALLOWED_REFERENCE = re.compile(r"needs\.[A-Za-z0-9_-]+\.outputs\.[a-z][a-zA-Z0-9_-]*|CI_[A-Z0-9_]+")
+_VARIABLE_REFERENCE = re.compile(r"vars\.[A-Za-z_][A-Za-z0-9_]*")
+_KEY_EXPRESSION = re.compile(r'\{\{\s*(\w+)\s+"([^"]*)"\s*\}\}', re.ASCII)
+_KEY_LITERAL = re.compile(r"[a-zA-Z0-9\-_.]*")
+_SPACE = re.compile(r"[ \t\n]")
 _RESERVED_PREFIXES = ("CI_", "GOCDNEXT_")
 _MAX_OUTPUTS, _MAX_TOKENS, _MAX_KEY_LENGTH = 64, 16, 1024
 CLUSTER_VARIABLE = "PLUGIN_KUBECONFIG"

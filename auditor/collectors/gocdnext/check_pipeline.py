@@ -1,5 +1,6 @@
 """Checks for pipelines: errors in names, events, materials, services, notifications and the order of jobs."""
 
+import re
 from collections.abc import Iterator
 
 from auditor.collectors.gocdnext import scalars
@@ -9,15 +10,14 @@ from auditor.collectors.gocdnext.pipeline import Pipeline, text_of
 from auditor.collectors.gocdnext.plugins import NOTIFICATION_STAGE
 from auditor.model.place import At
 from auditor.readers.text.located import Diagnostic, Text, position_of
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 from auditor.words import clip
 
 EVENTS = ("push", "pull_request", "tag", "manual", "cron", "upstream")
 GIT_EVENTS = ("push", "pull_request", "tag")
 NOTIFICATION_EVENTS = ("failure", "success", "always", "canceled")
-_LABEL_KEY = compile_lazily(r"(?:[a-z0-9.-]{1,253}/)?[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?")
-_LABEL_VALUE = compile_lazily(r"(?:[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?)?")
+_LABEL_KEY = re.compile(r"(?:[a-z0-9.-]{1,253}/)?[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?")
+_LABEL_VALUE = re.compile(r"(?:[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?)?")
 _MIN_POLL_INTERVAL, _MAX_POLL_INTERVAL = 60.0, 86_400.0
 _MAX_SELECTORS = 20
 

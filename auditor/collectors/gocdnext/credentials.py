@@ -1,5 +1,6 @@
 """The credentials that a job uses, and secrets that leak through the inputs of its plugin."""
 
+import re
 import string
 from collections.abc import Callable, Iterable
 from typing import Literal
@@ -12,12 +13,11 @@ from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Plugin
 from auditor.model.facts.actions import Touch
 from auditor.model.place import At
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 # Inputs that become command-line arguments.
 _ARGUMENT_INPUTS = frozenset({"command", "args", "extra-args", "extra_args", "extra-vars", "build-args"})
-_URL = compile_lazily(r"[a-zA-Z][a-zA-Z0-9+.-]*://\S*")
+_URL = re.compile(r"[a-zA-Z][a-zA-Z0-9+.-]*://\S*")
 _NAME_CHARACTERS = frozenset(string.ascii_letters + string.digits + "_")
 Authentication = Literal["none", "secret", "identity", "kubeconfig", "token", "in_cluster"]
 

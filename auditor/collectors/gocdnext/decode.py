@@ -1,5 +1,6 @@
 """Parse one pipeline file, and list what gocdnext rejects and ignores in it."""
 
+import re
 from collections.abc import Collection
 
 from auditor.collectors.gocdnext import NEWEST, Version, build, check_job, check_pipeline, no_effect
@@ -11,13 +12,12 @@ from auditor.collectors.gocdnext.starts import add_starts
 from auditor.collectors.gocdnext.validate import validate
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Diagnostic, key_position, position, position_of, sort_and_limit
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 from auditor.readers.text.yaml import decode as as_text
 
 MAX_JOBS = 400  # in one pipeline: computing their order takes quadratic time
 MAX_ENTRIES = 2000  # below `jobs`, including templates
-_YAML_VERSION = compile_lazily(rb"(?:\xef\xbb\xbf)?(?:[#%][^\n]*\n|[ \t\r]*\n)*?%YAML[ \t]+([^\s#]+)")
+_YAML_VERSION = re.compile(rb"(?:\xef\xbb\xbf)?(?:[#%][^\n]*\n|[ \t\r]*\n)*?%YAML[ \t]+([^\s#]+)")
 
 
 def decode(data: bytes, path: str, *, version: Version = NEWEST, repositories: Collection[str] = ()) -> PipelineFile:

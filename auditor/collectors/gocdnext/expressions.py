@@ -4,6 +4,7 @@ a matrix cell), `${VAR}` and `$VAR`.
 The time is linear in the length of the text: no pattern can backtrack.
 """
 
+import re
 from collections.abc import Iterator
 from typing import Literal
 
@@ -12,14 +13,13 @@ from msgspec import Struct
 from auditor.collectors.gocdnext import NEWEST, Version
 from auditor.collectors.gocdnext.pipeline import Job
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 
-_NAME = compile_lazily(r"[A-Za-z_][A-Za-z0-9_]*")
-_WITH_NAMESPACE = compile_lazily(r"(vars|secrets)\.([A-Za-z_][A-Za-z0-9_]*)")
-_OUTPUT = compile_lazily(r"needs\.([A-Za-z0-9_-]+)\.outputs\.([a-z][a-zA-Z0-9_-]*)")
-_CELL = compile_lazily(r"needs\.([A-Za-z0-9_-]+)\.matrix\[([^\[\]]{1,512})\]\.outputs\.([a-z][a-zA-Z0-9_-]*)")
-_SHELL = compile_lazily(r"\$(?:\{([A-Za-z_][A-Za-z0-9_]*)|([A-Za-z_][A-Za-z0-9_]*))")
+_NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_]*")
+_WITH_NAMESPACE = re.compile(r"(vars|secrets)\.([A-Za-z_][A-Za-z0-9_]*)")
+_OUTPUT = re.compile(r"needs\.([A-Za-z0-9_-]+)\.outputs\.([a-z][a-zA-Z0-9_-]*)")
+_CELL = re.compile(r"needs\.([A-Za-z0-9_-]+)\.matrix\[([^\[\]]{1,512})\]\.outputs\.([a-z][a-zA-Z0-9_-]*)")
+_SHELL = re.compile(r"\$(?:\{([A-Za-z_][A-Za-z0-9_]*)|([A-Za-z_][A-Za-z0-9_]*))")
 _SPACE = " \t\n\f\r"
 
 

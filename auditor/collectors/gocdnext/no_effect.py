@@ -1,5 +1,6 @@
 """Find keys and values that gocdnext accepts, but that have no effect or another one than it seems."""
 
+import re
 from collections.abc import Iterator
 
 from auditor.collectors.gocdnext import NEWEST, Version
@@ -10,12 +11,11 @@ from auditor.collectors.gocdnext.pipeline import UNCLEAR, Job, Pipeline, Plugin,
 from auditor.collectors.gocdnext.plugins import notification_jobs, plugin_of_notification, variable_name
 from auditor.collectors.gocdnext.unresolved_references import find_in_pipeline_variables, find_unresolved_references
 from auditor.readers.text.located import Diagnostic, key_position, position_of
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 from auditor.words import clip
 
 _RESERVED_PREFIX = "_compliance_"
-_VERSION_ZERO = compile_lazily(r"v?0(\.0){1,3}")
+_VERSION_ZERO = re.compile(r"v?0(\.0){1,3}")
 _SHELL_OPERATORS = ("&&", "||", ";", "|", ">", "<")
 _INERT_GATE_KEYS = ("with", "rules", "when", "outputs", "test_reports", "coverage_report", "retry")
 

@@ -1,5 +1,6 @@
 """Determine how a pipeline can start: from `when` or from `materials`."""
 
+import re
 from collections.abc import Collection
 
 from msgspec.structs import replace
@@ -8,7 +9,6 @@ from auditor.collectors.gocdnext.build import non_null, read_texts
 from auditor.collectors.gocdnext.pipeline import Cause, Material, Pipeline, Start
 from auditor.model.place import At
 from auditor.readers.text.located import Diagnostic, key_position, position_of
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 from auditor.words import clip
 
@@ -21,7 +21,7 @@ CAUSES: dict[str, Cause] = {
     "upstream": "upstream",
 }
 _BRANCH_CAUSES = {"push", "pull_request", "poll"}
-_NOT_IN_BRANCH_NAMES = compile_lazily(r"[\s~^:?*\[\\]|\.\.|@\{")
+_NOT_IN_BRANCH_NAMES = re.compile(r"[\s~^:?*\[\\]|\.\.|@\{")
 """Characters that a branch name cannot contain."""
 
 

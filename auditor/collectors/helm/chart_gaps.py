@@ -1,5 +1,6 @@
 """The gaps of a chart whose values or output are not all known."""
 
+import re
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
@@ -24,16 +25,15 @@ from auditor.model.gap import gap_at
 from auditor.readers.text import globs
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import sentence
 
-_LAST_VARIABLE = compile_lazily(r"\$\{[^{}]*\}$")
+_LAST_VARIABLE = re.compile(r"\$\{[^{}]*\}$")
 HINT_PATH = "Correct `sources.helm.charts`, or remove the chart from it."
 HINT_VARIABLE = (
     "Define it in `postBuild.substitute` or in a ConfigMap of an audited repository, "
     "or add the value to `set` of this chart in `sources.helm.charts`."
 )
-_CONNECTION_VARIABLE = compile_lazily(r"\bDB_(?!\w{0,60}(?:MIGRAT|UPGRAD|UPDAT|RESET|SETUP|INIT))[A-Z_]{1,60}\b")
+_CONNECTION_VARIABLE = re.compile(r"\bDB_(?!\w{0,60}(?:MIGRAT|UPGRAD|UPDAT|RESET|SETUP|INIT))[A-Z_]{1,60}\b")
 """A variable such as `DB_HOST`, which only begins like the name of a script for migrations."""
 
 

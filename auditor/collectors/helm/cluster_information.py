@@ -1,6 +1,7 @@
 """Determine whether information about the cluster changes what a chart renders: its API versions, existing objects, and
 whether the release is an upgrade."""
 
+import re
 from collections.abc import Iterator
 
 from msgspec.structs import replace
@@ -8,17 +9,16 @@ from msgspec.structs import replace
 from auditor.collectors.helm.dependencies import relevant_output
 from auditor.collectors.helm.render import RenderError, RenderResult, Request, render
 from auditor.collectors.helm.templates import has_no_workload, is_template
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError
 
 MAX_TRIES = 6
 _ARGUMENT = rb'(?:"[^"\n]{1,200}"|`[^`\n]{1,200}`)'
-_API_VERSION = compile_lazily(rb"\$?\.Capabilities\.APIVersions\.Has[ \t]+" + _ARGUMENT)
-_SHARES_RESULTS = compile_lazily(rb"[{(|=]-?\s*(?:define|block|set|unset|merge\w*|mustMerge\w*)\s")
+_API_VERSION = re.compile(rb"\$?\.Capabilities\.APIVersions\.Has[ \t]+" + _ARGUMENT)
+_SHARES_RESULTS = re.compile(rb"[{(|=]-?\s*(?:define|block|set|unset|merge\w*|mustMerge\w*)\s")
 _REPLACEMENTS = (
-    (compile_lazily(rb"\$?\.Release\.IsUpgrade\b"), b"true"),
-    (compile_lazily(rb"\$?\.Release\.IsInstall\b"), b"false"),
-    (compile_lazily(rb"(?<![\w.$\"])lookup(?=[ \t]+[\"$.(])"), b"dict"),
+    (re.compile(rb"\$?\.Release\.IsUpgrade\b"), b"true"),
+    (re.compile(rb"\$?\.Release\.IsInstall\b"), b"false"),
+    (re.compile(rb"(?<![\w.$\"])lookup(?=[ \t]+[\"$.(])"), b"dict"),
 )
 """Expressions for information about the cluster, and their replacements. `lookup` has four arguments, so
 that `dict` returns a mapping that is not empty."""

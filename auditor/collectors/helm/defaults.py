@@ -6,6 +6,7 @@ names no environment, or its own values with a file for production beside it. Se
 result.
 """
 
+import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from os.path import normpath, relpath
 from pathlib import Path
@@ -20,13 +21,12 @@ from auditor.collectors.helm.value_entries import MAX_VALUES_SIZE, ONE_OF
 from auditor.model.configuration import Scope
 from auditor.model.installation import InlineValues, Layer
 from auditor.readers.text import files, globs
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
-_EXAMPLE = compile_lazily(r"(?i)example|sample")
-_VARIABLE = compile_lazily(r"\$\{\{[^{}]*\}\}|\$\{[^{}]*\}|\$\([^()]*\)|\$\w+|<[\w-]+>")
-_VALUES_PATTERN = compile_lazily(r"(?!/|.*\.\.)[\w./-]{1,200}\*[\w./-]{0,200}")
-_NOT_VALUES = compile_lazily(r"(?i)(?<![a-z])(?:secrets?|examples?|samples?|templates?|schema|enc)(?![a-z])")
+_EXAMPLE = re.compile(r"(?i)example|sample")
+_VARIABLE = re.compile(r"\$\{\{[^{}]*\}\}|\$\{[^{}]*\}|\$\([^()]*\)|\$\w+|<[\w-]+>")
+_VALUES_PATTERN = re.compile(r"(?!/|.*\.\.)[\w./-]{1,200}\*[\w./-]{0,200}")
+_NOT_VALUES = re.compile(r"(?i)(?<![a-z])(?:secrets?|examples?|samples?|templates?|schema|enc)(?![a-z])")
 """Words in file names that show that the file does not contain the values of a deployment."""
 
 

@@ -16,16 +16,15 @@ from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm.chart import ChartFiles
 from auditor.collectors.helm.render import RenderError, RenderResult, Request, render
 from auditor.collectors.helm.workloads import find_containers, find_objects, parse_output
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
 _VALUE_REFERENCE = r"""\.Values(?:\.{0}(?![\w-])((?:\.\w+)*)|[ \t]+"{0}"((?:[ \t]+"[^"]*")*))"""
 """Matches references to the values of a dependency in templates: `.Values.redis.host` and `index .Values "redis"
 "host"`."""
-_ASSIGNMENT = compile_lazily(
+_ASSIGNMENT = re.compile(
     r'\{\{-? *(\$\w+) *:= *(?:\.Values\.(\w+)|index \.Values "([\w-]+)")(?: *\| *default dict)? *-?\}\}'
 )
-_DIG = compile_lazily(r'\bdig((?: "\w+"){1,9}) (?:"[^"]*"|\w+) \.Values\.([\w-]+)(?![\w.-])')
+_DIG = re.compile(r'\bdig((?: "\w+"){1,9}) (?:"[^"]*"|\w+) \.Values\.([\w-]+)(?![\w.-])')
 
 
 def find_missing(chart: ChartFiles) -> list[str]:

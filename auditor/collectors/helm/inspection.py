@@ -59,10 +59,9 @@ from auditor.model.place import source_id
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import is_first_party, tag_and_digest
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError
 
-_ROLLOUT = compile_lazily(rb"^kind: *[\"']?Rollout\b", re.MULTILINE)
+_ROLLOUT = re.compile(rb"^kind: *[\"']?Rollout\b", re.MULTILINE)
 _ROLE_ORDER = ("init", "container", "ephemeral")
 """The order of the containers of one workload in the result."""
 _ARCHIVE = ".tgz"

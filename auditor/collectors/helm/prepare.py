@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import re
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -35,11 +36,10 @@ from auditor.model.ids import join_id
 from auditor.model.installation import UNKNOWN, InlineValues, Layer
 from auditor.model.question import Answer, Topic
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, decode, decode_utf8, parse
 from auditor.words import inflect, join_quoted
 
-_DIGEST = compile_lazily(r"[0-9a-f]{64}$|\$\{DIGEST\}$")
+_DIGEST = re.compile(r"[0-9a-f]{64}$|\$\{DIGEST\}$")
 _TAG_WITH_DIGEST = f"1.0.0@sha256:{PLACEHOLDER_DIGEST}"
 """The digest for a chart that has a single value for tag and digest."""
 _HINT_PATCH = (

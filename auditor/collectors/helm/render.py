@@ -22,7 +22,6 @@ from auditor.collectors.helm.chart import ChartFiles
 from auditor.collectors.helm.sdk_process import HelmExited
 from auditor.installation import HELM_PROGRAM
 from auditor.readers.text import memo, redact
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import shorten
 
 KUBERNETES_VERSION = "v1.36.0"
@@ -30,11 +29,11 @@ KUBERNETES_VERSION = "v1.36.0"
 NOT_INSTALLED = "Helm is not installed"
 HINT_EXECUTABLE = f"{HELM_PROGRAM}."
 
-_TEMPLATE_LINE = compile_lazily(
+_TEMPLATE_LINE = re.compile(
     r"(?P<template>[\w.+-]{1,200}(?:/[\w.+-]{1,200}){0,12}/templates/[\w./+-]{1,300}?):(?P<line>\d{1,7})\b"
 )
 _SHORTEST_PRIVATE = 4
-_SOURCE_COMMENT = compile_lazily(r"^---\n# Source: ([^\n]{1,500})\n", re.MULTILINE)
+_SOURCE_COMMENT = re.compile(r"^---\n# Source: ([^\n]{1,500})\n", re.MULTILINE)
 
 
 class Request(Struct, frozen=True):

@@ -1,6 +1,7 @@
 """Obtain the rendering of a prepared chart: from Helm, or from a recording if Helm is not installed."""
 
 import contextlib
+import re
 
 from auditor.collectors.helm import (
     HINT_INSTALL,
@@ -17,13 +18,12 @@ from auditor.collectors.helm.render import HINT_EXECUTABLE, RenderError, RenderR
 from auditor.collectors.helm.third_party import runs_only_third_party_images
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, decode, parse
 
-_CANNOT_LOAD = compile_lazily(r"cannot load ([\w./-]{1,300})")
+_CANNOT_LOAD = re.compile(r"cannot load ([\w./-]{1,300})")
 _MISSING_TEMPLATE = "no template "
 """Error of Helm for an included template that no chart contains."""
-_MISPLACED_DIGEST = compile_lazily(rf"[\w.-]:sha256:{PLACEHOLDER_DIGEST}|(?<!sha256):{PLACEHOLDER_DIGEST}")
+_MISPLACED_DIGEST = re.compile(rf"[\w.-]:sha256:{PLACEHOLDER_DIGEST}|(?<!sha256):{PLACEHOLDER_DIGEST}")
 HINT_VALUES = (
     "Correct the template, or the values of the Application, HelmRelease or job that deploys the chart. If the values "
     "come from elsewhere, add them in `sources.helm.charts` (`values: [FILE]` or `set: {NAME: VALUE}`), or set "

@@ -14,11 +14,10 @@ from auditor.collectors.helm.prepare import ChartError, read_values, resolve_pat
 from auditor.collectors.helm.render import RenderError, RenderResult, Request, render
 from auditor.collectors.helm.workloads import find_objects, parse_output
 from auditor.evidence.context import CollectContext
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, parse
 
 MAX_TRIES = 8
-_SWITCH_NAME = compile_lazily(
+_SWITCH_NAME = re.compile(
     r"rollout|canary|progressive|argo|flagger|deployment|strategy|workload|controller", re.IGNORECASE
 )
 

@@ -10,18 +10,17 @@ from collections.abc import Iterator
 
 from msgspec import Struct
 
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "templates.yaml")
 
 MAX_TEXT = 1024 * 1024
 
-_TOKEN = compile_lazily(r'"(?:[^"\\\n]|\\.){0,128}"|`[^`]{0,128}`|[A-Za-z_][A-Za-z0-9_]*|\S')
+_TOKEN = re.compile(r'"(?:[^"\\\n]|\\.){0,128}"|`[^`]{0,128}`|[A-Za-z_][A-Za-z0-9_]*|\S')
 _BLOCK_WORDS = frozenset({"if", "range", "with", "define", "block"})
 _INCLUDE_WORDS = frozenset({"include", "template", "block"})
-_KIND = compile_lazily(r"^[ \t-]*[\"']?kind[\"']?:([^\n#]*)", re.MULTILINE)
-_TOP_LEVEL_INCLUDE = compile_lazily(r"^\{\{-? *(?:include|template|tpl)\b", re.MULTILINE)
+_KIND = re.compile(r"^[ \t-]*[\"']?kind[\"']?:([^\n#]*)", re.MULTILINE)
+_TOP_LEVEL_INCLUDE = re.compile(r"^\{\{-? *(?:include|template|tpl)\b", re.MULTILINE)
 _BUILT_IN_GROUPS = _LISTS.words("built_in_groups")
 KINDS_WITHOUT_PODS = _LISTS.words("kinds_without_pods")
 

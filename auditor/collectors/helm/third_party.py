@@ -1,5 +1,6 @@
 """Tell apart what an organization builds itself, and charts and images of other publishers."""
 
+import re
 from collections.abc import Collection, Iterator
 
 from auditor.collectors.helm import dependencies
@@ -7,14 +8,13 @@ from auditor.collectors.helm.render import RenderResult, Request
 from auditor.collectors.helm.workloads import find_containers, parse_output
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.images import is_first_party
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
-_DEFINITIONS = compile_lazily(r"(?:^|-)crds?$")
+_DEFINITIONS = re.compile(r"(?:^|-)crds?$")
 """Matches the names of charts that contain only CustomResourceDefinitions."""
 _IMAGE_KEYS = ("image", "repository", "registry")
 """Ends of the keys whose values name an image or a part of it."""
-_ROLLOUT_WORD = compile_lazily(r"(?i)rollout|canary|argoproj\.io/v|flagger")
+_ROLLOUT_WORD = re.compile(r"(?i)rollout|canary|argoproj\.io/v|flagger")
 
 
 def mentions_rollouts(request: Request) -> bool:

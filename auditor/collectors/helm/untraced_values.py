@@ -20,13 +20,12 @@ from auditor.evidence.context import CollectContext
 from auditor.model.ids import join_id
 from auditor.model.installation import IMAGE, UNKNOWN
 from auditor.model.question import Answer, Topic
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError
 from auditor.words import inflect, join_quoted
 
 _OTHER_TEXT = "untraced"
 _EMPTY = frozenset({"", "null", "~"})
-_IMAGE_NAME_KEY = compile_lazily(r"(?i)image[._]?(?:repository|repo|name)$")
+_IMAGE_NAME_KEY = re.compile(r"(?i)image[._]?(?:repository|repo|name)$")
 _IGNORED_FIELDS = frozenset({"template", "replicas", "selector"})
 """Fields of a rollout that do not describe its steps. Unknown replicas have their own gap."""
 _CONDITIONS = frozenset({"successCondition", "failureCondition"})

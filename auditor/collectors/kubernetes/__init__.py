@@ -28,6 +28,7 @@ people/: finds the people who can change production workloads directly.
 patterns/: compares sets of image references and names exactly.
 """
 
+import re
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Literal, NamedTuple
@@ -47,7 +48,6 @@ from auditor.model.gap import Gap
 from auditor.model.record import Fact, Record
 from auditor.readers.text.decode import Mismatch
 from auditor.readers.text.images import NotAnImage, parse
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 from auditor.sources import NEWER_EVIDENCE
 
@@ -81,7 +81,7 @@ ELSEWHERE = {
     "probe": "auditor audit --probe",
     "image_update": NEWER_EVIDENCE,
 }
-NAMESPACE_NAME = compile_lazily(r"[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?")
+NAMESPACE_NAME = re.compile(r"[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?")
 
 
 class Probe(Record, frozen=True, kw_only=True):

@@ -3,6 +3,7 @@
 Only in the first case does a missing policy mean that the cluster has none.
 """
 
+import re
 from collections import Counter
 from collections.abc import Iterable
 from pathlib import PurePosixPath
@@ -18,18 +19,17 @@ from auditor.collectors.kubernetes.engines import configures_controller, is_any_
 from auditor.collectors.kubernetes.policy_kinds import CONTROLLER_GROUPS, find_kind
 from auditor.evidence.context import CollectContext
 from auditor.readers.git.remotes import remote_name
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
-_OTHER_POLICY_GROUPS = compile_lazily(r"\.gatekeeper\.sh$|^policies\.kubewarden\.io$")
+_OTHER_POLICY_GROUPS = re.compile(r"\.gatekeeper\.sh$|^policies\.kubewarden\.io$")
 """API groups of admission controllers whose policies are not evaluated."""
-_TELLING = compile_lazily(r"(?i)polic|sigstore|cosign|connaisseur|admission|gatekeeper|security|ratify|kubewarden")
+_TELLING = re.compile(r"(?i)polic|sigstore|cosign|connaisseur|admission|gatekeeper|security|ratify|kubewarden")
 """Matches names and addresses of remote sources that may contain policies for images."""
-_GITOPS_CHART = compile_lazily(r"(?:^|/)(?:argo-cd|flux2|flux-instance)$")
+_GITOPS_CHART = re.compile(r"(?:^|/)(?:argo-cd|flux2|flux-instance)$")
 """Matches the charts that install Argo CD or Flux."""
-_WITHOUT_POLICIES = compile_lazily(r"(?:^|/)gatekeeper$")
+_WITHOUT_POLICIES = re.compile(r"(?:^|/)gatekeeper$")
 """Matches the charts that install only a controller. Its policies are separate objects."""
-_SHARED_CONTENT = compile_lazily(
+_SHARED_CONTENT = re.compile(
     r"(?i)infra|platform|cluster|gitops|fleet|config|addon|system|base|core|common|shared|bootstrap|kube|k8s|kyverno"
     r"|argo|flux|ops\b|chart|helm|deploy|manifest|tenant"
 )

@@ -1,10 +1,11 @@
 """The admission controllers: which are supported, and how to recognize their Deployments and webhooks."""
 
+import re
+
 from auditor.analysis.kubernetes.installation import controller_of_address
 from auditor.analysis.kubernetes.objects import VALUES, Manifests, Object
 from auditor.analysis.kubernetes.values import items
 from auditor.analysis.vocabulary.controllers import ARGO_ROLLOUTS, CONNAISSEUR, ENGINES, KYVERNO, POLICY_CONTROLLER
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 _NOT_JUDGED = {
@@ -19,12 +20,12 @@ KYVERNO_WEBHOOKS = ("kyverno-resource-mutating-webhook-cfg", "kyverno-resource-v
 KYVERNO_CONTROLLER = "kyverno-admission-controller"
 KYVERNO_IMAGE_POLICIES = "ivpol."
 """Prefix of the names of Kyverno's webhooks for ImageValidatingPolicies."""
-CONNAISSEUR_NAME = compile_lazily(r"(?i)connaisseur")
-_CONTROLLER_SETTINGS = compile_lazily(r"^(kyverno|config-policy-controller|.{0,40}connaisseur.{0,40})$")
+CONNAISSEUR_NAME = re.compile(r"(?i)connaisseur")
+_CONTROLLER_SETTINGS = re.compile(r"^(kyverno|config-policy-controller|.{0,40}connaisseur.{0,40})$")
 _IMAGES = {
-    KYVERNO: compile_lazily(r"(?:^|/)kyverno/kyverno(?:[:@]|$)"),
-    POLICY_CONTROLLER: compile_lazily(r"(?:^|/)policy-controller/policy-controller(?:[:@]|$)"),
-    CONNAISSEUR: compile_lazily(r"(?:^|/)securesystemsengineering/connaisseur(?:[:@]|$)"),
+    KYVERNO: re.compile(r"(?:^|/)kyverno/kyverno(?:[:@]|$)"),
+    POLICY_CONTROLLER: re.compile(r"(?:^|/)policy-controller/policy-controller(?:[:@]|$)"),
+    CONNAISSEUR: re.compile(r"(?:^|/)securesystemsengineering/connaisseur(?:[:@]|$)"),
 }
 """Key -> expression for the image of the controller."""
 

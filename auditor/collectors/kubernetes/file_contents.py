@@ -25,7 +25,6 @@ from auditor.collectors.kubernetes.used_namespaces import ARGO_CD
 from auditor.collectors.kubernetes.workloads import TEMPLATES, is_workload
 from auditor.readers.text.document import Document
 from auditor.readers.text.kustomization_keys import may_render_charts
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, is_template
 
 TemplateOutput = Literal["policies", "deliveries", "workloads"]
@@ -48,18 +47,18 @@ TARGET_NAMESPACE_MARKS = (b"kind: Application", b"targetNamespace:")
 _MARKS_EXCEPT_ARGO = tuple(mark for mark in (*ENGINE_MARKS, *API_GROUP_MARKS) if mark != b"argoproj.io/")
 _KIND = rb"""kind(?<!\wkind)["']?\s{0,20}:\s{0,20}["']?(?:%b)\b"""
 """Pattern for the key `kind` in YAML or JSON. `%b` stands for the values."""
-_WORKLOAD_KIND = compile_lazily(_KIND % "|".join(kind for _, kind in TEMPLATES).encode())
-_CHART_WORKLOAD_KIND = compile_lazily(_KIND % b"Deployment|StatefulSet|DaemonSet|Job|CronJob")
+_WORKLOAD_KIND = re.compile(_KIND % "|".join(kind for _, kind in TEMPLATES).encode())
+_CHART_WORKLOAD_KIND = re.compile(_KIND % b"Deployment|StatefulSet|DaemonSet|Job|CronJob")
 """Matches the workloads of a chart. Its Pods are usually tests."""
-_CLOUD_RUN = compile_lazily(rb"run\.googleapis\.com/|cloud\.googleapis\.com/location")
-_OBJECT_HEADER = compile_lazily(rb"(?=[\s\S]{0,4096}?^apiVersion:)[\s\S]{0,4096}?^kind:", re.MULTILINE)
+_CLOUD_RUN = re.compile(rb"run\.googleapis\.com/|cloud\.googleapis\.com/location")
+_OBJECT_HEADER = re.compile(rb"(?=[\s\S]{0,4096}?^apiVersion:)[\s\S]{0,4096}?^kind:", re.MULTILINE)
 """Matches a file with the top-level keys `apiVersion` and `kind` in its first 4 KiB."""
-_REMOTE_RESOURCE = compile_lazily(
+_REMOTE_RESOURCE = re.compile(
     rb"""^\s*(?:-|resources:|bases:|components:)[^#\n]*?["'\s\[,-](?:https?://|ssh://|git@|github\.com/)""",
     re.MULTILINE,
 )
 """Matches a kustomization that lists manifests of another repository."""
-_CHART_REPOSITORY = compile_lazily(rb"""(?im)^[^#\n]*\brepo:[ \t]*["']?\w+://""")
+_CHART_REPOSITORY = re.compile(rb"""(?im)^[^#\n]*\brepo:[ \t]*["']?\w+://""")
 
 
 def has_any_mark(data: bytes, marks: Iterable[bytes]) -> bool:

@@ -1,8 +1,8 @@
 """Decide without parsing whether a manifest or template may use a production namespace."""
 
-from auditor.readers.text.regex import compile_lazily
+import re
 
-_PRODUCTION = compile_lazily(rb"(?:pr(?<![a-z]pr)(?:od|d|oduction)|live(?<![a-z]live))(?![a-z])")
+_PRODUCTION = re.compile(rb"(?:pr(?<![a-z]pr)(?:od|d|oduction)|live(?<![a-z]live))(?![a-z])")
 
 
 def may_name_production_namespace(data: bytes) -> bool:

@@ -1,9 +1,10 @@
 """Decide whether a folder needs the discovery of manifests, which is slow to import."""
 
+import re
+
 from auditor.collectors.kubernetes.namespace_marks import may_name_production_namespace
 from auditor.discovery.base import MANIFEST_SUFFIXES, Discovery, File, Presence
 from auditor.discovery.manifest_names import is_named_like_manifest
-from auditor.readers.text.regex import compile_lazily
 
 _TESTS = ("kyverno-test.y", "chainsaw-test.y")
 _NAMES = ("kustomization.y", "Kustomization", *_TESTS)
@@ -17,7 +18,7 @@ _MARKS = (
 """Each other file in which `Manifests` finds a manifest, a test or a namespace contains one of these texts, or
 `apiVersion`."""
 _DELIVERY_GROUPS = (b"toolkit.fluxcd.io/", b"helm.cattle.io/")
-_DELIVERY = compile_lazily(rb"""kind:[ \t]*["']?(?:Application|HelmRelease)""")
+_DELIVERY = re.compile(rb"""kind:[ \t]*["']?(?:Application|HelmRelease)""")
 
 
 class ManifestPresence(Presence):

@@ -1,5 +1,6 @@
 """Finds the namespaces in which manifests run something, deploy something, or restrict with a policy what may run."""
 
+import re
 from collections.abc import Iterator
 
 from auditor.analysis.kubernetes.definitions import DEFINITION, SEPARATOR
@@ -7,7 +8,6 @@ from auditor.analysis.kubernetes.names import nodes
 from auditor.collectors.kubernetes.namespace_marks import may_name_production_namespace
 from auditor.collectors.kubernetes.policy_kinds import POLICY_GROUPS
 from auditor.readers.text.kustomization_keys import parse_kustomization_file
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, is_template, parse
 
 ARGO_CD = frozenset({"Application", "ApplicationSet", "AppProject", "ArgoCD"})
@@ -23,7 +23,7 @@ _SETTING_GROUPS = frozenset(
     {"rbac.authorization.k8s.io", "external-secrets.io", "generators.external-secrets.io", "bitnami.com"}
 )
 """Kinds, and API groups, of settings, secrets and permissions, which run nothing."""
-_CLUSTER_WIDE = compile_lazily(r"Cluster[A-Z].*|CustomResourceDefinition|PersistentVolume|StorageClass|PriorityClass")
+_CLUSTER_WIDE = re.compile(r"Cluster[A-Z].*|CustomResourceDefinition|PersistentVolume|StorageClass|PriorityClass")
 """Kinds of objects that are in no namespace."""
 
 _NAMESPACE_KEYS = frozenset({"namespace", "namespaces", "targetNamespace", "matchNames"})

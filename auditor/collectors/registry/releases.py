@@ -22,12 +22,11 @@ from auditor.model.record import Fact
 from auditor.readers.git.commits import Commits
 from auditor.readers.git.tags import list_tags
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import sentence
 
-_RELEASE = compile_lazily(r"(?<!\d)\d+(?:[._]\d+){2}")
+_RELEASE = re.compile(r"(?<!\d)\d+(?:[._]\d+){2}")
 """A version of a single release. Tags with fewer numbers, such as `v1`, move to the next release."""
-_PRERELEASE = compile_lazily(
+_PRERELEASE = re.compile(
     r"(?:^|[^a-z])(?:pre|rc|alpha|beta|candidate|snapshot|nightly|canary)(?:$|[^a-z])", re.IGNORECASE
 )
 """Words in tags of release candidates."""

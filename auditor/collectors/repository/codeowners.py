@@ -5,18 +5,18 @@ The rules are those in GitHub Docs, "About code owners". Lines whose meaning is 
 are kept with the widest possible meaning, and the owners of files that they match are unknown.
 """
 
+import re
 import string
 
 from msgspec import Struct
 
 from auditor.collectors.repository.patterns import MAX_LENGTH, Pattern, PatternError, code_owners_pattern
-from auditor.readers.text.regex import compile_lazily
 
 MAX_BYTES = 3 * 1024 * 1024
 """GitHub does not load a larger file ("must be under 3 MB")."""
 
-_PATTERN = compile_lazily(r"(?>[^\\ \t]++|\\.?)*+")
-_WORD = compile_lazily(r"[^ \t]+")
+_PATTERN = re.compile(r"(?>[^\\ \t]++|\\.?)*+")
+_WORD = re.compile(r"[^ \t]+")
 _NAME_CHARACTERS = frozenset(string.ascii_letters + string.digits + "-_")
 _TEAM_CHARACTERS = _NAME_CHARACTERS | {"."}
 _LOCAL_PART_CHARACTERS = frozenset(string.ascii_letters + string.digits + "!#$%&'*+-/=?^_`{|}~.")

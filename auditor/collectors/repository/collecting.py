@@ -2,6 +2,7 @@
 
 import os
 import posixpath
+import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 from functools import partial
@@ -38,11 +39,10 @@ from auditor.readers.folders import walk_names
 from auditor.readers.git.missing import EMPTY_SUBMODULE, submodules
 from auditor.readers.text import memo
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import sentence
 
 _HINT_READABLE = "Make it readable for the user who runs the audit."
-_NOT_DEPLOYED = compile_lazily(
+_NOT_DEPLOYED = re.compile(
     r"^(?:docs?|\.github)/|^auditor\.yaml$|(?:^|/)(?:CODEOWNERS|LICENSE|NOTICE|\.gitignore)$|\.(?:md|rst)$"
 )
 _RENOVATE_FILES = (

@@ -13,21 +13,20 @@ from auditor.discovery.base import ARCHIVES
 from auditor.readers.git import placeholders
 from auditor.readers.text import files
 from auditor.readers.text.files import TERRAFORM, Unreadable
-from auditor.readers.text.regex import compile_lazily
 
 ADMISSION_POLICIES = "<admission policies>"
 MAX_SIZE = 2 * 1024 * 1024
 """Larger files are not written by hand."""
-_ADMISSION = compile_lazily(
+_ADMISSION = re.compile(
     rb"""\bapiVersion["']?[ \t]*:[ \t]*["']?(?:(?:policies\.)?kyverno\.io|policy\.sigstore\.dev)/"""
     rb"""|\bkind["']?[ \t]*:[ \t]*["']?(?:Validating|Mutating)AdmissionPolicy"""
     rb"""|\bname["']?[ \t]*:[ \t]*["']?config-policy-controller\b"""
 )
 _MARKS = (b"kyverno.io/", b"sigstore.dev/", b"AdmissionPolicy", b"config-policy-controller", b"onnaisseur")
 """Each file with an admission policy contains one of these texts."""
-_CONNAISSEUR = compile_lazily(rb"""\b(?:validators|trustRoots)["']?[ \t]*:""")
-_POLICY = compile_lazily(rb"""\bpolicy["']?[ \t]*:""")
-_COMMENT = compile_lazily(rb"(?m)(?:^|(?<=[ \t]))(?:#|//[ \t]).*$")
+_CONNAISSEUR = re.compile(rb"""\b(?:validators|trustRoots)["']?[ \t]*:""")
+_POLICY = re.compile(rb"""\bpolicy["']?[ \t]*:""")
+_COMMENT = re.compile(rb"(?m)(?:^|(?<=[ \t]))(?:#|//[ \t]).*$")
 """A comment in YAML or Terraform, until the end of the line."""
 
 

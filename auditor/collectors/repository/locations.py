@@ -2,13 +2,13 @@
 (GitHub Docs, "About code owners")."""
 
 import os
+import re
 from collections.abc import Iterable
 from pathlib import Path
 from typing import Literal
 
 from auditor.readers.git.missing import NOT_IN_SPARSE_CHECKOUT, omitted_files
 from auditor.readers.text.files import Unreadable, list_folder
-from auditor.readers.text.regex import compile_lazily
 
 Standing = Literal["in force", "shadowed", "misplaced"]
 
@@ -16,7 +16,7 @@ PATHS = (".github/CODEOWNERS", "CODEOWNERS", "docs/CODEOWNERS")
 """The paths that GitHub supports, in this order. They are case-sensitive."""
 
 SEARCHED_FOLDERS = frozenset({"", ".github", "docs", ".gitlab", "src", ".gitea", ".forgejo", ".bitbucket"})
-_UNSUPPORTED_HOST = compile_lazily(r"(?:^|[.-])(?:gitlab|bitbucket|codeberg|gitea|forgejo|dev\.azure|visualstudio)[.-]")
+_UNSUPPORTED_HOST = re.compile(r"(?:^|[.-])(?:gitlab|bitbucket|codeberg|gitea|forgejo|dev\.azure|visualstudio)[.-]")
 
 
 def is_unsupported_host(host: str) -> bool:

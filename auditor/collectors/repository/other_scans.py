@@ -1,25 +1,25 @@
 """Determine whether the pipelines of unsupported CI products may scan for secrets or vulnerabilities."""
 
+import re
 from collections.abc import Collection
 from pathlib import Path
 
 from auditor.discovery import unsupported_ci
 from auditor.readers.text import files
-from auditor.readers.text.regex import compile_lazily
 
 MAX_FILES = 50
-_SCAN = compile_lazily(
+_SCAN = re.compile(
     r"(?i)scan|audit|secur(?!e:)|vuln|leaks|sast|secops|\bsca\b|\bcve|owasp|advisor|dependency.?check|pre-commit|lefthook"
     r"|(?:check|detect|git|rip).?secret|secrets?.?(?:check|detect|lint)|(?:mega|super).?linter|cargo.deny|docker.scout"
     r"|anchore|bandit|black.?duck|brakeman|checkmarx|checkov|clair|codeql|fortify|fossa|ggshield|gitguardian|gosec|grype"
     r"|nancy|safety|seekret|semgrep|snyk|sonar|talisman|tfsec|trivy|trufflehog|twistcli|veracode|whitesource|xray"
 )
-_INCLUDE = compile_lazily(
+_INCLUDE = re.compile(
     r"(?m)^[\"']?(?:import|include|load|setup)[\"']?:|^[ \t-]*(?:pipelineRef|template|trigger):|pipeline upload"
     r"|^[ \t]+[\w-]+: [\"']?(?!circleci/)[\w-]+/[\w-]+@"
 )
 """Matches steps from another file, such as an include of GitLab or a third-party orb."""
-_PATH = compile_lazily(r"[\w./-]+")
+_PATH = re.compile(r"[\w./-]+")
 _TASK_FILES = {
     **dict.fromkeys(("bun", "npm", "pnpm", "yarn"), ("package.json",)),
     **dict.fromkeys(("gradle", "gradlew"), ("build.gradle", "build.gradle.kts")),
@@ -30,7 +30,7 @@ _TASK_FILES = {
     "task": ("Taskfile.yml", "Taskfile.yaml"),
     "tox": ("tox.ini",),
 }
-_SCRIPT = compile_lazily(r"\.(?:bash|mk|ps1|sh)$|(?:^|/)[\w-]+$")
+_SCRIPT = re.compile(r"\.(?:bash|mk|ps1|sh)$|(?:^|/)[\w-]+$")
 
 
 def may_scan(root: Path, paths: Collection[str], products: Collection[str]) -> bool:

@@ -1,5 +1,6 @@
 """Determine whether Renovate merges its own pull requests."""
 
+import re
 from pathlib import Path
 
 from msgspec import UNSET, UnsetType
@@ -7,10 +8,9 @@ from msgspec import UNSET, UnsetType
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model import At, Gap
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import sentence
 
-_AUTOMERGE = compile_lazily(r"""\bautomerge["']?\s*:\s*true|:automerge(?!Disabled|Branch|Pr|Require)[A-Z]""")
+_AUTOMERGE = re.compile(r"""\bautomerge["']?\s*:\s*true|:automerge(?!Disabled|Branch|Pr|Require)[A-Z]""")
 
 
 def find_automerge(

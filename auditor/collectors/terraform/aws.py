@@ -14,7 +14,6 @@ from auditor.collectors.terraform.modules import Folder, Resource
 from auditor.collectors.terraform.trust import Trust
 from auditor.collectors.terraform.values import Unknown, Values, to_text
 from auditor.model.place import At
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
 
@@ -25,10 +24,10 @@ ASSUME_WITH_TOKEN, ASSUME_BY_ACCOUNT = "sts:assumerolewithwebidentity", "sts:ass
 EKS = "https://oidc.eks.amazonaws.com"
 _REQUEST_KEYS = _LISTS.words("request_keys")
 """Condition keys that do not depend on the caller, so that everyone can satisfy them."""
-_ARN = compile_lazily(r"arn:[^:]*:iam::[^:]*:oidc-provider/(.+)", re.DOTALL)
-_ACCOUNT = compile_lazily(r"arn:[^:]*:iam::(\d{12}):")
-_REFERENCE = compile_lazily(r"\$\{([^}]*?)(?:\.(?:arn|url|id))?\}")
-_CLUSTER = compile_lazily(r"\$\{[^}]*(?:\beks|eks\b|_eks_|cluster)[^}]*\}", re.IGNORECASE)
+_ARN = re.compile(r"arn:[^:]*:iam::[^:]*:oidc-provider/(.+)", re.DOTALL)
+_ACCOUNT = re.compile(r"arn:[^:]*:iam::(\d{12}):")
+_REFERENCE = re.compile(r"\$\{([^}]*?)(?:\.(?:arn|url|id))?\}")
+_CLUSTER = re.compile(r"\$\{[^}]*(?:\beks|eks\b|_eks_|cluster)[^}]*\}", re.IGNORECASE)
 """A reference to a value that is named after a cluster."""
 
 

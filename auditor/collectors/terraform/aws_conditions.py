@@ -1,5 +1,6 @@
 """Convert the conditions of AWS statements into formulas over the claims of a token."""
 
+import re
 from typing import Any
 
 from auditor.collectors.terraform.aws_policies import as_list
@@ -7,14 +8,13 @@ from auditor.collectors.terraform.claims import unknown_value
 from auditor.collectors.terraform.formulas import OPEN, Formula, all_of, any_of, negate, term, wildcard_term
 from auditor.collectors.terraform.values import Unknown, has_placeholder, remove_placeholders, to_outline, to_text
 from auditor.model.place import At
-from auditor.readers.text.regex import compile_lazily
 
 _REQUEST_PREFIXES = ("aws:", "sts:", "iam:")
 """Prefixes of condition keys that do not depend on the token."""
-_COMPARISON = compile_lazily(
+_COMPARISON = re.compile(
     r"(?P<all>forallvalues:)?string(?P<not>not)?(?P<test>like|equals|equalsignorecase)(?P<if>ifexists)?"
 )
-_WILDCARD = compile_lazily(r"[*?]|\$\{[^}]*:")
+_WILDCARD = re.compile(r"[*?]|\$\{[^}]*:")
 """The end of the constant prefix of a pattern: a wildcard, or a variable of the request (`${aws:username}`)."""
 
 

@@ -1,5 +1,6 @@
 """Read the statements of AWS policies from JSON, objects and data sources."""
 
+import re
 from typing import Any
 
 from auditor.collectors.terraform.instances import expand_dynamic_blocks, instances_by_key
@@ -16,9 +17,8 @@ from auditor.collectors.terraform.values import (
 )
 from auditor.model.place import At
 from auditor.readers.text.hcl.tree import Body
-from auditor.readers.text.regex import compile_lazily
 
-_CLAIM = compile_lazily(r"\}:\w+$")
+_CLAIM = re.compile(r"\}:\w+$")
 """The end of a condition key whose issuer is unknown."""
 DOCUMENT = "data.aws_iam_policy_document"
 MAX_DEPTH = 5

@@ -18,7 +18,6 @@ from auditor.collectors.terraform.values import (
     to_text,
 )
 from auditor.model.place import At
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 TYPES = frozenset(
@@ -30,7 +29,7 @@ TYPES = frozenset(
 )
 MAX_LENGTH = 4096
 # claims['sub'] eq 'value', joined by `and`; `matches` takes the wildcards * and ?
-_PART = compile_lazily(
+_PART = re.compile(
     r"\s*claims\[(?:'([^'\]]{1,100})'|\"([^\"\]]{1,100})\")\]\s+(eq|matches)\s+'([^']{0,1000})'\s*(and\b|$)",
     re.IGNORECASE,
 )

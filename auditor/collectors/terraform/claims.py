@@ -10,7 +10,6 @@ from auditor.collectors.terraform.issuers import GITHUB, GOCDNEXT
 from auditor.collectors.terraform.values import Unknown, has_placeholder
 from auditor.model.facts.federation import Pin
 from auditor.model.place import At
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
 
@@ -39,10 +38,10 @@ class Claims:
 
 
 # upstream: klinux/gocdnext docs/src/content/docs/concepts/id-tokens.md, up to 0.93
-_GOCDNEXT_SUBJECT = compile_lazily(
+_GOCDNEXT_SUBJECT = re.compile(
     r"project:(?P<project_slug>[^:*]+):pipeline:(?P<pipeline>[^:*]+):(?:ref_type:(?:branch|tag|none):ref:(?P<ref>[^*]+)|pull_request)"
 )
-_NAME = compile_lazily(r"[^:*]+")
+_NAME = re.compile(r"[^:*]+")
 _GOCDNEXT = Claims(
     properties={
         "project_slug": "project",
@@ -64,10 +63,10 @@ _GOCDNEXT = Claims(
         "ref_path": "ref",
     },
     formats={"sub": _GOCDNEXT_SUBJECT},
-    prefix_formats={"sub": compile_lazily(r"project:(?P<project_slug>[^:*]+):(?:pipeline:(?P<pipeline>[^:*]+):)?")},
+    prefix_formats={"sub": re.compile(r"project:(?P<project_slug>[^:*]+):(?:pipeline:(?P<pipeline>[^:*]+):)?")},
     valid_values={
         "sub": _GOCDNEXT_SUBJECT,
-        "ref": compile_lazily(r"(?!refs/)[^*]+"),
+        "ref": re.compile(r"(?!refs/)[^*]+"),
         "project_slug": _NAME,
         "pipeline": _NAME,
     },
@@ -89,8 +88,8 @@ _GITHUB = Claims(
     formats={},  # see `github_claims`
     prefix_formats={},
     valid_values={
-        "sub": compile_lazily(r"[^*]+:[^*]+"),
-        "ref": compile_lazily(r"refs/[^*]+"),
+        "sub": re.compile(r"[^*]+:[^*]+"),
+        "ref": re.compile(r"refs/[^*]+"),
         "repository": github_claims.REPOSITORY,
     },
 )

@@ -1,6 +1,7 @@
 """Collect the trust policies of all Terraform folders."""
 
 import os
+import re
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from pathlib import Path
@@ -28,13 +29,12 @@ from auditor.model.gap import gap_at
 from auditor.model.ids import join_id
 from auditor.model.record import Remark
 from auditor.readers.text.hcl.trusts import names_federated_identity, suggests_federation
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import sentence
 
 _NO_CONDITION = "There is no condition, so any token from the issuer can assume the role."
 _CLOUDS = {"google_": gcp, "aws_": aws, "azure": azure}
 """Prefix of the types of resources -> the module that finds their trust policies."""
-_MAY_TRUST = compile_lazily(r"aws_iam_role|google_\w*iam_\w+|azure\w+_federated_identity_credential")
+_MAY_TRUST = re.compile(r"aws_iam_role|google_\w*iam_\w+|azure\w+_federated_identity_credential")
 """The types of resources that can be a trust policy."""
 
 

@@ -4,6 +4,7 @@ The configured folders alone determine the IDs, so that waivers and baselines do
 files or outside module calls produce several instances of such a policy, the worst one has its ID.
 """
 
+import re
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from itertools import product
@@ -17,9 +18,8 @@ from auditor.model.facts.federation import FederationTrust
 from auditor.model.gap import Gap
 from auditor.model.ids import join_id
 from auditor.model.record import group_by
-from auditor.readers.text.regex import compile_lazily
 
-_KEY = compile_lazily(r'\[(?:\d+|"(?:[^"\\]|\\.)*")\]')
+_KEY = re.compile(r'\[(?:\d+|"(?:[^"\\]|\\.)*")\]')
 _BROAD, _UNKNOWN, _EXACT = range(3)
 _PURPOSES = ("production", "", "another")
 

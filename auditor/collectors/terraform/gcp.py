@@ -25,7 +25,6 @@ from auditor.collectors.terraform.values import (
 from auditor.model.place import At
 from auditor.readers.text.cel import CelError, Term, parse
 from auditor.readers.text.hcl.tree import Body, Expr
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 PROVIDER = "google_iam_workload_identity_pool_provider"
@@ -33,15 +32,15 @@ POLICY = "data.google_iam_policy"
 _WHOLE_POOL = (
     "The member is the whole pool, whose providers accept different runs. Specify the subject or the repository."
 )
-_BINDING = compile_lazily(r"google_[a-z0-9_]+_iam_(?:member|binding|policy)")
-_MEMBER = compile_lazily(
+_BINDING = re.compile(r"google_[a-z0-9_]+_iam_(?:member|binding|policy)")
+_MEMBER = re.compile(
     r"principal(?:Set)?://iam\.googleapis\.com/(.*?)/(subject/.*|attribute\.[^/]*/.*|group/.*|\*)", re.DOTALL
 )
 
-_OTHER_POOL = compile_lazily(r"/workforcePools/|google_iam_workforce_pool|\.svc\.id\.goog/")
+_OTHER_POOL = re.compile(r"/workforcePools/|google_iam_workforce_pool|\.svc\.id\.goog/")
 """Members of other kinds of pools: people, and the workloads of a cluster."""
-_PRINCIPAL = compile_lazily(r"principal(?:Set)?://")
-_WORKLOAD = compile_lazily(r"serviceAccount:|k8s|gke|kube|\bksa|_ksa", re.IGNORECASE)
+_PRINCIPAL = re.compile(r"principal(?:Set)?://")
+_WORKLOAD = re.compile(r"serviceAccount:|k8s|gke|kube|\bksa|_ksa", re.IGNORECASE)
 """Signs of a service account of Kubernetes, which also gets the role `workloadIdentityUser`."""
 
 

@@ -4,6 +4,7 @@ Each alternative of the condition must fix them, but it can use any claim that c
 `repository_id`, `workflow_ref`, or a subject with any template.
 """
 
+import re
 from collections.abc import Iterable
 from dataclasses import replace
 from typing import NamedTuple
@@ -12,17 +13,16 @@ from auditor.analysis.oidc_subjects import parse_subject, parse_workflow_ref, re
 from auditor.collectors.terraform.accepted import Alternatives
 from auditor.collectors.terraform.formulas import EXACT, Term
 from auditor.collectors.terraform.values import Unknown, has_placeholder
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
-REPOSITORY = compile_lazily(r"[^:/*]+/[^:/*]+|\$\{[^}]*\}")
+REPOSITORY = re.compile(r"[^:/*]+/[^:/*]+|\$\{[^}]*\}")
 COMPOSED = ("sub", "workflow_ref")
 """Claims whose values contain other claims."""
 _REPOSITORY, _REF = ("repository", "repository_id"), ("ref", "environment")
 _OWNER = ("repository_owner", "repository_owner_id")
 _Claims = dict[str, str]
-_WITH_IDS = compile_lazily(r"^repo:[^:]+(?=:(?:environment:|ref:|pull_request$|\*$))")
-_WILDCARD = compile_lazily(r"[*?[]|\$\{[^}]*:")
+_WITH_IDS = re.compile(r"^repo:[^:]+(?=:(?:environment:|ref:|pull_request$|\*$))")
+_WILDCARD = re.compile(r"[*?[]|\$\{[^}]*:")
 
 
 class Restriction(NamedTuple):

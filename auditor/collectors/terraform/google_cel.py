@@ -24,7 +24,6 @@ from auditor.collectors.terraform.formulas import (
 from auditor.collectors.terraform.values import Unknown, has_placeholder
 from auditor.model.place import At
 from auditor.readers.text.cel import CelError, Term, parse
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 Mapping = dict[str, Term]
@@ -35,7 +34,7 @@ MAX_CASES, MAX_STEPS = 32, 5000
 _NO_VALUE = Term("list")
 _TESTS = {"startsWith": str.startswith, "endsWith": str.endswith, "contains": str.__contains__}
 _GLOBS = {"startsWith": "{}*", "endsWith": "*{}", "contains": "*{}*"}
-_LITERAL = compile_lazily(r"(?:[^\\.^$*+?{}\[\]|()]|\\[^A-Za-z0-9])*")
+_LITERAL = re.compile(r"(?:[^\\.^$*+?{}\[\]|()]|\\[^A-Za-z0-9])*")
 
 
 def parse_mapping(attributes: dict[str, Any]) -> Mapping | Unknown:

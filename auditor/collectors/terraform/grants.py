@@ -1,5 +1,6 @@
 """Determine which identity a trust policy gives access to, and whether it belongs to production, judging by names."""
 
+import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Literal
@@ -8,7 +9,6 @@ from auditor.analysis.vocabulary.stages import names_other_environment, names_pr
 from auditor.collectors.terraform.instances import instances_by_key
 from auditor.collectors.terraform.modules import Folder, Resource
 from auditor.collectors.terraform.values import Ref, Values, to_outline
-from auditor.readers.text.regex import compile_lazily
 
 _NAMES = ("name", "name_prefix", "account_id", "display_name")
 IDENTITY_ARGUMENTS = (
@@ -20,7 +20,7 @@ IDENTITY_ARGUMENTS = (
 )
 """Arguments that name the identity in a role binding or credential."""
 
-_REFERENCE = compile_lazily(r"\$\{((?:data\.)?[^.{}]+\.[^.{}]+)\.?([^{}]*)\}")
+_REFERENCE = re.compile(r"\$\{((?:data\.)?[^.{}]+\.[^.{}]+)\.?([^{}]*)\}")
 
 
 def find_identity(resource: Resource, folder: Folder) -> str:

@@ -4,6 +4,7 @@ A role and its permissions, or a pool and its bindings, can be in different modu
 of the other modules to a folder, so that they are evaluated like its own. Their names end in `@MODULE`.
 """
 
+import re
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from pathlib import Path
@@ -18,21 +19,20 @@ from auditor.collectors.terraform.instances import (
 from auditor.collectors.terraform.modules import Folder, Resource, source_of
 from auditor.collectors.terraform.values import Values
 from auditor.readers.text.hcl.tree import Block, Body, Expr
-from auditor.readers.text.regex import compile_lazily
 
 MAX_MODULES = 500
 """Instances of modules that are evaluated for one folder."""
-_REFERENCED = compile_lazily(
+_REFERENCED = re.compile(
     r"aws_iam_(?:policy(?:_document)?|openid_connect_provider)|aws_eks_cluster|azuread_(?:application|service_principal)"
     r"|azurerm_(?:kubernetes_cluster|user_assigned_identity)|google_(?:iam_(?:policy|workload_identity_pool)|service_account)"
 )
 """The types of resources that permissions and trust policies refer to."""
-_GRANTING = compile_lazily(
+_GRANTING = re.compile(
     r"aws_iam_(?:role_policy\w*|policy_attachment)|aws_eks_access_\w+|azurerm_role_assignment|google_\w+_iam_\w+"
     r"|google_iam_workload_identity_pool_provider|kubernetes_(?:config_map|(?:cluster_)?role_binding)\w*"
 )
 _CLUSTER_ARGUMENTS = frozenset({"access_entries", "aws_auth_roles", "map_roles"})
-_SPECIAL = compile_lazily(r"[^\w-]+")
+_SPECIAL = re.compile(r"[^\w-]+")
 ReadFolder = Callable[[Path], Folder | None]
 
 

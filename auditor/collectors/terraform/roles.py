@@ -1,5 +1,6 @@
 """Determine the names by which a login step selects the identity of a trust policy."""
 
+import re
 from typing import Any
 
 from auditor.collectors.terraform.grants import IDENTITY_ARGUMENTS
@@ -7,11 +8,10 @@ from auditor.collectors.terraform.modules import Folder, Resource
 from auditor.collectors.terraform.trust import Trust
 from auditor.collectors.terraform.values import Ref, Values, to_outline
 from auditor.model.facts.federation import CloudRole
-from auditor.readers.text.regex import compile_lazily
 
-_UNKNOWN = compile_lazily(r"\$\{[^}]*\}")
-_RESOURCE = compile_lazily(r"\$\{((?:data\.)?[^.{}]+\.[^.{}]+)[^{}]*\}")
-_EMAIL = compile_lazily(r"([^/@]+)@([^/@]+)\.iam\.gserviceaccount\.com$")
+_UNKNOWN = re.compile(r"\$\{[^}]*\}")
+_RESOURCE = re.compile(r"\$\{((?:data\.)?[^.{}]+\.[^.{}]+)[^{}]*\}")
+_EMAIL = re.compile(r"([^/@]+)@([^/@]+)\.iam\.gserviceaccount\.com$")
 
 
 def find_role(trust: Trust, folder: Folder) -> CloudRole:

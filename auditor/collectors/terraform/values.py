@@ -8,6 +8,7 @@ reason.
 import contextlib
 import json
 import operator
+import re
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from typing import Any
@@ -20,19 +21,18 @@ from auditor.readers.text.hcl.cursor import HclError
 from auditor.readers.text.hcl.parse import parse_expression
 from auditor.readers.text.hcl.strings import parse_template
 from auditor.readers.text.hcl.tree import Body, Expr
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 MAX_DEPTH = 60
 MAX_STEPS = 20_000
 MAX_TEXT = 1024 * 1024
 LOOPS = frozenset({"for", "map", "group"})
-_PLACEHOLDER = compile_lazily(r"\$\{(?:[A-Za-z_][^{}:]*|\.\.\.)\}")
+_PLACEHOLDER = re.compile(r"\$\{(?:[A-Za-z_][^{}:]*|\.\.\.)\}")
 """The placeholder for a part that is known only when Terraform runs.
 
 Variables of cloud policies (`${aws:username}`) contain a colon.
 """
-_INDEX = compile_lazily(r"-?[0-9]{1,9}")
+_INDEX = re.compile(r"-?[0-9]{1,9}")
 _TRANSPARENT_FUNCTIONS = frozenset(
     ["jsonencode", "yamlencode", "sensitive", "nonsensitive", "tostring", "toset", "tolist", "tomap", "tonumber"]
 )

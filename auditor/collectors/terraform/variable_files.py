@@ -5,15 +5,15 @@ variables is combined with files that set only other variables.
 """
 
 import os
+import re
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 
 from auditor.collectors.terraform.modules import Folder, is_automatic, order_of_loading
 from auditor.readers.text.hcl.tree import Expr
-from auditor.readers.text.regex import compile_lazily
 
-_TEMPLATE = compile_lazily(r"(?:^|[-_.])(?:example|sample|template)s?\.")
+_TEMPLATE = re.compile(r"(?:^|[-_.])(?:example|sample|template)s?\.")
 _Values = dict[str, Expr]
 
 

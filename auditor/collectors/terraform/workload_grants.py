@@ -1,5 +1,6 @@
 """Find the permissions that change workloads without administering an account: those for EKS, GKE, AKS and Cloud Run."""
 
+import re
 from collections.abc import Iterator
 from typing import Any
 
@@ -12,16 +13,15 @@ from auditor.collectors.terraform.modules import Folder, Resource
 from auditor.collectors.terraform.values import Ref, Values, nested_bodies, to_outline
 from auditor.model.facts.federation import WorkloadGrant
 from auditor.readers.text.hcl.tree import Body
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 from auditor.readers.text.yaml import TextError, parse
 
 _LISTS = WordLists(__file__, "permissions.yaml")
 _CLUSTER_ROLES, _PLATFORM_ROLES = _LISTS.words("cluster_roles"), _LISTS.words("platform_roles")
-_AKS_SCOPE = compile_lazily(
+_AKS_SCOPE = re.compile(
     r"(?i)(?:.*/managedClusters/([^/]+)|\$\{((?:data\.)?azurerm_kubernetes_cluster\.[^.]+)[^/]*)(?:/namespaces/(.+))?"
 )
-_MODULE = compile_lazily(r"\$\{module\.([\w-]+)\.cluster_(?:name|id)\}")
+_MODULE = re.compile(r"\$\{module\.([\w-]+)\.cluster_(?:name|id)\}")
 _UNKNOWN = "${...}"
 _Found = Iterator[tuple[Any, WorkloadGrant]]
 

@@ -1,5 +1,6 @@
 """Find the file, setting or event that a changed fact comes from."""
 
+import re
 from functools import cached_property
 
 from msgspec import Struct
@@ -11,9 +12,8 @@ from auditor.model.comparison import FactChange
 from auditor.model.evidence import KINDS, ORGANIZATION_KINDS
 from auditor.model.ids import container_of, prefixes
 from auditor.model.place import SourceLine
-from auditor.readers.text.regex import compile_lazily
 
-_ARCHIVE = compile_lazily(r"[^/@]+/[^/@]+@[0-9a-f]{12}/")
+_ARCHIVE = re.compile(r"[^/@]+/[^/@]+@[0-9a-f]{12}/")
 """Matches the repository and the commit in the path of a downloaded file."""
 
 

@@ -12,12 +12,11 @@ from auditor.compare.policy_logic import has_same_logic
 from auditor.model.cause import Cause
 from auditor.model.report import Report
 from auditor.package_data import is_built_in_policy
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import plural
 
 MOST_CONTROLS = 3
 """Maximum number of added, changed or removed controls of a build that are named."""
-_PACKAGE = compile_lazily(r"(?m)^package\s+([\w.]+)")
+_PACKAGE = re.compile(r"(?m)^package\s+([\w.]+)")
 
 
 def policy_changes(audits: Audits) -> Iterator[RuleChange]:

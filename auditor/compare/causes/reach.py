@@ -4,13 +4,13 @@ An added bypass actor cannot repair a CODEOWNERS file, so it must not cast doubt
 facts that depend on a setting, and METADATA names the facts that a control reads. In doubt, an edit reaches a control.
 """
 
+import re
 from collections.abc import Mapping, Sequence
 
 from auditor.model.cause import Cause
 from auditor.model.gap import contains_kind
 from auditor.model.report import AskedControl
 from auditor.package_data import is_built_in_policy
-from auditor.readers.text.regex import compile_lazily
 from auditor.sources import readers
 
 _PEOPLE = ("service.least", "bot_updates")
@@ -50,7 +50,7 @@ _FACTS_OF_ADDITIONS: Mapping[str, Sequence[str]] = {"scope.credentials": _PEOPLE
 _REPOSITORY_RULES = frozenset({"branch_rule", "code_owners", "hosted_code_owners"})
 """Facts that no setting describes. Settings select only their repositories and branches."""
 _SELECTED = frozenset({"repository", "hosted_repository", "branch"})
-_SETTING = compile_lazily(r"(added to )?`((?:scope|changes|sources)\.[\w.]+)`")
+_SETTING = re.compile(r"(added to )?`((?:scope|changes|sources)\.[\w.]+)`")
 """A setting in the text of a cause. Stored causes name it nowhere else."""
 
 

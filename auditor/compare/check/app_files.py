@@ -3,6 +3,7 @@
 The token of a workflow cannot list Apps. Its reports therefore lack these questions, and show no lapse.
 """
 
+import re
 from collections.abc import Container, Iterator
 
 from msgspec.structs import replace
@@ -14,9 +15,8 @@ from auditor.model.evidence import Evidence
 from auditor.model.ids import is_within
 from auditor.model.question import Answer, Question
 from auditor.model.report import Report
-from auditor.readers.text.regex import compile_lazily
 
-_OF_APP = compile_lazily(r"([^#]+)#(?:bypass/)?app/([^/]+).*")
+_OF_APP = re.compile(r"([^#]+)#(?:bypass/)?app/([^/]+).*")
 """The ID of a question about an App, with the owner or repository and the name of the App."""
 _RENEW = (
     "Let two people check the file, and renew the confirmation of `{}` in this pull request. To do so, run "

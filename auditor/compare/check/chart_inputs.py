@@ -1,16 +1,16 @@
 """Find the changed files that an unrendered chart uses. Paths are relative to the root of the repository."""
 
 import posixpath
+import re
 from collections.abc import Collection
 
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.values_names import is_named_like_values
 from auditor.analysis.vocabulary.stages import names_production
 from auditor.compare.check.changed_files import ChangedFiles, read_keys
-from auditor.readers.text.regex import compile_lazily
 
 _DEPENDENCY_LISTS = ("Chart.yaml", "Chart.lock", "requirements.yaml", "requirements.lock")
-_WORD = compile_lazily(r"[\w.*/+-]+")
+_WORD = re.compile(r"[\w.*/+-]+")
 
 
 def find_chart_inputs(

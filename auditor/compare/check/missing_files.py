@@ -1,6 +1,7 @@
 """Require the files that a partial clone lacks and that were only searched, if they could change the comparison."""
 
 import posixpath
+import re
 from pathlib import Path
 
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS
@@ -10,11 +11,10 @@ from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.readers.git import placeholders
 from auditor.readers.git.commits import FILE
-from auditor.readers.text.regex import compile_lazily
 
 _OWNERS_CONTROL = "duties.code_owners_cover_risk"
 """Its result for an unchanged file changes only with CODEOWNERS, the rules, or other files of its risk path."""
-CODE_OR_DOCUMENT = compile_lazily(
+CODE_OR_DOCUMENT = re.compile(
     r"(?:\.(?:c|cc|cpp|cs|dart|exs?|go|h|hpp|java|[cm]?[jt]sx?|kts?|php|pyi?|rb|rs|scala|s?css|svelte|swift|vue"
     r"|adoc|gif|html|jpe?g|mdx?|png|rst|svg|webp|lock)|\bgo\.(?:mod|sum))\Z"
 )

@@ -1,6 +1,7 @@
 """Find the changed files that an unevaluated pipeline refers to. Paths are relative to the root of the repository."""
 
 import posixpath
+import re
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
 from functools import cached_property
@@ -16,7 +17,6 @@ from auditor.compare.check.missing_files import CODE_OR_DOCUMENT
 from auditor.model.record import group_by
 from auditor.readers.git.commits import LINK
 from auditor.readers.shell.runners import RUNNERS, justfile, makefile, script_tables, taskfile
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import load_table
 
 _ACTIONS = ("action.yml", "action.yaml")
@@ -38,14 +38,14 @@ _TASK_FILES: dict[str, tuple[str, ...]] = {
 _ANY_SCRIPT = " ".join([*(f"*{suffix}" for suffix in _SCRIPTS), *_ACTIONS, "workflows/*.y*ml", *RUNNERS])
 """Replaces the text of a file that cannot be read."""
 _LOCK_FILES = ("-lock.json", "-lock.yaml", ".lock", "go.sum")
-_COMMENT = compile_lazily(r"(?m)^[ \t]*#.*")
-_VARIABLE = compile_lazily(r"\$(?:\{\{[^{}\n]*\}\}|\{[^{}\n]*\}|\(\w+\)|\w+)")
-_WORD = compile_lazily(r"[\w.*/+-]+")
-_INTERPRETER = compile_lazily(r"python[\d.]*|node|deno|bun|tsx|ts-node|ruby|php|run|require|main")
+_COMMENT = re.compile(r"(?m)^[ \t]*#.*")
+_VARIABLE = re.compile(r"\$(?:\{\{[^{}\n]*\}\}|\{[^{}\n]*\}|\(\w+\)|\w+)")
+_WORD = re.compile(r"[\w.*/+-]+")
+_INTERPRETER = re.compile(r"python[\d.]*|node|deno|bun|tsx|ts-node|ruby|php|run|require|main")
 """Matches the word before source code that is run."""
 _MANIFESTS = (*_YAML, ".json", ".tpl", *KUSTOMIZATIONS)
-_APPLIES_FOLDERS = compile_lazily(r"\b(?:helm|kapp|ko|kubectl|kustomize|oc) |\bmanifests:")
-_UNNAMED_FOLDER = compile_lazily(r"""(?:-[fk]|--filename|--kustomize|build)[ =]+["']?\*| \./?(?!\S)|build *(?:\||$)""")
+_APPLIES_FOLDERS = re.compile(r"\b(?:helm|kapp|ko|kubectl|kustomize|oc) |\bmanifests:")
+_UNNAMED_FOLDER = re.compile(r"""(?:-[fk]|--filename|--kustomize|build)[ =]+["']?\*| \./?(?!\S)|build *(?:\||$)""")
 """Matches a command that reads the current folder, or the folder in a variable."""
 
 

@@ -4,20 +4,20 @@ OPA reads invalid JSON as YAML and allows 10,000 nested levels. The embedded eng
 """
 
 import json
+import re
 
 import msgspec
 
 from auditor.errors import EvidenceError
-from auditor.readers.text.regex import compile_lazily
 
 MAX_DEPTH = 64
 
-_ESCAPE = compile_lazily(rb'\\[\\"]')
+_ESCAPE = re.compile(rb'\\[\\"]')
 _FOLD = bytes.maketrans(b"{}", b"[]")
 _DROP = bytes(code for code in range(256) if code not in b'[]{}"')
 _NUMBERS = bytes.maketrans(b"123456789E}{", b"000000000e][")
 _TEXT = bytes(code for code in range(256) if code not in b'[]{}",0123456789eE- ')
-_HUGE = compile_lazily(rb"0e0000*+ *+[,\]]")  # an exponent with three digits or more, in an outline
+_HUGE = re.compile(rb"0e0000*+ *+[,\]]")  # an exponent with three digits or more, in an outline
 
 
 class EncodedFacts(bytes):

@@ -12,8 +12,6 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from graphlib import CycleError, TopologicalSorter
 from itertools import product
 
-from auditor.readers.text.regex import compile_lazily
-
 PACKAGE = "l"
 """The package of linked modules. Its name is short, because regorus copies it at each call."""
 ANSWERS = f"data.{PACKAGE}.answers"
@@ -23,19 +21,19 @@ KEPT_MODULES = 64
 _OUTPUTS = ("subjects", "failures")
 _IMPORT = "import future.keywords.not"  # only for OPA; in regorus, an import slows down every call
 _STRING = r'"[^"\\\n]*(?:\\.[^"\\\n]*)*"|`[^`]*`'
-_PACKAGE = compile_lazily(r"(?:\s|#[^\r\n\0]*\r?\n)*package[ \t]+([\w.]+)[ \t]*(?:#|\r?\n)", re.ASCII)
-_STATEMENT = compile_lazily(rf"(?:[^\"`#\n]+|{_STRING}|#.*|\n(?![A-Za-z_])|\n(?=else\b))+")
-_HEAD = compile_lazily(r"(?:default\s+)?([A-Za-z_]\w*)", re.ASCII)
-_TOKEN = compile_lazily(rf"({_STRING}|#.*|\.\w+|data(?:\.\w+)+|\w+)", re.ASCII)
+_PACKAGE = re.compile(r"(?:\s|#[^\r\n\0]*\r?\n)*package[ \t]+([\w.]+)[ \t]*(?:#|\r?\n)", re.ASCII)
+_STATEMENT = re.compile(rf"(?:[^\"`#\n]+|{_STRING}|#.*|\n(?![A-Za-z_])|\n(?=else\b))+")
+_HEAD = re.compile(r"(?:default\s+)?([A-Za-z_]\w*)", re.ASCII)
+_TOKEN = re.compile(rf"({_STRING}|#.*|\.\w+|data(?:\.\w+)+|\w+)", re.ASCII)
 _PLAIN = rf'[^()"`\n]++|{_STRING}'
 _CONTINUED = r"(?:[-,(\[:=+*/%&<>]| in)[ \t\r]*+\n\s*+"
 """A line break inside an expression. A call after it is a value."""
-_CONDITION = compile_lazily(
+_CONDITION = re.compile(
     rf"{_STRING}|{_CONTINUED}|(?P<before>\n\t+(?:not )?|; (?:not )?| if )"
     rf"(?P<function>[\w.]++)\((?P<arguments>(?>{_PLAIN}|\((?>{_PLAIN})*+\))*+)\)(?=[\n;\]}}])",
     re.ASCII,
 )
-_REFERENCE = compile_lazily(r"[\w.]+", re.ASCII)
+_REFERENCE = re.compile(r"[\w.]+", re.ASCII)
 _TYPE_RANGES = {"is_string": ('""', "[]"), "is_array": ("[]", "set()")}
 """The lowest value of a type and that of the next type, in the order of regorus."""
 

@@ -27,15 +27,14 @@ from auditor.policy.engine.places import one_line
 from auditor.policy.engine.queries import ControlQueries, check_loadable, document_error
 from auditor.policy.engine.streaming import default_jobs, in_order
 from auditor.programs import Limits, Result, Server, describe_exit
-from auditor.readers.text.regex import compile_lazily
 
 OLDEST = (1, 17, 0)
 LOAD_TIMEOUT = 30.0
 BASE_MEMORY = 2048 * 1024 * 1024
 MEMORY_PER_BYTE = 140  # OPA needs 35 to 70 bytes for a byte of input
 _HINT = "Install OPA from https://www.openpolicyagent.org/docs/#running-opa and add it to the PATH, or use --engine embedded."
-_VERSION = compile_lazily(r"^Version: v?(\d+)\.(\d+)\.(\d+)", re.MULTILINE)
-_MODULE = compile_lazily(r"\bm[0-9]+\.rego\b")
+_VERSION = re.compile(r"^Version: v?(\d+)\.(\d+)\.(\d+)", re.MULTILINE)
+_MODULE = re.compile(r"\bm[0-9]+\.rego\b")
 _ENTRY = f"""package {PACKAGE}
 
 answers := values[0] if {{

@@ -9,10 +9,9 @@ from collections.abc import Mapping
 from typing import Any
 
 from auditor.errors import AuditorError, EngineError, PolicyError
-from auditor.readers.text.regex import compile_lazily
 
-_ARROW = compile_lazily(r"^--> (.+):(\d+):(\d+)$", re.MULTILINE)
-_ERROR = compile_lazily(r"^error: (.+)$", re.MULTILINE)
+_ARROW = re.compile(r"^--> (.+):(\d+):(\d+)$", re.MULTILINE)
+_ERROR = re.compile(r"^error: (.+)$", re.MULTILINE)
 _TAB = 4  # columns that the engine counts for a tab
 
 

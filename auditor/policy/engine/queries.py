@@ -9,11 +9,10 @@ from typing import Any
 from auditor.errors import CompileError, EngineError, EvaluationError, EvidenceError, PolicyError
 from auditor.policy.engine import Answers, NoValue, Outcome, QueryFailure, QueryValue, Value
 from auditor.policy.engine.document import check
-from auditor.readers.text.regex import compile_lazily
 
 MAX_CRASHES = 3  # of the engine with one document, and of one control with all documents
-_CONTROL = compile_lazily(r"[A-Za-z_][A-Za-z0-9_]*(\.[A-Za-z_][A-Za-z0-9_]*)*", re.ASCII)
-_PACKAGE = compile_lazily(r"\npackage[ \t]+([A-Za-z0-9_.]+)")  # a line break is found much faster than `^`
+_CONTROL = re.compile(r"[A-Za-z_][A-Za-z0-9_]*(\.[A-Za-z_][A-Za-z0-9_]*)*", re.ASCII)
+_PACKAGE = re.compile(r"\npackage[ \t]+([A-Za-z0-9_.]+)")  # a line break is found much faster than `^`
 CONTROLS_PER_QUERY = 100  # one query evaluates shared rules only once, but long queries are slow in the embedded engine
 
 Query = Callable[[str], Outcome]

@@ -9,10 +9,9 @@ import re
 from collections.abc import Iterator
 from itertools import pairwise
 
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 
-_TOKEN = compile_lazily(r'"(?>[^"\\\n]|\\.)*+"?|`[^`]*+`?|#.*|\.?\w+|[:=!<>]=|\S')
+_TOKEN = re.compile(r'"(?>[^"\\\n]|\\.)*+"?|`[^`]*+`?|#.*|\.?\w+|[:=!<>]=|\S')
 _INFIX_WORDS = frozenset({"in", "if", "contains", "with", "as"})
 _NEEDS_OPERAND = frozenset({*_INFIX_WORDS, *"=<>+-*/%|&,", ":=", "==", "!=", "<=", ">=", "not", "some", "every"})
 

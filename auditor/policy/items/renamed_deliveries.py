@@ -3,14 +3,14 @@
 All deliveries of one branch share their paths, which are named after the first of them (`analysis/path_items.py`).
 """
 
+import re
 from collections.abc import Collection
 
 from auditor.analysis.extents import is_listed
 from auditor.model.facts.services import DELIVERY_TOOLS, Service
 from auditor.model.ids import remove_label
-from auditor.readers.text.regex import compile_lazily
 
-_TARGET = compile_lazily(r"(^| to )pipeline ([^\s/:]+)")
+_TARGET = re.compile(r"(^| to )pipeline ([^\s/:]+)")
 _WORKFLOWS = (".yml", ".yaml")
 
 

@@ -18,9 +18,8 @@ from auditor.model.ids import join_id, local_name, parse_pipeline_id, remove_lab
 from auditor.policy.finding_changes import find_unaccepted
 from auditor.policy.fold import SubjectResult
 from auditor.policy.waivers import matches, matches_any
-from auditor.readers.text.regex import compile_lazily
 
-_TARGET = compile_lazily(r"(?:^| to )pipeline ([^\s/:]+\.ya?ml)(?=$|[: ])")
+_TARGET = re.compile(r"(?:^| to )pipeline ([^\s/:]+\.ya?ml)(?=$|[: ])")
 """Matches the workflow that a path to production reaches (`analysis/path_items.py`)."""
 
 

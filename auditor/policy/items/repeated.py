@@ -1,5 +1,6 @@
 """Give each finding of a resource its own items, so that a waiver for one finding does not accept a second one."""
 
+import re
 from collections import Counter
 from collections.abc import Iterable
 
@@ -8,9 +9,8 @@ from msgspec.structs import replace
 
 from auditor.analysis.counted_findings import is_countable
 from auditor.policy.fold import Failure, SubjectResult
-from auditor.readers.text.regex import compile_lazily
 
-_NUMBER = compile_lazily(r" \(\d+\)$")
+_NUMBER = re.compile(r" \(\d+\)$")
 _WITH_SHARED_ITEMS = frozenset({"signatures.admission_policy", "attestations.admission_requires"})
 """Controls whose findings all explain the same unverified images. A further rule adds a finding, but no risk."""
 

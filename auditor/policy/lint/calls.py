@@ -9,7 +9,6 @@ from auditor.errors import LintError
 from auditor.policy.engine.builtins import ALLOWED, explain_refusal
 from auditor.policy.lint.dialect import incompatibilities
 from auditor.policy.lint.tree import Module, Use, children, split, uses
-from auditor.readers.text.regex import compile_lazily
 
 PATTERN_ARGUMENT = {
     "regex.match": 0,
@@ -22,7 +21,7 @@ PATTERN_ARGUMENT = {
     "regex.globs_match": 0,
 }
 _REVIEWED = frozenset({"upper", "substring", "strings.reverse"})
-_VERB = compile_lazily(r"%(.?)", re.DOTALL)
+_VERB = re.compile(r"%(.?)", re.DOTALL)
 _CONSTANTS = frozenset(
     {"String", "RawString", "Number", "Bool", "Null", "Array", "Object", "Set", "ArrayCompr", "ObjectCompr", "SetCompr"}
 )

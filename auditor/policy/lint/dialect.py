@@ -3,11 +3,9 @@
 import re
 from collections.abc import Iterator
 
-from auditor.readers.text.regex import compile_lazily
-
 MAX_REPEATS = 1000  # the limit of Go; Rust limits the compiled size
-_FLAGS = compile_lazily(r"\(\?([A-Za-z-]+)[:)]")
-_REPEATS = compile_lazily(r"\{([0-9]{1,9})(?:,([0-9]{0,9}))?\}")
+_FLAGS = re.compile(r"\(\?([A-Za-z-]+)[:)]")
+_REPEATS = re.compile(r"\{([0-9]{1,9})(?:,([0-9]{0,9}))?\}")
 _UNICODE = frozenset("wWdDsSbBpP")
 
 

@@ -9,14 +9,13 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from auditor.errors import LintError, StyleError
-from auditor.readers.text.regex import compile_lazily
 
 MAX_BYTES = 256 * 1024
 MAX_COLUMNS = 110
 MAX_LITERALS = 8
 MAX_PARENTHESES = 64
 SAFE_COLUMNS = 1000  # the limit of the embedded engine is 1,024
-_TOKEN = compile_lazily(
+_TOKEN = re.compile(
     r"""(?P<space>[ \t\r\n]+)|(?P<comment>\#[^\n]*)|(?P<string>"(?:[^"\\\n]|\\[^\n])*")|(?P<raw>`[^`]*`)
       |(?P<number>[0-9]+(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?)|(?P<name>[A-Za-z_][A-Za-z0-9_]*)|(?P<open>[\[{(])
       |(?P<close>[\]})])|(?P<other>.)""",

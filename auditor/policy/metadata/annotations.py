@@ -15,10 +15,9 @@ from auditor.model.evidence import KINDS, fields
 from auditor.model.record import Record
 from auditor.policy.metadata.metadata_aliases import with_current_keys
 from auditor.readers.text.decode import Mismatch, decode_node, did_you_mean
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
-_PACKAGE = compile_lazily(r"^package\s+([a-z_][a-z0-9_.]*)\s*(?:#.*)?$")
+_PACKAGE = re.compile(r"^package\s+([a-z_][a-z0-9_.]*)\s*(?:#.*)?$")
 _SCOPE_KINDS = ("scope",)
 
 

@@ -1,5 +1,6 @@
 """Resolve the `remediation_examples` that refer to a constant in `policies/lib/examples`, without starting an engine."""
 
+import re
 from collections.abc import Mapping
 from functools import cached_property
 from textwrap import dedent
@@ -8,15 +9,14 @@ import msgspec
 
 from auditor.errors import AnnotationError
 from auditor.model.control import Control
-from auditor.readers.text.regex import compile_lazily
 
 PREFIX = "data.lib.examples."
 MAX_EXAMPLE, MAX_DEFAULT = 4_000, 100
 """Limits in characters. The policies of a bundle are untrusted, and each constant could double the previous one."""
-_CONSTANT = compile_lazily(r'\n(\w+) := (?:(`[^`]*`)|concat\("\\n", \[((?>`[^`]*`|[\w\s,])*+)\]\))')
-_PART = compile_lazily(r"`([^`]*)`|(\w+)")
-_DEFAULT = compile_lazily(r'\n\t"([a-z_]+)": (".*"),')
-_SLOT = compile_lazily(r"<([a-z_]+)>")
+_CONSTANT = re.compile(r'\n(\w+) := (?:(`[^`]*`)|concat\("\\n", \[((?>`[^`]*`|[\w\s,])*+)\]\))')
+_PART = re.compile(r"`([^`]*)`|(\w+)")
+_DEFAULT = re.compile(r'\n\t"([a-z_]+)": (".*"),')
+_SLOT = re.compile(r"<([a-z_]+)>")
 
 
 class SharedExamples:

@@ -1,10 +1,11 @@
 """Describe a deployment: its commit, and who started and approved it."""
 
+import re
+
 from auditor.model.facts.deployments import Deployment, DeploymentApproval
 from auditor.model.facts.hosting import UNKNOWN_ACCOUNT
-from auditor.readers.text.regex import compile_lazily
 
-_DIGEST = compile_lazily(r"(sha256:[0-9a-f]{12})[0-9a-f]{52}")
+_DIGEST = re.compile(r"(sha256:[0-9a-f]{12})[0-9a-f]{52}")
 _OUTCOMES = {"succeeded": "", "failed": " (failed)", "running": " (still running)"}
 
 

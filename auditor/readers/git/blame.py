@@ -1,6 +1,7 @@
 """Find the commit that changed a value in a file. Unlike `git blame`, this also works for removed lines."""
 
 import os
+import re
 import stat
 import sys
 from bisect import bisect_left
@@ -17,7 +18,6 @@ from auditor.readers.git.repository import git_info, read_text
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.recent_results import Memo
 from auditor.readers.text.redact import remove_secrets
-from auditor.readers.text.regex import compile_lazily
 
 MAX_STEPS = 200_000
 """Maximum number of commits to visit in a repository, for all files together."""
@@ -27,7 +27,7 @@ MAX_TEXT = 200
 """Maximum number of characters of an author or a title."""
 MAX_REFLOG = 8 * 1024 * 1024
 """Maximum number of bytes of a reflog."""
-_MOVE = compile_lazily(r"(?m)^([0-9a-f]{40}) [^>\n]*> (\d{1,12}) ")
+_MOVE = re.compile(r"(?m)^([0-9a-f]{40}) [^>\n]*> (\d{1,12}) ")
 """Matches the former commit and the time in a line of a reflog."""
 Probe = Callable[[bytes], object]
 """Returns a value in the content of a file. A file that does not exist is empty."""

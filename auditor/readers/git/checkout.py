@@ -1,6 +1,7 @@
 """Determine the commit of a work tree and of its default branch from the files in `.git`."""
 
 import os
+import re
 from pathlib import Path
 
 from auditor.model.evidence import Checkout
@@ -13,10 +14,9 @@ from auditor.readers.git.repository import (
     read_text,
 )
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
-_HASH = compile_lazily(r"[0-9a-f]{40}(?:[0-9a-f]{24})?")
-_REF = compile_lazily(r"ref: (refs/[A-Za-z0-9._/+@-]{1,250})")
+_HASH = re.compile(r"[0-9a-f]{40}(?:[0-9a-f]{24})?")
+_REF = re.compile(r"ref: (refs/[A-Za-z0-9._/+@-]{1,250})")
 
 
 def find_checkout(folder: Path) -> Checkout | None:

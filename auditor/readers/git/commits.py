@@ -23,14 +23,13 @@ from auditor.readers.git.repository import (
     read_text,
 )
 from auditor.readers.text.files import MAX_ENTRIES, PRUNED, Unreadable
-from auditor.readers.text.regex import compile_lazily
 
 if TYPE_CHECKING:
     from dulwich.objects import Commit, ObjectID
 
-_HASH = compile_lazily(r"[0-9a-f]{40}")
-_SHORT = compile_lazily(r"[0-9a-f]{7,40}")
-_ANCESTOR = compile_lazily(r"(.+?)((?:~\d{1,6}|\^)+)")
+_HASH = re.compile(r"[0-9a-f]{40}")
+_SHORT = re.compile(r"[0-9a-f]{7,40}")
+_ANCESTOR = re.compile(r"(.+?)((?:~\d{1,6}|\^)+)")
 _MAX_CONFIG, _MAX_PACKED_REFS = 1024 * 1024, 8 * 1024 * 1024
 FILE, LINK, FOLDER, SUBMODULE = 0o100000, 0o120000, 0o040000, 0o160000
 

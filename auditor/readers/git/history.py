@@ -1,6 +1,7 @@
 """Read who wrote the commits of a repository, and the files of earlier commits."""
 
 import os
+import re
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from datetime import datetime
@@ -10,14 +11,13 @@ from msgspec import Struct
 
 from auditor.readers.git.commits import FILE, Commits, Parents, to_object_id
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
 if TYPE_CHECKING:
     from dulwich.objects import Commit
 
-_ADDRESS = compile_lazily(r"([^<>\n]*)<([^<>\n]*)>")
-_CO_AUTHOR = compile_lazily(r"(?im)^co-authored-by:([^\n]*)")
-_HASH = compile_lazily(r"[0-9a-f]{40}")
+_ADDRESS = re.compile(r"([^<>\n]*)<([^<>\n]*)>")
+_CO_AUTHOR = re.compile(r"(?im)^co-authored-by:([^\n]*)")
+_HASH = re.compile(r"[0-9a-f]{40}")
 _GITHUB = b"<noreply@github.com>"
 FETCH_HISTORY = "Run `git fetch --unshallow`, or add `fetch-depth: 0` to actions/checkout."
 

@@ -4,6 +4,7 @@ Each such file is required, unless its reader uses `mark_search` or `mark_search
 decides about those.
 """
 
+import re
 from collections.abc import Container, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
@@ -13,12 +14,11 @@ from typing import Literal
 from msgspec import Struct
 
 from auditor.readers.text.files import PLACEHOLDER, MissingObject, Unreadable, placeholder_id, watch_reading
-from auditor.readers.text.regex import compile_lazily
 
 Search = Literal["sources", "manifests", "unsupported", "reuse", "risk_path", "migration_contract"]
 """What a file is searched for: sources, Kubernetes objects, products that are not supported, a reason not to reuse
 evidence, or a fact type."""
-_OTHER_TOOLS = compile_lazily(
+_OTHER_TOOLS = re.compile(
     r"(?:^|/)(?:(?:package(?:-lock)?|npm-shrinkwrap|composer|[jt]sconfig(?:\.[\w.-]+)?|\.?devcontainer)\.json"
     r"|(?:pnpm-(?:lock|workspace)|\.pre-commit-config|\.golangci|\.readthedocs|\.rubocop|\.yarnrc)\.ya?ml"
     r"|\.(?:babel|eslint|prettier|stylelint)rc\.(?:json|ya?ml)"

@@ -3,18 +3,18 @@
 A tag alone proves nothing, because everyone who can push can tag any commit. The content of the commit decides.
 """
 
+import re
 from typing import TYPE_CHECKING
 
 from auditor.readers.git.commits import Commits
 from auditor.readers.git.tags import read_fetched_tags
-from auditor.readers.text.regex import compile_lazily
 
 if TYPE_CHECKING:
     from auditor.readers.git.commits import ChangedFile
 
-_VERSION = compile_lazily(r"(?<!\d)\d+(?:\.\d+){2}[\w.+-]*$")
-_EARLIER_VERSION = compile_lazily(r"v?\d+(?:\.\d+)+[\w.+-]*|HEAD")
-_NOTES = compile_lazily(
+_VERSION = re.compile(r"(?<!\d)\d+(?:\.\d+){2}[\w.+-]*$")
+_EARLIER_VERSION = re.compile(r"v?\d+(?:\.\d+)+[\w.+-]*|HEAD")
+_NOTES = re.compile(
     r"(?i)changelog|changes|news|(?:.*/)?(?:(?:changelog|changes|history|news)\.(?:md|rst|txt)|\.changeset/[^/]+\.md)"
 )
 

@@ -3,6 +3,7 @@
 Programs and included files that the configuration names are ignored.
 """
 
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -11,17 +12,16 @@ from msgspec import Struct
 from auditor.readers.git.remotes import has_unknown_alias, remote_name
 from auditor.readers.text import files
 from auditor.readers.text.files import Unreadable, git_root
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 
 __all__ = ["GitInfo", "find_common_folder", "find_git_folder", "git_info", "git_root", "parse_config", "read_text"]
 
 _MAX_SMALL_FILE, _MAX_CONFIG, _MAX_PACKED_REFS = 4096, 1024 * 1024, 8 * 1024 * 1024
-_SPACE = compile_lazily(r"[ \t\n]*")
-_SECTION = compile_lazily(r'\[([A-Za-z0-9.-]+)(?:[ \t]+"((?:[^"\\\n]|\\[^\n])*)")?\]')
-_KEY = compile_lazily(r"([A-Za-z][A-Za-z0-9-]*)[ \t]*(?:(=)|(?=\n|\Z))")
-_PLAIN_VALUE = compile_lazily(r'[^\\"#;\n]*+(?=\n|\Z)')
-_ESCAPE = compile_lazily(r"\\(.)")
+_SPACE = re.compile(r"[ \t\n]*")
+_SECTION = re.compile(r'\[([A-Za-z0-9.-]+)(?:[ \t]+"((?:[^"\\\n]|\\[^\n])*)")?\]')
+_KEY = re.compile(r"([A-Za-z][A-Za-z0-9-]*)[ \t]*(?:(=)|(?=\n|\Z))")
+_PLAIN_VALUE = re.compile(r'[^\\"#;\n]*+(?=\n|\Z)')
+_ESCAPE = re.compile(r"\\(.)")
 _ESCAPES = {"n": "\n", "t": "\t", "b": "\b", '"': '"', "\\": "\\", "\n": ""}
 
 

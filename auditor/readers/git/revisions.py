@@ -1,15 +1,14 @@
 """Determine what a revision in a manifest or an address names, and therefore whether it can move."""
 
+import re
 from typing import Literal
-
-from auditor.readers.text.regex import compile_lazily
 
 RevisionKind = Literal["commit", "tag", "range", "default branch", "branch", "pull request", "tag or branch"]
 ANY_TAG = "tag *"
-_COMMIT = compile_lazily(r"[0-9a-f]{7,64}")
-_VERSION = compile_lazily(r"(?:.*[-/])?v?\d+\.\d+\.\d+[\w.+-]*|v\d+(?:\.\d+)?")
-_RANGE = compile_lazily(r"[*^~<>|]|\.x$")
-_DIGIT = compile_lazily(r"\d")
+_COMMIT = re.compile(r"[0-9a-f]{7,64}")
+_VERSION = re.compile(r"(?:.*[-/])?v?\d+\.\d+\.\d+[\w.+-]*|v\d+(?:\.\d+)?")
+_RANGE = re.compile(r"[*^~<>|]|\.x$")
+_DIGIT = re.compile(r"\d")
 
 
 def classify_revision(revision: str) -> RevisionKind:

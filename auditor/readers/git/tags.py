@@ -1,6 +1,7 @@
 """List the tags of a git repository from its files, without running git."""
 
 import os
+import re
 from pathlib import Path
 
 from auditor.readers.git.repository import (
@@ -11,10 +12,9 @@ from auditor.readers.git.repository import (
     read_text,
 )
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
 MAX_TAGS = 100_000
-_HASH = compile_lazily(r"[0-9a-f]{40}")
+_HASH = re.compile(r"[0-9a-f]{40}")
 
 
 class ShallowClone(Unreadable):

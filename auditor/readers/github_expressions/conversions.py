@@ -1,5 +1,6 @@
 """Convert and compare values as GitHub does. A test returns all results that are possible for partially known values."""
 
+import re
 from collections.abc import Callable
 
 from auditor.readers.github_expressions.values import (
@@ -13,11 +14,10 @@ from auditor.readers.github_expressions.values import (
     Value,
     Values,
 )
-from auditor.readers.text.regex import compile_lazily
 
-_DECIMAL = compile_lazily(r"[-+]?(?:[0-9]++(?:\.[0-9]*+)?|\.[0-9]++)(?:[eE][-+]?[0-9]++)?")
-_INTEGER = compile_lazily(r"0x(?P<hexadecimal>[0-9a-fA-F]+)|0o(?P<octal>[0-7]+)")
-_MAY_BECOME_NUMBER = compile_lazily(r"\s*(?:[-+.0-9I]|$)")
+_DECIMAL = re.compile(r"[-+]?(?:[0-9]++(?:\.[0-9]*+)?|\.[0-9]++)(?:[eE][-+]?[0-9]++)?")
+_INTEGER = re.compile(r"0x(?P<hexadecimal>[0-9a-fA-F]+)|0o(?P<octal>[0-7]+)")
+_MAY_BECOME_NUMBER = re.compile(r"\s*(?:[-+.0-9I]|$)")
 _NAN = float("nan")
 
 

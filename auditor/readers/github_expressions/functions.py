@@ -20,12 +20,11 @@ from auditor.readers.github_expressions.values import (
     is_known,
     to_text,
 )
-from auditor.readers.text.regex import compile_lazily
 
 MAX_TEXT = 100_000
 """Maximum length of a computed string. Of longer strings, only the beginning is kept."""
 MAX_JSON_DEPTH = 64
-_PLACEHOLDER = compile_lazily(r"\{\{|\}\}|\{([0-9]{1,3})\}|[{}]")
+_PLACEHOLDER = re.compile(r"\{\{|\}\}|\{([0-9]{1,3})\}|[{}]")
 
 
 def concatenate(parts: Iterable[str | Prefix]) -> str | Prefix:

@@ -11,7 +11,6 @@ from msgspec import Struct
 
 from auditor.readers.github_expressions.conversions import to_number
 from auditor.readers.github_expressions.values import to_text
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_syntax_trees
 
 MAX_LENGTH = 21_000
@@ -104,7 +103,7 @@ FUNCTIONS = {
 """Function -> the numbers of arguments that it accepts."""
 
 _NAME = "[A-Za-z_][A-Za-z0-9_-]*+"
-_OPERAND = compile_lazily(
+_OPERAND = re.compile(
     rf"""\s*+(?:
     '(?P<text>(?>[^']++|'')*+)'
     | (?P<number>[-+.0-9][^][()!<>=&|,\s]*+)
@@ -116,7 +115,7 @@ _OPERAND = compile_lazily(
     re.VERBOSE,
 )
 """What may stand at the beginning and after an operator. `)` closes a call without arguments."""
-_OPERATOR = compile_lazily(
+_OPERATOR = re.compile(
     rf"""\s*+(?:
     \.\s*+(?:(?P<key>{_NAME})|(?P<filter>\*))
     | (?P<filtered>\[\s*+\*\s*+\])

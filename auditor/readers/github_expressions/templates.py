@@ -1,5 +1,7 @@
 """Texts that contain expressions, and the conditions of `if`."""
 
+import re
+
 from msgspec import Struct
 
 from auditor.readers.github_expressions.evaluate import ANY_STATUS, ReadContext, Status, evaluate, get_result
@@ -13,15 +15,14 @@ from auditor.readers.github_expressions.parse import (
     uses_status,
 )
 from auditor.readers.github_expressions.values import UNKNOWN, Prefix, Values, known, to_text
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text, cache_syntax_trees
 
 OPEN = "${{"
-_BODY = compile_lazily(r"((?>[^'}]++|'[^']*+'|\}(?!\}))*+)\}\}")
+_BODY = re.compile(r"((?>[^'}]++|'[^']*+'|\}(?!\}))*+)\}\}")
 """An expression and its closing braces. Braces in strings do not count."""
 _QUOTE = "'"
-_BLANK = compile_lazily(r"'[^']*+'|\s+")
-_LINE_END = compile_lazily(r"(?<!\\)\n")
+_BLANK = re.compile(r"'[^']*+'|\s+")
+_LINE_END = re.compile(r"(?<!\\)\n")
 """A line break that does not continue a shell command."""
 _SUCCESS = Call("success")
 

@@ -18,6 +18,7 @@ import base64
 import binascii
 import contextlib
 import os
+import re
 from collections.abc import Iterator, Mapping
 from functools import cached_property
 from pathlib import Path
@@ -30,7 +31,6 @@ from auditor.readers.http import address
 from auditor.readers.oci.strict_json import get_text, get_value
 from auditor.readers.text import files
 from auditor.readers.text.images import DEFAULT_REGISTRY
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import capitalize
 
 _HUB_HOSTS = frozenset({"index.docker.io", "registry-1.docker.io"})
@@ -39,7 +39,7 @@ IDENTITY_USER = "<token>"
 """The user name that marks the secret as an identity token instead of a password."""
 HELPER_TIMEOUT = 30.0
 """Seconds to wait for a credential helper."""
-_PROGRAM = compile_lazily(r"[A-Za-z0-9._-]+")
+_PROGRAM = re.compile(r"[A-Za-z0-9._-]+")
 _MAX_BYTES = 1024 * 1024
 
 

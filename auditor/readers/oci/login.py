@@ -19,7 +19,6 @@ from auditor.readers.http.authentication import ANONYMOUS, FixedHeader, Recipien
 from auditor.readers.http.errors import TransportError
 from auditor.readers.oci.accounts import NO_ACCOUNT, Account
 from auditor.readers.oci.strict_json import get_text, get_value
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 TOKEN_HOSTS = {"registry-1.docker.io": "auth.docker.io", "registry.gitlab.com": "gitlab.com"}
@@ -29,8 +28,8 @@ _DEFAULT_LIFETIME = 60.0
 """Lifetime in seconds of a token without `expires_in`."""
 _RENEWAL_MARGIN = 10.0
 """Seconds before its end at which a token is renewed."""
-_REPOSITORY = compile_lazily(r"/v2/(.+)/(?:manifests|blobs|referrers|tags)/[^/?]+(?:\?.*)?")
-_CHALLENGE_PART = compile_lazily(r"""([^\s,="]+)(?:\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s,"]*)))?""")
+_REPOSITORY = re.compile(r"/v2/(.+)/(?:manifests|blobs|referrers|tags)/[^/?]+(?:\?.*)?")
+_CHALLENGE_PART = re.compile(r"""([^\s,="]+)(?:\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s,"]*)))?""")
 """A scheme or a parameter in `WWW-Authenticate`. Groups: name, quoted value, other value."""
 
 

@@ -10,9 +10,8 @@ from typing import Any
 from auditor.readers.oci.models import PredicateContent
 from auditor.readers.oci.repositories import Dependency, normalize_repository, read_dependency
 from auditor.readers.oci.strict_json import InvalidContent, decode_base64, get_list, get_text, get_value, parse_json
-from auditor.readers.text.regex import compile_lazily
 
-_TYPE = compile_lazily(r"https://slsa\.dev/provenance/v(?:(1)(?:\.\d+)?|0\.2)")
+_TYPE = re.compile(r"https://slsa\.dev/provenance/v(?:(1)(?:\.\d+)?|0\.2)")
 """Predicate type. Group 1 is empty for version 0.2."""
 _SOURCE_PARAMETERS = (
     ("source",),  # GitLab

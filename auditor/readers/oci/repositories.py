@@ -7,11 +7,10 @@ from msgspec import Struct
 
 from auditor.readers.git.remotes import remote_name
 from auditor.readers.oci.strict_json import get_text
-from auditor.readers.text.regex import compile_lazily
 
-_URL = compile_lazily(r"([a-z][a-z0-9+.-]*://[^/]*/|[^/:]+:(?!\d+/)|[^/]+/)(.*)", re.IGNORECASE | re.DOTALL)
+_URL = re.compile(r"([a-z][a-z0-9+.-]*://[^/]*/|[^/:]+:(?!\d+/)|[^/]+/)(.*)", re.IGNORECASE | re.DOTALL)
 """The part of a repository URL before its path, and the path: `https://HOST/`, `USER@HOST:` or `HOST/`."""
-_PACKAGE_URL = compile_lazily(r"pkg:(github|gitlab|bitbucket)/(.+)")
+_PACKAGE_URL = re.compile(r"pkg:(github|gitlab|bitbucket)/(.+)")
 _HOSTS = {"github": "github.com", "gitlab": "gitlab.com", "bitbucket": "bitbucket.org"}
 """Type of a package URL -> host of its repositories."""
 _SHORT_COMMIT, _LONG_COMMIT = re.compile(r"[0-9a-f]{40}"), re.compile(r"[0-9a-f]{64}")

@@ -1,15 +1,15 @@
 """Read SBOMs in the formats CycloneDX, SPDX 2 and SPDX 3: how many components they list, and which image they describe."""
 
+import re
 from collections.abc import Collection, Iterator
 from typing import Any
 
 from auditor.readers.oci.models import PredicateContent
 from auditor.readers.oci.strict_json import InvalidContent, get_list, get_text, get_value, parse_object
-from auditor.readers.text.regex import compile_lazily
 
 CYCLONEDX = "https://cyclonedx.org/bom"
 SPDX = "https://spdx.dev/Document"
-_DIGEST = compile_lazily(r"(?<!blob:)sha256(?::|%3[Aa])([0-9a-f]{64})")
+_DIGEST = re.compile(r"(?<!blob:)sha256(?::|%3[Aa])([0-9a-f]{64})")
 """The digest of an image. After `blob:`, it is the ID of a file in git."""
 _PACKAGES = frozenset({"library", "application", "framework"})
 

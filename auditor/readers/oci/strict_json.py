@@ -4,15 +4,15 @@ import base64
 import binascii
 import contextlib
 import json
+import re
 from typing import Any, NoReturn
 
 import msgspec
 
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 _UNNECESSARY_ESCAPES = {b"\\u0026": b"&", b"\\u003c": b"<", b"\\u003e": b">"}
-_DIGEST = compile_lazily(r"sha256:[0-9a-f]{64}")
+_DIGEST = re.compile(r"sha256:[0-9a-f]{64}")
 
 
 class InvalidContent(Exception):

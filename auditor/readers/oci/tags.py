@@ -1,12 +1,11 @@
 """Find the latest release among the tags of an image."""
 
+import re
 from collections.abc import Iterable
 from fnmatch import fnmatchcase
 
-from auditor.readers.text.regex import compile_lazily
-
-_VERSION = compile_lazily(r"\D*(\d+(?:\.\d+)*)")
-_PLAIN = compile_lazily(r"v?\d")
+_VERSION = re.compile(r"\D*(\d+(?:\.\d+)*)")
+_PLAIN = re.compile(r"v?\d")
 
 
 def latest_release(tags: Iterable[str], pattern: str) -> str:

@@ -1,6 +1,7 @@
 """Trusted signers and the verification of signatures with their keys."""
 
 import hashlib
+import re
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
@@ -9,10 +10,9 @@ from typing import Any
 from msgspec import Struct
 
 from auditor.readers.oci.trusted_root import TrustedRoot
-from auditor.readers.text.regex import compile_lazily
 
-_PEM_BLOCK = compile_lazily(rb"-----BEGIN ([A-Z0-9 ]+)-----")
-_GITHUB = compile_lazily(r"token\.actions\.|/_services/token")
+_PEM_BLOCK = re.compile(rb"-----BEGIN ([A-Z0-9 ]+)-----")
+_GITHUB = re.compile(r"token\.actions\.|/_services/token")
 """Parts of the issuer of GitHub Actions on github.com, ghe.com and GitHub Enterprise Server."""
 MIN_RSA_BITS = 2048
 """The minimum key size in bits, as with cosign."""

@@ -8,12 +8,11 @@ from auditor.readers.shell.constants import REPLACED, UNKNOWN, single
 from auditor.readers.shell.expand import certain_values, remove_start
 from auditor.readers.shell.parameters import create_array
 from auditor.readers.shell.state import Context, Options, State
-from auditor.readers.text.regex import compile_lazily
 
-ASSIGN = compile_lazily(r"([A-Za-z_][A-Za-z0-9_]*)\+?=(.*)", re.DOTALL)
+ASSIGN = re.compile(r"([A-Za-z_][A-Za-z0-9_]*)\+?=(.*)", re.DOTALL)
 MAX_LINES = 1000
 MAX_WORDS = 20
-_NAMED = compile_lazily(r"(?<![A-Za-z0-9_$-])([A-Za-z_][A-Za-z0-9_]*)=")
+_NAMED = re.compile(r"(?<![A-Za-z0-9_$-])([A-Za-z_][A-Za-z0-9_]*)=")
 
 
 def assign(name: str, values: tuple[str, ...], certain: Options, context: Context, state: State) -> None:

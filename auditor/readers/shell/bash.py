@@ -1,12 +1,13 @@
 """Parse features of Bash that POSIX shell does not have: `[[ ... ]]`, arrays and `{a,b}`."""
 
+import re
+
 from auditor.readers.shell.spacing import skip_separators
 from auditor.readers.shell.tree import Piece, SimpleCommand, Word
 from auditor.readers.shell.words import Cursor, parse_word
-from auditor.readers.text.regex import compile_lazily
 
 MAX_WORDS = 32
-_BRACES = compile_lazily(r"\{([^{},]*+,[^{}]*+)\}")
+_BRACES = re.compile(r"\{([^{},]*+,[^{}]*+)\}")
 _BLANKS = frozenset(" \t\n")
 _COMPARISONS = frozenset({"=", "==", "!="})
 

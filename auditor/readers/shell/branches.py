@@ -1,5 +1,6 @@
 """Select the branches that can run, and keep the variables of each branch apart from those of the others."""
 
+import re
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 
@@ -11,9 +12,8 @@ from auditor.readers.shell.positional import PARAMETERS, clear_arguments
 from auditor.readers.shell.state import Arm, Choice, State, Values
 from auditor.readers.shell.tree import Case, If, Item, Pipe, SimpleCommand
 from auditor.readers.shell.unread_output import tests_unread_program
-from auditor.readers.text.regex import compile_lazily
 
-_VARIABLE = compile_lazily(r'"?\$\{?([A-Za-z_]\w*+)(?::?-\}|\})?"?')
+_VARIABLE = re.compile(r'"?\$\{?([A-Za-z_]\w*+)(?::?-\}|\})?"?')
 _OWN_FIELDS = (
     *("errexit", "pipefail", "lastpipe", "ended", "may_end", "is_in_rounds", "functions", "function_scripts", "traps"),
     *("folder", "has_left_folder", "earlier_folders", "previous_folder"),

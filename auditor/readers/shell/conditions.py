@@ -16,20 +16,19 @@ from auditor.readers.shell.positional import local_arguments
 from auditor.readers.shell.state import Options, State
 from auditor.readers.shell.tree import Case, If, Item, Pipe, SimpleCommand, Word
 from auditor.readers.shell.unread_output import decides_for_pull_request
-from auditor.readers.text.regex import compile_lazily
 
 MAX_DEPTH = 4
 _BOTH = frozenset({True, False})
 _NUMERIC = {name: getattr(operator, name[1:]) for name in ("-eq", "-ne", "-lt", "-le", "-gt", "-ge")}
-_ARITHMETIC = compile_lazily(r'\(\( *+"?\$?(#|[A-Za-z_]\w*+)"? *+(?:([<>]=?|[=!]=) *(0|[1-9]\d{0,8}) *)?\)\)')
+_ARITHMETIC = re.compile(r'\(\( *+"?\$?(#|[A-Za-z_]\w*+)"? *+(?:([<>]=?|[=!]=) *(0|[1-9]\d{0,8}) *)?\)\)')
 _SIGNS = {"==": "-eq", "!=": "-ne", "<": "-lt", "<=": "-le", ">": "-gt", ">=": "-ge"}
 # The name of an environment, an event or a ref.
-SELECTING = compile_lazily(
+SELECTING = re.compile(
     r"(?i)(?<![a-z])(?:prod|production|prd|live|stage|staging|stg|dev|development|test|qa|uat|preview|sandbox"
     r"|main|master|refs|tag|release|push|pull_request|workflow_dispatch|schedule)(?![a-z])"
 )
-_SETTING = compile_lazily(r"\$\{\{ (?:vars|secrets)\.")
-_SIMPLE_REGEX = compile_lazily(r"(?:[^*+{\\\[]|\\[^a-zA-Z0-9]|\[[^][]+\])(?:(?<![)*+?])[*+])?")
+_SETTING = re.compile(r"\$\{\{ (?:vars|secrets)\.")
+_SIMPLE_REGEX = re.compile(r"(?:[^*+{\\\[]|\\[^a-zA-Z0-9]|\[[^][]+\])(?:(?<![)*+?])[*+])?")
 
 
 class Truth(NamedTuple):

@@ -5,12 +5,12 @@ contains no such guess: each unknown part of a value is marked with `ANY` or `OP
 """
 
 import itertools
+import re
 from collections.abc import Iterable, Mapping
 
 from auditor.readers.shell.parameters import Array, select, transform
 from auditor.readers.shell.state import MAX_VALUE, MAX_VALUES, Options, State
 from auditor.readers.shell.tree import REPLACEMENT, Piece, Word
-from auditor.readers.text.regex import compile_lazily
 
 ANY = "\ue004"
 """Stands for a text that the files do not show."""
@@ -23,8 +23,8 @@ PRINTED = "="
 """In `State.certain`, the beginning of the keys for the lines `NAME=VALUE` that the script prints."""
 REPLACED = "<"
 """In `State.certain`, the beginning of the keys for the variables in `State.inherited` that a branch has replaced."""
-_EXPRESSION = compile_lazily(r"(\$\{\{.*?\}\})")
-_MARKS = compile_lazily(f"[{ANY}{OPEN}]")
+_EXPRESSION = re.compile(r"(\$\{\{.*?\}\})")
+_MARKS = re.compile(f"[{ANY}{OPEN}]")
 
 
 class Excluding(str):

@@ -1,14 +1,14 @@
 """Find the assignments that fail a script later, as in `lint || status=1; exit $status`."""
 
+import re
 from collections.abc import Iterator, Mapping
 
 from auditor.readers.shell.outcome import find_blocks
 from auditor.readers.shell.tree import Function, Group, Item, SimpleCommand
-from auditor.readers.text.regex import compile_lazily
 
-_EXIT = compile_lazily(r'exit "?\$\{?([A-Za-z_]\w*)\}?"?')
-_FAILURE = compile_lazily(r"[1-9]\d?|1\d\d|255")
-_NAME = compile_lazily(r"(?<![\w$])(?<!\$\{)\w+")
+_EXIT = re.compile(r'exit "?\$\{?([A-Za-z_]\w*)\}?"?')
+_FAILURE = re.compile(r"[1-9]\d?|1\d\d|255")
+_NAME = re.compile(r"(?<![\w$])(?<!\$\{)\w+")
 _ESCAPES = frozenset({".", "eval", "exec", "exit", "return", "source"})
 
 

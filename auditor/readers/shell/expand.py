@@ -2,6 +2,7 @@
 
 import itertools
 import math
+import re
 from collections.abc import Callable, Iterator, Mapping
 
 from auditor.readers.shell import constants
@@ -10,14 +11,13 @@ from auditor.readers.shell.parameters import Array, create_array, select, transf
 from auditor.readers.shell.state import MAX_VALUE, MAX_VALUES, Options, State
 from auditor.readers.shell.tree import Piece, Word
 from auditor.readers.text.references import mask_references, split_words
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_syntax_trees
 
 Substitute = Callable[[Piece], str]
 _DEFAULTS = frozenset({":-", "-", ":=", "="})
-_KEY = compile_lazily(r"(?s)\[([^]]*)\](\+?)=(.*)")
-_ARGUMENTS = compile_lazily(r'"\$(?:@|\{@(?::([1-9]))?\})"')
-_REF_PREFIX = compile_lazily(r"(?:(##?refs/(?:\*|heads|tags)/|##\*/|#\*/\*/|:1[01]$)|##?)([\w.-]*)")
+_KEY = re.compile(r"(?s)\[([^]]*)\](\+?)=(.*)")
+_ARGUMENTS = re.compile(r'"\$(?:@|\{@(?::([1-9]))?\})"')
+_REF_PREFIX = re.compile(r"(?:(##?refs/(?:\*|heads|tags)/|##\*/|#\*/\*/|:1[01]$)|##?)([\w.-]*)")
 """The removal of `refs/tags/` or `refs/heads/`, and of the beginning of the name."""
 
 

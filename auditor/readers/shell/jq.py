@@ -1,17 +1,17 @@
 """Evaluate the programs of `jq` that only build a document from texts."""
 
 import json
+import re
 import shlex
 from collections.abc import Callable, Mapping
 
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 
 MAX_SIZE = 1_000_000
 """The total size of all intermediate values."""
-_NAME = compile_lazily(r"(?:env\.|\$ENV\.|[$@])?\w+|\.")
-_TEXT = compile_lazily(r'(?:[^"\\]|\\[^(])*')
-_SKIPS_EMPTY_LINES = compile_lazily(r'\| ?map\(select\((?:length ?> ?0|\. ?!= ?"")\)\)|(?<=split\("\\n"\))\[:-1\]')
+_NAME = re.compile(r"(?:env\.|\$ENV\.|[$@])?\w+|\.")
+_TEXT = re.compile(r'(?:[^"\\]|\\[^(])*')
+_SKIPS_EMPTY_LINES = re.compile(r'\| ?map\(select\((?:length ?> ?0|\. ?!= ?"")\)\)|(?<=split\("\\n"\))\[:-1\]')
 
 
 def evaluate(command: Command, resolve: Callable[[str], str]) -> str:

@@ -1,6 +1,7 @@
 """Determine which commands run after a failure: in `||` chains, branches, loops and traps. The result is
 `Command.on_failure`."""
 
+import re
 from collections.abc import Iterable, Iterator, Sequence
 
 from msgspec import Struct
@@ -8,15 +9,12 @@ from msgspec import Struct
 from auditor.readers.shell.expand import has_certain_count
 from auditor.readers.shell.state import Command, State
 from auditor.readers.shell.tree import Case, Function, Group, If, Item, Loop, SimpleCommand, Word
-from auditor.readers.text.regex import compile_lazily
 
 TESTS = frozenset({"[", "[[", "test"})
 _ASSERTIONS = TESTS | {"((", "false", "grep", "jq"}
-_COMPARISON = compile_lazily(
-    r"(?:\[\[?|test|\(\() +(\w+|\(date \+%s\)) ?(-(?:eq|ge|gt|le|lt|ne)|[<>=]=?) ?(\w+)[ \])]*"
-)
+_COMPARISON = re.compile(r"(?:\[\[?|test|\(\() +(\w+|\(date \+%s\)) ?(-(?:eq|ge|gt|le|lt|ne)|[<>=]=?) ?(\w+)[ \])]*")
 _OPERATORS = {"=": "-eq", "==": "-eq", "<": "-lt", "<=": "-le", ">": "-gt", ">=": "-ge"}
-_VARIABLE = compile_lazily(r"\$\{?([A-Za-z_][A-Za-z0-9_]*)")
+_VARIABLE = re.compile(r"\$\{?([A-Za-z_][A-Za-z0-9_]*)")
 
 
 def find_variables(texts: Iterable[str]) -> frozenset[str]:

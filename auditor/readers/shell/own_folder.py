@@ -1,18 +1,18 @@
 """Evaluate the usual substitutions with which a script finds its own folder, and the other scripts in it."""
 
 import posixpath
+import re
 
 from auditor.readers.shell.state import State
-from auditor.readers.text.regex import compile_lazily
 
 WORKSPACE = "/workspace"
 _MAX_LENGTH = 200
 _CURRENT = ("$(pwd)", "$(pwd -P)", "`pwd`", "$PWD", "${PWD}")
-_QUOTES = compile_lazily(r"""["']|(?<= )(?:-- |-P |-L )| ?(?:[&12]?> ?/dev/null|2>&1)|CDPATH=\S* """)
-_VARIABLE = compile_lazily(r"\$\{(\w+)(?:\[0\])?(?::-\$0)?\}|\$(\w+)")
-_PROGRAM = compile_lazily(r"dirname|realpath|readlink|pwd|--show-toplevel")
+_QUOTES = re.compile(r"""["']|(?<= )(?:-- |-P |-L )| ?(?:[&12]?> ?/dev/null|2>&1)|CDPATH=\S* """)
+_VARIABLE = re.compile(r"\$\{(\w+)(?:\[0\])?(?::-\$0)?\}|\$(\w+)")
+_PROGRAM = re.compile(r"dirname|realpath|readlink|pwd|--show-toplevel")
 _PATH = rf"({WORKSPACE}(?:/[\w.@+/-]*)?)"
-_SUBSTITUTION = compile_lazily(
+_SUBSTITUTION = re.compile(
     rf"\$\( ?(?:dirname {_PATH}|(?:realpath(?: -s)?|readlink -[ef]) {_PATH}|cd {_PATH} ?(?:&&|;) ?pwd(?: -[LP])?"
     r"|git rev-parse --show-toplevel) ?\)"
 )

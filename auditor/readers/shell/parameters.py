@@ -7,11 +7,10 @@ from fnmatch import fnmatchcase, translate
 from auditor.readers.shell.state import MAX_VALUE
 from auditor.readers.shell.tree import REPLACEMENT
 from auditor.readers.text.references import mask_references
-from auditor.readers.text.regex import compile_lazily
 
-_RANGE = compile_lazily(r" *+(-?\d{1,4})? *+(?:: *(-?\d{1,4}) *)?")
-_INDEX = compile_lazily(r"-?\d{1,4}")
-_UNSUPPORTED = compile_lazily(r"[$\\(]|\[:")
+_RANGE = re.compile(r" *+(-?\d{1,4})? *+(?:: *(-?\d{1,4}) *)?")
+_INDEX = re.compile(r"-?\d{1,4}")
+_UNSUPPORTED = re.compile(r"[$\\(]|\[:")
 
 
 class Array(str):

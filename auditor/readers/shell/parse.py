@@ -1,6 +1,7 @@
 """Parse a script into a syntax tree. Supports POSIX shell and the common features of Bash: `[[`, arrays, `$'...'` and
 process substitution."""
 
+import re
 from collections.abc import Callable
 from functools import partial
 
@@ -25,13 +26,12 @@ from auditor.readers.shell.tree import (
     Word,
 )
 from auditor.readers.shell.words import Cursor, parse_word
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_syntax_trees
 
 _CLOSING = frozenset({"then", "else", "elif", "fi", "do", "done", "esac", "}"})
-_BLOCK_END = compile_lazily(rf"\)|;[;&]|(?:{'|'.join(sorted(_CLOSING))}){KEYWORD_END}")
-_ASSIGN = compile_lazily(r"([A-Za-z_][A-Za-z0-9_]*)(\[[^\]\n]{0,200}\])?\+?=")
-_PLAIN_ARGUMENT = compile_lazily(r"""(?>(?:[ \t]|\\\n)+)([^ \t\n;&|<>()\\'"$`#\[{]++)(?![^ \t\n;])""")
+_BLOCK_END = re.compile(rf"\)|;[;&]|(?:{'|'.join(sorted(_CLOSING))}){KEYWORD_END}")
+_ASSIGN = re.compile(r"([A-Za-z_][A-Za-z0-9_]*)(\[[^\]\n]{0,200}\])?\+?=")
+_PLAIN_ARGUMENT = re.compile(r"""(?>(?:[ \t]|\\\n)+)([^ \t\n;&|<>()\\'"$`#\[{]++)(?![^ \t\n;])""")
 """Blanks and a word without special characters, as most arguments are."""
 _NOTHING: frozenset[str] = frozenset()
 

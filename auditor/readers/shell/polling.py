@@ -1,16 +1,16 @@
 """Determine whether a loop that repeats an attempt fails its script if no attempt succeeds."""
 
+import re
 from collections.abc import Iterator, Sequence
 from itertools import takewhile
 
 from auditor.readers.shell import outcome
 from auditor.readers.shell.state import Command, State
 from auditor.readers.shell.tree import If, Item, Loop, Pipe, SimpleCommand
-from auditor.readers.text.regex import compile_lazily
 
-_NAME_OR_NUMBER = compile_lazily(r"\w+")
-_HAS_STEP = compile_lazily(r"seq(?: [^ )]+){3}|\.\.\w+\.\.")
-_ADDS_SEVERAL = compile_lazily(r"\b(\w+)\}? ?[-+]=? ?(?!1\b)[\w$]")
+_NAME_OR_NUMBER = re.compile(r"\w+")
+_HAS_STEP = re.compile(r"seq(?: [^ )]+){3}|\.\.\w+\.\.")
+_ADDS_SEVERAL = re.compile(r"\b(\w+)\}? ?[-+]=? ?(?!1\b)[\w$]")
 _OPPOSITES = {"-lt": "-ge", "-le": "-gt", "-gt": "-le", "-ge": "-lt", "-eq": "-ne", "-ne": "-eq"}
 
 

@@ -1,50 +1,49 @@
 """Classify the commands of PowerShell, and list those of a script that `powershell_translation` rejects."""
 
+import re
 from collections.abc import Callable
-
-from auditor.readers.text.regex import compile_lazily
 
 IN_PROCESS = "IN_POWERSHELL"
 """A variable that marks `pwsh FILE` as the translation of a direct call, which starts no process."""
 MAY_FAIL = "MAY_FAIL_POWERSHELL"
 """A variable that marks a request whose exception may fail the script in a way that the evaluation does not follow."""
-REQUEST = compile_lazily(r"(?i)Invoke-(?:RestMethod|WebRequest)|irm|iwr")
-LOCAL_CMDLET = compile_lazily(
+REQUEST = re.compile(r"(?i)Invoke-(?:RestMethod|WebRequest)|irm|iwr")
+LOCAL_CMDLET = re.compile(
     r"(?i)Convert(?:From|To)-\w+|Format-(?:List|Table)|Out-(?:Host|Null|String)|(?:ForEach|Measure|Select|Sort|Tee|Where)-Object|(?:Join|Resolve|Split|Test)-Path"
     r"|Select-String"
     r"|Get-(?:ChildItem|Command|Content|Date|FileHash|Item|Location|Random|Value)|Set-StrictMode"
     r"|Write-(?:Debug|Host|Information|Verbose|Warning)"
 )
 """Cmdlets that only compute or print a value."""
-_FILE_CMDLET = compile_lazily(r"(?i)(?:Compress|Copy|Expand|Move|New|Remove|Rename)-(?:Archive|Item)")
-_ENVIRONMENT = compile_lazily(r"(?i)\$env:(\w+)|\$\{env:(\w+)\}")
-_CONTINUATION = compile_lazily(r"`[ \t]*\r?\n")
-_PROGRAM = compile_lazily(r"[\w.][\w./\\-]*")
-_CMDLET = compile_lazily(
+_FILE_CMDLET = re.compile(r"(?i)(?:Compress|Copy|Expand|Move|New|Remove|Rename)-(?:Archive|Item)")
+_ENVIRONMENT = re.compile(r"(?i)\$env:(\w+)|\$\{env:(\w+)\}")
+_CONTINUATION = re.compile(r"`[ \t]*\r?\n")
+_PROGRAM = re.compile(r"[\w.][\w./\\-]*")
+_CMDLET = re.compile(
     r"(?i)(?:Add|Clear|Compress|Connect|Convert\w*|Copy|Deploy|Disable|Enable|Expand|Export|ForEach|Format|Get|Import"
     r"|Install|Invoke|Join|Measure|Move|New|Out|Pop|Publish|Push|Register|Remove|Rename|Resolve|Restart|Select|Send|Set"
     r"|Sort|Split|Start|Stop|Switch|Sync|Test|Update|Wait|Where|Write)-\w+"
 )
-_FUNCTION = compile_lazily(r"[A-Z][a-z]+-[A-Z]\w*|.*\.ps1")
-_DEFINITION = compile_lazily(r"(?m)^[ \t]*function +([\w-]+)")
-_WITHOUT_EFFECT = compile_lazily(
+_FUNCTION = re.compile(r"[A-Z][a-z]+-[A-Z]\w*|.*\.ps1")
+_DEFINITION = re.compile(r"(?m)^[ \t]*function +([\w-]+)")
+_WITHOUT_EFFECT = re.compile(
     r"(?i)(?:Convert\w*|ForEach|Format|Get|Join|Measure|Out|Resolve|Select|Sort|Split|Test|Where|Write)-\w+"
     r"|\w+-(?:Archive|Content|Item|Location|Sleep)|cat|cd|dir|echo|ls|mkdir|popd|pushd|pwd|sleep"
 )
 """Commands that only read, print or change files of the job."""
-_REMOTE = compile_lazily(r"""(?i)(?:\w+-Item|Expand-Archive) .*(?:inetpub|-ToSession|[ "'](?:\\\\|//)\w)""")
+_REMOTE = re.compile(r"""(?i)(?:\w+-Item|Expand-Archive) .*(?:inetpub|-ToSession|[ "'](?:\\\\|//)\w)""")
 """A change of files on another machine, or in the folder of IIS."""
-_CALL = compile_lazily(r"(?i)&.*|[a-z]:[\\/].*")
+_CALL = re.compile(r"(?i)&.*|[a-z]:[\\/].*")
 """The call operator, or a program on a drive."""
-_METHOD = compile_lazily(r"(?i)(?:\.|::)(?:Start|(?:Deploy|Execute|Invoke|Post|Publish|Put|Send|Upload)\w*)$")
+_METHOD = re.compile(r"(?i)(?:\.|::)(?:Start|(?:Deploy|Execute|Invoke|Post|Publish|Put|Send|Upload)\w*)$")
 """A method of .NET that sends data or starts a program."""
-_SUBEXPRESSION = compile_lazily(r"(?<!`)\$\(([^()]*)\)")
-_KEYWORDS = compile_lazily(
+_SUBEXPRESSION = re.compile(r"(?<!`)\$\(([^()]*)\)")
+_KEYWORDS = re.compile(
     r"(?i)break|catch|continue|do|else|elseif|exit|finally|for|foreach|function|if|param|return|switch|throw|try|while"
 )
-_ALIASES = compile_lazily(r"(?i)curl|iex|irm|iwr|set|start|wget|\.")
+_ALIASES = re.compile(r"(?i)curl|iex|irm|iwr|set|start|wget|\.")
 """Names of cmdlets, of which some are other programs in a shell."""
-_LEXEME = compile_lazily(
+_LEXEME = re.compile(
     r"""(?s)@".*?\n"@|@'.*?\n'@|"(?:`.|[^"`])*"|'[^']*'|\$\{\{.*?\}\}|<#.*?#>|#[^\n]*|[\n;|{}()=]|&&|."""
 )
 

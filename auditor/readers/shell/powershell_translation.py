@@ -18,7 +18,6 @@ from auditor.readers.shell.powershell_words import (
     split,
 )
 from auditor.readers.shell.state import Script
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _MAX_SIZE = 32768
@@ -28,16 +27,16 @@ _MAX_WORK = 200_000
 _LISTS = WordLists(__file__, "powershell.yaml")
 _NAMES, _REJECTED = _LISTS.mapping("names"), _LISTS.words("rejected")
 _METHODS, _COMPARISONS = _LISTS.words("methods"), _LISTS.mapping("comparisons")
-_COMMAND = compile_lazily(r"(?i)[a-z_./\\&]|7z")
-_FAILED = compile_lazily(r"\$lastexitcode(?:-(?:ne|gt)0)?|0-ne\$lastexitcode")
-_FATAL = compile_lazily(r"throw.*|exit(?:[1-9]\d?|\$lastexitcode)")
+_COMMAND = re.compile(r"(?i)[a-z_./\\&]|7z")
+_FAILED = re.compile(r"\$lastexitcode(?:-(?:ne|gt)0)?|0-ne\$lastexitcode")
+_FATAL = re.compile(r"throw.*|exit(?:[1-9]\d?|\$lastexitcode)")
 _LEAVES = frozenset({"break", "continue", "exit", "exit0", "return"})
-_COUNTER = compile_lazily(r"(\$\w+)=\d+\1-l([et])\$?\w+\1\+\+")
-_REDIRECTION = compile_lazily(r"[12*]?>(?:>|&1)?")
-_SECRET_MEMBER = compile_lazily(r"(?i)\.\w{0,40}(?:password|secret|token)")
-_LOWERCASE = compile_lazily(r'"\$\{\{ *\w+\.(?:event_name|ref|ref_name|ref_type) *\}\}"')
+_COUNTER = re.compile(r"(\$\w+)=\d+\1-l([et])\$?\w+\1\+\+")
+_REDIRECTION = re.compile(r"[12*]?>(?:>|&1)?")
+_SECRET_MEMBER = re.compile(r"(?i)\.\w{0,40}(?:password|secret|token)")
+_LOWERCASE = re.compile(r'"\$\{\{ *\w+\.(?:event_name|ref|ref_name|ref_type) *\}\}"')
 """Expressions whose values are assumed to be in lowercase."""
-_LINE, _SLOT = compile_lazily("\0(\\d+) "), compile_lazily("\1(\\d+) ")
+_LINE, _SLOT = re.compile("\0(\\d+) "), re.compile("\1(\\d+) ")
 _EXIT = " || exit 1"
 
 

@@ -1,20 +1,19 @@
 """Split PowerShell into statements and words. Strings and brackets are nested tokens."""
 
+import re
 from typing import NamedTuple
-
-from auditor.readers.text.regex import compile_lazily
 
 _MAX_DEPTH = 20
 _SHARED = (
     r"(?P<expression>\$\{\{(?:(?!\$\{\{).)*?\}\})|(?P<variable>\$(?:\{[\w:]+\}|\w+(?::\w+)?|\?))|(?P<escape>`[^\r\n])"
 )
-_CODE = compile_lazily(
+_CODE = re.compile(
     rf"""(?s){_SHARED}|(?P<blank>[ \t\r]+|`\r?\n|<#.*?(?:#>|\Z)|(?<![^\s;{{}}])#[^\n]*)|(?P<end>[\n;])"""
     r"""|(?P<quoted>'(?>\$\{\{[^{}]*\}\}|[^']|'')*+')|(?P<open>[$@]?\(|@?\{|@"\r?\n|")|(?P<close>[)}])"""
     r"""|(?P<text>\|\|?\s*|[-+*/]?=|,|[^\s;'"`$(){}|=,@]+?(?=[\s;'"`$(){}|,@]|[-+*/]?=|\Z)|@(?!['"]))"""
 )
-_STRING = compile_lazily(rf'(?s){_SHARED}|(?P<open>\$\()|(?P<close>"(?!"))|(?P<text>""|[^"`$]+|\$)')
-_HERE_STRING = compile_lazily(rf'(?s){_SHARED}|(?P<open>\$\()|(?P<close>\n"@)|(?P<text>[^\n`$]+|[\n$])')
+_STRING = re.compile(rf'(?s){_SHARED}|(?P<open>\$\()|(?P<close>"(?!"))|(?P<text>""|[^"`$]+|\$)')
+_HERE_STRING = re.compile(rf'(?s){_SHARED}|(?P<open>\$\()|(?P<close>\n"@)|(?P<text>[^\n`$]+|[\n$])')
 
 
 class Unsupported(ValueError):

@@ -1,5 +1,6 @@
 """Evaluate the syntax tree of a script once, in order, without running anything."""
 
+import re
 from collections.abc import Callable, Iterator
 from contextlib import nullcontext
 from functools import partial
@@ -38,11 +39,10 @@ from auditor.readers.shell.tree import (
 from auditor.readers.shell.unread_output import ends_successfully, tests_unread_program
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.recent_results import Readers
-from auditor.readers.text.regex import compile_lazily
 
 MAX_TESTS = 6
 """The number of commands at the beginning of a chain that can decide whether the next one runs."""
-_CHANGES_NUMBER = compile_lazily(r"\+\+|--|=")
+_CHANGES_NUMBER = re.compile(r"\+\+|--|=")
 _UNPACKERS = frozenset({"apt-key", "gpg", "gunzip", "tar"})
 PIPED = "only the last command of a pipe can fail the script"
 _NO_OUTPUT = frozenset({"$(true)", "$(:)"})

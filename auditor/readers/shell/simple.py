@@ -36,14 +36,13 @@ from auditor.readers.shell.state import (
     TaskShell,
 )
 from auditor.readers.shell.tree import ShellError
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
 
 SHELLS = frozenset({"sh", "bash", "dash", "ash", "zsh", "ksh"})
 _BUILD_WRAPPERS = frozenset({"gradlew", "mvnw"})
 """Generated scripts that download a build tool and pass their arguments to it. They count as this tool."""
-_WRAPPER = compile_lazily(r"(?i)(?:gradle|maven)[ -]?wrapper")
+_WRAPPER = re.compile(r"(?i)(?:gradle|maven)[ -]?wrapper")
 _DEVELOPMENT_TOOLS = frozenset({"flox", "hatch", "npm", "npx", "pdm", "pixi", "pnpm", "poetry", "uv", "uvx", "yarn"})
 """Launchers whose arguments select packages, so that `dev` or `test` names no target."""
 MAX_LAUNCHER_ARGUMENTS = 20
@@ -52,14 +51,14 @@ MAX_STARTED = 1000
 DECLARING = frozenset({"export", "local", "declare", "typeset", "readonly"})
 _LISTS = WordLists(__file__, "simple.yaml")
 WRAPPERS = {program: options.split() for program, options in _LISTS.mapping("wrappers").items()}
-PRINTED_LINE = compile_lazily(r"([A-Za-z_][\w-]*)=")
+PRINTED_LINE = re.compile(r"([A-Za-z_][\w-]*)=")
 _MAX_COMMANDS_FOR_INNER_RUNNER = 1000
 """After this number of commands, a runner that another one starts is unknown. This ends tasks that call themselves."""
-_COUNTER = compile_lazily(r"\b(\w++) ?(?:\+\+|--|[-+*/]?=(?!=))")
-_COMMAND_LINE = compile_lazily(r"(?m)^[ \t]*+(?!export )(?>\w+=[\w./:-]* +)*+[\w./-]++(?![=+])")
+_COUNTER = re.compile(r"\b(\w++) ?(?:\+\+|--|[-+*/]?=(?!=))")
+_COMMAND_LINE = re.compile(r"(?m)^[ \t]*+(?!export )(?>\w+=[\w./:-]* +)*+[\w./-]++(?![=+])")
 _SHELL_WRAPPERS = frozenset({"command", "exec", "builtin", "time"})
 _XARGS = frozenset({"-n", "-I", "-P", "-L", "-d", "-a", "-E", "-s", "--max-args", "--replace", "--max-procs"})
-_PIPED_FILE = compile_lazily(r"\$\((?:cat |git show (?=[^:|]+:))((?:[^:|]+:)?[\w./-]+)\)")
+_PIPED_FILE = re.compile(r"\$\((?:cat |git show (?=[^:|]+:))((?:[^:|]+:)?[\w./-]+)\)")
 """The output of a command that prints `PATH` or `COMMIT:PATH`."""
 _ONE_WORD_FIRST = frozenset({"timeout", "flock"})
 

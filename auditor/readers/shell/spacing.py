@@ -1,13 +1,14 @@
 """Skip blanks, comments and line ends, and parse here-documents and redirections."""
 
+import re
+
 from auditor.readers.shell.tree import Piece, Redirect, ShellError, Word
 from auditor.readers.shell.words import Cursor, HereDocument, parse_quoted, parse_word
-from auditor.readers.text.regex import compile_lazily
 
 KEYWORD_END = r"(?=[\s;&|()<>]|$)"
-_KEYWORD = compile_lazily(r"(?:[A-Za-z]++|\[\[|[{}!])" + KEYWORD_END)
-_BLANK = compile_lazily(r"(?:[ \t]+|\\\n|#[^\n]*)+")
-_REDIRECT = compile_lazily(r"(\{\w+\}|[0-9]*)(&>>|&>|<<<|<<-|<<|<>|<&|>>|>&|>\||>|<)(?!\()")
+_KEYWORD = re.compile(r"(?:[A-Za-z]++|\[\[|[{}!])" + KEYWORD_END)
+_BLANK = re.compile(r"(?:[ \t]+|\\\n|#[^\n]*)+")
+_REDIRECT = re.compile(r"(\{\w+\}|[0-9]*)(&>>|&>|<<<|<<-|<<|<>|<&|>>|>&|>\||>|<)(?!\()")
 
 
 def keyword_at(cursor: Cursor) -> str:

@@ -3,6 +3,7 @@
 The exit code of such a command does not matter: `CODE=$(curl URL || echo 000); [ "$CODE" = 200 ]` fails without a server.
 """
 
+import re
 from collections.abc import Iterable
 from fnmatch import fnmatchcase
 from itertools import pairwise
@@ -10,12 +11,11 @@ from itertools import pairwise
 from auditor.readers.shell.outcome import TESTS, find_variables
 from auditor.readers.shell.state import Command, State
 from auditor.readers.shell.tree import Word
-from auditor.readers.text.regex import compile_lazily
 
 _MAX_SOURCES = 50
-_ERROR_VALUE = compile_lazily(r"0+|[45]\d\d|null|")
-_BAD_STATE = compile_lazily(r"(?i)degraded|failed|in_?progress|pending|progressing|starting|timedout|unhealthy")
-SUCCESS = compile_lazily(r"(?i)(?:(?:create|update)_)?completed?|deployed|finished|live|succe(?:ed(?:ed)?|ss(?:ful)?)")
+_ERROR_VALUE = re.compile(r"0+|[45]\d\d|null|")
+_BAD_STATE = re.compile(r"(?i)degraded|failed|in_?progress|pending|progressing|starting|timedout|unhealthy")
+SUCCESS = re.compile(r"(?i)(?:(?:create|update)_)?completed?|deployed|finished|live|succe(?:ed(?:ed)?|ss(?:ful)?)")
 """The states of an operation that has ended without an error."""
 _EQUAL = frozenset({"=", "==", "=~", "-eq"})
 _UNEQUAL = frozenset({"!=", "-ne"})

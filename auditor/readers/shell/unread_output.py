@@ -4,19 +4,17 @@ Such a program can read the event, so it is unknown which branch a pull request 
 to files outside of the checkout. Other files decide nothing, because the author of the pull request can change them.
 """
 
+import re
 from collections.abc import Iterator, Sequence
 
 from auditor.readers.shell import constants
 from auditor.readers.shell.state import State
 from auditor.readers.shell.tree import Item, Piece, Pipe, SimpleCommand, Word
-from auditor.readers.text.regex import compile_lazily
 
-_INTERPRETER = compile_lazily(r"python[\d.]*|node|tsx|ts-node|bun|deno|ruby|perl|php|go|npx|uv|poetry")
-_READS_REF = compile_lazily(
-    r"git (?:describe|symbolic-ref|branch --show-current|rev-parse --abbrev-ref|tag --points-at)"
-)
-_READS_OUTSIDE = compile_lazily(r"(?:curl|wget) |(?:cat|head|jq|tail|yq) (?:.* )?(?:~|/(?:etc|home|opt|tmp|var))/")
-_CHECKS = compile_lazily(r"build|lint|(?<!la)test")
+_INTERPRETER = re.compile(r"python[\d.]*|node|tsx|ts-node|bun|deno|ruby|perl|php|go|npx|uv|poetry")
+_READS_REF = re.compile(r"git (?:describe|symbolic-ref|branch --show-current|rev-parse --abbrev-ref|tag --points-at)")
+_READS_OUTSIDE = re.compile(r"(?:curl|wget) |(?:cat|head|jq|tail|yq) (?:.* )?(?:~|/(?:etc|home|opt|tmp|var))/")
+_CHECKS = re.compile(r"build|lint|(?<!la)test")
 _SUFFIXES = (".py", ".js", ".mjs", ".cjs", ".ts", ".rb", ".pl", ".php", ".go")
 
 

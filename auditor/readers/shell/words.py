@@ -8,19 +8,18 @@ from collections.abc import Callable
 from msgspec import Struct
 
 from auditor.readers.shell.tree import REPLACEMENT, Item, Piece, Redirect, ShellError, Word
-from auditor.readers.text.regex import compile_lazily
 
 MAX_DEPTH = 40
 MAX_TEXT = 512 * 1024
 MAX_STEPS = 20_000
 
 BREAKS = frozenset(" \t\n;&|<>()")
-_NAME = compile_lazily(r"[A-Za-z_][A-Za-z0-9_]*|[0-9]+|[@*#?$!-]")
-_PLAIN_WORD = compile_lazily(r"""[^ \t\n;&|<>()\\'"$`]++(?![\\'"$`])""")
-_PLAIN_TEXT = compile_lazily(r"""[^ \t\n;&|<>()\\'"$`]++""")
-_QUOTED_VARIABLE = compile_lazily(r'"\$([A-Za-z_][A-Za-z0-9_]*+)"(?![^ \t\n;&|<>()])')
-_QUOTED_TEXT = compile_lazily(r"""[^\\'"$`}]+""")
-_LINE_END = compile_lazily("\n")
+_NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_]*|[0-9]+|[@*#?$!-]")
+_PLAIN_WORD = re.compile(r"""[^ \t\n;&|<>()\\'"$`]++(?![\\'"$`])""")
+_PLAIN_TEXT = re.compile(r"""[^ \t\n;&|<>()\\'"$`]++""")
+_QUOTED_VARIABLE = re.compile(r'"\$([A-Za-z_][A-Za-z0-9_]*+)"(?![^ \t\n;&|<>()])')
+_QUOTED_TEXT = re.compile(r"""[^\\'"$`}]+""")
+_LINE_END = re.compile("\n")
 _OPERATORS = frozenset({":-", ":=", ":?", ":+", "##", "%%", "//", "^^", ",,", *"-=?+#%/:^,@"})
 _ESCAPES = {"n": "\n", "t": "\t", "r": "\r", "\\": "\\", "'": "'", '"': '"'}
 

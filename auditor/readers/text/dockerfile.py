@@ -1,20 +1,20 @@
 """Parse a Dockerfile into stages and instructions. Variables are not replaced."""
 
+import re
 from collections.abc import Iterator
 
 from msgspec import Struct
 
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_syntax_trees
 
 # upstream: moby/buildkit frontend/dockerfile/parser/parser.go, since 0.10
-_DIRECTIVE = compile_lazily(r"[ \t]*#[ \t]*(?i:(syntax|escape|check))[ \t]*=[ \t]*(\S.*)")
-_INSTRUCTION = compile_lazily(r"\s*(\S+)((?>\s+--\S+)*+)(.*)")
-_QUOTE_OR_HEREDOC = compile_lazily(
+_DIRECTIVE = re.compile(r"[ \t]*#[ \t]*(?i:(syntax|escape|check))[ \t]*=[ \t]*(\S.*)")
+_INSTRUCTION = re.compile(r"\s*(\S+)((?>\s+--\S+)*+)(.*)")
+_QUOTE_OR_HEREDOC = re.compile(
     r"""\\.|"(?>\\.|[^"\\])*+"?|'[^']*+'?|(?<!\S)\d*+<<(?P<dash>-?)\s*+["']?(?P<end>[\w.-]++)["']?(?!\S)"""
 )
 _WITH_HEREDOCS = frozenset({"ADD", "COPY", "ONBUILD", "RUN"})
-_SOURCE = compile_lazily(r"""(?:^--|[,=])from=["']?([^,"']+)""")
+_SOURCE = re.compile(r"""(?:^--|[,=])from=["']?([^,"']+)""")
 
 
 class Instruction(Struct, frozen=True):

@@ -9,7 +9,6 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.unchanged_folder import get_unchanged_folder
 
 TERRAFORM = (".tf", ".tf.json", ".tofu", ".tofu.json")
@@ -20,7 +19,7 @@ MAX_LEVELS = 40
 """The deepest folder that is listed."""
 MAX_PARENTS = 64
 _OPEN_FLAGS = os.O_RDONLY | getattr(os, "O_NONBLOCK", 0) | getattr(os, "O_CLOEXEC", 0) | getattr(os, "O_BINARY", 0)
-_SURROGATE = compile_lazily("[\ud800-\udfff]")
+_SURROGATE = re.compile("[\ud800-\udfff]")
 PRUNED = frozenset({".git", ".hg", ".svn", ".venv", "node_modules", "__pycache__", ".tox", ".terraform"})
 """Folders that are never read: version control, dependencies and caches."""
 

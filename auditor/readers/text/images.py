@@ -3,12 +3,12 @@
 The grammar is that of the distribution project, with the defaults of Docker Hub.
 """
 
+import re
 import string
 
 from msgspec import Struct
 
 from auditor.readers.text.references import mask_references
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_arguments, cache_by_text
 
 DEFAULT_REGISTRY = "docker.io"
@@ -17,12 +17,12 @@ _HEX = frozenset("0123456789abcdef")
 _ALGORITHMS = {"sha256": 64, "sha512": 128}
 _LOWER = frozenset(string.ascii_lowercase + string.digits)
 _TAG = frozenset(string.ascii_letters + string.digits + "_.-")
-_FULL_DIGEST = compile_lazily(r"(sha256:[0-9a-f]{12})[0-9a-f]{52}")
-_ACCOUNT_REGISTRY = compile_lazily(r"\.dkr\.ecr\.|-docker\.pkg\.dev$|\.azurecr\.io$|\.ocir\.io$")
+_FULL_DIGEST = re.compile(r"(sha256:[0-9a-f]{12})[0-9a-f]{52}")
+_ACCOUNT_REGISTRY = re.compile(r"\.dkr\.ecr\.|-docker\.pkg\.dev$|\.azurecr\.io$|\.ocir\.io$")
 """Registries that belong to one customer of a cloud provider."""
 _MIN_PREFIX = 4
 """Shorter names are compared as a whole, not by their beginning."""
-_WORD = compile_lazily(r"[a-z0-9]+")
+_WORD = re.compile(r"[a-z0-9]+")
 _GENERIC_WORDS = frozenset(
     (
         *("ag", "ai", "app", "apps", "cloud", "co", "code", "com", "corp", "data", "dev", "devops", "docker", "eng"),

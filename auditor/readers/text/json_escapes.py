@@ -3,12 +3,10 @@
 import json
 import re
 
-from auditor.readers.text.regex import compile_lazily
-
 _CODE_UNIT = r"\\u[dD]{}[0-9a-fA-F]{{2}}"
 _HIGH, _LOW = _CODE_UNIT.format("[89abAB]"), _CODE_UNIT.format("[c-fC-F]")
-_STRING = compile_lazily(r'"(?>[^"\\]++|\\.)*+"', re.DOTALL)
-_ESCAPE = compile_lazily(rf"({_HIGH}{_LOW})|{_HIGH}|{_LOW}|\\.", re.DOTALL)
+_STRING = re.compile(r'"(?>[^"\\]++|\\.)*+"', re.DOTALL)
+_ESCAPE = re.compile(rf"({_HIGH}{_LOW})|{_HIGH}|{_LOW}|\\.", re.DOTALL)
 _BEGINNINGS = ("{", "[")
 
 

@@ -9,7 +9,6 @@ from datetime import date, timedelta
 from typing import NamedTuple
 
 from auditor.model.configuration import LeaversFile
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_arguments
 from auditor.words import clip, plural
 
@@ -28,9 +27,9 @@ _HEADERS = {
     "other date": r"(effective)?date",
 }
 """Type of column -> pattern for the letters of its header, without remarks in parentheses."""
-_REMARK = compile_lazily(r"\((?!.*\b(?:id|no|nr|number|manager|supervisor|hire|start)\b).*\)")
+_REMARK = re.compile(r"\((?!.*\b(?:id|no|nr|number|manager|supervisor|hire|start)\b).*\)")
 """A remark in a header, unless it changes the meaning, as in `Employee (ID)` or `Email (manager)`."""
-_PLACEHOLDER = compile_lazily(
+_PLACEHOLDER = re.compile(
     r"[\W_0]*(?:n\W*[adv]|k\W+a|nan|nil|no|none|null|blank|empty|missing|unknown|undefined|pending|tb[acd]|todo|x+|keiner?"
     r"|not (?:applicable|available|found|provided|set)|no (?:account|e-?mail|github|login)(?: account)?)\W*"
     r"|[\W_0]*|#\w+[!?]|9999-12-31.*|\d\d\W\d\d\W9999",
@@ -38,9 +37,9 @@ _PLACEHOLDER = compile_lazily(
 )
 """What people, spreadsheets and HR systems write instead of a missing value."""
 _MONTHS = "january february march april may june july august september october november december".split()  # noqa: SIM905
-_TIME = compile_lazily(r"(?:t|,? +)\d{1,2}:\d\d.*")
-_WEEKDAY = compile_lazily(r"^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*\.?,? +")
-_SUMMARY = compile_lazily(
+_TIME = re.compile(r"(?:t|,? +)\d{1,2}:\d\d.*")
+_WEEKDAY = re.compile(r"^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*\.?,? +")
+_SUMMARY = re.compile(
     r"(?:#|(?:grand |sub)?total|generated|exported|end of report)(?:[ :]|$)|(?:sum|summe|gesamt|count) ?(?:[:\d]|$)"
     r"|\(?\d+ (?:rows|records)|```$",
     re.IGNORECASE,

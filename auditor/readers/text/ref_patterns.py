@@ -8,12 +8,11 @@ in the pattern are stored as bits of one number.
 import re
 from collections import defaultdict
 
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_arguments
 
 MAX_LENGTH = 4096
 _ANY_DEPTH, _MANY, _ONE = "**/", "*", "?"
-_TOKEN = compile_lazily(r"(?:(?<=/)|^)(?:\*\*/)+|\*+|\?|\[[!^]?[^]/]+\]|\\.|.", re.DOTALL)
+_TOKEN = re.compile(r"(?:(?<=/)|^)(?:\*\*/)+|\*+|\?|\[[!^]?[^]/]+\]|\\.|.", re.DOTALL)
 
 
 def is_pattern(ref: str) -> bool:

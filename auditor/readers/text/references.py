@@ -2,11 +2,10 @@
 
 import re
 
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 
 # References are rarely nested. Inner ones become part of the name.
-_REFERENCE = compile_lazily(r"\$\{\{[^}]*+(?>\}[^}$]++)*+\}\}|\$\{[^{}]*\}|\$\([^()]*(?:\([^()]*\)[^()]*)*\)")
+_REFERENCE = re.compile(r"\$\{\{[^}]*+(?>\}[^}$]++)*+\}\}|\$\{[^{}]*\}|\$\([^()]*(?:\([^()]*\)[^()]*)*\)")
 
 
 def mask_references(text: str) -> str:

@@ -12,15 +12,14 @@ import warnings
 from collections.abc import Iterable
 
 from auditor import programs
-from auditor.readers.text.regex import compile_lazily
 
 MAX_LENGTH = 500
 MAX_REPETITIONS = 1_000_000
 """Limit for the product of the counts in `{N}`. Each repetition of a group needs memory, even if it matches nothing."""
 MAX_SECONDS = 20
-_ESCAPE_OR_SET = compile_lazily(r"\\.|\[\^?\]?(?:\\.|[^\]\\])*\]", re.DOTALL)
-_INNERMOST_GROUP = compile_lazily(r"\(\??([^()]*)\)([*+]|\{\d*,\d*\})?")
-_VARIABLE = compile_lazily(r"[*+?|]|\{\d*,")
+_ESCAPE_OR_SET = re.compile(r"\\.|\[\^?\]?(?:\\.|[^\]\\])*\]", re.DOTALL)
+_INNERMOST_GROUP = re.compile(r"\(\??([^()]*)\)([*+]|\{\d*,\d*\})?")
+_VARIABLE = re.compile(r"[*+?|]|\{\d*,")
 _SEARCH = """
 import faulthandler, json, re, sys
 pattern, texts, seconds = json.load(sys.stdin)

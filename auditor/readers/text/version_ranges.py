@@ -1,14 +1,13 @@
 """Compare a version with a version range, as Helm, Argo CD and Flux do."""
 
+import re
 from collections.abc import Iterable
-
-from auditor.readers.text.regex import compile_lazily
 
 _VERSION = r"v?(\d+|[xX*])(?:\.(\d+|[xX*]))?(?:\.(\d+|[xX*]))?(?:-([0-9A-Za-z.-]+))?(?:\+[0-9A-Za-z.-]+)?"
 MAX_LENGTH = 256
-_FULL_VERSION = compile_lazily(_VERSION)
-_COMPARISON = compile_lazily(rf"(!=|>=|=>|<=|=<|~>|[=<>~^]|)\s*{_VERSION}(?=$|[\s,])")
-_HYPHEN_RANGE = compile_lazily(r"(\S+)\s+-\s+(\S+)")
+_FULL_VERSION = re.compile(_VERSION)
+_COMPARISON = re.compile(rf"(!=|>=|=>|<=|=<|~>|[=<>~^]|)\s*{_VERSION}(?=$|[\s,])")
+_HYPHEN_RANGE = re.compile(r"(\S+)\s+-\s+(\S+)")
 _OPERATOR_SYNONYMS = {"=>": ">=", "=<": "<=", "~>": "~", "": "="}
 _WILDCARDS = frozenset({"x", "X", "*", None})
 Numbers = tuple[int, ...]

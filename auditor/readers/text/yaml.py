@@ -15,7 +15,6 @@ from yaml import AliasEvent, ScalarEvent
 
 from auditor.readers.text import memo, scalars, yaml_mistakes
 from auditor.readers.text.json_escapes import replace_surrogates
-from auditor.readers.text.regex import compile_lazily
 
 try:
     from yaml import CSafeLoader as _Loader
@@ -32,13 +31,13 @@ MAX_GROWTH = 99
 MAX_POINTER = 1_000
 """Maximum length of a JSON pointer. Below that, values have the pointer of the value that contains them."""
 
-_DOCUMENT_BOUNDARY = compile_lazily(r"[\n\r\x85\u2028\u2029](?:---|\.\.\.)")
-_ACTION = compile_lazily(rb"^[ \t]*(?:-[ \t]+)*(?:[^\s:#]+:[ \t]+)?\{(?:\{|%-? )", re.MULTILINE)
+_DOCUMENT_BOUNDARY = re.compile(r"[\n\r\x85\u2028\u2029](?:---|\.\.\.)")
+_ACTION = re.compile(rb"^[ \t]*(?:-[ \t]+)*(?:[^\s:#]+:[ \t]+)?\{(?:\{|%-? )", re.MULTILINE)
 """A template action at the beginning of a line or value."""
 _PREFIX = "tag:yaml.org,2002:"
 _UTF16 = {b"\xff\xfe", b"\xfe\xff"}
 """The byte order marks of UTF-16."""
-_LINE_BREAK = compile_lazily("\r\n|[\n\r\x85\u2028\u2029]")
+_LINE_BREAK = re.compile("\r\n|[\n\r\x85\u2028\u2029]")
 _BOOLEANS = {"true": True, "yes": True, "on": True, "false": False, "no": False, "off": False}
 _END_EVENTS = frozenset({yaml.MappingEndEvent, yaml.SequenceEndEvent})
 

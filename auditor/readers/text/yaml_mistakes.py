@@ -1,9 +1,8 @@
 """Recognize common mistakes in text: invisible or similar characters, merge conflicts, code fences and template
 actions."""
 
+import re
 import unicodedata
-
-from auditor.readers.text.regex import compile_lazily
 
 _NAMES = {
     "\t": "a tab",
@@ -20,15 +19,15 @@ _NAMES = {
 }
 QUOTES = "\u201c\u201d\u201e\u201f\u2018\u2019\u201a\u201b\u00ab\u00bb\u2033\u2032"
 _INVISIBLE = "\u00a0\u00ad\u1680\u180e\u2000-\u200f\u2028-\u202f\u205f-\u2064\u3000\ufeff"
-_CONFLICT = compile_lazily(r"(?:<{7}|>{7}|={7}|\|{7})(?: |$)")
-_FENCE = compile_lazily("```|~~~")
-_ODD_START = compile_lazily(
+_CONFLICT = re.compile(r"(?:<{7}|>{7}|={7}|\|{7})(?: |$)")
+_FENCE = re.compile("```|~~~")
+_ODD_START = re.compile(
     f"(?:^|[-:,?\\[{{(])[ \\t]*([{_INVISIBLE}{QUOTES}])"
 )  # at the beginning of a value, a key or the indentation
-_TEMPLATE = compile_lazily(r"""^(?:[^'"#]|"[^"]*"|'[^']*')*?(\{\{)""")
-_BRACKETS = compile_lazily(r"""[^\s\[\]{},:'"#]{1,99}(\[)[^\s\[\]{},:'"#]{0,99}\]""")
-_INVISIBLE_CHARACTER = compile_lazily(f"[{_INVISIBLE}]")
-_FORBIDDEN = compile_lazily("[^\t\n\r\x20-\x7e\x85\xa0-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
+_TEMPLATE = re.compile(r"""^(?:[^'"#]|"[^"]*"|'[^']*')*?(\{\{)""")
+_BRACKETS = re.compile(r"""[^\s\[\]{},:'"#]{1,99}(\[)[^\s\[\]{},:'"#]{0,99}\]""")
+_INVISIBLE_CHARACTER = re.compile(f"[{_INVISIBLE}]")
+_FORBIDDEN = re.compile("[^\t\n\r\x20-\x7e\x85\xa0-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
 
 
 def describe_character(symbol: str) -> str:

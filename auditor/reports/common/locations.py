@@ -7,19 +7,16 @@ from urllib.parse import parse_qs, urlsplit
 
 from auditor.model.facts.deliveries import name_delivery
 from auditor.model.place import SourceLine
-from auditor.readers.text.regex import compile_lazily
 
 AMBIGUOUS_KINDS = frozenset({"ClusterImagePolicy", "PolicyException", "Verifier"})
 """Kinds that several API groups define, so that `kubectl` requires the group."""
-_KUBERNETES = compile_lazily(
-    r"kubernetes://(?P<cluster>.*?)(?P<path>/apis?(?:/[^?#]*)?)(?:\?(?P<query>[^#]*))?(?:#.*)?"
-)
-_LIST = compile_lazily(r"/(?:api|apis/(?P<group>[^/]+))/v[^/]+/(?P<plural>[^/]+)")
-_REGISTRY = compile_lazily(
+_KUBERNETES = re.compile(r"kubernetes://(?P<cluster>.*?)(?P<path>/apis?(?:/[^?#]*)?)(?:\?(?P<query>[^#]*))?(?:#.*)?")
+_LIST = re.compile(r"/(?:api|apis/(?P<group>[^/]+))/v[^/]+/(?P<plural>[^/]+)")
+_REGISTRY = re.compile(
     r"https?://(?P<host>[^/]+)/v2/(?P<name>.+)/(?P<what>manifests|blobs|referrers|tags)/(?P<reference>[^/?#]+)(?:[?#].*)?"
 )
-_ATTACHED = compile_lazily(r"(?P<algorithm>sha\d+)-(?P<hex>[0-9a-f]+)(?:\.(?P<suffix>sig|att|sbom))?")
-_GITHUB = compile_lazily(r"https://(?:api\.github\.com|(?P<host>[^/]+)/api(?:/v3)?)/(?P<path>.+)", re.DOTALL)
+_ATTACHED = re.compile(r"(?P<algorithm>sha\d+)-(?P<hex>[0-9a-f]+)(?:\.(?P<suffix>sig|att|sbom))?")
+_GITHUB = re.compile(r"https://(?:api\.github\.com|(?P<host>[^/]+)/api(?:/v3)?)/(?P<path>.+)", re.DOTALL)
 _DOWNLOAD = {"sig": "download signature", "att": "download attestation", "sbom": "download sbom"}
 _DOCKER_HUB = frozenset({"index.docker.io", "registry-1.docker.io"})
 

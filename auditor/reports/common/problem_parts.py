@@ -1,5 +1,6 @@
 """Word the fixes of a problem. An instruction that several of its findings share is stated once."""
 
+import re
 from collections import Counter
 from collections.abc import Callable, Hashable
 
@@ -15,7 +16,6 @@ from auditor.model.record import group_by
 from auditor.model.report import Finding, Report, Result
 from auditor.model.setting_change import REQUIREMENT_TYPES
 from auditor.readers.text.images import shorten_digests
-from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common import same_fix, shared
 from auditor.reports.common.assumptions import add_condition
 from auditor.reports.common.platform_limits import find_substitute
@@ -26,12 +26,12 @@ from auditor.reports.common.words import join_similar, one_line, sentences, spli
 from auditor.words import join_words, plural
 
 _MOST_NAMED = 3
-_SENTENCE_END = compile_lazily(r"\.(?= [A-Z`]|$)")
-_LIST = compile_lazily(r"`[^`]*`(?:,| and)? ?")
-_EVENTS = compile_lazily(r" \([^/]*\)")
-_PLACES = compile_lazily(r" \(here and in [\d,]+ more places?\)")
-_ONE_JOB = compile_lazily(r"jobs:\n(  [\w-]+:)((?:\n    .*)+)\n?")
-_SENTENCE_START = compile_lazily(r"(?<=\.)\s+(?=[A-Z])")
+_SENTENCE_END = re.compile(r"\.(?= [A-Z`]|$)")
+_LIST = re.compile(r"`[^`]*`(?:,| and)? ?")
+_EVENTS = re.compile(r" \([^/]*\)")
+_PLACES = re.compile(r" \(here and in [\d,]+ more places?\)")
+_ONE_JOB = re.compile(r"jobs:\n(  [\w-]+:)((?:\n    .*)+)\n?")
+_SENTENCE_START = re.compile(r"(?<=\.)\s+(?=[A-Z])")
 _THIRD_PARTY = "An action's owner can change production"
 """Why a finding of low severity is among the first."""
 

@@ -5,10 +5,10 @@ one location, such as a line of a shared workflow, can also differ in other name
 or line of CODEOWNERS causes are grouped however few they are. The results and their counts do not change.
 """
 
+import re
 from collections.abc import Callable, Hashable, Iterable, Sequence
 
 from auditor.model.report import Reason, Report, Result
-from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common.words import one_line
 from auditor.words import inflect, plural, shorten_list
 
@@ -23,8 +23,8 @@ SEE_ALL = "To list all results, use `--format csv`."
 _EFFECTS = frozenset({"admission_coverage", "attestation_coverage", "workload_refusal", "risk_path", "rule_file"})
 """Fact types that describe the effect of settings elsewhere: admission policies or CODEOWNERS. For other types, two
 findings at one location can have different causes."""
-_WORD = compile_lazily(r"([\w-]+)")
-_CODE = compile_lazily(r"`[^`]*`")
+_WORD = re.compile(r"([\w-]+)")
+_CODE = re.compile(r"`[^`]*`")
 
 
 def is_widespread(report: Report, results: Sequence[Result]) -> bool:

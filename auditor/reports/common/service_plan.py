@@ -1,5 +1,6 @@
 """Join the proven fixes of a service into steps, in a safe order. All formats share them."""
 
+import re
 from collections.abc import Iterator
 
 from msgspec import Struct
@@ -10,14 +11,13 @@ from auditor.model.facts.services import FileEdit, ProvenFix
 from auditor.model.record import group_by
 from auditor.model.report import Report
 from auditor.model.setting_change import GithubSetting
-from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common.services import minimum, rows
 from auditor.reports.common.words import one_line
 from auditor.words import join_quoted
 
 _ORDER = ("outsiders", "people", "", "rules")
 """Rules are last: by then, the people who approve have access, and the edits of files are merged."""
-_EVENTS = compile_lazily(r"(?<=ml \()[a-z_, ]+(?=\)/)")
+_EVENTS = re.compile(r"(?<=ml \()[a-z_, ]+(?=\)/)")
 """The events in the name of a job, such as `ci.yml (push)/deploy`."""
 
 

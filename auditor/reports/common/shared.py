@@ -20,7 +20,6 @@ from auditor.model.report import (
     WaiverLine,
     needs_unconfigured_source,
 )
-from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common import assumptions, locations, regressions
 from auditor.reports.common.words import ALL_STATUSES, KNOWN, encode_text, one_line, sentences, tally
 from auditor.words import join_words, plural
@@ -53,9 +52,9 @@ Rank = tuple[bool, int, int, int, str, bool, str, str, str]
 
 _SAFE_IN_URL = "/:?&=#%@+,;~.-_"
 """Characters that are not escaped in a URL."""
-_PLAIN_YAML = compile_lazily(r"[A-Za-z0-9./_](?:[^\s:#\x00-\x1f]|:(?=\S)|(?<=\S)#| (?=[^\s#]))*", re.ASCII)
+_PLAIN_YAML = re.compile(r"[A-Za-z0-9./_](?:[^\s:#\x00-\x1f]|:(?=\S)|(?<=\S)#| (?=[^\s#]))*", re.ASCII)
 """Text that YAML reads as it is."""
-_SCHEME = compile_lazily(r"[A-Za-z][A-Za-z0-9+.-]*:")
+_SCHEME = re.compile(r"[A-Za-z][A-Za-z0-9+.-]*:")
 
 
 class Cause(Record, frozen=True, kw_only=True):

@@ -6,7 +6,6 @@ from collections.abc import Iterable, Sequence
 from typing import cast
 
 from auditor.model.control import STATUSES, Aspect, Status
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import join_words, plural
 
 KNOWN = cast("Status", "known")
@@ -59,22 +58,22 @@ ASPECT_NAMES: dict[Aspect, str] = {
 }
 """Aspect -> type of evidence."""
 
-COMMAND = compile_lazily(r"(##(?:vso|teamcity)?)\[")
+COMMAND = re.compile(r"(##(?:vso|teamcity)?)\[")
 """The start of a command in the logs of CI systems. It can be anywhere in a line."""
 
-_INVISIBLE = compile_lazily(
+_INVISIBLE = re.compile(
     "[\x00-\x08\x0b-\x1f\x7f-\x9f\xad\u061c\u180e\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f"
     "\ufeff\ufff9-\ufffb\ufffe\uffff\ud800-\udfff\U000e0000-\U000e0fff]"
 )
 """C0 and C1 control characters, soft hyphens, characters that reorder or hide text, line separators, lone surrogates,
 tag characters, and characters that XML 1.0 does not allow."""
-_SURROGATES = compile_lazily("[\ud800-\udc7f\udd00-\udfff]")
-_WORKFLOW_COMMAND = compile_lazily(r"^([^\S\n]*)::", re.MULTILINE)
-_CODE_SPAN = compile_lazily(r"(`[^`]+`)")
+_SURROGATES = re.compile("[\ud800-\udc7f\udd00-\udfff]")
+_WORKFLOW_COMMAND = re.compile(r"^([^\S\n]*)::", re.MULTILINE)
+_CODE_SPAN = re.compile(r"(`[^`]+`)")
 MOST_NAMES = 4
 """Maximum number of names in a joined message."""
-_LIST_ENTRY = compile_lazily(r"^(?=- )", re.MULTILINE)
-_TIME = compile_lazily(r"(\d{4}-\d\d-\d\d)T(\d\d:\d\d)(?::\d\d(?:\.\d+)?)?(?:Z|\+00:00)")
+_LIST_ENTRY = re.compile(r"^(?=- )", re.MULTILINE)
+_TIME = re.compile(r"(\d{4}-\d\d-\d\d)T(\d\d:\d\d)(?::\d\d(?:\.\d+)?)?(?:Z|\+00:00)")
 
 
 def worst_status(statuses: Iterable[Status]) -> Status | None:

@@ -17,6 +17,7 @@ plan" refer to the subscription, which does not offer every fix.
 """
 
 import posixpath
+import re
 from collections.abc import Callable, Hashable, Iterable, Iterator
 from itertools import islice
 from typing import NamedTuple
@@ -31,7 +32,6 @@ from auditor.model.place import At, SourceLine
 from auditor.model.question import Answer
 from auditor.model.record import group_by
 from auditor.model.report import Finding, Report, Result
-from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common import shared
 from auditor.reports.common.problems import Problem
 from auditor.reports.common.service_plan import Step, find_example, list_all_steps
@@ -52,9 +52,9 @@ _EVERY_USE = "To answer an open question, change every use."
 """A question has one location, although several jobs can use its input."""
 _THROUGH_ENVIRONMENT = "usable-through: environment"
 """The item of a finding about a cloud role that the branches of an environment resolve."""
-_ARCHIVE = compile_lazily(r"([^/@]+/[^/@]+)@[0-9a-f]{7,40}(?:/(.*))?")
+_ARCHIVE = re.compile(r"([^/@]+/[^/@]+)@[0-9a-f]{7,40}(?:/(.*))?")
 """The URI of a file in a commit of a repository: `OWNER/NAME@COMMIT/PATH`."""
-_NEW_FILE = compile_lazily(r"# (\.github/workflows/[\w.-]+)\n")
+_NEW_FILE = re.compile(r"# (\.github/workflows/[\w.-]+)\n")
 """The first line of a text to paste that is a whole file."""
 
 

@@ -1,5 +1,6 @@
 """The part of `auditor explain --edits` that `auditor init --starter` covers: its steps, and what they replace."""
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
@@ -7,10 +8,9 @@ from auditor.model.control import PARTS, PREREQUISITE_FAMILIES, Key, Part
 from auditor.model.readiness import ReadinessRow
 from auditor.model.record import group_by
 from auditor.model.report import Finding, Report, Result
-from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common.readiness import readiness_of
 
-_COMMAND = compile_lazily(r"`auditor init --starter ([123])`")
+_COMMAND = re.compile(r"`auditor init --starter ([123])`")
 _ROLL_OUT, _ENFORCE = 2, 3
 _PARTS_OF_STEP: dict[int, tuple[Part, ...]] = {
     _ROLL_OUT: ("rollout_steps",),

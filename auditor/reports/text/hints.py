@@ -1,5 +1,6 @@
 """The commands that the first screen proposes. `explain` is `auditor explain` with the options for this report."""
 
+import re
 import shlex
 from collections.abc import Iterator
 
@@ -7,7 +8,6 @@ from rich.cells import cell_len
 from rich.text import Text
 
 from auditor.model.report import Report
-from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common.priorities import list_saved_commands
 from auditor.reports.common.problems import Problem
 from auditor.reports.text.fitting import Need, Part, always
@@ -15,8 +15,8 @@ from auditor.reports.text.lines import EMPTY, Line, as_printed, lay_out, unbroke
 
 _LONGEST = 26
 """Maximum length of a command that is repeated. A longer one is printed once, at the end."""
-_SHELL_WORD = compile_lazily(r"""(?:'[^']*'|"[^"]*"|\S)+""")
-_OF_AUDIT = compile_lazily(r"auditor explain((?: --demo| --offline)*)")
+_SHELL_WORD = re.compile(r"""(?:'[^']*'|"[^"]*"|\S)+""")
+_OF_AUDIT = re.compile(r"auditor explain((?: --demo| --offline)*)")
 
 
 def command(explain: str, target: object) -> str:

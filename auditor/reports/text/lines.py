@@ -1,5 +1,6 @@
 """Lines of a text report. They are wrapped to the width of the terminal and adapted to its encoding."""
 
+import re
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING, NamedTuple, TextIO, cast
 
@@ -7,7 +8,6 @@ from msgspec import Struct
 from rich.cells import cell_len, set_cell_size
 from rich.text import Text
 
-from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common.words import CONFIRMED, KNOWN, encoding_for, replace_unencodable
 
 if TYPE_CHECKING:
@@ -26,8 +26,8 @@ COLORS = {
 }
 """Status -> color."""
 
-_CODE = compile_lazily(r"`[^`]*`")
-_WORD_WITH_CODE = compile_lazily(r"(?<!\S)[^\s`]*`\S*`\S*")
+_CODE = re.compile(r"`[^`]*`")
+_WORD_WITH_CODE = re.compile(r"(?<!\S)[^\s`]*`\S*`\S*")
 _SPACE_IN_CODE = "\u2420"
 _WRAPPER = cast("Console", None)
 """`Text.wrap` uses its console only for justified text."""

@@ -7,16 +7,15 @@ from rich.cells import cell_len
 from rich.text import Text
 
 from auditor.model.report import Finding, Report
-from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common import shared
 from auditor.reports.common.words import escape_line
 from auditor.reports.text.lines import Line, elide
 
-_CODE = compile_lazily(r"(\b[Jj]ob )?`([^`]*)`")
-_ASCII_END = compile_lazily(r"(?<![ -~])[ -~]*$")
-_COMMENT = compile_lazily(r"\s+#\s.*")
-_ONLY_KEY = compile_lazily(r"\s*(?:- )?[\w.-]+:\s*")
-_REST_OF_WORD = compile_lazily(r"^(?:\$\{\{[^{}]*\}\}|\S)*")
+_CODE = re.compile(r"(\b[Jj]ob )?`([^`]*)`")
+_ASCII_END = re.compile(r"(?<![ -~])[ -~]*$")
+_COMMENT = re.compile(r"\s+#\s.*")
+_ONLY_KEY = re.compile(r"\s*(?:- )?[\w.-]+:\s*")
+_REST_OF_WORD = re.compile(r"^(?:\$\{\{[^{}]*\}\}|\S)*")
 _CONTEXT = 12
 """Number of characters before the span that a shortened line tries to keep."""
 

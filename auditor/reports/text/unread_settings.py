@@ -1,5 +1,6 @@
 """The answer for one service without a token: what deploys it, and which settings on GitHub decide who can."""
 
+import re
 from collections.abc import Iterator, Sequence
 
 from rich.text import Text
@@ -8,7 +9,6 @@ from auditor.analysis.questions.commands import AUDIT
 from auditor.model.facts.services import UNREAD_FILES, ProductionPath, Service
 from auditor.model.ids import local_name
 from auditor.model.report import Report, Result
-from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common import services, shared, unverified
 from auditor.reports.common.assumptions import name_jobs
 from auditor.reports.common.words import one_line
@@ -20,9 +20,9 @@ from auditor.words import inflect, join_words, plural, shorten_list
 UNCERTAIN_JOBS = Line(Text.assemble(("? ", "bold yellow"), ("It is not certain which jobs deploy production.", "bold")))
 """The headline in place of one that would rest on a guessed job."""
 _LONGEST_NAME = 50
-_ENVIRONMENT = compile_lazily(r"[Ee]nvironment `([^`]+)`")
+_ENVIRONMENT = re.compile(r"[Ee]nvironment `([^`]+)`")
 """Only for the wording of a question, which has a form without the name."""
-_BRANCH = compile_lazily(r"^[^`]*(?<!tag )`([^`]+)`")
+_BRANCH = re.compile(r"^[^`]*(?<!tag )`([^`]+)`")
 """Also only for the wording. The pattern of a tag is no branch."""
 
 

@@ -1,11 +1,11 @@
 """One deviation in plain words: what happened, when it was found and when it was accepted."""
 
+import re
 from collections.abc import Sequence
 from typing import NamedTuple
 
 from auditor.model.assessment import Assessment, ChangeDeviation, DeployedState, Deviation
 from auditor.model.record import ORGANIZATION, group_by
-from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common.words import one_line, sentences
 from auditor.runs.assessment import acceptances, deviation_text, findings
 from auditor.runs.assessment.findings import Case
@@ -17,7 +17,7 @@ _MAX_CHANGES = 4
 """Maximum number of lines about unreviewed changes, if there are other deviations."""
 _MAX_NAME = 44
 _MAX_TITLE = 60
-_PUSH = compile_lazily(r"(?P<repository>[^@#]+)@(?P<branch>.+?)/[0-9a-f]{7,}(?:/[^/]+)?")
+_PUSH = re.compile(r"(?P<repository>[^@#]+)@(?P<branch>.+?)/[0-9a-f]{7,}(?:/[^/]+)?")
 """The ID of a push in the register."""
 
 

@@ -5,6 +5,7 @@ switched off or weakened. A mark does not change the result of a test. A review 
 can be missing.
 """
 
+import re
 from collections.abc import Iterable, Iterator, Sequence
 
 from auditor.analysis.independence import ReviewRules
@@ -13,7 +14,6 @@ from auditor.model.accounts import AccountIndex
 from auditor.model.control import BYPASS_CONTROL
 from auditor.model.readings import BypassRecord, ChangeRecord, DeploymentRecord, Review
 from auditor.model.register import LaterReview, MarkedChange, Row, TestName, TestResult
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.regular_expressions import SearchError, search_all
 from auditor.reports.common.words import format_time, sentences
 from auditor.runs.register.checks import required_results
@@ -23,7 +23,7 @@ from auditor.runs.register.waivers import Waivers
 from auditor.runs.register.words import explain, join_code, join_names
 from auditor.words import plural
 
-_PREFIX = compile_lazily(r"(?i)\[(hot-?fix|emergency)\]|hot-?fix(?![a-z])|emergency(?=[:/(!])")
+_PREFIX = re.compile(r"(?i)\[(hot-?fix|emergency)\]|hot-?fix(?![a-z])|emergency(?=[:/(!])")
 """Beginning of the title or branch name of an emergency change. "Emergency contacts" is an ordinary title."""
 _DEVIATING = ("fail", "waived")
 _SKIPPABLE: tuple[TestName, ...] = ("tested", "under_rule")

@@ -48,9 +48,7 @@ def list_python_words(text):
     """Yield the words of each pattern, and of each set, list or tuple with several strings."""
     for node in ast.walk(ast.parse(text)):
         match node:
-            case ast.Call(
-                func=ast.Name(id="compile_lazily") | ast.Attribute(value=ast.Name(id="re")), args=[first, *_]
-            ):
+            case ast.Call(func=ast.Attribute(value=ast.Name(id="re")), args=[first, *_]):
                 yield list_pattern_words(" ".join(list_strings(ast.walk(first))))
             case ast.Constant(value=str(value)) if re.search(r"\w\|\w", value):
                 yield list_pattern_words(value)
@@ -112,11 +110,11 @@ def test_no_other_file_lists_stages():
 @pytest.mark.parametrize(
     ("suffix", "text", "is_rejected"),
     [
-        (".py", 'A = compile_lazily(r"\\bstaging\\b")', True),
+        (".py", 'A = re.compile(r"\\bstaging\\b")', True),
         (".py", 're.sub(r"_(?:PROD|\\d+)$", "", name)', True),
         (".py", 'A = {"dev", "test", "lint"}', True),
         (".py", 'A = "main qa".split()', True),
-        (".py", 'A = compile_lazily(r"--prod|/dev/null|test")', False),
+        (".py", 'A = re.compile(r"--prod|/dev/null|test")', False),
         (".py", 'A = Literal["production", "other"]', False),
         (".yaml", "words: [main, uat]", True),
         (".yaml", "examples: {tool deploy: {targets: [prod]}}", False),

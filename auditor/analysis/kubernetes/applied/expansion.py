@@ -18,12 +18,11 @@ from auditor.analysis.kubernetes.generators import (
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.vocabulary.stages import names_production
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
-_VARIABLE = compile_lazily(r"\$\{[^{}]*\}|\$\([^()]*\)|\$\w+")
-_ANY_EXPRESSION = compile_lazily(r"\{\{.*?\}\}")
-_GENERATED_PATH = compile_lazily(r"\{\{[ -]*\.?path(?:\.path)?[ -]*\}\}")
+_VARIABLE = re.compile(r"\$\{[^{}]*\}|\$\([^()]*\)|\$\w+")
+_ANY_EXPRESSION = re.compile(r"\{\{.*?\}\}")
+_GENERATED_PATH = re.compile(r"\{\{[ -]*\.?path(?:\.path)?[ -]*\}\}")
 
 
 def list_parameters(obj: Object, repository: Path) -> list[Parameters]:

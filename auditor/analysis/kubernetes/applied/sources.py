@@ -1,5 +1,6 @@
 """Read the record of each delivery: an Application of Argo CD, or a Kustomization or HelmRelease of Flux."""
 
+import re
 from collections.abc import Callable, Iterator
 from os.path import isdir, isfile, normpath
 from pathlib import Path
@@ -13,15 +14,14 @@ from auditor.analysis.kubernetes.installation import CHART
 from auditor.analysis.kubernetes.objects import DeliveryKey, Object
 from auditor.analysis.kubernetes.releases import Release, deployed_sources, releases
 from auditor.readers.folders import is_below, parents_of, shared_path
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 FLUX = "kustomize.toolkit.fluxcd.io"
 NO_SOURCES = FluxSources()
 OWN_CLUSTER = frozenset({"in-cluster", "https://kubernetes.default.svc"})
-EXTERNAL_FILE = compile_lazily(r"\$|\w+://")
+EXTERNAL_FILE = re.compile(r"\$|\w+://")
 """Matches the beginning of a values file in another repository or on a server."""
-_CREDENTIALS = compile_lazily(r"^((?:[\w+]+://)?)(?:[^/]*|(?<=://)[^/:@]+:(?!\d+/)[^@]*)@|\?.*")
+_CREDENTIALS = re.compile(r"^((?:[\w+]+://)?)(?:[^/]*|(?<=://)[^/:@]+:(?!\d+/)[^@]*)@|\?.*")
 _MAX_NAME, _MAX_PATH = 255, 2048
 TRUE_WORDS = frozenset({"true", "yes", "on", "y"})
 """The values that Kubernetes reads as true, in lowercase."""

@@ -1,5 +1,6 @@
 """Read a file that uses a schema builder as a migration."""
 
+import re
 from collections import defaultdict
 from collections.abc import Mapping
 
@@ -16,10 +17,9 @@ from auditor.analysis.migrations.sql.splitting import cut
 from auditor.analysis.migrations.steps import StatementAction, Step
 from auditor.analysis.migrations.syntax_trees import InvalidCode
 from auditor.readers.text.document import Document
-from auditor.readers.text.regex import compile_lazily
 
-_COMMENT = compile_lazily(r"(?:\A|\s)(?://+|#|/?\*+|--)(.{0,200}contract-of:[^*]*)")
-_VERSION = compile_lazily(r"\d+(?:_\d+)*")
+_COMMENT = re.compile(r"(?:\A|\s)(?://+|#|/?\*+|--)(.{0,200}contract-of:[^*]*)")
+_VERSION = re.compile(r"\d+(?:_\d+)*")
 _REVERTS = {
     "optional": {"required", "add column"},
     "default": {"no default", "add column", "required"},

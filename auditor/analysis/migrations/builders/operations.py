@@ -1,5 +1,6 @@
 """Convert the calls of schema builders to actions and SQL."""
 
+import re
 from collections.abc import Iterator
 from re import Pattern
 from typing import Any
@@ -11,19 +12,18 @@ from auditor.analysis.migrations.actions import GENERATED, Action, Column, Opaqu
 from auditor.analysis.migrations.builders.frameworks import TABLE, Rule
 from auditor.analysis.migrations.datatypes import parse_type, type_by_name
 from auditor.analysis.migrations.sql import postgres
-from auditor.readers.text.regex import compile_lazily
 
 Fields = dict[str, Any]
 _CHECKS_ROWS = "checks all rows for NULL"
 _FIELDS = {option: field for field, options in TABLE.options.items() for option in options.split()}
-_STATEMENT = compile_lazily(
+_STATEMENT = re.compile(
     r"(?i);|\b(?:alter|drop|truncate|delete\s+from)\s|\A\s*(?:update|create|insert|rename|call|do|set)\s"
 )
-_BOUND_NAME = compile_lazily(r"\?\?|\s:\w+:(?!:)")
-_ALWAYS = compile_lazily(r"(?i)\s*(?:true|1|1\s*=\s*1)\s*")
-_NULL = compile_lazily(r"(?i)null")
-_REQUIRES = compile_lazily(r"(?i)\W*\w+\W+is not null\W*|primary key")
-_CONSTRAINT = compile_lazily(r"(?i)\bnot\s+null\b|\bprimary\b")
+_BOUND_NAME = re.compile(r"\?\?|\s:\w+:(?!:)")
+_ALWAYS = re.compile(r"(?i)\s*(?:true|1|1\s*=\s*1)\s*")
+_NULL = re.compile(r"(?i)null")
+_REQUIRES = re.compile(r"(?i)\W*\w+\W+is not null\W*|primary key")
+_CONSTRAINT = re.compile(r"(?i)\bnot\s+null\b|\bprimary\b")
 
 
 class Operation(Struct, eq=False):

@@ -8,7 +8,6 @@ from auditor.analysis.migrations.builders.frameworks import TABLE
 from auditor.analysis.migrations.encoding import as_utf8
 from auditor.analysis.migrations.settings import Project
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
 _FILES = {
     "cs": (".csproj",),
@@ -16,8 +15,8 @@ _FILES = {
     "php": ("composer.json", ".env.dist", ".env.example", "config/database.php", "config/packages/doctrine.yaml"),
 }
 """The endings of the files of a project, by the suffix of its migrations. The first one is the dependency file."""
-_COMMENT = compile_lazily(r"(?m)^[ \t]*(?:#|//|<!--).*")
-_LARAVEL = compile_lazily(r'"(?:laravel/framework|illuminate/database)"\s*:\s*"[~^v]?(\d{1,3})[\d.*x]*"')
+_COMMENT = re.compile(r"(?m)^[ \t]*(?:#|//|<!--).*")
+_LARAVEL = re.compile(r'"(?:laravel/framework|illuminate/database)"\s*:\s*"[~^v]?(\d{1,3})[\d.*x]*"')
 
 
 def read_project(migration: str, files: list[str], read: Callable[[str], bytes]) -> Project:

@@ -1,5 +1,6 @@
 """Expand the column shorthands of node-pg-migrate, which apply to their own migration and to all later ones."""
 
+import re
 from collections.abc import Mapping
 from typing import Any
 
@@ -7,9 +8,8 @@ from auditor.analysis.migrations.builders.calls import Calls
 from auditor.analysis.migrations.builders.frameworks import TABLE
 from auditor.analysis.migrations.builders.operations import EXTERNAL, Operation
 from auditor.analysis.migrations.builders.syntax import parse_file
-from auditor.readers.text.regex import compile_lazily
 
-_DEFINED = compile_lazily(r"\bshorthands\b(?![\w :|]{0,80}=\s*undefined\b)")
+_DEFINED = re.compile(r"\bshorthands\b(?![\w :|]{0,80}=\s*undefined\b)")
 _MAX_DEPTH = 20
 
 

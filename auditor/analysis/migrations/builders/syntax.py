@@ -1,5 +1,6 @@
 """Convert the syntax trees of several languages to the same expressions."""
 
+import re
 from importlib import import_module
 from itertools import pairwise
 from typing import TYPE_CHECKING
@@ -10,7 +11,6 @@ from msgspec.structs import replace
 from auditor.analysis.migrations.actions import shorten
 from auditor.analysis.migrations.builders.frameworks import TABLE
 from auditor.analysis.migrations.syntax_trees import line_of, parse, source_of
-from auditor.readers.text.regex import compile_lazily
 
 if TYPE_CHECKING:
     from tree_sitter import Node
@@ -22,10 +22,10 @@ _SETUP = (
 )
 """Packages that are imported for their side effects, and use no database."""
 _HIDDEN_CODE = {
-    "base_clause": compile_lazily(r"\Aextends\s+(?![\w\\]*\b(?:Abstract)?Migration\Z)\S"),
-    "export_clause": compile_lazily(r"\bas\s+(?:up|default)\b"),
-    "expression_statement": compile_lazily(rf"\Arequire\((?!{_SETUP})"),
-    "import_statement": compile_lazily(rf"""\Aimport\s*(?:\{{\s*\}}\s*from\s*)?(?!{_SETUP})["']"""),
+    "base_clause": re.compile(r"\Aextends\s+(?![\w\\]*\b(?:Abstract)?Migration\Z)\S"),
+    "export_clause": re.compile(r"\bas\s+(?:up|default)\b"),
+    "expression_statement": re.compile(rf"\Arequire\((?!{_SETUP})"),
+    "import_statement": re.compile(rf"""\Aimport\s*(?:\{{\s*\}}\s*from\s*)?(?!{_SETUP})["']"""),
 }
 """Nodes that can replace or extend the forward function: a base class in PHP, an alias, and another script."""
 _ESCAPES = {"n": "\n", "r": "\r", "t": "\t", "\n": ""}

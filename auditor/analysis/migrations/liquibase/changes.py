@@ -6,7 +6,6 @@ from collections.abc import Iterator
 from auditor.analysis.migrations.actions import Action, Column, Opaque, Verb, normalize_name
 from auditor.analysis.migrations.datatypes import parse_type
 from auditor.analysis.migrations.liquibase.xml import Element
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "liquibase_changes.yaml")
@@ -121,7 +120,7 @@ def _only_appends(change: Element) -> bool:
 
 
 _REWORDS = frozenset({"append", "prepend", "replace", "regExpReplace"})
-_DANGER = compile_lazily(r";|\b(?:DROP|DELETE|TRUNCATE|ALTER|RENAME|UPDATE|EXEC\w*)\b", re.IGNORECASE)
+_DANGER = re.compile(r";|\b(?:DROP|DELETE|TRUNCATE|ALTER|RENAME|UPDATE|EXEC\w*)\b", re.IGNORECASE)
 
 
 def only_rewords(change: Element) -> bool:

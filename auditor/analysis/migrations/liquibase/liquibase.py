@@ -23,13 +23,10 @@ from auditor.analysis.migrations.steps import Folder, Statement, StatementAction
 from auditor.model.ids import join_id
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import MAX_BYTES, Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
 MAX_LEVELS = 32
-_SET = compile_lazily(
-    r"[ \t]*--[ \t]*changeset[ \t]+(?P<author>[^\s:]+):(?P<id>\"[^\"]+\"|\S+)(?P<rest>.*)", re.IGNORECASE
-)
+_SET = re.compile(r"[ \t]*--[ \t]*changeset[ \t]+(?P<author>[^\s:]+):(?P<id>\"[^\"]+\"|\S+)(?P<rest>.*)", re.IGNORECASE)
 _EMBEDDED = frozenset({"h2", "hsqldb", "derby", "db2"})
 _ASIDE = frozenset({"comment", "preConditions", "rollback", "validCheckSum", "changes", "tagDatabase"})
 

@@ -1,6 +1,7 @@
 """Parse Alembic and Django migrations without running them. Their operations must be written explicitly."""
 
 import ast
+import re
 import warnings
 from collections.abc import Callable, Iterator
 
@@ -30,7 +31,6 @@ from auditor.analysis.migrations.python.python_rows import (
     method_name,
     written_name,
 )
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "python.yaml")
@@ -39,7 +39,7 @@ Tree = ast.AST
 MAX_READ = 1024 * 1024
 
 _ALEMBIC = _LISTS.mapping("sqlalchemy_types")
-_COMMENT = compile_lazily(r"[ \t]*#[ \t]*(.*)")
+_COMMENT = re.compile(r"[ \t]*#[ \t]*(.*)")
 _ENTRIES = frozenset({"Migration", "upgrade"})
 _FINE = _LISTS.words("harmless_alembic_operations")
 

@@ -9,7 +9,6 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 from auditor.analysis.migrations.actions import MADE_UP, Action, Column, Opaque, UnknownChange
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "python_rows.yaml")
@@ -23,10 +22,8 @@ _SOME = frozenset({"filter", "filter_by", "where", "exclude", "first", "last", "
 _WRAPS = frozenset({"text", "dedent", "cleandoc", "SQL", "strip", "bindparams", "format", "sql", "lstrip", "rstrip"})
 _HANDLES = frozenset({"op", "session", "conn", "connection", "bind", "engine", "schema_editor", "cursor", "db"})
 _CONTAINERS = frozenset({"Counter", "OrderedDict", "defaultdict", "deque", "dict", "list", "set", "sorted"})
-_DANGER = compile_lazily(
-    r"drop|truncate|delete|purge|^exec|^eval$|call_command|migrat|downgrade|run_sql", re.IGNORECASE
-)
-_SQL_FUNCTION = compile_lazily(r"(?:sa|sqlalchemy|func|expression|sql)\..+|(?:\w+\.)*(?:[A-Z]\w*|dumps|false|str|true)")
+_DANGER = re.compile(r"drop|truncate|delete|purge|^exec|^eval$|call_command|migrat|downgrade|run_sql", re.IGNORECASE)
+_SQL_FUNCTION = re.compile(r"(?:sa|sqlalchemy|func|expression|sql)\..+|(?:\w+\.)*(?:[A-Z]\w*|dumps|false|str|true)")
 """Functions and classes whose result is never None."""
 _HARMLESS = _LISTS.words("harmless_methods")
 """Methods and functions that remove nothing, even if their result is not used or a database connection is passed to

@@ -2,23 +2,22 @@
 
 import re
 
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "usage.yaml")
 _SUFFIXES = _LISTS.words("code_suffixes")
 EXCLUDED_FOLDERS = frozenset({"node_modules", "vendor", "third_party", "dist", "build", ".git"})
-_SETTINGS = compile_lazily(
+_SETTINGS = re.compile(
     "|".join(re.escape(name).replace(r"\*", "[^/]*") for name in sorted(_LISTS.words("settings_files")))
 )
 _TRANSLATION_FOLDERS = _LISTS.words("translation_folders")
 _DATA = frozenset({"json", "yml", "yaml", "properties", "xml", "ini", "toml"})
-_LANGUAGE = compile_lazily(r"(?:[\w-]+\.)?(?!(?:db|go|io|js|py|rb|ui)\Z)[a-z]{2}(?:[_-][A-Za-z]{2,4}){0,2}")
-_TRANSLATION = compile_lazily(
+_LANGUAGE = re.compile(r"(?:[\w-]+\.)?(?!(?:db|go|io|js|py|rb|ui)\Z)[a-z]{2}(?:[_-][A-Za-z]{2,4}){0,2}")
+_TRANSLATION = re.compile(
     r"(?:.*/)?(?:messages?|strings|translations?)(?:[_-][A-Za-z_-]+)?\.(?:properties|json|xml|ya?ml)"
 )
-_RESOURCE = compile_lazily(r"apiVersion:.*^kind:|^kind:.*^apiVersion:", re.MULTILINE | re.DOTALL)
-_SQL = compile_lazily(
+_RESOURCE = re.compile(r"apiVersion:.*^kind:|^kind:.*^apiVersion:", re.MULTILINE | re.DOTALL)
+_SQL = re.compile(
     r"\b(?:SELECT\b[^;]{1,2000}?\bFROM|INSERT\s+INTO|UPDATE\s+\S+\s+SET|DELETE\s+FROM|MERGE\s+INTO|COPY\s+\S+)\b[^;]{0,2000}",
     re.IGNORECASE,
 )

@@ -6,21 +6,20 @@ from collections.abc import Collection
 from msgspec import Struct
 
 from auditor.analysis.vocabulary.stages import OTHER_STAGE_WORDS, PRODUCTION_WORDS
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "releases.yaml")
 _DEPLOYMENTS = _LISTS.words("deployment_words") | PRODUCTION_WORDS
 _BACKUPS = _LISTS.words("backup_words")
-_COMMIT = compile_lazily(r"(?P<of>(?:.*[^0-9A-Za-z])?)(?P<commit>[0-9a-f]{7,40})")
-_NUMBER = compile_lazily(r"\d+|(?:19|20)\d\d(?:0[1-9]|1[0-2])(?:[0-2]\d|3[01])\d{0,6}[a-f]")
+_COMMIT = re.compile(r"(?P<of>(?:.*[^0-9A-Za-z])?)(?P<commit>[0-9a-f]{7,40})")
+_NUMBER = re.compile(r"\d+|(?:19|20)\d\d(?:0[1-9]|1[0-2])(?:[0-2]\d|3[01])\d{0,6}[a-f]")
 """A number, or a date with a letter, such as `20260128b` for the second release of a day."""
 _MONTH = (
     r"(?:jan(?:uary)?|feb(?:ruary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?|sep(?:t|tember)?|oct(?:ober)?"
     r"|(?:nov|dec)(?:ember)?)"
 )
-_DATE = compile_lazily(rf"(?i)(?:\d{{1,4}}[._-]?)?(?<![a-z]){_MONTH}[._-]?\d[\d._-]*$")
-_WORD = compile_lazily(r"[a-z]+")
+_DATE = re.compile(rf"(?i)(?:\d{{1,4}}[._-]?)?(?<![a-z]){_MONTH}[._-]?\d[\d._-]*$")
+_WORD = re.compile(r"[a-z]+")
 
 
 class OtherTag(Struct, frozen=True):

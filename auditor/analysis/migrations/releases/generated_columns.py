@@ -2,8 +2,6 @@
 
 import re
 
-from auditor.readers.text.regex import compile_lazily
-
 _LIBRARIES = (
     # The suffix of the column, text that the file contains, and the declaration of FIELD.
     (r"[a-z]+(?:_[a-z]{2,4})?", "TranslationOptions", r"\bfields\s*\+?=[^=]{0,2000}?[\"']FIELD[\"']"),
@@ -20,7 +18,7 @@ class GeneratedColumn:
     def __init__(self, column: str) -> None:
         splits = [(column[:end], column[end + 1 :].lower()) for end, sign in enumerate(column) if end and sign == "_"]
         self._declarations = [
-            (marker, compile_lazily(declaration.replace("FIELD", re.escape(field))))
+            (marker, re.compile(declaration.replace("FIELD", re.escape(field))))
             for suffixes, marker, declaration in _LIBRARIES
             for field, suffix in splits
             if re.fullmatch(suffixes, suffix)

@@ -2,21 +2,20 @@
 
 import re
 
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "keywords.yaml")
 _KEYWORDS = {suffix: frozenset(words.split()) for suffix, words in _LISTS.mapping("keywords").items()}
 _SAME_LANGUAGE = _LISTS.mapping("same_language")
 _PHRASES = {
-    "group": compile_lazily(r"(?i)\bgroup[ _]?by\b"),
-    "key": compile_lazily(r"(?i)\b(?:primary|foreign|duplicate)[ _]?key\b"),
-    "order": compile_lazily(r"(?i)\border[ _]?by\b"),
-    "type": compile_lazily(r"(?i)\bcontent-type\b|\.\(type\)"),
+    "group": re.compile(r"(?i)\bgroup[ _]?by\b"),
+    "key": re.compile(r"(?i)\b(?:primary|foreign|duplicate)[ _]?key\b"),
+    "order": re.compile(r"(?i)\border[ _]?by\b"),
+    "type": re.compile(r"(?i)\bcontent-type\b|\.\(type\)"),
 }
 _STRING = r"""\"\"\".*?\"\"\"|'''.*?'''|`[^`]*`|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'"""
 _SQL_WORD = r"(?i:and|as|asc|between|desc|from|ilike|in|is|like|not|or|then|when|where)\b"
-_TOKENS = compile_lazily(
+_TOKENS = re.compile(
     rf"{_STRING}|<<[<~-]?['\"]?(?P<end>[A-Z_]+)\b.*?\b(?P=end)\b|//[^\n]*"
     rf"|(?<![\w.$@:>#])(?P<word>[a-z]+)(?=[ \t]+(?!{_SQL_WORD})[A-Za-z_{{(*'\"])",
     re.DOTALL,

@@ -9,24 +9,22 @@ from collections.abc import Container, Iterable, Iterator
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.readers.text.regex import compile_lazily
-
 MAX_SIZE = 1024 * 1024
 Span = tuple[int, int]
-_PRISMA = compile_lazily(r"^[ \t]*(?:model|view)\s+(?P<name>\w+)\s*\{(?P<body>.*?)^[ \t]*\}", re.MULTILINE | re.DOTALL)
-_PRISMA_TABLE = compile_lazily(r"@@map\(\s*(?:name:\s*)?\"([^\"]+)\"")
-_PRISMA_IGNORED = compile_lazily(r"^[^\n]*(?<!@)@ignore\b[^\n]*$", re.MULTILINE)
-_PRISMA_RELATION = compile_lazily(r"^[ \t]*(\w+)[ \t]+([A-Z]\w*)(?:\[\]|\?)?", re.MULTILINE)
-_DRIZZLE = compile_lazily(
+_PRISMA = re.compile(r"^[ \t]*(?:model|view)\s+(?P<name>\w+)\s*\{(?P<body>.*?)^[ \t]*\}", re.MULTILINE | re.DOTALL)
+_PRISMA_TABLE = re.compile(r"@@map\(\s*(?:name:\s*)?\"([^\"]+)\"")
+_PRISMA_IGNORED = re.compile(r"^[^\n]*(?<!@)@ignore\b[^\n]*$", re.MULTILINE)
+_PRISMA_RELATION = re.compile(r"^[ \t]*(\w+)[ \t]+([A-Z]\w*)(?:\[\]|\?)?", re.MULTILINE)
+_DRIZZLE = re.compile(
     r"\b(?:const|let|var)\s+(?P<name>\w+)\s*=\s*(?:\w+\.)*\w*[tT]able\(\s*[\"'`](?P<table>\w+)[\"'`]\s*,"
 )
-_DRIZZLE_RELATIONS = compile_lazily(r"\b(?:const|let|var)\s+\w+\s*=\s*(?:relations|defineRelations|create\w+Schema)\(")
-_DRIZZLE_RELATION = compile_lazily(r"\b(\w+)\s*:\s*(?:r\.)?(?:one|many)\s*(?:\.\s*|\(\s*)(\w+)")
-_DRIZZLE_TYPES = compile_lazily(r"^[ \t]*(?:export\s+)?type\s+\w+\s*=[^;\n]*(?:\$infer|\bInfer)[^;\n]*", re.MULTILINE)
-_IMPORTS = compile_lazily(r"^[ \t]*(?:import|export)\b[^;'\"()=]*\bfrom\s*['\"][^'\"\n]+['\"]", re.MULTILINE)
-_PYTHON_TABLE = compile_lazily(r"__tablename__|\bmodels\.\w*Model\b|\bclass\s+\w+\((?:\w+\.)*\w*Model\w*[,)]")
+_DRIZZLE_RELATIONS = re.compile(r"\b(?:const|let|var)\s+\w+\s*=\s*(?:relations|defineRelations|create\w+Schema)\(")
+_DRIZZLE_RELATION = re.compile(r"\b(\w+)\s*:\s*(?:r\.)?(?:one|many)\s*(?:\.\s*|\(\s*)(\w+)")
+_DRIZZLE_TYPES = re.compile(r"^[ \t]*(?:export\s+)?type\s+\w+\s*=[^;\n]*(?:\$infer|\bInfer)[^;\n]*", re.MULTILINE)
+_IMPORTS = re.compile(r"^[ \t]*(?:import|export)\b[^;'\"()=]*\bfrom\s*['\"][^'\"\n]+['\"]", re.MULTILINE)
+_PYTHON_TABLE = re.compile(r"__tablename__|\bmodels\.\w*Model\b|\bclass\s+\w+\((?:\w+\.)*\w*Model\w*[,)]")
 _PYTHON_LINKS = frozenset({"ForeignKey", "OneToOneField", "ManyToManyField", "GenericRelation", "relationship"})
-_DJANGO_MODELS = compile_lazily(r"(?:.*/)?(\w+)/models(?:/.+)?\.py")
+_DJANGO_MODELS = re.compile(r"(?:.*/)?(\w+)/models(?:/.+)?\.py")
 _SCRIPTS = (".ts", ".js", ".mts", ".mjs", ".cts", ".cjs", ".tsx", ".jsx")
 DECLARE = (".prisma", ".py", *_SCRIPTS)
 """Suffixes of files that can declare models."""

@@ -15,7 +15,6 @@ from auditor.analysis.migrations.releases.releases import Release
 from auditor.analysis.migrations.schema import Schema
 from auditor.analysis.migrations.settings import KNOWN
 from auditor.analysis.migrations.steps import Folder, StatementAction, Step
-from auditor.readers.text.regex import compile_lazily
 
 _UNSURE = "Other migrations could not be read, so it is unknown whether a release contains this object."
 _NOT_CREATED = "No earlier migration creates this table, but it may exist, because the previous release uses its name."
@@ -151,7 +150,7 @@ def _may_be_created_again(loss: Loss, place: tuple[Step, StatementAction]) -> bo
     )
 
 
-_MAKES = compile_lazily(r"\b(?:CREATE|RENAME|ADD)\b", re.IGNORECASE)
+_MAKES = re.compile(r"\b(?:CREATE|RENAME|ADD)\b", re.IGNORECASE)
 
 
 def _places(folder: Folder) -> dict[tuple[int, int], tuple[Step, StatementAction]]:

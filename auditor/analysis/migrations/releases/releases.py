@@ -23,7 +23,6 @@ from auditor.readers.git.checkout import find_branch, find_default_branch
 from auditor.readers.git.tags import list_tags
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.recent_results import Memo
-from auditor.readers.text.regex import compile_lazily
 
 MAX_OBJECT = MAX_DUMP
 MAX_READS = 200_000
@@ -34,17 +33,17 @@ _MAPPED = 1000
 _COMMIT, _TREE, _BLOB, _TAG = 1, 2, 3, 4
 _KINDS = {_COMMIT: "commit", _TREE: "tree", _BLOB: "blob", _TAG: "tag"}
 MADE_OF = (".sql", ".xml", ".yaml", ".yml", ".json", ".py", ".rb", ".go", *BUILDER_SUFFIXES)
-_VERSION = compile_lazily(
+_VERSION = re.compile(
     r"(?P<of>(?:.*[/@_-])?)(?:v|ver|version|r|rel|release)?[._-]?(?P<version>\d+(?:[._]\d+){0,3})(?P<rest>.*)",
     re.IGNORECASE,
 )
-_FINAL = compile_lazily(r"(?:[._-]?(?:final|ga|release|stable|lts))?(?:\+[\w.-]+)?|(?:[._-]\d+)+", re.IGNORECASE)
-_EARLY = compile_lazily(
+_FINAL = re.compile(r"(?:[._-]?(?:final|ga|release|stable|lts))?(?:\+[\w.-]+)?|(?:[._-]\d+)+", re.IGNORECASE)
+_EARLY = re.compile(
     r"[._-]?(?:m|milestone|alpha|beta|a|b|rc|cr|pre|preview|ea)[._-]?\d*(?:[._-]\d+)*(?:\+[\w.-]+)?", re.IGNORECASE
 )
-_SUFFIX = compile_lazily(r"(?i)\d[._-]?(?:alpha|beta|canary|dev|next|nightly|pre|preview|rc|snapshot)(?![a-z])")
+_SUFFIX = re.compile(r"(?i)\d[._-]?(?:alpha|beta|canary|dev|next|nightly|pre|preview|rc|snapshot)(?![a-z])")
 _TIME = attrgetter("time")
-_HEAD = compile_lazily(rb"tree (?P<tree>[0-9a-f]{40})(?:\nparent (?P<parent>[0-9a-f]{40}))?")
+_HEAD = re.compile(rb"tree (?P<tree>[0-9a-f]{40})(?:\nparent (?P<parent>[0-9a-f]{40}))?")
 MAX_COMMITS = 20_000
 """Commits of a branch that are searched for deployments."""
 OLDER = 20
@@ -64,7 +63,7 @@ _RELEASE_BRANCHES = (*sorted(CLEAR_PRODUCTION_WORDS, reverse=True), "main", "mas
 """Branches that can be deployed instead of the default branch, as in Git Flow."""
 
 
-_DATED = compile_lazily(r"(?:\d+[._-])+$")
+_DATED = re.compile(r"(?:\d+[._-])+$")
 """The year and month of a version that is a date, `2026-07-` of `2026-07-20`."""
 
 

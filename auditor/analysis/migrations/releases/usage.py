@@ -22,7 +22,6 @@ from auditor.analysis.migrations.releases.model_declarations import (
 from auditor.analysis.migrations.releases.releases import Release, Releases, TooLarge
 from auditor.analysis.migrations.steps import Step
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_arguments
 
 NOT_SEARCHED = "the code was not searched"
@@ -219,7 +218,7 @@ class _FileUsage(Struct, frozen=True):
     """The removed columns whose table the file names, and "" if it names any table."""
 
 
-_MODEL_FILE = compile_lazily(r"(?i)(?<![a-z])(?:entity|entities|models?)[./]|\.prisma$")
+_MODEL_FILE = re.compile(r"(?i)(?<![a-z])(?:entity|entities|models?)[./]|\.prisma$")
 _NO_CODE = _FileUsage(-1)
 _TABLE_NOT_NAMED = "no code of the previous release names its table, so the code that queries it is unknown"
 _NO_TABLE_NAMED = "no code of the previous release names a table, so the code that queries the database is unknown"
@@ -319,8 +318,8 @@ class _SearchTarget:
         )
 
 
-_IGNORED = compile_lazily(r"\bignored_columns\s*\+?=\s*(?:\[[^\]]*\]|%[wi][(\[{][^)\]}]*[)\]}])")
-_MODEL = compile_lazily(r"^\s*class\s+([A-Z][\w:]*)\s*<", re.MULTILINE)
+_IGNORED = re.compile(r"\bignored_columns\s*\+?=\s*(?:\[[^\]]*\]|%[wi][(\[{][^)\]}]*[)\]}])")
+_MODEL = re.compile(r"^\s*class\s+([A-Z][\w:]*)\s*<", re.MULTILINE)
 
 
 def _is_model(table: str, text: str) -> bool:
@@ -356,7 +355,7 @@ def name_pattern(name: str, *, singular: bool = False) -> re.Pattern[str]:
         forms.append(name[:-3] + "y")
     elif singular and name.endswith("s"):
         forms += [name[:-1], name[:-2]] if name.endswith(("ses", "xes", "hes")) else [name[:-1]]
-    return compile_lazily("|".join(_cases(form) for form in forms))
+    return re.compile("|".join(_cases(form) for form in forms))
 
 
 def _cases(name: str) -> str:
@@ -369,7 +368,7 @@ def _cases(name: str) -> str:
 def _all_columns_pattern(table: str) -> re.Pattern[str]:
     """Return a pattern for code that reads all columns of a table, or inserts a row without column names."""
     name = rf"[\"'`\[]?(?:\w+[\"`\]]?\.[\"`\[]?)?{re.escape(table)}\b"
-    return compile_lazily(
+    return re.compile(
         rf"\bSELECT\s+(?:DISTINCT\s+)?(?:\w+\.)?\*[^;]{{0,200}}?\b(?:FROM|JOIN)\s+{name}"
         rf"|\bINSERT\s+INTO\s+{name}[\"'`\]]?\s*(?:VALUES|SELECT)\b",
         re.IGNORECASE,

@@ -20,7 +20,6 @@ from auditor.analysis.migrations.ruby.operations import (
 )
 from auditor.analysis.migrations.ruby.syntax import UNREAD, Literals, children, descendants
 from auditor.analysis.migrations.syntax_trees import line_of, parse, source_of
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "migration.yaml")
@@ -31,30 +30,30 @@ if TYPE_CHECKING:
 MAX_STATEMENTS = 150_000
 """Statements that are run, in loops and methods each time."""
 
-_DESTRUCTIVE = compile_lazily(
+_DESTRUCTIVE = re.compile(
     r"(?:\b|_)(?:[Dd]elete(?!_(?:prefix|suffix)\b)|[Dd]estroy|[Tt]runcate|[Dd]rop(?=_)|[Ee]xec(?:ute)?"
     r"|[Rr]emove|[Rr]ename)(?![a-z])|\bupdate_all\b"
 )
 """Names of methods that may remove data. Other methods that change rows only set values, like UPDATE."""
-_MAY_RUN_SQL = compile_lazily(
+_MAY_RUN_SQL = re.compile(
     r"(?:\b|_)[Ee]xec(?:ute)?(?![a-z])|(?:lock|statement)_timeout\b|[(,]\s*(?:connection|self)\s*[,)]"
 )
 """Code that runs SQL, names a timeout, or passes the connection to other code."""
-_HELPER = compile_lazily(
+_HELPER = re.compile(
     r"\.(?:call|invoke|new|perform\w*|run|(?:delete|destroy|drop|remove|rename|truncate)_(?!all\b)\w+)\b"
 )
 """Calls that run code of the application, unlike `destroy` or `delete_all`."""
-_SELECTS_ROWS = compile_lazily(r"\.(?:where|find|find_by|limit)\b")
-_HARMLESS = compile_lazily(
+_SELECTS_ROWS = re.compile(r"\.(?:where|find|find_by|limit)\b")
+_HARMLESS = re.compile(
     r"(?:(?:add|remove|rename|validate)_(?:index|foreign_key|check_constraint|unique_constraint|exclusion_constraint|unique_key)(?:es)?"
     r"|validate_constraint|enable_extension|disable_ddl_transaction!"
     r"|change_(?:table|column)_comment|say|puts|print|p"
     r"|private|raise|sleep|reset_column_information|create_schema|include|extend|require\w*|attr_\w+)"
 )
 """Methods that change neither columns nor rows."""
-_RUNS_SQL = compile_lazily(r"execute|exec_(?:query|update|delete)|select_(?:all|values?|rows|one)")
+_RUNS_SQL = re.compile(r"execute|exec_(?:query|update|delete)|select_(?:all|values?|rows|one)")
 _NO_TIMEOUT = "disable_statement_timeout"
-_SIMPLE_RECEIVER = compile_lazily(r"[\w.:]*")
+_SIMPLE_RECEIVER = re.compile(r"[\w.:]*")
 _TRANSPARENT = frozenset(
     {"reversible", "safety_assured", "say_with_time", "suppress_messages", "transaction", "up", "up_only"}
 )

@@ -10,12 +10,11 @@ from msgspec.structs import replace
 from auditor.analysis.migrations.actions import Action, Column, Type, UnknownChange, set_default
 from auditor.analysis.migrations.datatypes import type_by_name
 from auditor.analysis.migrations.ruby.syntax import UNREAD
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "operations.yaml")
 
-_NOT_NULL = compile_lazily(r"""\s*["`]?(\w+)["`]?\s+IS\s+NOT\s+NULL\s*""", re.IGNORECASE)
+_NOT_NULL = re.compile(r"""\s*["`]?(\w+)["`]?\s+IS\s+NOT\s+NULL\s*""", re.IGNORECASE)
 _TYPES = {
     "string": "varchar",
     "integer": "int",

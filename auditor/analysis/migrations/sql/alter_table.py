@@ -34,25 +34,22 @@ from auditor.analysis.migrations.sql.trees import (
     read_name,
     read_type,
 )
-from auditor.readers.text.regex import compile_lazily
 
-STATEMENT = compile_lazily(
+STATEMENT = re.compile(
     rf"ALTER\s+TABLE\s+(?:IF\s+EXISTS\s+)?({QUALIFIED_NAME})\s+(?P<rest>.*)\Z", re.IGNORECASE | re.DOTALL
 )
 """Matches an ALTER TABLE. The first group is the table, and `rest` contains the clauses."""
 
-_DROP_LIST_START = compile_lazily(r"DROP\s+(?P<kind>COLUMN|CONSTRAINT)\b", re.IGNORECASE)
-_DROP_LIST_ITEM = compile_lazily(r"(?:(?P<kind>COLUMN)\s+)?(?P<name>[\w\"`\[\]]+)\Z", re.IGNORECASE)
-_ADD_COLUMN_LIST = compile_lazily(r"ADD\s+COLUMN\s*\((.*)\)\Z", re.IGNORECASE | re.DOTALL)
-_CHANGE_COLUMN_LIST = compile_lazily(
+_DROP_LIST_START = re.compile(r"DROP\s+(?P<kind>COLUMN|CONSTRAINT)\b", re.IGNORECASE)
+_DROP_LIST_ITEM = re.compile(r"(?:(?P<kind>COLUMN)\s+)?(?P<name>[\w\"`\[\]]+)\Z", re.IGNORECASE)
+_ADD_COLUMN_LIST = re.compile(r"ADD\s+COLUMN\s*\((.*)\)\Z", re.IGNORECASE | re.DOTALL)
+_CHANGE_COLUMN_LIST = re.compile(
     r"(DROP|MODIFY|SET\s+UNUSED)\s*(?:COLUMNS?\s*)?\((.*)\)[^)]*\Z", re.IGNORECASE | re.DOTALL
 )
 """Matches Oracle's clauses for several columns, such as `DROP (a, b)`."""
-_SET_UNUSED = compile_lazily(r"SET\s+UNUSED\s+(?:COLUMN\s+)?([\w\"]+)", re.IGNORECASE)
-_REMOVE_PARTITION = compile_lazily(
-    r"(?:DROP|TRUNCATE|DISCARD|EXCHANGE|SWITCH)\s+(?:SUB)?PARTITION|SWITCH\b", re.IGNORECASE
-)
-_HARMLESS_CLAUSE = compile_lazily(
+_SET_UNUSED = re.compile(r"SET\s+UNUSED\s+(?:COLUMN\s+)?([\w\"]+)", re.IGNORECASE)
+_REMOVE_PARTITION = re.compile(r"(?:DROP|TRUNCATE|DISCARD|EXCHANGE|SWITCH)\s+(?:SUB)?PARTITION|SWITCH\b", re.IGNORECASE)
+_HARMLESS_CLAUSE = re.compile(
     r"(?:VALIDATE|ENABLE|DISABLE|CONVERT\s+TO|(?:DEFAULT\s+)?(?:CHARACTER|CHARSET|COLLATE)|ORDER\s+BY"
     r"|ENGINE|AUTO_INCREMENT|ROW_FORMAT|ALGORITHM|LOCK\b|COMMENT"
     r"|(?:ADD|REORGANIZE|ANALYZE|CHECK|OPTIMIZE|REBUILD|REPAIR|COALESCE)\s+PARTITION|PARTITION\s+BY"
@@ -61,8 +58,8 @@ _HARMLESS_CLAUSE = compile_lazily(
     r"|SUPPLEMENTAL|SPATIAL|FULLTEXT)|FORCE|SPLIT|MOVE|TABLESPACE|STATS_\w+|KEY_BLOCK_SIZE)\b",
     re.IGNORECASE,
 )
-_MODIFY_COLUMN = compile_lazily(r"MODIFY\s+(?:COLUMN\s+)?(.*)\Z", re.IGNORECASE | re.DOTALL)
-_REDEFINE_COLUMN = compile_lazily(
+_MODIFY_COLUMN = re.compile(r"MODIFY\s+(?:COLUMN\s+)?(.*)\Z", re.IGNORECASE | re.DOTALL)
+_REDEFINE_COLUMN = re.compile(
     rf"ALTER\s+COLUMN\s+({IDENTIFIER}\s+(?!SET\b|DROP\b|TYPE\b|ADD\b|RENAME\b|RESTART\b|SELECTIVITY\b)\w.*)\Z",
     re.IGNORECASE | re.DOTALL,
 )

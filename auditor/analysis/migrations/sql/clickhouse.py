@@ -7,29 +7,26 @@ from msgspec.structs import replace
 
 from auditor.analysis.migrations.actions import Action, Column, normalize_name
 from auditor.analysis.migrations.sql import alter_table, dialects
-from auditor.readers.text.regex import compile_lazily
 
-_CLUSTER = compile_lazily(r"\s+ON\s+CLUSTER\s+(?:'[^']*'|\"[^\"]*\"|`[^`]*`|\{[^}]*\}|[\w-]+)", re.IGNORECASE)
-_WRAPPED = compile_lazily(r"\b(?:LowCardinality|Nullable)\(((?:[^()]|\((?:[^()]|\([^()]*\))*\))*)\)")
+_CLUSTER = re.compile(r"\s+ON\s+CLUSTER\s+(?:'[^']*'|\"[^\"]*\"|`[^`]*`|\{[^}]*\}|[\w-]+)", re.IGNORECASE)
+_WRAPPED = re.compile(r"\b(?:LowCardinality|Nullable)\(((?:[^()]|\((?:[^()]|\([^()]*\))*\))*)\)")
 _MAX_WRAPPED = 4
-_ENUM = compile_lazily(r"\bEnum(?:8|16)?\(((?:'(?:[^'\\]|\\.|'')*'|[^()'])*)\)")
-_NUMBER = compile_lazily(r"('(?:[^'\\]|\\.|'')*')\s*=\s*-?\d+")
+_ENUM = re.compile(r"\bEnum(?:8|16)?\(((?:'(?:[^'\\]|\\.|'')*'|[^()'])*)\)")
+_NUMBER = re.compile(r"('(?:[^'\\]|\\.|'')*')\s*=\s*-?\d+")
 _NAME = r"(?:[\w$]+|`[^`]+`|\"[^\"]+\")(?:\.(?:[\w$]+|`[^`]+`|\"[^\"]+\"))?"
-_HARMLESS = compile_lazily(
+_HARMLESS = re.compile(
     r"\s*(?:SYSTEM|OPTIMIZE|KILL|(?:CREATE|ALTER|DROP)\s+(?:OR\s+REPLACE\s+)?(?:ROW\s+POLICY|POLICY|QUOTA"
     r"|SETTINGS\s+PROFILE|PROFILE|NAMED\s+COLLECTION))\b",
     re.IGNORECASE,
 )
-_EXCHANGE = compile_lazily(
-    rf"\s*EXCHANGE\s+(?:TABLES|DICTIONARIES)\s+({_NAME})\s+AND\s+({_NAME})\s*;?\s*\Z", re.IGNORECASE
-)
-_DETACH = compile_lazily(
+_EXCHANGE = re.compile(rf"\s*EXCHANGE\s+(?:TABLES|DICTIONARIES)\s+({_NAME})\s+AND\s+({_NAME})\s*;?\s*\Z", re.IGNORECASE)
+_DETACH = re.compile(
     rf"\s*(?:DETACH\s+(?:TABLE|VIEW|DICTIONARY)|DROP\s+DICTIONARY)\s+(?:IF\s+EXISTS\s+)?({_NAME})", re.IGNORECASE
 )
-_ALTER = compile_lazily(
+_ALTER = re.compile(
     rf"\s*ALTER\s+(?:TABLE|VIEW)\s+(?:IF\s+EXISTS\s+)?({_NAME})\s+(.*?)[\s;]*\Z", re.IGNORECASE | re.DOTALL
 )
-_KEEPS = compile_lazily(
+_KEEPS = re.compile(
     r"(?:MATERIALIZE|REMOVE|RESET|FREEZE|UNFREEZE|FETCH|APPLY|ATTACH|COMMENT|ADD\s+(?:INDEX|PROJECTION|CONSTRAINT|STATISTICS)"
     r"|(?:DROP|CLEAR)\s+(?:INDEX|PROJECTION|CONSTRAINT|STATISTICS)"
     r"|MODIFY\s+(?:TTL|SETTING|COMMENT|ORDER|SAMPLE|QUERY|REFRESH|SQL|STATISTICS)"
@@ -37,9 +34,9 @@ _KEEPS = compile_lazily(
     r"|COMMENT|TTL|AFTER|FIRST)|MOVE\b.*\bTO\s+(?:DISK|VOLUME))\b",
     re.IGNORECASE | re.DOTALL,
 )
-_PARTITION = compile_lazily(r"(DROP|DETACH|MOVE|REPLACE)\s+(?:DETACHED\s+)?PART(?:ITION)?\b", re.IGNORECASE)
-_CLEAR = compile_lazily(r"CLEAR\s+COLUMN\s+(?:IF\s+EXISTS\s+)?(\S+)", re.IGNORECASE)
-_MODIFY = compile_lazily(
+_PARTITION = re.compile(r"(DROP|DETACH|MOVE|REPLACE)\s+(?:DETACHED\s+)?PART(?:ITION)?\b", re.IGNORECASE)
+_CLEAR = re.compile(r"CLEAR\s+COLUMN\s+(?:IF\s+EXISTS\s+)?(\S+)", re.IGNORECASE)
+_MODIFY = re.compile(
     r"(?:MODIFY|ALTER)\s+COLUMN\s+(?:IF\s+EXISTS\s+)?(\S+)\s+(?:TYPE\s+)?(.*?)"
     r"(?:\s+(?:DEFAULT|MATERIALIZED|ALIAS|EPHEMERAL|CODEC|COMMENT|TTL|AFTER|FIRST|SETTINGS|NOT\s+NULL|NULL)\b.*)?\Z",
     re.IGNORECASE | re.DOTALL,

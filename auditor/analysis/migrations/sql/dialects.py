@@ -29,7 +29,6 @@ from auditor.analysis.migrations.actions import TAKES, Action, Opaque, join_qual
 from auditor.analysis.migrations.sql import alter_table, tree_actions
 from auditor.analysis.migrations.sql.splitting import cut
 from auditor.analysis.migrations.sql.trees import KINDS, QUALIFIED_NAME, node_type, parse, read_name
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "dialects.yaml")
@@ -44,46 +43,46 @@ _REWRITE_DEPTH = 4
 """From this depth on, statements are not rewritten. A rewritten statement gets this depth, which prevents a loop."""
 
 # Keywords that decide whether a statement must be parsed.
-_STRING_LITERAL = compile_lazily(r"'(?:[^'\\]|''|\\.)*'")
-_DESTRUCTIVE_KEYWORD = compile_lazily(
+_STRING_LITERAL = re.compile(r"'(?:[^'\\]|''|\\.)*'")
+_DESTRUCTIVE_KEYWORD = re.compile(
     r"\b(?:DROP|ALTER|TRUNCATE|DELETE|RENAME|EXECUTE|EXEC|CALL|SP_RENAME|UPDATE|INTO)\b", re.IGNORECASE
 )
-_ALWAYS_PARSED = compile_lazily(r"\s*(?:CREATE|IF|SELECT)\b", re.IGNORECASE)
+_ALWAYS_PARSED = re.compile(r"\s*(?:CREATE|IF|SELECT)\b", re.IGNORECASE)
 """Matches statements that can have actions without a destructive keyword. A query can call a function, for example."""
-_SELECT_INTO_VARIABLE = compile_lazily(r"\s*SELECT\b[^;]*\bINTO\s+[@:]", re.IGNORECASE)
+_SELECT_INTO_VARIABLE = re.compile(r"\s*SELECT\b[^;]*\bINTO\s+[@:]", re.IGNORECASE)
 
 # Statements that are harmless in every database.
-_CREATE_INDEX = compile_lazily(
+_CREATE_INDEX = re.compile(
     r"\s*CREATE\s+(?:OR\s+REPLACE\s+)?(?:(?:UNIQUE|FULLTEXT|SPATIAL|BITMAP|(?:NON)?CLUSTERED|COLUMNSTORE"
     rf"|FILTERED)\s+)*INDEX\b.*?\bON\s+({QUALIFIED_NAME})",
     re.IGNORECASE | re.DOTALL,
 )
-_HARMLESS_DROP = compile_lazily(
+_HARMLESS_DROP = re.compile(
     r"\s*DROP\s+(?:INDEX|TRIGGER|EVENT|STATISTICS|PUBLICATION|RULE|POLICY)\b[^;\n]*;?\s*\Z", re.IGNORECASE
 )
-_CREATE_OTHER_OBJECT = compile_lazily(
+_CREATE_OTHER_OBJECT = re.compile(
     r"\s*CREATE\s+(?:OR\s+REPLACE\s+)?(?:PUBLIC\s+)?(USER|ROLE|LOGIN|EXTENSION|SEQUENCE|SYNONYM|TYPE"
     rf"|TABLESPACE|DATABASE|SCHEMA|STATISTICS|DOMAIN)\s+(?:BODY\s+)?(?:IF\s+NOT\s+EXISTS\s+)?({QUALIFIED_NAME})",
     re.IGNORECASE,
 )
-_DESTRUCTIVE_NEXT_LINE = compile_lazily(r"\n\s*(?:DROP|ALTER|TRUNCATE|DELETE|EXEC)\b", re.IGNORECASE)
+_DESTRUCTIVE_NEXT_LINE = re.compile(r"\n\s*(?:DROP|ALTER|TRUNCATE|DELETE|EXEC)\b", re.IGNORECASE)
 """Matches a further statement that follows without a semicolon."""
 
 # Statements that sqlglot does not support.
-_CREATE_VIRTUAL_TABLE = compile_lazily(
+_CREATE_VIRTUAL_TABLE = re.compile(
     rf"\s*CREATE\s+VIRTUAL\s+TABLE\s+(?P<exists>IF\s+NOT\s+EXISTS\s+)?(?P<name>{QUALIFIED_NAME})\s+USING\b",
     re.IGNORECASE,
 )
-_MISSING_COMMA = compile_lazily(
+_MISSING_COMMA = re.compile(
     r"(?<![,(\s])(?=\s+(?:CONSTRAINT\s+\S+\s+)?(?:FOREIGN\s+KEY|UNIQUE|PRIMARY\s+KEY|CHECK)\s*\()", re.IGNORECASE
 )
 """Matches the position before a table constraint that does not follow a comma."""
-_EXECUTE_STRING = compile_lazily(
+_EXECUTE_STRING = re.compile(
     r"\s*EXEC(?:UTE)?\s*(?:IMMEDIATE\s*|\(\s*)N?'((?:[^']|'')*)'\s*\)?\s*;?\s*\Z", re.IGNORECASE
 )
-_RENAME_TABLES = compile_lazily(r"\s*RENAME\s+(?:TABLE\s+|TABLES\s+)?(.*)\Z", re.IGNORECASE | re.DOTALL)
-_CALL_PROCEDURE = compile_lazily(rf"\s*(?:CALL|EXEC|EXECUTE)\s+({QUALIFIED_NAME})", re.IGNORECASE)
-_CONTROL_FLOW = compile_lazily(
+_RENAME_TABLES = re.compile(r"\s*RENAME\s+(?:TABLE\s+|TABLES\s+)?(.*)\Z", re.IGNORECASE | re.DOTALL)
+_CALL_PROCEDURE = re.compile(rf"\s*(?:CALL|EXEC|EXECUTE)\s+({QUALIFIED_NAME})", re.IGNORECASE)
+_CONTROL_FLOW = re.compile(
     r"\s*(?:(?:BEGIN|DECLARE)\s+(?!TRAN|WORK|TRY\b)|(?:ELSE|LOOP|THEN|EXCEPTION)\b|WHEN\b.*?\bTHEN\b"
     r"|(?:ELS(?:E\s*)?)?IF\b.*?\bTHEN\b|END\b(?:\s+(?:IF|LOOP))?)\s*",
     re.IGNORECASE | re.DOTALL,
@@ -91,20 +90,20 @@ _CONTROL_FLOW = compile_lazily(
 """Matches the keywords before the statement in a block or branch, such as `IF ... THEN`."""
 
 # Stored programs.
-_CREATE_PROGRAM = compile_lazily(
+_CREATE_PROGRAM = re.compile(
     r"\s*CREATE\s+(?:OR\s+(?:REPLACE|ALTER)\s+)?(?:DEFINER\s*=\s*\S+\s+)?(?:(?:NON)?EDITIONABLE\s+)?"
     r"(?P<kind>FUNCTION|PROCEDURE|PROC|TRIGGER|PACKAGE|EVENT)\s+"
     rf"(?:BODY\s+)?(?:IF\s+NOT\s+EXISTS\s+)?(?P<name>{QUALIFIED_NAME})",
     re.IGNORECASE,
 )
-_BEGIN = compile_lazily(r"\bBEGIN\b", re.IGNORECASE)
-_CONDITION_KEYWORD = compile_lazily(r"\b(?:IF|CASE|WHILE|HANDLER)\b", re.IGNORECASE)
-_MYSQL_CONTROL_FLOW = compile_lazily(
+_BEGIN = re.compile(r"\bBEGIN\b", re.IGNORECASE)
+_CONDITION_KEYWORD = re.compile(r"\b(?:IF|CASE|WHILE|HANDLER)\b", re.IGNORECASE)
+_MYSQL_CONTROL_FLOW = re.compile(
     r"\s*(?:(?:\w+\s*:\s*)?(?:BEGIN|LOOP|REPEAT|WHILE\b.*?\bDO)\b|(?:ELS(?:E\s*)?)?IF\b.*?\bTHEN\b|WHEN\b.*?\bTHEN\b|ELSE\b|END\b.*\Z)\s*",
     re.IGNORECASE | re.DOTALL,
 )
 """Like `_CONTROL_FLOW`, for the body of a MySQL program, which can also have labels and loops."""
-_MYSQL_NO_EFFECT = compile_lazily(
+_MYSQL_NO_EFFECT = re.compile(
     r"\s*(?:DECLARE|FETCH|OPEN|CLOSE|LEAVE|ITERATE|SIGNAL|RESIGNAL|SET|UNTIL|RETURN)\b", re.IGNORECASE
 )
 """Matches statements for variables, cursors, errors and jumps."""

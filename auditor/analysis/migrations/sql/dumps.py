@@ -3,17 +3,16 @@
 import re
 
 from auditor.readers.text.files import MAX_BYTES
-from auditor.readers.text.regex import compile_lazily
 
 _TEXT = r"""'(?>[^'\\]|''|\\[^'])*+'"""
 _TEXT_MYSQL = r"""'(?>[^'\\]|''|\\.)*+'|"(?>[^"\\]|""|\\.)*+\""""
 _INSERT = r"^INSERT\s+INTO\s+{name}\s*(?:\([^'();]*+\)\s*)?VALUES\b(?>[^'\";$#/-]|{text}|-(?!-)|/(?!\*))*+;[ \t\r]*$"
-_ROWS = compile_lazily(_INSERT.format(name=r"[\w.\"]+", text=_TEXT), re.IGNORECASE | re.MULTILINE)
-_ROWS_MYSQL = compile_lazily(
+_ROWS = re.compile(_INSERT.format(name=r"[\w.\"]+", text=_TEXT), re.IGNORECASE | re.MULTILINE)
+_ROWS_MYSQL = re.compile(
     _INSERT.format(name=r"(?:`[^`;']+`\.)?`[^`;']+`", text=_TEXT_MYSQL), re.IGNORECASE | re.MULTILINE | re.DOTALL
 )
 """Only MySQL uses backticks. There, a backslash before a quote does not end the text."""
-_COPY = compile_lazily(
+_COPY = re.compile(
     r"^COPY\s[^;']*?\sFROM\s+stdin\b[^;]*+;[ \t\r]*\n(?>(?!\\\.\r?$).*+\n)*+\\\.\r?$", re.IGNORECASE | re.MULTILINE
 )
 

@@ -1,5 +1,6 @@
 """Read SQL statements with PostgreSQL's own parser."""
 
+import re
 from collections.abc import Callable, Iterator
 from typing import Any
 
@@ -19,7 +20,6 @@ from auditor.analysis.migrations.actions import (
     shorten,
 )
 from auditor.analysis.migrations.datatypes import type_by_name
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "postgres.yaml")
@@ -49,7 +49,7 @@ _BY_TEXT = frozenset({"dblink_exec", "query_to_xml", "exec_sql", "execute_sql", 
 )
 """Functions that run a text argument as SQL, or drop the object that an argument names."""
 _IDENTIFIER = r'(?:"[^"]+"|\w+)'
-_NOT_NULL = compile_lazily(
+_NOT_NULL = re.compile(
     rf"(?i)\b(ADD\s+(?:CONSTRAINT\s+{_IDENTIFIER}\s+)?)NOT\s+NULL\s+({_IDENTIFIER})(?:\s+NO\s+INHERIT)?(\s+NOT\s+VALID)?"
 )
 _SHARE_LOCK = 5
@@ -785,7 +785,7 @@ def _text(value: Tree) -> str | None:
     return None
 
 
-_FORMS = compile_lazily(r"%(?:\d+\$)?-?\d*([sIL])")
+_FORMS = re.compile(r"%(?:\d+\$)?-?\d*([sIL])")
 
 
 def _do(tree: Tree) -> Iterator[Action]:

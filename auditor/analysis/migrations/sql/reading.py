@@ -12,23 +12,22 @@ from auditor.analysis.migrations.sql.splitting import cut, guess
 from auditor.analysis.migrations.sql.timeouts import may_hide_timeout
 from auditor.analysis.migrations.steps import MAY_TAKE, Statement, StatementAction, Step
 from auditor.readers.text import memo
-from auditor.readers.text.regex import compile_lazily
 
 MAX_READ = 512 * 1024
 MAX_UNFOLDED = 10_000
 _SAMPLE = 100
 _GRAMMARS = ("postgres", "mysql", "tsql", "sqlite", "oracle")
-_NAMED = compile_lazily(r"\b(?:JSONB|TIMESTAMPTZ)\b", re.IGNORECASE)
+_NAMED = re.compile(r"\b(?:JSONB|TIMESTAMPTZ)\b", re.IGNORECASE)
 """Types of PostgreSQL; in SQLite a type may be called anything."""
 _SHORT = 50_000
 _PROGRAMS = frozenset({"function", "procedure", "package"})
-_PLACEHOLDER = compile_lazily(r"\$\{\{?\s*([\w.:-]+)\s*\}?\}|\{\{\s*([\w.:-]+)\s*\}\}")
-_ROWS = compile_lazily(r"\s*INSERT\s+INTO\b[^'(]*(?:\([^'()]*\)\s*)?VALUES\b", re.IGNORECASE)
-_TEXTS = compile_lazily(r"'(?:[^']|'')*'")
-_TEXTS_MYSQL = compile_lazily(r"'(?:[^'\\]|''|\\.)*'|\"(?:[^\"\\]|\"\"|\\.)*\"", re.DOTALL)
-_PLAIN = compile_lazily(r"[\s\d(),.+\-]*(?:(?:NULL|TRUE|FALSE|DEFAULT)\b[\s\d(),.+\-]*)*;?\s*\Z", re.IGNORECASE)
+_PLACEHOLDER = re.compile(r"\$\{\{?\s*([\w.:-]+)\s*\}?\}|\{\{\s*([\w.:-]+)\s*\}\}")
+_ROWS = re.compile(r"\s*INSERT\s+INTO\b[^'(]*(?:\([^'()]*\)\s*)?VALUES\b", re.IGNORECASE)
+_TEXTS = re.compile(r"'(?:[^']|'')*'")
+_TEXTS_MYSQL = re.compile(r"'(?:[^'\\]|''|\\.)*'|\"(?:[^\"\\]|\"\"|\\.)*\"", re.DOTALL)
+_PLAIN = re.compile(r"[\s\d(),.+\-]*(?:(?:NULL|TRUE|FALSE|DEFAULT)\b[\s\d(),.+\-]*)*;?\s*\Z", re.IGNORECASE)
 
-_GENERATED_COLUMNS = compile_lazily(rf"[(,]\s*{MADE_UP}\s*[,)]")
+_GENERATED_COLUMNS = re.compile(rf"[(,]\s*{MADE_UP}\s*[,)]")
 
 
 def dialect(texts: list[str]) -> str:

@@ -6,35 +6,34 @@ import re
 from msgspec import Struct
 
 from auditor.analysis.migrations.steps import Statement
-from auditor.readers.text.regex import compile_lazily
 
 MAX_STATEMENTS = 100_000
 _COMMON = r"""--[^\n]*|/\*|'|"|`|\$[A-Za-z_0-9]*\$|;|\n"""
-_TOKEN = compile_lazily(_COMMON)
-_TOKEN_MYSQL = compile_lazily(_COMMON + r"|\#[^\n]*")
-_BLOCK = compile_lazily(r"/\*|\*/")
-_DELIMITER = compile_lazily(r"[ \t]*DELIMITER[ \t]+(\S{1,10})[ \t]*\r?", re.IGNORECASE)
-_ALONE = compile_lazily(r"[ \t]*(?:GO(?:[ \t]+\d+)?|/)[ \t]*;?[ \t]*\r?", re.IGNORECASE)
-_META = compile_lazily(r"[ \t]*\\(?!\.)\S*[^\n]*")
-_OWN = compile_lazily(r"[ \t]*\\set[ \t]+[A-Z][A-Z_0-9]*(?:[ \t]|\Z)")
+_TOKEN = re.compile(_COMMON)
+_TOKEN_MYSQL = re.compile(_COMMON + r"|\#[^\n]*")
+_BLOCK = re.compile(r"/\*|\*/")
+_DELIMITER = re.compile(r"[ \t]*DELIMITER[ \t]+(\S{1,10})[ \t]*\r?", re.IGNORECASE)
+_ALONE = re.compile(r"[ \t]*(?:GO(?:[ \t]+\d+)?|/)[ \t]*;?[ \t]*\r?", re.IGNORECASE)
+_META = re.compile(r"[ \t]*\\(?!\.)\S*[^\n]*")
+_OWN = re.compile(r"[ \t]*\\set[ \t]+[A-Z][A-Z_0-9]*(?:[ \t]|\Z)")
 """Settings of psql itself, which are in capitals, such as ON_ERROR_STOP."""
-_PROGRAM = compile_lazily(
+_PROGRAM = re.compile(
     r"\s*CREATE\s+(?:OR\s+(?:REPLACE|ALTER)\s+)?(?:DEFINER\s*=\s*\S+\s+)?(?:(?:NON)?EDITIONABLE\s+)?"
     r"(?:FUNCTION|PROCEDURE|PROC|TRIGGER|PACKAGE|EVENT|TYPE)\b",
     re.IGNORECASE,
 )
-_OPENS = compile_lazily(r"\b(?:BEGIN|CASE|END[ \t\n]+(?:IF|LOOP|WHILE|REPEAT)|END)\b", re.IGNORECASE)
-_SLASH = compile_lazily(r"^[ \t]*/[ \t]*$", re.MULTILINE)
-_CLIENT = compile_lazily(
+_OPENS = re.compile(r"\b(?:BEGIN|CASE|END[ \t\n]+(?:IF|LOOP|WHILE|REPEAT)|END)\b", re.IGNORECASE)
+_SLASH = re.compile(r"^[ \t]*/[ \t]*$", re.MULTILINE)
+_CLIENT = re.compile(
     r"[ \t]*(?:SHO(?:W)?[ \t]+ERR\w*.*|SET[ \t]+(?:DEFINE|SERVEROUTPUT|ECHO|SCAN)\b.*|PROMPT\b.*|SPOOL\b.*)",
     re.IGNORECASE,
 )
 """Lines that SQL*Plus interprets itself."""
-_COPY = compile_lazily(r"\s*COPY\b[^;]*\bFROM\s+STDIN\b", re.IGNORECASE)
+_COPY = re.compile(r"\s*COPY\b[^;]*\bFROM\s+STDIN\b", re.IGNORECASE)
 _GUESSES = (
     (
         "clickhouse",
-        compile_lazily(
+        re.compile(
             r"\bENGINE\s*=\s*\w*(?:MergeTree|Distributed|Kafka|Null|Buffer|Dictionary)\b|\bLowCardinality\("
             r"|\bDateTime64\b|\bON\s+CLUSTER\b",
             re.IGNORECASE,
@@ -42,20 +41,20 @@ _GUESSES = (
     ),
     (
         "mysql",
-        compile_lazily(r"`\w+`|\bENGINE\s*=|\bAUTO_INCREMENT\b|^DELIMITER\b|/\*!\d", re.IGNORECASE | re.MULTILINE),
+        re.compile(r"`\w+`|\bENGINE\s*=|\bAUTO_INCREMENT\b|^DELIMITER\b|/\*!\d", re.IGNORECASE | re.MULTILINE),
     ),
     (
         "tsql",
-        compile_lazily(r"^\s*GO\s*$|\[dbo\]|\bNVARCHAR\b|\bsp_rename\b|\bIDENTITY\s*\(", re.IGNORECASE | re.MULTILINE),
+        re.compile(r"^\s*GO\s*$|\[dbo\]|\bNVARCHAR\b|\bsp_rename\b|\bIDENTITY\s*\(", re.IGNORECASE | re.MULTILINE),
     ),
-    ("oracle", compile_lazily(r"\bVARCHAR2\b|\bNUMBER\s*\(", re.IGNORECASE)),
-    ("sqlite", compile_lazily(r"\bAUTOINCREMENT\b|\bPRAGMA\b", re.IGNORECASE)),
+    ("oracle", re.compile(r"\bVARCHAR2\b|\bNUMBER\s*\(", re.IGNORECASE)),
+    ("sqlite", re.compile(r"\bAUTOINCREMENT\b|\bPRAGMA\b", re.IGNORECASE)),
 )
-_MYSQL_CLIENT = compile_lazily(r"^[ \t]*DELIMITER[ \t]+\S{1,10}[ \t]*$", re.IGNORECASE | re.MULTILINE)
+_MYSQL_CLIENT = re.compile(r"^[ \t]*DELIMITER[ \t]+\S{1,10}[ \t]*$", re.IGNORECASE | re.MULTILINE)
 """`DELIMITER` often sets `$$`, which also starts a string in PostgreSQL."""
-_ASIDE = compile_lazily(r"--[^\n\r]*|'(?:[^'\\]|''|\\.)*'")
-_RUNS = compile_lazily(r"!\d*\s*(?:ALTER|DROP|TRUNCATE|DELETE|RENAME)\b", re.IGNORECASE)
-_POSTGRES = compile_lazily(
+_ASIDE = re.compile(r"--[^\n\r]*|'(?:[^'\\]|''|\\.)*'")
+_RUNS = re.compile(r"!\d*\s*(?:ALTER|DROP|TRUNCATE|DELETE|RENAME)\b", re.IGNORECASE)
+_POSTGRES = re.compile(
     r"\$\w*\$|\b(?:BIG)?SERIAL\b|\bCONCURRENTLY\b|::\w|\bPLPGSQL\b|\bUSING\s+gin\b",
     re.IGNORECASE,
 )

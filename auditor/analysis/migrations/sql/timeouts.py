@@ -4,17 +4,16 @@ import re
 
 from auditor.analysis.migrations.actions import MADE_UP
 from auditor.analysis.migrations.steps import Step
-from auditor.readers.text.regex import compile_lazily
 
 _NAMES = r"(?:lock_timeout|statement_timeout|idle_in_transaction_session_timeout|transaction_timeout)"
 _ZERO = r"""(?:['"]\s*)?0+(?:\s*(?:ms|s|min|us|h|d))?(?![\w.])"""
-_OFF = compile_lazily(rf"\b(?P<name>{_NAMES})(?:['\"]\s*,\s*|\s*=\s*|\s+TO\s+|\s*:\s*){_ZERO}", re.IGNORECASE)
-_ENDLESS = compile_lazily(r"\bSET\s+LOCK_TIMEOUT\s+-1\b", re.IGNORECASE)
-_SETS = compile_lazily(r"\s*(?:SET|SELECT|ALTER|DO|PERFORM)\b", re.IGNORECASE)
-_COMPUTED = compile_lazily(
+_OFF = re.compile(rf"\b(?P<name>{_NAMES})(?:['\"]\s*,\s*|\s*=\s*|\s+TO\s+|\s*:\s*){_ZERO}", re.IGNORECASE)
+_ENDLESS = re.compile(r"\bSET\s+LOCK_TIMEOUT\s+-1\b", re.IGNORECASE)
+_SETS = re.compile(r"\s*(?:SET|SELECT|ALTER|DO|PERFORM)\b", re.IGNORECASE)
+_COMPUTED = re.compile(
     rf"(?i)(?:\bSET\s+(?:\w+\s+)?{_NAMES}(?:\s*=|\s+TO\b)|\bset_config\s*\(\s*'{_NAMES}'\s*,)(?![\s'\"]*(?:\d|DEFAULT\b))"
 )
-_RUNS_MORE = compile_lazily(
+_RUNS_MORE = re.compile(
     rf"(?i){_NAMES}|\A\s*(?:SET\s+(?:\w+\s+)?)?(?:{MADE_UP}|[@:$\\{{])|\A\s*(?:SOURCE|START)\b|\b(?:CALL|PREPARE|sp_executesql)\b"
     r"|\bLANGUAGE\s+'?pl(?!pgsql)|\bEXEC(?:UTE)?\b(?!\s+(?:format\s*\(\s*)?'\s*(?:ALTER\s+TABLE|CREATE|DELETE|DROP|INSERT|UPDATE)\b)"
 )

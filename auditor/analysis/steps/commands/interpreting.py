@@ -41,17 +41,16 @@ from auditor.readers.shell.expand import certain_values
 from auditor.readers.shell.runners import RUNNERS
 from auditor.readers.shell.simple import SHELLS, WRAPPERS
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
 
 _LISTS = WordLists(__file__, "programs.yaml")
-_MANAGES_MACHINE = compile_lazily(
+_MANAGES_MACHINE = re.compile(
     r"(?:killall|pkill|pgrep|pidof|openconnect|openfortivpn|openvpn(?!.* --(?:down|route-up|up) )|wg|wg-quick"
     r"|(?:netbird|tailscale) (?:down|logout|status|up))(?: |$)"
 )
 """Commands that stop processes or connect to a private network."""
-_READS_OR_CONFIGURES = compile_lazily(
+_READS_OR_CONFIGURES = re.compile(
     r"(?:--help|--version|about|du|help|list|listremotes|ls(?:[dfl]|json)?|obscure|size|version|whoami"
     r"|config (?:create|dump|file|get|list|paths|show|touch))(?: |$)"
 )
@@ -67,13 +66,13 @@ HARMLESS = _LISTS.words("harmless")
 _BASIC = _LISTS.words("basic")
 _INTERPRETERS = _LISTS.words("interpreters")
 _AUDITING = frozenset({"bun", "cargo", "composer", "importmap", "npm", "pnpm", "yarn"})
-_INSTALLS_PACKAGES = compile_lazily(r"((?:p?npm|yarn)(?: global)? (?:add|i|install))(?: [\w@-]\S*)+")
+_INSTALLS_PACKAGES = re.compile(r"((?:p?npm|yarn)(?: global)? (?:add|i|install))(?: [\w@-]\S*)+")
 """The name of a package, such as `ftp-deploy`, does not show what its installation does."""
 _PACKAGE_MANAGERS = frozenset({"bundle", "cargo", "npm", "pnpm", "uv", "yarn"})
 RUNS_CODE = _INTERPRETERS | _AUDITING | {"bundle", "docker-compose", "go", "pipx", "uv"}
 _TASKS_OR_PROGRAMS = frozenset({"hatch", "pdm", "pipenv", "pixi", "rye"})
-_TESTS = compile_lazily(r"smoke|e2e|integration|acceptance|health|probe|canary-test", re.IGNORECASE)
-_TEST_SCRIPT = compile_lazily(
+_TESTS = re.compile(r"smoke|e2e|integration|acceptance|health|probe|canary-test", re.IGNORECASE)
+_TEST_SCRIPT = re.compile(
     rf"(?:^|/)(?:(?:run|check|verify)[-_]?)?(?i:test(?![-_]?data)|{_TESTS.pattern})[^/]*\.\w+$"
     r"|(?<![-_]to)(?:[-_.](?:tests?|e2e|smoke)|Tests?)\.\w+$"
 )

@@ -2,6 +2,7 @@
 "cd app && TOOL"`."""
 
 import posixpath
+import re
 from collections.abc import Callable, Iterator, Mapping
 
 from msgspec.structs import replace
@@ -20,23 +21,22 @@ from auditor.readers.shell.tree import ShellError
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
 from auditor.readers.text.references import mask_references
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _CONTAINERS = frozenset({"kubectl", "oc", "docker", "podman", "nerdctl", "docker-compose"})
 SSH_OPTIONS = find_options("ssh")
 _FLAGS = WordLists(__file__, "nested.yaml").words("run_flags")
-_DETACHES = compile_lazily(r"-[itT]*d[itT]*")
-_ENCODED_FILE = compile_lazily(
+_DETACHES = re.compile(r"-[itT]*d[itT]*")
+_ENCODED_FILE = re.compile(
     r"\$\((?:base64(?: -w ?0)? ([\w./-]+)|cat ([\w./-]+) \| base64(?: -w ?0)?) \| base64 (?:-d|--decode)\)"
 )
-_ASSIGNMENTS = compile_lazily(r"""(?:env )?((?:\w+=(?:'[^']*'|"[^"]*"|[^\s'"]*) +)+)(?:ba)?sh\b""")
-_TASK_COMMAND = compile_lazily(r"""\bcommand"? ?[=:] ?\[((?:"[^"]*"|[^]"])*)\]""")
-_LIST_ITEM = compile_lazily(r'"([^"]*)"|([^\s,"]+)')
-_FILE = compile_lazily(r"\$\(cat ([\w./-]+)\)")
-_SCRIPT_VARIABLE = compile_lazily(r"(?i)\$[{ ]{0,3}[\w.]{0,80}script(?:_path|_file)?[ }]{0,3}")
-STORED_SCRIPT = compile_lazily(r"\$\{\{ *(?:secrets|vars)\.\w+ *\}\}")
-_SETTINGS_FILE = compile_lazily(
+_ASSIGNMENTS = re.compile(r"""(?:env )?((?:\w+=(?:'[^']*'|"[^"]*"|[^\s'"]*) +)+)(?:ba)?sh\b""")
+_TASK_COMMAND = re.compile(r"""\bcommand"? ?[=:] ?\[((?:"[^"]*"|[^]"])*)\]""")
+_LIST_ITEM = re.compile(r'"([^"]*)"|([^\s,"]+)')
+_FILE = re.compile(r"\$\(cat ([\w./-]+)\)")
+_SCRIPT_VARIABLE = re.compile(r"(?i)\$[{ ]{0,3}[\w.]{0,80}script(?:_path|_file)?[ }]{0,3}")
+STORED_SCRIPT = re.compile(r"\$\{\{ *(?:secrets|vars)\.\w+ *\}\}")
+_SETTINGS_FILE = re.compile(
     r"(?:\.env(?:\.(?!(?:ba|z)?sh$)\w+)?|/bin/activate|/nvm\.sh|\.bashrc|[./](?:bash_)?profile)$"
 )
 _OPERATORS = frozenset(";|\n")

@@ -2,6 +2,7 @@
 
 import ast
 import posixpath
+import re
 import warnings
 
 from msgspec import Struct
@@ -11,7 +12,6 @@ from auditor.analysis.migrations.syntax_trees import parse, source_of
 from auditor.analysis.steps.context import Clues, JobContext
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 from auditor.readers.text.word_lists import WordLists
 
@@ -19,21 +19,21 @@ _MAX_FILES = 100
 _MAX_SIZE = 65536
 _LISTS = WordLists(__file__, "script_summaries.yaml")
 _NEUTRAL, _TRANSFERS, _CLIENTS = _LISTS.words("neutral"), _LISTS.words("transfers"), _LISTS.words("clients")
-_RUNS_CODE = compile_lazily(
+_RUNS_CODE = re.compile(
     r"\?|Bun|Deno|Function|Reflect|Worker|\$|__\w*(?:builtins|dict|import)__|child_process|createRequire|eval|getattr"
     r"|exec(?:a|[lv]\w*|_command|Command|File\w*|Sync)?|getBuiltinModule|globals|importlib|(?:invoke_)?shell(?:js)?"
     r"|popen|(?:posix_)?spawn\w*|subprocess|system|__getattribute__|attrgetter|methodcaller"
 )
 """Names and modules that start programs or code that is not read. `?` stands for a computed call, member or import."""
-_WAITS = compile_lazily(r"(?i)sleep|wait|poll|^set(?:Timeout|Interval)$|^while$|health|smoke|verify|invoke|upload")
+_WAITS = re.compile(r"(?i)sleep|wait|poll|^set(?:Timeout|Interval)$|^while$|health|smoke|verify|invoke|upload")
 """Words of a script that may wait, or that only sends files."""
 _ASYNCHRONOUS = _LISTS.words("asynchronous_services")
 _CREATE_CLIENT = frozenset({"client", "create_client", "resource"})
-_ELEMENT = compile_lazily(r"process\.(?:argv|env)\[[^]]*\]|[\w.]+\[(?:[ij]|index)\]")
+_ELEMENT = re.compile(r"process\.(?:argv|env)\[[^]]*\]|[\w.]+\[(?:[ij]|index)\]")
 _OWN_REQUIRE = "const require = createRequire(import.meta.url)"
 _ONLY_CONFIGURE = ("dotenv", "reflect-metadata")
-_FOR_SERVERS = compile_lazily(r"ftp|paramiko|scp")
-_UPLOADS = compile_lazily(r"(?i)deploy|(?:fast)?put\w*|stor(?:binary|lines)|upload\w*")
+_FOR_SERVERS = re.compile(r"ftp|paramiko|scp")
+_UPLOADS = re.compile(r"(?i)deploy|(?:fast)?put\w*|stor(?:binary|lines)|upload\w*")
 
 
 class Summary(Struct):

@@ -1,5 +1,6 @@
 """Record the work that a platform starts when a job pushes to its Git remote or calls a URL with a secret."""
 
+import re
 from itertools import pairwise
 from typing import Any
 
@@ -13,27 +14,26 @@ from auditor.analysis.vocabulary.secrets import is_confidential, may_deploy_with
 from auditor.model.place import At
 from auditor.readers.shell.state import Command
 from auditor.readers.text.references import mask_references
-from auditor.readers.text.regex import compile_lazily
 
-_PLATFORM = compile_lazily(
+_PLATFORM = re.compile(
     r"(?i)heroku|dokku|gigalixir|scalingo|clever-?cloud|wpengine|azurewebsites|platform\.sh|pantheon|piku"
     r"|huggingface(?=\.co/spaces/)|aptible"
 )
 _VALUE_OPTIONS = frozenset({"--data", "--header", "--json", "--user", "-F", "-H", "-d", "-u"})
-_HOOK = compile_lazily(
+_HOOK = re.compile(
     r"(?i)(?:DEPLOY|BUILD|RENDER|COOLIFY|PORTAINER|FORGE|DOKPLOY|EASYPANEL|CAPROVER)\w*(?:HOOK|TRIGGER)|HOOK\w*DEPLOY"
     r"|(?:^|_)(?:FORGE|ENVOYER|PLOI|WATCHTOWER)_\w*(?:URL|TOKEN)"
 )
-_STORED_VARIABLE = compile_lazily(r"\bvars\.(\w+)")
-_DEPLOY_URL = compile_lazily(r"(?i)(?:^|_)(?:DEPLOY|REDEPLOY|RENDER)_\w{0,60}UR[IL]$")
-_HOOK_URL = compile_lazily(
+_STORED_VARIABLE = re.compile(r"\bvars\.(\w+)")
+_DEPLOY_URL = re.compile(r"(?i)(?:^|_)(?:DEPLOY|REDEPLOY|RENDER)_\w{0,60}UR[IL]$")
+_HOOK_URL = re.compile(
     r"/v1/webhooks/native$|(?:/api/stacks|(?i:portainer)[^/]{0,80}/api)/webhooks/|//api\.(?:render\.com/deploy|netlify\.com/build_hooks)/"
     r"|//api\.vercel\.com/v1/integrations/deploy/|//api\.render\.com/v1/services/.{1,100}/deploys$"
 )
-_NO_HOOK = compile_lazily(r"(?i)health|/(?:ping|ready|status|version)\b|github|gitlab|/api/v[34]/|bitbucket")
-_AUTOMATIC = compile_lazily(r"(?i)\bauto(?:matic(?:ally)?)?\b")
-_ADDRESS = compile_lazily(r"(?:https?://)?[^/?]*")
-_GIT_HOST = compile_lazily(r"(?i)github|gitlab|bitbucket")
+_NO_HOOK = re.compile(r"(?i)health|/(?:ping|ready|status|version)\b|github|gitlab|/api/v[34]/|bitbucket")
+_AUTOMATIC = re.compile(r"(?i)\bauto(?:matic(?:ally)?)?\b")
+_ADDRESS = re.compile(r"(?:https?://)?[^/?]*")
+_GIT_HOST = re.compile(r"(?i)github|gitlab|bitbucket")
 
 
 def record_platform_push(command: Command, remote: str, context: JobContext) -> bool:

@@ -1,24 +1,23 @@
 """Recognize from its place in a command that a secret only names something, such as a host, an image or a table."""
 
+import re
 from collections.abc import Iterable
-
-from auditor.readers.text.regex import compile_lazily
 
 VALUE = "\ue020"
 """Replaces the references to the secret in a word."""
 OTHER_VALUE = "0"
 """Replaces all other references."""
 _MAX_WORD = 500
-_NAME_OPTION = compile_lazily(
+_NAME_OPTION = re.compile(
     r"--(?:[\w-]+-(?:email|id|name|server)|account|app|application|bucket|cluster|(?:kube-)?context|domain|email"
     r"|environment|host|hostname|image|name|namespace|org|project|region|registry|role|server|services?|space|stack"
     r"|stage|table|tag|username)"
 )
-_KEY_OPTION = compile_lazily(r"(?i)^-[pPHu]$|auth|bearer|cred|key|pass|pwd|secret|token")
+_KEY_OPTION = re.compile(r"(?i)^-[pPHu]$|auth|bearer|cred|key|pass|pwd|secret|token")
 _PART = rf"[\w.{VALUE}-]"
 _HOST = rf"{_PART}+(?::[\d{VALUE}]+)?"
 _PATH = rf"[\w./{VALUE}-]*"
-_IDENTIFIER = compile_lazily(
+_IDENTIFIER = re.compile(
     rf"arn:[\w.:/*{VALUE}-]+"
     rf"|(?:(?:s3|gs|oci|docker)://|[.~]?/){_PATH}"  # a bucket or a file
     rf"|{_HOST}/{_PATH}(?:[:@][\w.:{VALUE}-]+)"  # an image with a tag or digest
@@ -29,7 +28,7 @@ _IDENTIFIER = compile_lazily(
     # A host. The path of a URL can contain a token.
     rf"|(?:[a-z+]+://(?:[^/@{VALUE}]*@)?{_HOST}|{_PART}+\.[a-z]{{2,}}(?::\d+)?)(?:/[^{VALUE}]*)?"
 )
-_ASSIGNMENT = compile_lazily(r"([\w.-]+)=(.*)")
+_ASSIGNMENT = re.compile(r"([\w.-]+)=(.*)")
 
 
 def is_only_identifier(words: Iterable[str]) -> bool:

@@ -25,7 +25,6 @@ from auditor.model.place import At
 from auditor.readers.shell import powershell
 from auditor.readers.shell.state import Command, State, TaskShell
 from auditor.readers.text.references import is_reference, mask_references, split_words
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
@@ -38,57 +37,57 @@ MAX_WORD = 8192
 BUILTINS = _LISTS.words("shell_builtins")
 _TEXT_FILTERS = _LISTS.words("text_filters")
 # `ENV` is either the name of an environment or a file with all its keys. Only the use shows which.
-_ENVIRONMENT = compile_lazily(r"(?<![A-Z])ENV(?![A-Z])")
-_EXPRESSION = compile_lazily(r"\$\{\{(?:[^{}]|\{\d\})*\}\}")
-_COMPUTED = compile_lazily(r"\$\{\{\s*(secrets\[(?:[^{}]|\{\d\}){1,200}\])\s*\}\}")
-_NAME_IN_INDEX = compile_lazily(r"'([^']*)'|(\w+)\s*\]$")
-_OPTIONS = compile_lazily(r"(?i)(?:ARGS|FLAGS|HEADERS?|OPTIONS|OPTS)$")
-_TAKES_KEY = compile_lazily(r"--(?:(?:access-|api-|auth-)?(?:key|token)|password|secret)")
-_LOGIN_VALUE = compile_lazily(
+_ENVIRONMENT = re.compile(r"(?<![A-Z])ENV(?![A-Z])")
+_EXPRESSION = re.compile(r"\$\{\{(?:[^{}]|\{\d\})*\}\}")
+_COMPUTED = re.compile(r"\$\{\{\s*(secrets\[(?:[^{}]|\{\d\}){1,200}\])\s*\}\}")
+_NAME_IN_INDEX = re.compile(r"'([^']*)'|(\w+)\s*\]$")
+_OPTIONS = re.compile(r"(?i)(?:ARGS|FLAGS|HEADERS?|OPTIONS|OPTS)$")
+_TAKES_KEY = re.compile(r"--(?:(?:access-|api-|auth-)?(?:key|token)|password|secret)")
+_LOGIN_VALUE = re.compile(
     r"(?:--(?:(?:access-|api-|auth-)?token|api-key|password)|Bearer|(?:sshpass|\blogin\b[^\n;|&]{0,200}) -p)"
     r"[ =][\"']?(\$\{\{[^{}]*\}\}|\$\{?\w+)"
 )
-_LOGIN = compile_lazily(r"(?:az|buildah|cf|crane auth|docker|helm registry|oc|oras|podman|skopeo) login\b")
+_LOGIN = re.compile(r"(?:az|buildah|cf|crane auth|docker|helm registry|oc|oras|podman|skopeo) login\b")
 _PASSWORD_OUTPUT = r"(?i)\$\{\{\s*steps\.[\w-]+\.outputs\.(?:[\w-]*password|access_token\b)"  # noqa: S105
-_PIPED_PASSWORD = compile_lazily(_PASSWORD_OUTPUT + r"[^\n]{0,200}--password-stdin")
+_PIPED_PASSWORD = re.compile(_PASSWORD_OUTPUT + r"[^\n]{0,200}--password-stdin")
 """A login in a script that is itself an argument, such as that of `ssh`."""
-_FETCHED_PASSWORD = compile_lazily(_PASSWORD_OUTPUT + r"|\$\((?:aws|az|gcloud) [^()]*(?:password|token)")
+_FETCHED_PASSWORD = re.compile(_PASSWORD_OUTPUT + r"|\$\((?:aws|az|gcloud) [^()]*(?:password|token)")
 """A password from a cloud or an earlier step. It stays valid after the job."""
-_CLUSTER_VALUE = compile_lazily(r"""(?:\$\(echo "?)?\$\((?:kubectl|oc) [^()|]*\bget (?:cm|configmaps?|secrets?)[ /]""")
-_CLIENT_PASSWORD = compile_lazily(
+_CLUSTER_VALUE = re.compile(r"""(?:\$\(echo "?)?\$\((?:kubectl|oc) [^()|]*\bget (?:cm|configmaps?|secrets?)[ /]""")
+_CLIENT_PASSWORD = re.compile(
     r"(?<![\w-])(?:(?:redis|valkey)-cli(?: [^\n;|&]{0,200}?)? -a"
     r"""|mongo(?:dump|restore|sh)(?: [^\n;|&]{0,200}?)? -p) ["']?(?=\$)"""
 )
 """A database client up to its password. It can be in the arguments of `kubectl exec`, `sh -c` or `ssh`."""
-_VARIABLE_EXPRESSION = compile_lazily(r"\$\{\{\s*env\.(\w+)\s*\}\}")
-_NAMED_SETTING = compile_lazily(r"--?backend-config=(?:bucket|key|prefix|\w+_name)=")
+_VARIABLE_EXPRESSION = re.compile(r"\$\{\{\s*env\.(\w+)\s*\}\}")
+_NAMED_SETTING = re.compile(r"--?backend-config=(?:bucket|key|prefix|\w+_name)=")
 """Where Terraform stores its state."""
-_BEARER = compile_lazily(r"(?i)Authorization:\s?(?:Basic|Bearer|token)\s\$")
-_KEY_IN_VARIABLE = compile_lazily(r"\$\{\{ ?vars\.(\w{0,200}(?:API_?KEY|PASSWORD|SECRET|TOKEN)\w{0,200}) ?\}\}")
+_BEARER = re.compile(r"(?i)Authorization:\s?(?:Basic|Bearer|token)\s\$")
+_KEY_IN_VARIABLE = re.compile(r"\$\{\{ ?vars\.(\w{0,200}(?:API_?KEY|PASSWORD|SECRET|TOKEN)\w{0,200}) ?\}\}")
 _DATABASE_CLIENTS = frozenset({"mongo", "mongodump", "mongosh", "pg_dump", "pg_restore", "psql", "redis-cli"})
 _PATH_PROGRAMS = _LISTS.words("path_programs")
 _BEFORE_URL = frozenset({"--url", "-f", "-s", "-S", "-L", "-fsS", "-fsSL", "-sS", "-sSf", "-sSL", "-k", "-v", "-i"})
 _NETWORK_PROBES = frozenset({"dig", "host", "nc", "nslookup", "ping", "ssh-keyscan"})
-_CUTS_TEXT = compile_lazily(r"\| (?:awk|cut|sed) ")
+_CUTS_TEXT = re.compile(r"\| (?:awk|cut|sed) ")
 _SSH_CLIENTS = frozenset({"rsync", "scp", "sftp", "ssh"})
-_DESTINATION = compile_lazily(r"[^\s:=@]+@[^\s=]+")
-_CONNECTION = compile_lazily(r"\w*UR[IL]")
-_SERVICE_URL = compile_lazily(r"(?!.*(?:BROKER|PG|PROXY|SMTP))(\w+_)UR[IL]")
+_DESTINATION = re.compile(r"[^\s:=@]+@[^\s=]+")
+_CONNECTION = re.compile(r"\w*UR[IL]")
+_SERVICE_URL = re.compile(r"(?!.*(?:BROKER|PG|PROXY|SMTP))(\w+_)UR[IL]")
 """The URLs of the excluded services usually contain the password too."""
 _PASSWORDS = frozenset({"API_KEY", "API_TOKEN", "KEY", "PASS", "PASSWORD", "PSK", "PWD", "SECRET", "TOKEN"})
-_NAMES_KEY = compile_lazily(r"(?i)(?:ARN|DIR|ID|NAME|PATH)$")
+_NAMES_KEY = re.compile(r"(?i)(?:ARN|DIR|ID|NAME|PATH)$")
 """Secrets that only say where a key is."""
-_EXTRACTS_SETTING = compile_lazily(r"(?i)(?:awk|grep -\w*o\w*|sed -\w*n\w*) .*(?:name|host|server|user|endpoint)=")
-_KEEPS_CONTENT = compile_lazily(r"(?:base64|cat|grep -v|paste|sort|tr|uniq)(?: |$)|xargs$")
+_EXTRACTS_SETTING = re.compile(r"(?i)(?:awk|grep -\w*o\w*|sed -\w*n\w*) .*(?:name|host|server|user|endpoint)=")
+_KEEPS_CONTENT = re.compile(r"(?:base64|cat|grep -v|paste|sort|tr|uniq)(?: |$)|xargs$")
 ALL_SECRETS = "toJSON(secrets)"
-_ALL_SECRETS = compile_lazily(r"(?i)\$\{\{ ?toJSON\( ?secrets ?\)")
-_URL = compile_lazily(r"[a-zA-Z][a-zA-Z0-9+.-]*://")
-_NEXT_ASSIGNMENT = compile_lazily(r"[,|;@~#](?=[A-Z_][A-Z0-9_]{0,79}=)")
-_VALUE = compile_lazily(r"""(?:\$\{\{[^{}]*\}\}|\$\([^()]*\)|[^\s"'])+""")
+_ALL_SECRETS = re.compile(r"(?i)\$\{\{ ?toJSON\( ?secrets ?\)")
+_URL = re.compile(r"[a-zA-Z][a-zA-Z0-9+.-]*://")
+_NEXT_ASSIGNMENT = re.compile(r"[,|;@~#](?=[A-Z_][A-Z0-9_]{0,79}=)")
+_VALUE = re.compile(r"""(?:\$\{\{[^{}]*\}\}|\$\([^()]*\)|[^\s"'])+""")
 """One value in a text with several, such as the body of a request."""
-_MEMBER = compile_lazily(r"\$\((?:Get-Value|echo) (\$\{\w+\}) (?:\| grep )?(\.\w+)\)")
+_MEMBER = re.compile(r"\$\((?:Get-Value|echo) (\$\{\w+\}) (?:\| grep )?(\.\w+)\)")
 """The translation of `$object.member` in PowerShell."""
-_SPAN = compile_lazily(r"<\([^()]*(?:\([^()]*\)[^()]*)*\)")
+_SPAN = re.compile(r"<\([^()]*(?:\([^()]*\)[^()]*)*\)")
 
 
 @cache_by_text

@@ -1,20 +1,21 @@
 """Find the secrets that a command receives from a file with variables, or from a secret manager."""
 
+import re
+
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.vocabulary.secrets import names_database_login, names_secret_manager
-from auditor.readers.text.regex import compile_lazily
 
-ASSIGNMENT = compile_lazily(r"(?m)^(?:export )?(\w+) ?:?=(.*)$")
-_SELECTS_LINE = compile_lazily(r"""grep(?: -[EFwm1]+)* ['"]?\^?(\w+)=?['"]?(?: |$)""")
-_OWN_TOKEN = compile_lazily(r"ACTIONS_|(?:GH|GITHUB)_TOKEN$")
-_SHORT_LIVED = compile_lazily(r"(?i)(?:(?:access|auth|id)[_-])?token")
+ASSIGNMENT = re.compile(r"(?m)^(?:export )?(\w+) ?:?=(.*)$")
+_SELECTS_LINE = re.compile(r"""grep(?: -[EFwm1]+)* ['"]?\^?(\w+)=?['"]?(?: |$)""")
+_OWN_TOKEN = re.compile(r"ACTIONS_|(?:GH|GITHUB)_TOKEN$")
+_SHORT_LIVED = re.compile(r"(?i)(?:(?:access|auth|id)[_-])?token")
 """Outputs of the actions that log in."""
-_LOGIN = compile_lazily(r"(?i)(?:^|[_-])(?:(?:api|private|secret|access)[_-]?key|pass(?:word|wd)?|secret|token)$")
-_READS_SECRET = compile_lazily(
+_LOGIN = re.compile(r"(?i)(?:^|[_-])(?:(?:api|private|secret|access)[_-]?key|pass(?:word|wd)?|secret|token)$")
+_READS_SECRET = re.compile(
     r"\$\((?:aws (?:secretsmanager|ssm) get-|az keyvault secret show|(?:doppler|infisical) secrets get"
     r"|gcloud secrets versions access|op read|vault kv get)[^()]*(?i:password|token|api.?key)['\"]?[ )]"
 )
-_LOADING_ACTION = compile_lazily(r"(?i)(?:fetch|get|load)[\w-]*secrets|secrets?-?(?:action|fetch|manager)|vault")
+_LOADING_ACTION = re.compile(r"(?i)(?:fetch|get|load)[\w-]*secrets|secrets?-?(?:action|fetch|manager)|vault")
 _HAS_LOADED = "has loaded secrets"
 """Key in `Actions.current`, set when variables can contain secrets that the pipeline does not name."""
 

@@ -1,5 +1,6 @@
 """Keep the arguments and variables of commands, because they can name the target of a deployment."""
 
+import re
 from collections.abc import Iterable, Mapping
 from itertools import takewhile
 
@@ -8,22 +9,21 @@ from auditor.analysis.tools.hooks.ssh.servers import note_containers
 from auditor.analysis.vocabulary.purposes import stages_of_secret
 from auditor.model.facts.actions import UnknownCommand
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 
 MAX_ARGUMENTS = 200
 MAX_INVOCATIONS = 20
 _EDITORS = frozenset({"cp", "ln", "mv", "perl", "sed", "yq"})
 _BUILD_TOOLS = frozenset({"gradle", "gradlew", "mvn", "mvnw", "nix", "sbt", "turbo"})
-_TARGET_VARIABLE = compile_lazily(
+_TARGET_VARIABLE = re.compile(
     r"(?i)(?!(?:NODE|RAILS|RACK|MIX|BABEL|GITHUB)_)(?:\w+_)?(?:ENV|ENVIRONMENT|STAGE|TARGET|DESTINATION|HOST|WORKSPACE|STACK|APP)"
     r"(?:_NAME)?"
 )
-_ALIAS = compile_lazily(r"(?im)^[ \t]*Host (\S+)\n(?:[ \t]*+(?!Host|Match).*\n){0,9}[ \t]*HostName (.+)")
-_STARTS_CONTAINERS = compile_lazily(
+_ALIAS = re.compile(r"(?im)^[ \t]*Host (\S+)\n(?:[ \t]*+(?!Host|Match).*\n){0,9}[ \t]*HostName (.+)")
+_STARTS_CONTAINERS = re.compile(
     r"(?:docker|podman)(?:[ -]compose .*\bup\b| stack deploy| run .*(?<= )(?:-d|--detach|\S+/watchtower)\b)"
 )
-_CHANGES_SERVER = compile_lazily(
+_CHANGES_SERVER = re.compile(
     r"(?:cp|ln|mv|rsync|tar|unzip) .* /(?:opt/[^/ ]+|srv|usr/share/nginx|var/www|www)/\S*$|robocopy |git (?:pull|reset --hard)"
     r"|(?:cp|rsync) .* /opt/[^/ ]+$"  # tools are usually unpacked there
     r"|(?i:dotnet publish .*(?:inetpub| /srv/| /var/www/)|(?:net|nssm|sc)(?:\.exe)? (?:re)?start (?!.*(?:docker|mongo|redis|sql)))"

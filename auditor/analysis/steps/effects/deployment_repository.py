@@ -23,11 +23,10 @@ from auditor.model.ids import local_name, repository_of
 from auditor.model.place import At
 from auditor.readers.text.located import Text
 from auditor.readers.text.references import is_reference, list_references, mask_references
-from auditor.readers.text.regex import compile_lazily
 
-_DEPLOYED = compile_lazily(r"gitops|deploy|infra|manifest|chart|flux|argo|k8s|kube|cluster", re.IGNORECASE)
-_URL = compile_lazily(r"(?:[a-z+]+://[^/]*/|[^/]*@[^/]*:|[\w-]+\.[\w.-]+/(?=.*/))(?:scm/)?")
-_WORD = compile_lazily(r"[A-Za-z][\w-]{2,60}")
+_DEPLOYED = re.compile(r"gitops|deploy|infra|manifest|chart|flux|argo|k8s|kube|cluster", re.IGNORECASE)
+_URL = re.compile(r"(?:[a-z+]+://[^/]*/|[^/]*@[^/]*:|[\w-]+\.[\w.-]+/(?=.*/))(?:scm/)?")
+_WORD = re.compile(r"[A-Za-z][\w-]{2,60}")
 _OWN = ("${{ github.repository }}", "${GITHUB_REPOSITORY}", "$GITHUB_REPOSITORY", "{owner}/{repo}", ":owner/:repo")
 _OWNERS = ("${{ github.repository_owner }}", "${GITHUB_REPOSITORY_OWNER}", "{owner}")
 _OWN_REFS = (
@@ -41,8 +40,8 @@ _OWN_REFS = (
 BRANCH_PUSH = "git push to "
 """The start of the unknown command for the push of a branch that a hosting platform may deploy."""
 _HOSTED_BRANCHES = PRODUCTION_WORDS | {"deploy", "gh-pages", "release", "stable"}
-_CHANGES_BRANCH = compile_lazily(r"forward|merge|push")
-_BRANCH_INPUT = compile_lazily(r"branch|(?:base|destination|into|target|to)(?:[-_]?(?:branch|ref))?")
+_CHANGES_BRANCH = re.compile(r"forward|merge|push")
+_BRANCH_INPUT = re.compile(r"branch|(?:base|destination|into|target|to)(?:[-_]?(?:branch|ref))?")
 _USUAL_BRANCHES = frozenset({"", "main", "master"})
 _MAY_BE_DEFAULT = DEVELOPMENT_WORDS
 """Branches that are named like a stage, but can contain the folders of all stages."""

@@ -1,5 +1,6 @@
 """Record requests that start a workflow of GitHub Actions: `repository_dispatch` and `workflow_dispatch`."""
 
+import re
 from collections.abc import Iterable
 from urllib.parse import unquote
 
@@ -13,13 +14,12 @@ from auditor.model.ids import pipeline_name, remove_label
 from auditor.model.place import At
 from auditor.readers.shell.state import Command
 from auditor.readers.text.references import mask_references
-from auditor.readers.text.regex import compile_lazily
 
 UNKNOWN_NAME = "$"
 """Stands for a repository, workflow or event type that the files do not show."""
-_ENDPOINT = compile_lazily(r"(?:^|/)repos/(.{1,200}?)(?:/actions/workflows/([^/]+))?/dispatches$")
-_FIELD = compile_lazily(r"(?:--?[\w-]+=)?(?:\w+\[)?([\w-]+)\]?=")
-TARGET_KEY = compile_lazily(r"(?i)env|target|stage|tier|cluster|namespace|destination|(?<![a-z])to$")
+_ENDPOINT = re.compile(r"(?:^|/)repos/(.{1,200}?)(?:/actions/workflows/([^/]+))?/dispatches$")
+_FIELD = re.compile(r"(?:--?[\w-]+=)?(?:\w+\[)?([\w-]+)\]?=")
+TARGET_KEY = re.compile(r"(?i)env|target|stage|tier|cluster|namespace|destination|(?<![a-z])to$")
 _MAX_VALUES = 50
 
 

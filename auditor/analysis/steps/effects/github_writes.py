@@ -1,11 +1,12 @@
 """Recognize the commands and API calls that push to GitHub, or that open, approve or merge pull requests."""
 
+import re
+
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import GithubWrite, JobContext
 from auditor.analysis.steps.effects import deployment_repository as repositories
 from auditor.model.facts.machines import AccountAction
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 
 AGENT = "(agent)"
 """Stands for the branch of a coding agent, which can push to any pull request."""
@@ -14,11 +15,9 @@ OTHER_REF = "(other)"
 _AGENTS = frozenset({"aider", "claude", "claude-code", "codex", "copilot", "cursor-agent", "gemini", "opencode"})
 _RELEASE_TOOLS = frozenset({"semantic-release", "release-it", "release-please", "release-plz", "renovate"})
 _GIT_OPTIONS = frozenset({"-C", "-c", "--git-dir", "--work-tree", "-o", "--push-option", "-P", "--prefix"})
-_CHANGES = compile_lazily(
-    r"(?:^| )(?:-X|--method=|--request=)?(?:PUT|POST|PATCH)\b| (?:-[fFd]|--(?:raw-)?field|--input) "
-)
-_GITHUB = compile_lazily(r"(?i)github|\bghe\b|x-access-token")
-_REPOSITORY = compile_lazily(r"\brepos/([\w.-]+/[\w.-]+)/")
+_CHANGES = re.compile(r"(?:^| )(?:-X|--method=|--request=)?(?:PUT|POST|PATCH)\b| (?:-[fFd]|--(?:raw-)?field|--input) ")
+_GITHUB = re.compile(r"(?i)github|\bghe\b|x-access-token")
+_REPOSITORY = re.compile(r"\brepos/([\w.-]+/[\w.-]+)/")
 _REQUESTS: dict[AccountAction, str] = {
     "approve": r"(?s)(?:/reviews|createReview|addPullRequestReview).*\bAPPROVE\b|\bAPPROVE\b.*/reviews|/pending_deployments",
     "auto-merge": r"enablePullRequestAutoMerge",
@@ -26,7 +25,7 @@ _REQUESTS: dict[AccountAction, str] = {
     "open": r"/pulls(?:$|[ '\"])|pulls\.create\(|\bcreatePullRequest\b",
     "push": r"/contents/|/git/refs|/merges\b|createOrUpdateFile|git\.(?:create|update)Ref|createCommitOnBranch",
 }
-_PATTERNS = {action: compile_lazily(pattern) for action, pattern in _REQUESTS.items()}
+_PATTERNS = {action: re.compile(pattern) for action, pattern in _REQUESTS.items()}
 
 
 def list_requests(text: str) -> list[AccountAction]:

@@ -1,15 +1,16 @@
 """Recognize commands that send a message to people: to a chat, by mail, or as an issue or comment."""
 
+import re
+
 from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.analysis.vocabulary.secrets import names_messages
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _MESSENGERS = WordLists(__file__, "messages.yaml").words("messengers")
 _MAILERS = frozenset({"mail", "mailx", "mutt", "sendmail", "msmtp", "swaks", "apprise", "slack", "telegram-send"})
 # The body of a message, such as `{"text": "..."}`. Quotes can be escaped.
-_BODY = compile_lazily(r"[{,]\s*\\?[\"']?(?:text|content|attachments|blocks|embeds)\\?[\"']?\s*:")
-_MARKER = compile_lazily(
+_BODY = re.compile(r"[{,]\s*\\?[\"']?(?:text|content|attachments|blocks|embeds)\\?[\"']?\s*:")
+_MARKER = re.compile(
     r"(?:airbrake|appsignal|honeybadger|rollbar(?:-cli)?) (?:deploys?|notify\S*)(?: |$)|bugsnag-(?:build|cli|source)"
     r"|rake (?:airbrake|bugsnag|honeybadger|rollbar):deploy(?: \w+=|$)|sentry-cli (?:deploys|releases|sourcemaps) "
     r"|newrelic (?:apm |entity )?deployments?\b|datadog-ci (?:deployment mark|dora|sourcemaps)\b"

@@ -6,19 +6,18 @@ from collections.abc import Callable, Mapping
 from itertools import pairwise
 
 from auditor.model.facts.actions import Body
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 
 MAX_DEPTH = 6
 Read = Callable[[str], str | None]
 """Returns the content of a file by its path, None if it is unknown."""
 
-_OPENING = compile_lazily(r"(?<![$\\{])\{(?!\{)")
-_PIPED = compile_lazily(r"^[\s'\"]*\|\s*\.([A-Za-z_][A-Za-z0-9_.]{0,100})\s*['\"]?\s*$")
-_FILTER = compile_lazily(r"^\.(?:[A-Za-z_][A-Za-z0-9_.]{0,100})?$")
-_TEXT = compile_lazily(r'^"([^"$\\]{1,300})"$')
-_TOKEN = compile_lazily(r'"[^"\\]*(?:\\.?[^"\\]*)*"?|[][{}():,]', re.DOTALL)  # a string, a bracket or a separator
-_PLAIN = compile_lazily(r"^[^|+*,{}]*$")
+_OPENING = re.compile(r"(?<![$\\{])\{(?!\{)")
+_PIPED = re.compile(r"^[\s'\"]*\|\s*\.([A-Za-z_][A-Za-z0-9_.]{0,100})\s*['\"]?\s*$")
+_FILTER = re.compile(r"^\.(?:[A-Za-z_][A-Za-z0-9_.]{0,100})?$")
+_TEXT = re.compile(r'^"([^"$\\]{1,300})"$')
+_TOKEN = re.compile(r'"[^"\\]*(?:\\.?[^"\\]*)*"?|[][{}():,]', re.DOTALL)  # a string, a bracket or a separator
+_PLAIN = re.compile(r"^[^|+*,{}]*$")
 
 
 def classify_body(content: str, read: Read) -> Body | None:

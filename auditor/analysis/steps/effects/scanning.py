@@ -1,5 +1,6 @@
 """Record scans and the quality checks that they represent. Plugins and commands use this module."""
 
+import re
 from typing import Any
 
 from msgspec.structs import replace
@@ -9,10 +10,9 @@ from auditor.analysis.steps.images.digest_origin import locate_file
 from auditor.model.facts.actions import Scan
 from auditor.model.place import At
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 
 NO_EXIT = "no exit code is set for findings"
-_REPORT_OPTION = compile_lazily(
+_REPORT_OPTION = re.compile(
     r" (?:--json|--sarif|(?:--audit-level|--exit-code|--format|--output|-o)[ =]\S+|-f (?:json|sarif|table))(?!\S)"
 )
 """An option that does not change what a scanner reads."""

@@ -1,31 +1,31 @@
 """Record published packages and charts, and the build cache that a job shares. Published images are recorded
 elsewhere."""
 
+import re
 from typing import Literal
 
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.model.facts.actions import Upload
 from auditor.model.place import At
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "uploading.yaml")
 
 _GOALS = {
-    **dict.fromkeys(("mvn", "mvnw"), compile_lazily(r"deploy|.*:(?:deploy|deploy-file|perform|publish)")),
+    **dict.fromkeys(("mvn", "mvnw"), re.compile(r"deploy|.*:(?:deploy|deploy-file|perform|publish)")),
     **dict.fromkeys(
         ("gradle", "gradlew"),
-        compile_lazily(r"(?:.*:)?(?:publish(?!.*ToMavenLocal).*|uploadArchives|artifactoryPublish)"),
+        re.compile(r"(?:.*:)?(?:publish(?!.*ToMavenLocal).*|uploadArchives|artifactoryPublish)"),
     ),
-    "fastlane": compile_lazily(r"beta|deliver|internal|pilot|supply|\w*(?:store|testflight)"),
-    "sbt": compile_lazily(r"(?:.*/)?publish(?:Signed)?"),
+    "fastlane": re.compile(r"beta|deliver|internal|pilot|supply|\w*(?:store|testflight)"),
+    "sbt": re.compile(r"(?:.*/)?publish(?:Signed)?"),
 }
 _PACKAGES, _CHARTS = _LISTS.words("package_commands"), _LISTS.words("chart_commands")
 _PROGRAMS = frozenset({*_GOALS, *(phrase.partition(" ")[0] for phrase in _PACKAGES | _CHARTS)})
 _DRY_RUNS = _LISTS.words("dry_run_options")
-_OPTION = compile_lazily(r"([a-z_]+)=([^,]*)")
-_STATEMENT = compile_lazily(r"(?m)(?:^|[;{])[ \t&]*([A-Za-z][^;{}\n]*)")
+_OPTION = re.compile(r"([a-z_]+)=([^,]*)")
+_STATEMENT = re.compile(r"(?m)(?:^|[;{])[ \t&]*([A-Za-z][^;{}\n]*)")
 _STORES = frozenset({"registry", "s3", "azblob", "gcs"})
 
 

@@ -18,17 +18,16 @@ from auditor.readers.shell.printed import BLANK
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.references import mask_references, split_words
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, parse
 
 MAX_TEXT = 256 * 1024
 MAX_EDITED = 4 * 1024 * 1024
 MAX_MATCHES = 40
 MAX_LINE = 500  # for regular expressions with `.*`
-_VARIABLE = compile_lazily(r"\$\{([A-Za-z_][A-Za-z0-9_]*)\}|\$([A-Za-z_][A-Za-z0-9_]*)")
-_ASSIGNMENT = compile_lazily(r"\s*(\.[A-Za-z0-9_.\[\]\"-]{1,200})\s*\|?=\s*(.{1,2000}?)\s*", re.DOTALL)
-_ENVIRONMENT = compile_lazily(r"(?:str)?env\(\s*\$?([A-Za-z_][A-Za-z0-9_]*)\s*\)")
-_STEP = compile_lazily(r"\.\"([^\"]+)\"|\.?([A-Za-z0-9_-]+)|\[(\d{1,3})\]|\[\"([^\"]+)\"\]")
+_VARIABLE = re.compile(r"\$\{([A-Za-z_][A-Za-z0-9_]*)\}|\$([A-Za-z_][A-Za-z0-9_]*)")
+_ASSIGNMENT = re.compile(r"\s*(\.[A-Za-z0-9_.\[\]\"-]{1,200})\s*\|?=\s*(.{1,2000}?)\s*", re.DOTALL)
+_ENVIRONMENT = re.compile(r"(?:str)?env\(\s*\$?([A-Za-z_][A-Za-z0-9_]*)\s*\)")
+_STEP = re.compile(r"\.\"([^\"]+)\"|\.?([A-Za-z0-9_-]+)|\[(\d{1,3})\]|\[\"([^\"]+)\"\]")
 
 
 def read_file(name: str, command: Command, context: JobContext, depth: int = 0) -> str | None:

@@ -1,5 +1,6 @@
 """Record which files a job edits, and the images that it writes to them. A later commit deploys these images."""
 
+import re
 from collections.abc import Iterator
 from posixpath import basename
 
@@ -12,7 +13,6 @@ from auditor.model.facts.actions import ImageSetting
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.references import mask_references
-from auditor.readers.text.regex import compile_lazily
 
 _MAX_EXPRESSION = 4000
 _MAX_EDITS = 200
@@ -22,13 +22,13 @@ _METADATA = {"server.json": "modelcontextprotocol.io/schemas/", "devcontainer.js
 """Name of a file whose image is not deployed -> a text that it must contain."""
 _COPYING = frozenset({"cp", "mv", "rsync"})
 # `s|OLD|NEW|` of sed, also after an address.
-_SUBSTITUTION = compile_lazily(r"(?<![A-Za-z])s([^\w\s\\])((?:\\.|(?!\1)[^\\])*)\1((?:\\.|(?!\1)[^\\])*)\1")
-_GROUP = compile_lazily(r"\\\d")
-_KEY_IN_PATTERN = compile_lazily(r"(?i)(newTag|image_?tag|tag|digest|image)\W{0,4}[:=]")
+_SUBSTITUTION = re.compile(r"(?<![A-Za-z])s([^\w\s\\])((?:\\.|(?!\1)[^\\])*)\1((?:\\.|(?!\1)[^\\])*)\1")
+_GROUP = re.compile(r"\\\d")
+_KEY_IN_PATTERN = re.compile(r"(?i)(newTag|image_?tag|tag|digest|image)\W{0,4}[:=]")
 # `.image.tag = VALUE` of yq, also after `select(...)`.
-_ASSIGNMENT = compile_lazily(r"\.([\w.\[\]-]{1,200})\)?\s*\|?=(?!=)\s*([^|;]+)")
-_ENVIRONMENT = compile_lazily(r"(?:str)?env\(\s*\$?(\w+)\s*\)")
-_CONCATENATION = compile_lazily(r"""["']?\s+\+\s+["']?""")
+_ASSIGNMENT = re.compile(r"\.([\w.\[\]-]{1,200})\)?\s*\|?=(?!=)\s*([^|;]+)")
+_ENVIRONMENT = re.compile(r"(?:str)?env\(\s*\$?(\w+)\s*\)")
+_CONCATENATION = re.compile(r"""["']?\s+\+\s+["']?""")
 
 
 def record_image_edit(command: Command, context: JobContext) -> None:

@@ -24,7 +24,6 @@ from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
 from auditor.readers.text.kustomization_keys import parse_kustomization_file
 from auditor.readers.text.references import split_words
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 from auditor.readers.text.yaml import Node, TextError, parse
 
@@ -36,10 +35,10 @@ _KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 _PATCH_LISTS = ("patches", "patchesJson6902", "patchesStrategicMerge")
 _SUFFIXES = (".json", ".yaml", ".yml")
 _KUSTOMIZE_OPTIONS = frozenset({"-o", "--output", "--load-restrictor", "--helm-command", "--reorder"})
-_REFERENCE = compile_lazily(r"\$\{\{[^{}\n]{0,500}\}\}|\$\{[^{}\n]{0,500}\}|\$\([^()\n]{0,500}\)")
-_HIDDEN = compile_lazily("\ue004([0-9]{1,9})\ue004")
-_PLACEHOLDER = compile_lazily(r"[<_%{#A-Z][^$:/]*")
-_KIND = compile_lazily(r"""(?m)^kind:[ \t]*["']?([^\s"']*)""")
+_REFERENCE = re.compile(r"\$\{\{[^{}\n]{0,500}\}\}|\$\{[^{}\n]{0,500}\}|\$\([^()\n]{0,500}\)")
+_HIDDEN = re.compile("\ue004([0-9]{1,9})\ue004")
+_PLACEHOLDER = re.compile(r"[<_%{#A-Z][^$:/]*")
+_KIND = re.compile(r"""(?m)^kind:[ \t]*["']?([^\s"']*)""")
 _KINDS_WITHOUT_PODS = _LISTS.words("kinds_without_pods")
 _TEMPLATE_IMAGES = "helm.helm_images.template_images"
 

@@ -4,12 +4,11 @@ import fnmatch
 import re
 
 from auditor.readers.text.references import mask_references
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 
 MAX_PARTS = 40
-_SPECIAL = compile_lazily(r"[$*?\[{]")
-_CHOICE = compile_lazily(r"\{([^{}]*,[^{}]*)\}")
+_SPECIAL = re.compile(r"[$*?\[{]")
+_CHOICE = re.compile(r"\{([^{}]*,[^{}]*)\}")
 
 
 def find_references(text: str) -> list[tuple[int, int]]:

@@ -1,5 +1,6 @@
 """Keep the files that a job writes or downloads by their full paths, so that other steps and jobs can find them."""
 
+import re
 from typing import NamedTuple
 
 from msgspec import Struct
@@ -9,10 +10,9 @@ from auditor.analysis.steps.files.workspace import join_path
 from auditor.model.facts.actions import ImageSetting, Scan, Trace
 from auditor.model.place import At
 from auditor.readers.text.references import is_reference
-from auditor.readers.text.regex import compile_lazily
 
-_WORKSPACE = compile_lazily(r"(?:/workspace|\$\{\{ github\.workspace \}\}|\$\{GITHUB_WORKSPACE\}|\$\{PWD\})(?:/|$)")
-_TEMPORARY = compile_lazily(r"\$\{\{ runner\.temp \}\}|\$\{RUNNER_TEMP\}")
+_WORKSPACE = re.compile(r"(?:/workspace|\$\{\{ github\.workspace \}\}|\$\{GITHUB_WORKSPACE\}|\$\{PWD\})(?:/|$)")
+_TEMPORARY = re.compile(r"\$\{\{ runner\.temp \}\}|\$\{RUNNER_TEMP\}")
 
 Parts = tuple[str | tuple[str, Trace], ...]
 """A text for other jobs. A reference that only this job can resolve is replaced by its name and origin."""

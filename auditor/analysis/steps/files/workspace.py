@@ -17,14 +17,13 @@ from auditor.readers.shell.state import Script
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import PRUNED, Unreadable
 from auditor.readers.text.recent_results import Memo
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.unchanged_folder import ListedFile
 from auditor.readers.text.word_lists import WordLists
 from auditor.readers.text.yaml import TextError, decode
 
 _LISTS = WordLists(__file__, "workspace.yaml")
-_DOCKERFILE = compile_lazily("[Dd]ockerfile|Containerfile")
-_COMPOSE_FILE = compile_lazily(r"compose.*\.y.*ml$")
+_DOCKERFILE = re.compile("[Dd]ockerfile|Containerfile")
+_COMPOSE_FILE = re.compile(r"compose.*\.y.*ml$")
 
 MAX_SETTINGS = 512 * 1024
 MAX_SCRIPT = 256 * 1024

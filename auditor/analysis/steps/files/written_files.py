@@ -1,5 +1,6 @@
 """Record which files the commands of a script write."""
 
+import re
 from collections.abc import Mapping
 
 from msgspec.structs import replace
@@ -15,14 +16,13 @@ from auditor.analysis.steps.images.images import UNNAMED_BUILD, record_build
 from auditor.model.facts.actions import Trace
 from auditor.readers.shell.state import Command
 from auditor.readers.text.images import split
-from auditor.readers.text.regex import compile_lazily
 
 MAX_FILES = 500
 _WITH_FILES = frozenset({"cd", "cp", "docker", "mv", "podman", "rm", "touch"})
 """Programs whose operands are evaluated here."""
 _UNPACK = r"(?:(?:bz|xz|z|zstd)?cat|[bg](?:un)?zip2?|(?:un)?(?:pigz|xz|zstd))(?: -[\w-]+)*"
-_PIPED_FILE = compile_lazily(rf"\$\({_UNPACK} ([^|]+)\)")
-_LAST_FILTER = compile_lazily(rf" \| {_UNPACK}\)$")
+_PIPED_FILE = re.compile(rf"\$\({_UNPACK} ([^|]+)\)")
+_LAST_FILTER = re.compile(rf" \| {_UNPACK}\)$")
 _STREAMS = ("/dev/", "${GITHUB_OUTPUT}", "${GITHUB_ENV}", "${GITHUB_STEP_SUMMARY}", "${GITHUB_PATH}")
 
 

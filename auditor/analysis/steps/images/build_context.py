@@ -1,15 +1,16 @@
 """Locate the context of an image build in the repository of the job."""
 
+import re
+
 from msgspec import UNSET, UnsetType
 
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.files.workspace import join_path
-from auditor.readers.text.regex import compile_lazily
 
 GIT_CONTEXT = "{{defaultContext}}"
 """The repository of the run in `docker/build-push-action`, regardless of checkouts. `:FOLDER` can follow."""
-_CURRENT = compile_lazily(r"^\$(?:PWD|\{PWD\}|\(pwd\))(?=/|$)")
-_NO_FOLDER = compile_lazily(r"[$`*:{]|^(?:[-/~]|\.\.(?:/|$)|github\.com/)|\.(?:tar(?:\.\w+)?|tgz|zip)$")
+_CURRENT = re.compile(r"^\$(?:PWD|\{PWD\}|\(pwd\))(?=/|$)")
+_NO_FOLDER = re.compile(r"[$`*:{]|^(?:[-/~]|\.\.(?:/|$)|github\.com/)|\.(?:tar(?:\.\w+)?|tgz|zip)$")
 """A variable, pattern, URL, standard input, archive or path outside of the workspace."""
 
 

@@ -1,26 +1,26 @@
 """Determine whether the digest of an image can reach a deployment. If it cannot, the deployment uses a tag."""
 
+import re
 from collections.abc import Collection, Iterable
 
 from auditor.analysis.steps.context import Actions, Clues
 from auditor.analysis.steps.images.digest_origin import exports_digest
 from auditor.model.facts.actions import Touch, UnknownCommand
 from auditor.readers.text.images import split
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 
-SCRIPT = compile_lazily(r"[\w./-]+\.(?:[cm]?[jt]s|go|php|pl|ps1|py|rb)")
+SCRIPT = re.compile(r"[\w./-]+\.(?:[cm]?[jt]s|go|php|pl|ps1|py|rb)")
 """A script in another language than that of the shell. Its text is searched, but not evaluated."""
-_DIGEST = compile_lazily(
+_DIGEST = re.compile(
     r"(?i)digest|sha256:(?![0-9a-f]{64})|outputs\.(?:imageid|metadata)|metadata-file|tojson\((?:needs|steps)"
 )
-_KEEPS_DIGEST = compile_lazily(r"subject-digest=.*|echo [^\n>|;&`(]*\n?")
+_KEEPS_DIGEST = re.compile(r"subject-digest=.*|echo [^\n>|;&`(]*\n?")
 """An input or a whole script that only attests or prints a digest."""
-_COMPUTED = compile_lazily(r"outputs\.|\$\((?!find |ls )")  # a list of files is no digest
-_SENT_DATA = compile_lazily(r"(?i)digest|sha256|outputs\.|@[\w./$-]+\.json|\$\((?:cat|jq) ")
+_COMPUTED = re.compile(r"outputs\.|\$\((?!find |ls )")  # a list of files is no digest
+_SENT_DATA = re.compile(r"(?i)digest|sha256|outputs\.|@[\w./$-]+\.json|\$\((?:cat|jq) ")
 """Text of one request or server script that can contain a digest. Any output or file content counts."""
-_RESOLVER = compile_lazily(r"(?i)(?<![a-z])(?:bazel|dagger|digest\w*|kbld|ko|pin|resolve|skaffold|werf)(?![a-z])")
-_PRODUCT = compile_lazily(
+_RESOLVER = re.compile(r"(?i)(?<![a-z])(?:bazel|dagger|digest\w*|kbld|ko|pin|resolve|skaffold|werf)(?![a-z])")
+_PRODUCT = re.compile(
     r"\w[\w.-]*/[\w.-]+@\S+$|(?:node|perl|python3?|ruby) -(?:[ce]\b|$| )"
     r"|(?:\$\S+ )?envsubst(?: |$)"  # the variable contains assignments
     r"|(?:caprover|curl|docker|docker-compose|ecs|ecs-deploy|ecspresso|gomplate|j2|jinja2|nomad|render|sshpass)"

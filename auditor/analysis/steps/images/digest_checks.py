@@ -1,5 +1,7 @@
 """Record comparisons of the current digest of a tag with the released digest."""
 
+import re
+
 from auditor.analysis.steps.context import UNRESOLVED, JobContext
 from auditor.analysis.steps.images.digest_origin import digest_origin
 from auditor.analysis.steps.images.registry_lookups import reads_registry
@@ -7,11 +9,10 @@ from auditor.model.facts.actions import DigestCheck
 from auditor.readers.shell.state import Command
 from auditor.readers.text.images import split
 from auditor.readers.text.references import split_words
-from auditor.readers.text.regex import compile_lazily
 
 # Commands that shorten a digest.
-_CUT = compile_lazily(r" \| (?:cut -[cb]|head -c|tail -c|awk [^|]*substr\()")
-_NAMES_DIGEST = compile_lazily(r"(?i)digest|sha256")
+_CUT = re.compile(r" \| (?:cut -[cb]|head -c|tail -c|awk [^|]*substr\()")
+_NAMES_DIGEST = re.compile(r"(?i)digest|sha256")
 _WRONG = {
     "tag": "it compares the current digests of two tags",
     "input": "the expected digest is a variable that is set manually",

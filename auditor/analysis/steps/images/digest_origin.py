@@ -19,7 +19,6 @@ from auditor.readers.shell.printed import AGAIN
 from auditor.readers.shell.state import Command
 from auditor.readers.text.images import is_digest, split
 from auditor.readers.text.references import is_reference, mask_references, split_words
-from auditor.readers.text.regex import compile_lazily
 
 Files = Mapping[str, str]
 NOTHING = Trace(kind="none")
@@ -32,11 +31,11 @@ UNNAMED_PUSH = "unnamed push"
 MAX_DEPTH = 6
 MAX_FILES = 32
 MAX_VALUES = 5000
-_BARE = compile_lazily(r"[0-9a-f]{64}")
-_PIPE = compile_lazily(r" \|\|? ")
-_LINE = compile_lazily(r"(?:export )?([\w-]+)(?:=|: )(.*)")
-_RUN_VARIABLE = compile_lazily(r"\$\{GITHUB_(\w+)\}")
-_CONSTANT = compile_lazily(r"\$\{\{ ((?:github|inputs|vars)\.[\w.-]+) \}\}|\$\{(CI_\w+)\}")  # the same in all steps
+_BARE = re.compile(r"[0-9a-f]{64}")
+_PIPE = re.compile(r" \|\|? ")
+_LINE = re.compile(r"(?:export )?([\w-]+)(?:=|: )(.*)")
+_RUN_VARIABLE = re.compile(r"\$\{GITHUB_(\w+)\}")
+_CONSTANT = re.compile(r"\$\{\{ ((?:github|inputs|vars)\.[\w.-]+) \}\}|\$\{(CI_\w+)\}")  # the same in all steps
 _ARCHIVES = ("docker-archive:", "docker-daemon:", "oci:", "oci-archive:", "dir:")
 _READERS = frozenset({"cat", "head", "tail", "jq", "yq", "grep", "cut", "awk", "sed", "tr", "sort", "xargs"})
 

@@ -1,5 +1,6 @@
 """Record builds and published images. Plugins and commands use this module."""
 
+import re
 from collections.abc import Mapping
 
 from msgspec import UNSET, UnsetType
@@ -15,7 +16,6 @@ from auditor.model.place import At
 from auditor.readers.shell.state import Command
 from auditor.readers.text.images import split
 from auditor.readers.text.references import is_reference
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 BUILD_TOOLS = frozenset({"dotnet", "gradle", "gradlew", "mvn", "mvnw", "sbt"})
@@ -32,10 +32,10 @@ PUSHING_ACTION = "action that pushes at "
 """Prefix of the keys in `Actions.current` for an action whose inputs are not understood. Its location follows."""
 UNNAMED_IMAGE = "${image}"
 """The name of a pushed image that the files do not contain."""
-_LITERAL_TAG = compile_lazily(r"[A-Za-z0-9][\w.-]*")
-_STORED = compile_lazily(r"\$\{\{ *(?:secrets|vars)\.\w+ *\}\}")
+_LITERAL_TAG = re.compile(r"[A-Za-z0-9][\w.-]*")
+_STORED = re.compile(r"\$\{\{ *(?:secrets|vars)\.\w+ *\}\}")
 """A reference that is the same in every run, so that each push moves its tag."""
-_LOCAL_REGISTRY = compile_lazily(r"(?:localhost|127(?:\.[0-9]{1,3}){3}|\[::1\])(?::[^/]*)?/")
+_LOCAL_REGISTRY = re.compile(r"(?:localhost|127(?:\.[0-9]{1,3}){3}|\[::1\])(?::[^/]*)?/")
 """A registry on the machine of the job, as tests use it. Its images are not published."""
 
 

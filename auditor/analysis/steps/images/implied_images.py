@@ -1,5 +1,6 @@
 """Find the images of deployments that do not set one with a known option."""
 
+import re
 from collections.abc import Collection, Iterable, Mapping
 
 from msgspec import UNSET
@@ -23,48 +24,45 @@ from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
 from auditor.readers.text.located import Text
 from auditor.readers.text.references import split_words
-from auditor.readers.text.regex import compile_lazily
 
-_TAG_INPUT = compile_lazily(r"(?:docker|container|image|(?:docker|container)image)tag|imageversion")
-_IMAGE_INPUT = compile_lazily(r"(?:app|container|deploy|docker|ecr|new){0,2}image(?:name|path|ref|reference|uri|url)?")
-_REPOSITORY_INPUT = compile_lazily(r"(?:container|docker|ecr|image)repo(?:sitory)?(?:name)?")
-_IMAGE_VALUE = compile_lazily(r"(?<![\w.])[\w.]{0,80}image\.(?:digest|tag)=(?:\$\{\{.{0,200}?\}\}|[^\s,])+")
-NAMES_IMAGE_PUSH = compile_lazily(
+_TAG_INPUT = re.compile(r"(?:docker|container|image|(?:docker|container)image)tag|imageversion")
+_IMAGE_INPUT = re.compile(r"(?:app|container|deploy|docker|ecr|new){0,2}image(?:name|path|ref|reference|uri|url)?")
+_REPOSITORY_INPUT = re.compile(r"(?:container|docker|ecr|image)repo(?:sitory)?(?:name)?")
+_IMAGE_VALUE = re.compile(r"(?<![\w.])[\w.]{0,80}image\.(?:digest|tag)=(?:\$\{\{.{0,200}?\}\}|[^\s,])+")
+NAMES_IMAGE_PUSH = re.compile(
     r"(?i)build.*push|(?:build|push|publish).*(?:container|docker|\becr|image)"
     r"|(?:container|docker|\becr|image).*(?:build|push|publish)"
     r"|^(?:docker-?hub|docker|ghcr)\.ya?ml$"
 )
-_NAMES_BUILD = compile_lazily(r"(?i)[^/]*/\S*/[^/]*(?:build|package)[^/]*@.*|[^/]*/[^/]*build[^/]*@.*")
+_NAMES_BUILD = re.compile(r"(?i)[^/]*/\S*/[^/]*(?:build|package)[^/]*@.*|[^/]*/[^/]*build[^/]*@.*")
 """An action or called workflow whose own name indicates a build."""
-_REGISTRY_INPUT = compile_lazily(r"ecr|passw|push|registry|role|token")
-_PUSH_SWITCH = compile_lazily(r"(?i)(?:publish|push)(?:[-_]?images?(?:_and_stages)?)?")
-_BUILD_INPUT = compile_lazily(r"(?:build|push)(?:[-_]images?)?|create[-_]tag")
-_SCANNER_INPUT = compile_lazily(r"(?:(?:enable|run)[-_])?(?:anchore|grype|scan|snyk|trivy)(?![a-z])")
-_OTHER_JOBS = compile_lazily(r"(?i)\b(?:env|inputs|needs|vars)[.\[]|github\.event\b|outputs|artifact|download|restore")
-_GITHUB_CLIENT = compile_lazily(r"\bgh (?:api|release|secret|variable|workflow) ")
-_LITERAL_IMAGE = compile_lazily(r"[\w.-]+/[\w./-]+:[\w.-]+")
-_OWN_MODULE = compile_lazily(r"""(?:from |require\()["']?\.|require_relative""")
-_IMAGE_TOOL = compile_lazily(r"buildah|docker(?!file|ignore)|nerdctl|podman")
-_LOGIN = compile_lazily(r"""(?:docker|podman)["', \[]{1,6}login\b""")
-_PUSH = compile_lazily(r"""(?<!git)[ "'-]push\b|images?\.push\(""")
-_BUILD = compile_lazily(r"""[ "'-]build\b|images?\.build\(""")
-_PARSED = compile_lazily(r"\.(?:[cm]?[jt]s|py)$")
-_SUPPLY_CHAIN = compile_lazily(
-    r"(?i)attest|cosign|digest|grype|provenance|sbom|snyk|trivy|(?<![a-z])(?:scan|sign(?!al))"
-)
-_NO_PUSH = compile_lazily(r"--(?:build-only|dry-?run|no-push|skip-push)")
-_DISABLED_PUSH = compile_lazily(r"--(?:docker-|image-)?(?:publish|push|upload)=false")
-_STATIC_SITE = compile_lazily(r"(?<![a-z])(?:assets|cdn|docs|frontend|pages|s3|static|storybook|website)(?![a-z])")
-_ONLY_PULLS = compile_lazily(r"(?:cd|echo|set|docker login|(docker(?:[ -]compose(?: -\S+ \S+)*)? pull))(?: |$)")
+_REGISTRY_INPUT = re.compile(r"ecr|passw|push|registry|role|token")
+_PUSH_SWITCH = re.compile(r"(?i)(?:publish|push)(?:[-_]?images?(?:_and_stages)?)?")
+_BUILD_INPUT = re.compile(r"(?:build|push)(?:[-_]images?)?|create[-_]tag")
+_SCANNER_INPUT = re.compile(r"(?:(?:enable|run)[-_])?(?:anchore|grype|scan|snyk|trivy)(?![a-z])")
+_OTHER_JOBS = re.compile(r"(?i)\b(?:env|inputs|needs|vars)[.\[]|github\.event\b|outputs|artifact|download|restore")
+_GITHUB_CLIENT = re.compile(r"\bgh (?:api|release|secret|variable|workflow) ")
+_LITERAL_IMAGE = re.compile(r"[\w.-]+/[\w./-]+:[\w.-]+")
+_OWN_MODULE = re.compile(r"""(?:from |require\()["']?\.|require_relative""")
+_IMAGE_TOOL = re.compile(r"buildah|docker(?!file|ignore)|nerdctl|podman")
+_LOGIN = re.compile(r"""(?:docker|podman)["', \[]{1,6}login\b""")
+_PUSH = re.compile(r"""(?<!git)[ "'-]push\b|images?\.push\(""")
+_BUILD = re.compile(r"""[ "'-]build\b|images?\.build\(""")
+_PARSED = re.compile(r"\.(?:[cm]?[jt]s|py)$")
+_SUPPLY_CHAIN = re.compile(r"(?i)attest|cosign|digest|grype|provenance|sbom|snyk|trivy|(?<![a-z])(?:scan|sign(?!al))")
+_NO_PUSH = re.compile(r"--(?:build-only|dry-?run|no-push|skip-push)")
+_DISABLED_PUSH = re.compile(r"--(?:docker-|image-)?(?:publish|push|upload)=false")
+_STATIC_SITE = re.compile(r"(?<![a-z])(?:assets|cdn|docs|frontend|pages|s3|static|storybook|website)(?![a-z])")
+_ONLY_PULLS = re.compile(r"(?:cd|echo|set|docker login|(docker(?:[ -]compose(?: -\S+ \S+)*)? pull))(?: |$)")
 _STARTING_TOOLS = frozenset({"ansible", "docker", "ecspresso", "nomad", "ssh"})
-_TEMPLATE_TOOL = compile_lazily(r"\b(?:aws|az|azure|cdk|dokku|dotnet|git|pm2|pulumi|sam|serverless|terraform)\b")
+_TEMPLATE_TOOL = re.compile(r"\b(?:aws|az|azure|cdk|dokku|dotnet|git|pm2|pulumi|sam|serverless|terraform)\b")
 """Tools that can look up a digest or deploy code without an image."""
-_APP_RESTART = compile_lazily(r"az (?:functionapp|webapp) restart")
+_APP_RESTART = re.compile(r"az (?:functionapp|webapp) restart")
 _REMOVALS = frozenset({"-destroy", "-refresh-only", "delete", "destroy", "import", "refresh", "state"})
-_TARGET_INPUT = compile_lazily(r"(?i)(?:build|docker|dockerfile|image)[-_]?(?:stage|target)")
+_TARGET_INPUT = re.compile(r"(?i)(?:build|docker|dockerfile|image)[-_]?(?:stage|target)")
 _TEST_TARGETS = DEVELOPMENT_WORDS | {"ci", "debug", "devcontainer", "e2e", "lint", "test", "tests"}
 MAX_INPUT = 8192
-_SEPARATOR = compile_lazily(r"[-_.]")
+_SEPARATOR = re.compile(r"[-_.]")
 
 
 def find_input_images(command: Command, inputs: Mapping[str, Text], context: JobContext) -> list[ImageSetting]:

@@ -1,5 +1,6 @@
 """Recognize deployments that receive the tag of an image, but not its digest."""
 
+import re
 from collections.abc import Collection
 from itertools import pairwise
 
@@ -7,11 +8,10 @@ from auditor.model.facts.actions import ImageSetting, Publish, Trace
 from auditor.model.place import At
 from auditor.readers.text.images import split
 from auditor.readers.text.references import mask_references
-from auditor.readers.text.regex import compile_lazily
 
-_TAG_KEY = compile_lazily(r"(?i)-{0,2}(?:[\w.:-]{0,60}(?:container|docker|image)[-_.]?(?:name[-_.]?)?)?tag")
-_IMAGE_OPTION = compile_lazily(r"--(?:(?:container|docker)[-_])?image(?:[-_](?:ref|tag|uri|url))?|--docker[-_]tag")
-_TAG_FIELD = compile_lazily(r'(?i)\b(\w{0,60}tag)(?:=|" ?: ?")(\$[^"&]{1,200})')
+_TAG_KEY = re.compile(r"(?i)-{0,2}(?:[\w.:-]{0,60}(?:container|docker|image)[-_.]?(?:name[-_.]?)?)?tag")
+_IMAGE_OPTION = re.compile(r"--(?:(?:container|docker)[-_])?image(?:[-_](?:ref|tag|uri|url))?|--docker[-_]tag")
+_TAG_FIELD = re.compile(r'(?i)\b(\w{0,60}tag)(?:=|" ?: ?")(\$[^"&]{1,200})')
 _FLAGS = frozenset({"--detach", "--force", "--rm", "--wait", "--yes"})
 """Options without a value, which an image can follow."""
 _REF_NAMES = (
@@ -20,7 +20,7 @@ _REF_NAMES = (
     "${GITHUB_REF_NAME#v}",
     "${{ github.event.release.tag_name }}",
 )
-_DIGEST = compile_lazily(r"(?i)digest|sha256|@")
+_DIGEST = re.compile(r"(?i)digest|sha256|@")
 
 
 def find_passed_tag(arguments: list[str], publishes: list[Publish], *, needs_proof: bool) -> tuple[str, str] | None:

@@ -1,20 +1,20 @@
 """Recognize commands that read a digest from a registry, and return the image that they look up."""
 
 import itertools
+import re
 
 from auditor.analysis.steps import options
 from auditor.readers.text.references import mask_references
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LOOKUPS = WordLists(__file__, "registry_lookups.yaml").mapping("lookups")
-_CLOUD_REGISTRY = compile_lazily(
+_CLOUD_REGISTRY = re.compile(
     r"gcloud (?:artifacts docker|container) images describe |aws ecr (?:describe-images|batch-get-image) "
     r"|az acr (?:repository show|manifest show-metadata) "
 )
 _CLOUD_OPTIONS = frozenset({"--repository-name", "--image-ids", "--image", "-t", "--name", "-n"})
 _ENGINES = frozenset({"docker", "podman", "nerdctl"})
-_IMAGE_ID = compile_lazily(r"\.(?:Id|ID|Labels)\b|\.config\.digest|\bimages (?:\S+ )?(?:-q|--quiet)\b")
+_IMAGE_ID = re.compile(r"\.(?:Id|ID|Labels)\b|\.config\.digest|\bimages (?:\S+ )?(?:-q|--quiet)\b")
 
 
 def program_name(words: list[str]) -> str:

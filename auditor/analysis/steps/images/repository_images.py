@@ -1,5 +1,6 @@
 """Connect deployments with the images of jobs that they do not depend on, such as those of another workflow."""
 
+import re
 from collections.abc import Collection, Iterable
 
 from msgspec import Struct
@@ -10,10 +11,9 @@ from auditor.analysis.steps.images.digest_access import may_look_up_digest, run_
 from auditor.analysis.steps.images.implied_images import add_only_tag, add_option_images, add_passed_tags, with_tag
 from auditor.model.facts.actions import Publish
 from auditor.model.ids import local_name, remove_label
-from auditor.readers.text.regex import compile_lazily
 
-_WORD = compile_lazily(r"[a-z]+")
-_INFRASTRUCTURE = compile_lazily(
+_WORD = re.compile(r"[a-z]+")
+_INFRASTRUCTURE = re.compile(
     r"(?i)(?<![a-z])(?:caddy|database|db|grafana|infra|infrastructure|ingress|logging|monitoring|nginx|observability"
     r"|postgres|prometheus|proxy|redis|runners?|traefik)(?![a-z])"
 )

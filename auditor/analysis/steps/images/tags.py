@@ -7,16 +7,15 @@ from auditor.analysis.steps.context import UNRESOLVED, JobContext, Reference, Ta
 from auditor.analysis.vocabulary.stages import STAGE_WORDS
 from auditor.readers.text.images import split
 from auditor.readers.text.references import is_reference, mask_references, split_words
-from auditor.readers.text.regex import compile_lazily
 
-_MOVING = compile_lazily(
+_MOVING = re.compile(
     r"(?i)(?:.*[-_.])?(?:latest|stable|edge|nightly|snapshot|current|lts)|main|master|trunk|next|release|v?\d+(?:\.\d+)?"
 )
-_VERSION = compile_lazily(r"v?\d+\.\d+\.\d+(?:\.\d+)?(?:\+[0-9A-Za-z.]+)?")
-_PRERELEASE = compile_lazily(r"(?:[a-z]+[-_.])?v?\d+\.\d+\.\d+(?:[-_.].+)?", re.IGNORECASE)
-_COMMIT = compile_lazily(r"(?:.*[-_.])?(?=[0-9a-f]*\d)[0-9a-f]{7,40}")
-_PULL_REQUEST = compile_lazily(r"(?:pr|pull|mr)[-_.]?\d+.*", re.IGNORECASE)
-_TEMPLATE = compile_lazily(r"(?<!\$)\{\{(\w+)\}\}")
+_VERSION = re.compile(r"v?\d+\.\d+\.\d+(?:\.\d+)?(?:\+[0-9A-Za-z.]+)?")
+_PRERELEASE = re.compile(r"(?:[a-z]+[-_.])?v?\d+\.\d+\.\d+(?:[-_.].+)?", re.IGNORECASE)
+_COMMIT = re.compile(r"(?:.*[-_.])?(?=[0-9a-f]*\d)[0-9a-f]{7,40}")
+_PULL_REQUEST = re.compile(r"(?:pr|pull|mr)[-_.]?\d+.*", re.IGNORECASE)
+_TEMPLATE = re.compile(r"(?<!\$)\{\{(\w+)\}\}")
 # Names in the templates of tools that create tags, such as `{{major}}.{{minor}}` -> type of the tag.
 _TEMPLATES: dict[str, TagKind] = {
     "number": "pull_request",
@@ -24,23 +23,23 @@ _TEMPLATES: dict[str, TagKind] = {
     **dict.fromkeys(("version", "raw", "tag", "patch", "match"), "release"),
     **dict.fromkeys(("major", "minor", "branch", "base_ref"), "moving"),
 }
-_RELEASES = compile_lazily(r"TAG|VERSION|RELEASE|SEMVER|^NEXT$", re.IGNORECASE)
-_COMMITS = compile_lazily(r"SHA\b|SHA$|COMMIT(?!.*(?:BRANCH|TAG|MESSAGE|AUTHOR|REF))|REVISION|GIT_HASH", re.IGNORECASE)
-_COMMIT_TAG = compile_lazily(r"(?:^|[-_.])SHA[-_]?TAG$|TAG[-_]?SHA$", re.IGNORECASE)
-_PRINTS_COMMIT = compile_lazily(
+_RELEASES = re.compile(r"TAG|VERSION|RELEASE|SEMVER|^NEXT$", re.IGNORECASE)
+_COMMITS = re.compile(r"SHA\b|SHA$|COMMIT(?!.*(?:BRANCH|TAG|MESSAGE|AUTHOR|REF))|REVISION|GIT_HASH", re.IGNORECASE)
+_COMMIT_TAG = re.compile(r"(?:^|[-_.])SHA[-_]?TAG$|TAG[-_]?SHA$", re.IGNORECASE)
+_PRINTS_COMMIT = re.compile(
     r"rev-parse|git log|git show [^|)]{0,80}%[Hh]|git rev-list (?:-1|-n ?1|--max-count=1) HEAD"
     r"|(?:github\.|head[._]|commit_)sha|head_commit\.id|GITHUB_SHA"
 )
-_COMMAND = compile_lazily(r"\$\([^()]*\)")
-_FILTERED = compile_lazily(r"\$\(echo (\$\{\{[^{}]*\}\}|\$\{\w+\}) \| (?:cut|sed|tr) [^$]*\)")
-_COUNTER = compile_lazily(r"(?i)\$\(date |run_(?:id|number)")
-_TAGGED_IMAGE = compile_lazily(r"\w[\w.-]*(?:(?::\d+)?/[\w./-]+)?:[\w.-]+")
-_OUTPUT_OWNER = compile_lazily(r"\b(?:jobs|needs|steps)\.[\w/ -]{1,200}\.outputs\.")
+_COMMAND = re.compile(r"\$\([^()]*\)")
+_FILTERED = re.compile(r"\$\(echo (\$\{\{[^{}]*\}\}|\$\{\w+\}) \| (?:cut|sed|tr) [^$]*\)")
+_COUNTER = re.compile(r"(?i)\$\(date |run_(?:id|number)")
+_TAGGED_IMAGE = re.compile(r"\w[\w.-]*(?:(?::\d+)?/[\w./-]+)?:[\w.-]+")
+_OUTPUT_OWNER = re.compile(r"\b(?:jobs|needs|steps)\.[\w/ -]{1,200}\.outputs\.")
 """The ID of a step or job, such as `get-version`, does not show what its outputs contain."""
-_BRANCHES = compile_lazily(r"BRANCH|REF_NAME|REF_SLUG|_REF$", re.IGNORECASE)
+_BRANCHES = re.compile(r"BRANCH|REF_NAME|REF_SLUG|_REF$", re.IGNORECASE)
 _MAX_DEPTH = 4
-_DEFAULT = compile_lazily(r"\$\{(\w+):?[-=]([\w.-]+)\}")
-_OF_RUN = compile_lazily(
+_DEFAULT = re.compile(r"\$\{(\w+):?[-=]([\w.-]+)\}")
+_OF_RUN = re.compile(
     r"(?i)branch|commit|uuid|random|timestamp|(?<![a-z])(?:date(?:time)?|hash|id|now|num|number|ref|sha|slug|time)(?![a-z])"
 )
 """Words for values that describe a run. They are neither `latest` nor a version."""

@@ -5,6 +5,7 @@ description, each Git reference among its arguments counts.
 """
 
 import posixpath
+import re
 from collections.abc import Collection, Iterable, Iterator
 from contextlib import suppress
 
@@ -23,22 +24,21 @@ from auditor.model.facts.inputs import Input
 from auditor.model.ids import repository_of
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
 MAX_LAUNCHERS = 5
 MAX_PARENTS = 3
 _WITHOUT_CODE = frozenset({"check", "none", "observe", "scan"})
 """Effects with which a user states that a command does not run or deploy its arguments."""
-_PACKAGE_FILE = compile_lazily(r"https?://[^?#]*\.(?:bz2|gem|gz|[jt]s|py|tgz|whl|xz|zip)(?:[?#].*)?")
-_CHECKSUM = compile_lazily(r"#sha(?:256|384|512)=[0-9a-f]{64}")
-_OBJECT = compile_lazily(r"(?i)bucket=([^,]+)|key=([^,]+)")
-_S3_ADDRESS = compile_lazily(r"^https://(?:([^/]+)\.s3[^/]*|s3[^/]*)\.amazonaws\.com/")
-_VARIABLE = compile_lazily(r"\$\{\{ ?vars\.(\w+) ?\}\}")
-_SHELL_VARIABLE = compile_lazily(r"\$\{(\w+)\}")
-_REMOTE = compile_lazily(r"(?:https?|s3|gs|oci)://(?!localhost\b|127\.0\.0\.1)")
-_LISTED_PACKAGE = compile_lazily(r"(?m)^[^#\n]*?(git\+\S+)")
-_DEPENDENCIES = compile_lazily(r'"(?:d|devD|optionalD)ependencies"\s*:\s*\{([^{}]*)')
-_REMOTE_VALUE = compile_lazily(r':\s*"((?:git[+:@]|git(?:hub|lab):|https?:|[\w-]+/)[^"]+)"')
+_PACKAGE_FILE = re.compile(r"https?://[^?#]*\.(?:bz2|gem|gz|[jt]s|py|tgz|whl|xz|zip)(?:[?#].*)?")
+_CHECKSUM = re.compile(r"#sha(?:256|384|512)=[0-9a-f]{64}")
+_OBJECT = re.compile(r"(?i)bucket=([^,]+)|key=([^,]+)")
+_S3_ADDRESS = re.compile(r"^https://(?:([^/]+)\.s3[^/]*|s3[^/]*)\.amazonaws\.com/")
+_VARIABLE = re.compile(r"\$\{\{ ?vars\.(\w+) ?\}\}")
+_SHELL_VARIABLE = re.compile(r"\$\{(\w+)\}")
+_REMOTE = re.compile(r"(?:https?|s3|gs|oci)://(?!localhost\b|127\.0\.0\.1)")
+_LISTED_PACKAGE = re.compile(r"(?m)^[^#\n]*?(git\+\S+)")
+_DEPENDENCIES = re.compile(r'"(?:d|devD|optionalD)ependencies"\s*:\s*\{([^{}]*)')
+_REMOTE_VALUE = re.compile(r':\s*"((?:git[+:@]|git(?:hub|lab):|https?:|[\w-]+/)[^"]+)"')
 
 
 def record_arguments(command: Command, context: JobContext) -> None:

@@ -1,6 +1,7 @@
 """Track the code that a job checks out in addition to its own commit, and convert it to inputs."""
 
 import posixpath
+import re
 from collections.abc import Iterable, Iterator, Sequence
 
 from msgspec import Struct
@@ -31,16 +32,15 @@ from auditor.model.facts.inputs import Input, InputOrigin, InputType
 from auditor.model.ids import repository_of
 from auditor.model.place import At
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
 NEWEST_TAG = plain("refs/tags/*")
-_COMMIT = compile_lazily(r"[0-9a-f]{40}|[0-9a-f]{64}")
-_OWN = compile_lazily(r"\$\{\{ own:(\S*) \}\}")
-_PREFIX = compile_lazily(r"^\+?(?:refs/remotes/)?(?:origin/)?")
-_ANCESTOR = compile_lazily(r"(?:[~^]\d*|\^\{\w*\})+$")
-_FILE = compile_lazily(r"^(?!refs/)(?:\.|.*(?:/$|\*|\.[a-z]{2,5}$))")
-_HOST = compile_lazily(r"(?:[a-z+]+://(?:[^/]*@)?|[\w-]+@)([\w.-]+)[:/]")
-_MAIN_BRANCH = compile_lazily(r"(?:refs/remotes/)?origin/(?:HEAD|main|master)")
+_COMMIT = re.compile(r"[0-9a-f]{40}|[0-9a-f]{64}")
+_OWN = re.compile(r"\$\{\{ own:(\S*) \}\}")
+_PREFIX = re.compile(r"^\+?(?:refs/remotes/)?(?:origin/)?")
+_ANCESTOR = re.compile(r"(?:[~^]\d*|\^\{\w*\})+$")
+_FILE = re.compile(r"^(?!refs/)(?:\.|.*(?:/$|\*|\.[a-z]{2,5}$))")
+_HOST = re.compile(r"(?:[a-z+]+://(?:[^/]*@)?|[\w-]+@)([\w.-]+)[:/]")
+_MAIN_BRANCH = re.compile(r"(?:refs/remotes/)?origin/(?:HEAD|main|master)")
 _CREATING = ("-b", "-B", "-c", "--create", "--orphan")
 _REDIRECTED = "it is unknown whether the values that the step selects for forks lead to production"
 OutsiderRuns = dict[int, str]

@@ -1,6 +1,7 @@
 """Record the downloads that a job runs or applies."""
 
 import posixpath
+import re
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
 
@@ -26,25 +27,24 @@ from auditor.analysis.steps.inputs.verifications import list_file_verifications
 from auditor.model.facts.inputs import Input
 from auditor.model.place import At
 from auditor.readers.shell.state import Command, State
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 MAX_DOWNLOADS = 50
 _LISTS = WordLists(__file__, "downloads.yaml")
 _CURL, _WGET, _GH = _LISTS.words("curl_options"), _LISTS.words("wget_options"), _LISTS.words("gh_options")
 _READERS, _NEUTRAL, _APPLIERS = _LISTS.words("readers"), _LISTS.words("neutral"), _LISTS.words("appliers")
-_INTERPRETER = compile_lazily(r"python[\d.]*|node|ruby|perl|php|pwsh")
-_DATA = compile_lazily(
+_INTERPRETER = re.compile(r"python[\d.]*|node|ruby|perl|php|pwsh")
+_DATA = re.compile(
     r"(?i)\.(?:asc|crt|csv|gpg|html?|json|key|list|log|md|pem|pub|sha\d+\w*|sig|txt|xml)$|sums?$|config$"
 )
-_PROOF = compile_lazily(r"(?i)\.(?:asc|pem|sha\d+\w*|sig)$|sums?(?:\.txt)?$")
-_LOCAL = compile_lazily(r"(?:\w+://)?(?:localhost|127\.0\.0\.1|0\.0\.0\.0)\b")
+_PROOF = re.compile(r"(?i)\.(?:asc|pem|sha\d+\w*|sig)$|sums?(?:\.txt)?$")
+_LOCAL = re.compile(r"(?:\w+://)?(?:localhost|127\.0\.0\.1|0\.0\.0\.0)\b")
 _OF_REQUESTS = ("-d", "--data", "--json", "-F", "--form", "-X", "--request", "-w", "--write-out")
 """Options of curl for requests whose response is usually only a status."""
-_SEPARATOR = compile_lazily(r"""[\s=@<()'"*]+""")
-_POWERSHELL = compile_lazily(r"(?i)\b(?:iex|Invoke-Expression|OutFile|DownloadFile)\b")
-_SEARCH = compile_lazily(r"\$\(gh run list .*")
-_BRANCH = compile_lazily(r"""\s(?:--branch|-b|--commit|-c)[ =]['"]?(\$\{.*?\}\}?|[\w./-]+)""")
+_SEPARATOR = re.compile(r"""[\s=@<()'"*]+""")
+_POWERSHELL = re.compile(r"(?i)\b(?:iex|Invoke-Expression|OutFile|DownloadFile)\b")
+_SEARCH = re.compile(r"\$\(gh run list .*")
+_BRANCH = re.compile(r"""\s(?:--branch|-b|--commit|-c)[ =]['"]?(\$\{.*?\}\}?|[\w./-]+)""")
 
 
 def record_downloads(state: State, context: JobContext) -> None:

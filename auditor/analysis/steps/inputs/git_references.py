@@ -1,5 +1,7 @@
 """Recognize the spellings of a Git reference in an argument, such as `git+URL@REF` and `github:OWNER/NAME#REF`."""
 
+import re
+
 from msgspec.structs import replace
 
 from auditor.analysis.steps.context import remove_marks
@@ -8,21 +10,20 @@ from auditor.analysis.vocabulary.unknown_inputs import explain_input
 from auditor.model.facts.inputs import Input
 from auditor.model.place import At
 from auditor.readers.text.references import mask_references
-from auditor.readers.text.regex import compile_lazily
 
 MAX_LENGTH = 1000
-_OWN_REPOSITORY = compile_lazily(r"\$\{\{ ?github\.repository ?\}\}|\$\{?GITHUB_REPOSITORY\b\}?")
-_OWN_OWNER = compile_lazily(r"\$\{\{ ?github\.repository_owner ?\}\}|\$\{?GITHUB_REPOSITORY_OWNER\}?")
-_LABEL = compile_lazily(r"^(?:--?[\w-]+=)?(?:@?[\w./,\[\]-]+ ?[@=] ?(?=git\+|git(?:hub|lab):|https?://))?")
+_OWN_REPOSITORY = re.compile(r"\$\{\{ ?github\.repository ?\}\}|\$\{?GITHUB_REPOSITORY\b\}?")
+_OWN_OWNER = re.compile(r"\$\{\{ ?github\.repository_owner ?\}\}|\$\{?GITHUB_REPOSITORY_OWNER\}?")
+_LABEL = re.compile(r"^(?:--?[\w-]+=)?(?:@?[\w./,\[\]-]+ ?[@=] ?(?=git\+|git(?:hub|lab):|https?://))?")
 """An option, and the name of a package before its address."""
-_URL = compile_lazily(r"(git\+|git::)?(?:(\w+)://(?:[^/]*@)?|(git)@)([^/:]+)(?::\d+)?[:/]([^@#?]+)(.*)")
-_SHORT = compile_lazily(r"(github|gh|gitlab|bitbucket):([^/]+/[^/@#?]+)(.*)")
-_MODULE = compile_lazily(r"()([a-z\d-]+(?:\.[a-z\d-]+)+)/([^@#?:]+)(@.+)")
-_BARE = compile_lazily(r"([^\s/@#?:.~=]+/[^\s/@#?:=]+)((?:/[^\s@#?:]*)?[@#]\S+)?")
-_QUERY = compile_lazily(r"[?&](rev|ref|tag|branch)=([^&#]+)")
-_VERSION = compile_lazily(r"v?\d+(?:\.[\dx]+)*(?:[-+][\w.-]+)?|latest")
-_MODULE_COMMIT = compile_lazily(r"(?:v[\w.-]+\d{14}-)?[0-9a-f]{12,40}")
-_DIGEST = compile_lazily(r"sha(?:256|512):|\$\(|.*\.outputs\.")
+_URL = re.compile(r"(git\+|git::)?(?:(\w+)://(?:[^/]*@)?|(git)@)([^/:]+)(?::\d+)?[:/]([^@#?]+)(.*)")
+_SHORT = re.compile(r"(github|gh|gitlab|bitbucket):([^/]+/[^/@#?]+)(.*)")
+_MODULE = re.compile(r"()([a-z\d-]+(?:\.[a-z\d-]+)+)/([^@#?:]+)(@.+)")
+_BARE = re.compile(r"([^\s/@#?:.~=]+/[^\s/@#?:=]+)((?:/[^\s@#?:]*)?[@#]\S+)?")
+_QUERY = re.compile(r"[?&](rev|ref|tag|branch)=([^&#]+)")
+_VERSION = re.compile(r"v?\d+(?:\.[\dx]+)*(?:[-+][\w.-]+)?|latest")
+_MODULE_COMMIT = re.compile(r"(?:v[\w.-]+\d{14}-)?[0-9a-f]{12,40}")
+_DIGEST = re.compile(r"sha(?:256|512):|\$\(|.*\.outputs\.")
 """After `OWNER/NAME@`, the digest of an image, or a value that the run computes."""
 _HOSTS = {"bitbucket": "bitbucket.org", "gh": "github.com", "github": "github.com", "gitlab": "gitlab.com"}
 

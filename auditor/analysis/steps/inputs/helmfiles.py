@@ -1,6 +1,7 @@
 """Record the remote charts, values and further helmfiles that a helmfile applies."""
 
 import posixpath
+import re
 from collections.abc import Iterator
 from contextlib import suppress
 
@@ -15,15 +16,14 @@ from auditor.model.ids import repository_of
 from auditor.readers.shell.state import Command
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError
 
 MAX_FILES = 100
 _DEFAULTS = ("helmfile.yaml", "helmfile.yaml.gotmpl", "helmfile.d")
-_GIT = compile_lazily(r"""(?m)^[^#\n]*?(git(?:::|\+)(?:\{\{[^{}\n]*\}\}|[^\s"'])+)""")
-_TEMPLATE = compile_lazily(r"\{\{[^{}\n]*\}\}")
-_INCLUDES = compile_lazily(r"(?m)^(?:helmfiles|bases):(.*(?:\n[ \t#-].*|\n(?=\n))*)")
-_PATH = compile_lazily(r"(?<![^\s\"'\[])[\w./*-]+\.(?:ya?ml|gotmpl)\b")
+_GIT = re.compile(r"""(?m)^[^#\n]*?(git(?:::|\+)(?:\{\{[^{}\n]*\}\}|[^\s"'])+)""")
+_TEMPLATE = re.compile(r"\{\{[^{}\n]*\}\}")
+_INCLUDES = re.compile(r"(?m)^(?:helmfiles|bases):(.*(?:\n[ \t#-].*|\n(?=\n))*)")
+_PATH = re.compile(r"(?<![^\s\"'\[])[\w./*-]+\.(?:ya?ml|gotmpl)\b")
 
 
 def record_helmfiles(names: list[str], command: Command, context: JobContext) -> None:

@@ -26,13 +26,12 @@ from auditor.model.facts.inputs import Input, InputType
 from auditor.model.place import At
 from auditor.readers.text.images import split
 from auditor.readers.text.references import is_reference, split_words
-from auditor.readers.text.regex import compile_lazily
 
 MAX_DEPTH = 4
-_OUTPUT = compile_lazily(r"\$\{\{ ?(needs|steps)\.([\w-]+)\.outputs\.([\w-]+) ?\}\}")
-_VARIABLE = compile_lazily(r"\bvars\.(\w+)")
-_PRINTED = compile_lazily(r"\$\(([\w./-]+)(?: .*)?\)")
-_FROM_FILES = compile_lazily(r"\$\((?:<|(?:cat|jq|yq|grep|head|tail|awk|sed|git|echo) )")
+_OUTPUT = re.compile(r"\$\{\{ ?(needs|steps)\.([\w-]+)\.outputs\.([\w-]+) ?\}\}")
+_VARIABLE = re.compile(r"\bvars\.(\w+)")
+_PRINTED = re.compile(r"\$\(([\w./-]+)(?: .*)?\)")
+_FROM_FILES = re.compile(r"\$\((?:<|(?:cat|jq|yq|grep|head|tail|awk|sed|git|echo) )")
 
 
 class Run(Struct, frozen=True):

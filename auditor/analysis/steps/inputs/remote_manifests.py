@@ -1,5 +1,6 @@
 """Record the remote charts, manifests, Kustomize bases and Terraform modules that a job applies."""
 
+import re
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 
@@ -13,12 +14,11 @@ from auditor.model.facts.inputs import Input
 from auditor.model.place import At
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
 MAX_FOLDERS = 400
-_REMOTE = compile_lazily(r"[\w:+]+://|git@|(?:github\.com|gitlab\.com|bitbucket\.org)[/:]")
-_MODULE = compile_lazily(r"""(?ms)^\s*module\s+"[^"]*"\s*\{.*?\bsource\s*=\s*"([^"]*)\"""")
+_REMOTE = re.compile(r"[\w:+]+://|git@|(?:github\.com|gitlab\.com|bitbucket\.org)[/:]")
+_MODULE = re.compile(r"""(?ms)^\s*module\s+"[^"]*"\s*\{.*?\bsource\s*=\s*"([^"]*)\"""")
 
 
 def record_chart(chart: str, arguments: Options, command: Command, context: JobContext) -> None:

@@ -1,5 +1,7 @@
 """Determine the refs that the arguments of Git on a server stand for."""
 
+import re
+
 from msgspec import Struct
 
 from auditor.analysis.steps.context import JobContext, remove_marks
@@ -10,21 +12,20 @@ from auditor.analysis.steps.scripts.printed_values import trace_output
 from auditor.analysis.steps.scripts.traced_values import EMPTY, own_ref, plain
 from auditor.readers.shell.state import Command
 from auditor.readers.text.references import split_words
-from auditor.readers.text.regex import compile_lazily
 
-_RUN_REF = compile_lazily(
+_RUN_REF = re.compile(
     r"\$\{\{ ?github\.(?:ref|ref_name|event\.(?:after|release\.tag_name|workflow_run\.head_sha)) ?\}\}"
     r"|\$\{?(?:GITHUB_REF(?:_NAME)?|CI_BRANCH|CI_TAG_NAME)\b\}?"
 )
-_PRINTED = compile_lazily(r"([\w/-]*)\$\((.+)\)")
-_CURRENT = compile_lazily(
+_PRINTED = re.compile(r"([\w/-]*)\$\((.+)\)")
+_CURRENT = re.compile(
     r"""(?:(?:cd|ssh|sudo) .{0,300}[ '"])?git (?:-C \S+ )?(?:branch --show-current"""
     r"""|(?:rev-parse|symbolic-ref) (?:-\S+ )*HEAD[~^@{}\d]*|log (?:-1|-n ?1) --\S+%[Hh]['"]?)['"]?(?: 2>\S+)?"""
 )
 """A command that prints a commit that is or was checked out, as scripts save it for a rollback."""
-_NAMED = compile_lazily(r"git rev-parse (?:--\S+ )*(\w[\w./-]*)")
-_FILE = compile_lazily(r"(?:cat |< ?)(\S+)(?: 2>\S+)?")
-_SIMPLE = compile_lazily(r"[\w./-]+(?: [\w./~-]+)?")
+_NAMED = re.compile(r"git rev-parse (?:--\S+ )*(\w[\w./-]*)")
+_FILE = re.compile(r"(?:cat |< ?)(\S+)(?: 2>\S+)?")
+_SIMPLE = re.compile(r"[\w./-]+(?: [\w./~-]+)?")
 """A command that a report can show completely. Others may contain a password."""
 
 

@@ -1,5 +1,6 @@
 """Describe where code comes from, as an input of a job: an action, an image, or an address."""
 
+import re
 from collections.abc import Iterable, Iterator
 
 from auditor.analysis.steps.context import remove_marks
@@ -10,22 +11,21 @@ from auditor.model.ids import local_name
 from auditor.model.place import At
 from auditor.readers.text.images import split
 from auditor.readers.text.references import mask_references
-from auditor.readers.text.regex import compile_lazily
 
-ADDRESS = compile_lazily(r"""https?://(?>\$\{\{[^{}\n]{1,200}\}\}|[^\s'"()|])++""")
+ADDRESS = re.compile(r"""https?://(?>\$\{\{[^{}\n]{1,200}\}\}|[^\s'"()|])++""")
 BUCKETS = ("s3://", "gs://")
-COMMIT = compile_lazily(r"[0-9a-f]{40}")
-RUN_COMMIT = compile_lazily(r"\$\{\{ ?github\.sha ?\}\}|\$\{?(?:GITHUB_SHA|CI_COMMIT_SHA)\}?")
-_OWN_REPOSITORY = compile_lazily(r"\$\{\{ ?github\.repository ?\}\}|\$\{?GITHUB_REPOSITORY\}?")
-_ON_GITHUB = compile_lazily(
+COMMIT = re.compile(r"[0-9a-f]{40}")
+RUN_COMMIT = re.compile(r"\$\{\{ ?github\.sha ?\}\}|\$\{?(?:GITHUB_SHA|CI_COMMIT_SHA)\}?")
+_OWN_REPOSITORY = re.compile(r"\$\{\{ ?github\.repository ?\}\}|\$\{?GITHUB_REPOSITORY\}?")
+_ON_GITHUB = re.compile(
     r"(?:git::)?(?:\w+://)?(?:[^/@]+@)?(raw\.githubusercontent|(?:api\.|codeload\.|www\.)?github)\.com[/:](?:repos/)?"
     r"([\w.-]+/[\w.-]+?)(?:\.git)?(?:[/?](.*))?"
 )
-_RELEASE = compile_lazily(r"releases/(?:download/(.+)/[^/]+|.*)")
-_REF_IN_QUERY = compile_lazily(r"(?:^|[?&])(?:ref|version)=([^&]+)")
-_REF_IN_PATH = compile_lazily(r"(?:raw|blob|archive|tarball|zipball|tar\.gz|zip)/((?:refs/\w+/)?[^/]+)")
-_ARCHIVE = compile_lazily(r"\.(?:tar\.gz|zip)$")
-_LOGIN = compile_lazily(r"(?<=://)[^/]*@|^[\w.-]+:(?!:)[^/]*@")
+_RELEASE = re.compile(r"releases/(?:download/(.+)/[^/]+|.*)")
+_REF_IN_QUERY = re.compile(r"(?:^|[?&])(?:ref|version)=([^&]+)")
+_REF_IN_PATH = re.compile(r"(?:raw|blob|archive|tarball|zipball|tar\.gz|zip)/((?:refs/\w+/)?[^/]+)")
+_ARCHIVE = re.compile(r"\.(?:tar\.gz|zip)$")
+_LOGIN = re.compile(r"(?<=://)[^/]*@|^[\w.-]+:(?!:)[^/]*@")
 _SELF = "-/-"
 
 

@@ -1,5 +1,6 @@
 """Recognize commands that verify a checksum, or which ref built a file or image."""
 
+import re
 from collections.abc import Iterable
 from contextlib import suppress
 
@@ -12,7 +13,6 @@ from auditor.model.ids import repository_of
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
-from auditor.readers.text.regex import compile_lazily
 
 _VERIFIERS = frozenset({"cosign", "gh", "slsa-verifier"})
 _REFS = ("--source-ref", "--certificate-github-workflow-ref")
@@ -22,11 +22,11 @@ _PATTERNS = ("--cert-identity-regex", "-i", "--certificate-identity-regexp")
 _VALUED = frozenset(
     {*_REFS, *_REPOSITORIES, *_IDENTITIES, *_PATTERNS, "--source-branch", "--source-tag", "--source-digest"}
 )
-_IDENTITY = compile_lazily(r"\^?https://github\.com/(\$\{.*?\}\}?|[\w.-]+/[\w.-]+)/[^@|]*@(refs/(?:heads|tags)/[^|]*)")
-_WILDCARD = compile_lazily(r"(?:\.[*+?]|[\[($]).*")
-_RUN_REF = compile_lazily(r"\$\{\{ ?github\.ref ?\}\}|\$\{GITHUB_REF\}")
-_SUMS = compile_lazily(r"\bsha(?:256|384|512)?sum\b")
-_HASH = compile_lazily(r"(?i)\b[0-9a-f]{64,128}\b")
+_IDENTITY = re.compile(r"\^?https://github\.com/(\$\{.*?\}\}?|[\w.-]+/[\w.-]+)/[^@|]*@(refs/(?:heads|tags)/[^|]*)")
+_WILDCARD = re.compile(r"(?:\.[*+?]|[\[($]).*")
+_RUN_REF = re.compile(r"\$\{\{ ?github\.ref ?\}\}|\$\{GITHUB_REF\}")
+_SUMS = re.compile(r"\bsha(?:256|384|512)?sum\b")
+_HASH = re.compile(r"(?i)\b[0-9a-f]{64,128}\b")
 
 
 def record_image_verification(command: Command, context: JobContext) -> None:

@@ -1,5 +1,6 @@
 """Find the arguments that a program runs as code, such as those of `eval`, `ssh`, `python -c` and `kubectl exec`."""
 
+import re
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
@@ -7,7 +8,6 @@ from auditor.analysis.steps.scripts.traced_values import Traced
 from auditor.analysis.tools.loading import list_words
 from auditor.analysis.vocabulary.unknown_inputs import explain_input
 from auditor.readers.shell.simple import SHELLS
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "script_inputs.yaml")
@@ -21,9 +21,9 @@ _LAUNCHERS, _LAUNCHER_FLAGS = _LISTS.words("launchers"), _LISTS.words("launcher_
 _CONTAINERS = frozenset({"docker", "kubectl", "oc", "podman"})
 _SSH_OPTIONS = frozenset(f"-{letter}" for letter in "BDEFIJLORSWbceilmopw")
 _EXEC_OPTIONS = frozenset({"--env", "--user", "--workdir", "-e", "-u", "-w", "--namespace", "-n", "--container", "-c"})
-_FIRST_WORD = compile_lazily(r"\s*(?:\$\{\{[^{}]*\}\}|\S)*")
+_FIRST_WORD = re.compile(r"\s*(?:\$\{\{[^{}]*\}\}|\S)*")
 _COMPUTED_PROGRAM = explain_input("computed-program")
-_READS_DATA = compile_lazily(r"\b(?:cat|tee|login)\b")
+_READS_DATA = re.compile(r"\b(?:cat|tee|login)\b")
 
 
 def list_code(name: str, arguments: Sequence[Traced], stdin: Traced) -> Iterator[Traced]:

@@ -16,17 +16,16 @@ from auditor.analysis.tools.loading import list_words
 from auditor.analysis.vocabulary.secrets import names_key
 from auditor.model.place import At
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "script_inputs.yaml")
 _FILE_OPTIONS, _TEXT_OPTIONS = _LISTS.words("file_options"), _LISTS.words("text_options")
 _KEY_OPTIONS = _LISTS.words("key_options")
-_NOTE = compile_lazily(r"(?i)annotation|change.?cause|comment|description|message|\bnotes?\b|reason")
-_MANIFEST = compile_lazily(r"[^$]*\.(?:env|json|properties|tpl|ya?ml)")
-_IN_PLACE = compile_lazily(r"-[a-zA-Z]{0,3}i\S*|--in-?place.*")
-_OF_YQ = compile_lazily(r"\b(?:str)?env\((\w+)\)|\b(?:env|ENV)\.(\w+)")
-_VARIABLE = compile_lazily(r"\$\{?([A-Za-z_]\w*)")
+_NOTE = re.compile(r"(?i)annotation|change.?cause|comment|description|message|\bnotes?\b|reason")
+_MANIFEST = re.compile(r"[^$]*\.(?:env|json|properties|tpl|ya?ml)")
+_IN_PLACE = re.compile(r"-[a-zA-Z]{0,3}i\S*|--in-?place.*")
+_OF_YQ = re.compile(r"\b(?:str)?env\((\w+)\)|\b(?:env|ENV)\.(\w+)")
+_VARIABLE = re.compile(r"\$\{?([A-Za-z_]\w*)")
 _TERRAFORM = ("*.auto.tfvars*", "terraform.tfvars*", "*.tf", "*.tf.json")
 _IMPLIED = {"compose": ("*compose*.y*ml", ".env"), "helmfile": (".",)} | dict.fromkeys(
     ("terraform", "terragrunt", "tofu"), _TERRAFORM

@@ -1,16 +1,16 @@
 """Return the values of a JSON document that a script writes, as text or with `jq --null-input`."""
 
 import json
+import re
 from collections.abc import Iterator
 
 from auditor.analysis.steps.files.path_patterns import find_references
 from auditor.readers.text.references import split_words
-from auditor.readers.text.regex import compile_lazily
 
 MAX_VALUES = 200
-_PLACEHOLDER = compile_lazily("\ue004([0-9]{1,6});")
-_JQ_VARIABLE = compile_lazily(r"\$([A-Za-z_]\w*)")
-_JQ_KEY = compile_lazily(r"(?<=[{,])\s*([A-Za-z_]\w*)\s*:")
+_PLACEHOLDER = re.compile("\ue004([0-9]{1,6});")
+_JQ_VARIABLE = re.compile(r"\$([A-Za-z_]\w*)")
+_JQ_KEY = re.compile(r"(?<=[{,])\s*([A-Za-z_]\w*)\s*:")
 
 
 def read_values(text: str) -> dict[str, str] | None:

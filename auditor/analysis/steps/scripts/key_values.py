@@ -1,12 +1,12 @@
 """Find `KEY: VALUE` in texts that are not valid JSON or YAML because they contain references, or that are code."""
 
+import re
 from collections.abc import Iterator
 
 from auditor.readers.text.references import mask_references
-from auditor.readers.text.regex import compile_lazily
 
 _MAX_TEXT = 20_000
-_PAIR = compile_lazily(
+_PAIR = re.compile(
     r"""(?<![\w/.@-])([A-Za-z_][\w-]{0,80})(["']?):([ \t]*)(?:(["'`])([^\n]{0,1000}?)\4|([^\s,{}\[\]"']+))"""
 )
 

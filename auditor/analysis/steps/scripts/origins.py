@@ -1,5 +1,6 @@
 """Define origins of values with the details that only the analysis needs, and combine several of them."""
 
+import re
 from collections.abc import Iterable, Mapping
 
 from msgspec import UNSET
@@ -7,13 +8,12 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps.files.path_patterns import matches
 from auditor.model.facts.actions import Trace
-from auditor.readers.text.regex import compile_lazily
 
 SOUND = frozenset({"build", "promotion", "check"})
 """Kinds of origins that identify the image of the release."""
 EMPTY = frozenset({"none", "unresolved"})
-_KEY = compile_lazily(r"[\w-]+")
-_SIMPLE_QUERY = compile_lazily(r"[ |]*[jy]q(?: -\w+)* \.[\w.-]+ *")
+_KEY = re.compile(r"[\w-]+")
+_SIMPLE_QUERY = re.compile(r"[ |]*[jy]q(?: -\w+)* \.[\w.-]+ *")
 
 
 class Origin(Trace, frozen=True, kw_only=True):

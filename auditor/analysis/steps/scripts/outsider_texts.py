@@ -1,23 +1,23 @@
 """Follow the texts and files of outsiders through downloads, patches, coding agents and programs that are not read."""
 
+import re
 from collections.abc import Iterable, Sequence
 
 from msgspec.structs import replace
 
 from auditor.analysis.steps.scripts.traced_values import FORK_ONLY, Form, Traced, ValueOrigin, chosen
 from auditor.analysis.vocabulary.unknown_inputs import explain_input
-from auditor.readers.text.regex import compile_lazily
 
 OPEN_EVENTS = frozenset(
     {"discussion", "discussion_comment", "issue_comment", "issues", "pull_request_target", "workflow_run"}
 )
 """The events that give the texts of outsiders to a job with secrets."""
 AGENT_PROGRAMS = frozenset({"aider", "claude", "codex", "copilot", "cursor-agent", "gemini", "opencode"})
-_SELECTS_FORK = compile_lazily(r"head_ref|head_branch|head\.ref|(?:head\.repo|head_repository)\.|(?:diff|patch)_url")
-_OF_FILES = compile_lazily(
+_SELECTS_FORK = re.compile(r"head_ref|head_branch|head\.ref|(?:head\.repo|head_repository)\.|(?:diff|patch)_url")
+_OF_FILES = re.compile(
     r"raw\.githubusercontent|codeload\.|/(?:archive|contents|raw|tarball|zipball)/|[._](?:diff|patch)\b|(?:diff|patch)_url"
 )
-_OF_PACKAGE = compile_lazily(r"git\+|github:|github\.com[/:]|clone_url")
+_OF_PACKAGE = re.compile(r"git\+|github:|github\.com[/:]|clone_url")
 
 
 def list_open(values: Iterable[Traced]) -> list[ValueOrigin]:

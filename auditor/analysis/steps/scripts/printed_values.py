@@ -17,7 +17,6 @@ from auditor.analysis.steps.scripts.traced_values import (
     either,
     join,
 )
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 FILTERS = WordLists(__file__, "script_inputs.yaml").words("filters")
@@ -25,25 +24,25 @@ LookUp = Callable[[str, Form], Traced]
 """Returns a value that a command reads from GitHub or Git, by the name of the command and the form of the value."""
 
 _SAFE_CLASS = r"(?:[\w./@:+=,-]|\\[-.+/dn]|\[:(?:alnum|alpha|digit|lower|upper|xdigit):\])+"
-_SAFE_PATTERN = compile_lazily(rf"(?:\[{_SAFE_CLASS}\]|\\[-.+/dK]|[\w/@:,=+*?(){{}}|^$-])+")
-_ONLY_SAFE = compile_lazily(rf"(?:^|;\s*)s(.)\[\^{_SAFE_CLASS}\](?:\\?\+|\*)?\1[\w.-]*\1g$")
-_SAFE_SET = compile_lazily(rf"\[?{_SAFE_CLASS}\]?")
-_REMOVED = compile_lazily(rf"\[[!^]{_SAFE_CLASS}\](?:/[\w.-]*)?")
-_GROUP = compile_lazily(r"\([^()]*\)")
-_FORMAT = compile_lazily(r"(%[-\d.]*[a-z])")
-_FREE_FIELD = compile_lazily(
+_SAFE_PATTERN = re.compile(rf"(?:\[{_SAFE_CLASS}\]|\\[-.+/dK]|[\w/@:,=+*?(){{}}|^$-])+")
+_ONLY_SAFE = re.compile(rf"(?:^|;\s*)s(.)\[\^{_SAFE_CLASS}\](?:\\?\+|\*)?\1[\w.-]*\1g$")
+_SAFE_SET = re.compile(rf"\[?{_SAFE_CLASS}\]?")
+_REMOVED = re.compile(rf"\[[!^]{_SAFE_CLASS}\](?:/[\w.-]*)?")
+_GROUP = re.compile(r"\([^()]*\)")
+_FORMAT = re.compile(r"(%[-\d.]*[a-z])")
+_FREE_FIELD = re.compile(
     r"(?i)\b(?:body|\w*payload|inputs|comments(?!\W*\.)|commits(?!\W*\.)|message\w*|reviews(?!\W*\.))\b"
 )
-_LINE_FIELD = compile_lazily(r"(?i)\b(?:title|files|filename|labels|name)\b")
-_BRANCH_FIELD = compile_lazily(r"(?i)\bhead[._]?(?:ref|refName|branch)\b")
-_BASE_FIELD = compile_lazily(r"\.?(?:base(?:Ref\w+|\.ref|\.sha)|mergeCommit(?:\.oid)?)")
-_JOINED_FILTER = compile_lazily(r"--jq=.*\.[A-Za-z_]")
-_SELECTED = compile_lazily(r"select\((?:[^()]|\([^()]*\))*\)")
-_OF_REQUESTS = compile_lazily(r"^gh (?:pr|issue) (?:view|list|diff)|^(?:gh api|curl) .*/(?:pulls|issues)\b")
-_OF_RELEASES = compile_lazily(r"^gh release (?:view|list)|^(?:gh api|curl) .*/releases\b")
-_MESSAGE = compile_lazily(r"%(?:[sBb]|[ac][ne])")
-_SCRIPTS = compile_lazily(r"python[\d.]*|node|perl|php|ruby|tsx|.*\.(?:[cm]?js|py|rb|ts)")
-_KEY = compile_lazily(r"\.[A-Za-z_]")
+_LINE_FIELD = re.compile(r"(?i)\b(?:title|files|filename|labels|name)\b")
+_BRANCH_FIELD = re.compile(r"(?i)\bhead[._]?(?:ref|refName|branch)\b")
+_BASE_FIELD = re.compile(r"\.?(?:base(?:Ref\w+|\.ref|\.sha)|mergeCommit(?:\.oid)?)")
+_JOINED_FILTER = re.compile(r"--jq=.*\.[A-Za-z_]")
+_SELECTED = re.compile(r"select\((?:[^()]|\([^()]*\))*\)")
+_OF_REQUESTS = re.compile(r"^gh (?:pr|issue) (?:view|list|diff)|^(?:gh api|curl) .*/(?:pulls|issues)\b")
+_OF_RELEASES = re.compile(r"^gh release (?:view|list)|^(?:gh api|curl) .*/releases\b")
+_MESSAGE = re.compile(r"%(?:[sBb]|[ac][ne])")
+_SCRIPTS = re.compile(r"python[\d.]*|node|perl|php|ruby|tsx|.*\.(?:[cm]?js|py|rb|ts)")
+_KEY = re.compile(r"\.[A-Za-z_]")
 
 
 def is_safe_pattern(pattern: str) -> bool:

@@ -50,22 +50,21 @@ from auditor.readers.shell.parse import parse
 from auditor.readers.shell.simple import DECLARING, SHELLS, unwrap
 from auditor.readers.shell.state import MAX_COMMANDS, MAX_LEVEL, Script
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "script_inputs.yaml")
 LOADING = _LISTS.words("loading")
 _IDENTIFYING = _LISTS.words("identifying")
 _EDITING = _LISTS.words("editing") | FILTERS
-_EXPRESSION = compile_lazily(r"(\$\{\{ #\d+\s*\}\})")
-_SET_OUTPUT = compile_lazily(r"::set-output name=([\w-]+)::")
-_VERSION_FILE = compile_lazily(r"(?i)(?:version|ref|commit|revision|sha|tag)(?:\.txt)?$")
-_VERSION = compile_lazily(r"[\w./-]{1,100}\s*")
+_EXPRESSION = re.compile(r"(\$\{\{ #\d+\s*\}\})")
+_SET_OUTPUT = re.compile(r"::set-output name=([\w-]+)::")
+_VERSION_FILE = re.compile(r"(?i)(?:version|ref|commit|revision|sha|tag)(?:\.txt)?$")
+_VERSION = re.compile(r"[\w./-]{1,100}\s*")
 _OUTPUTS = frozenset({"--output", "--output-document", "-O", "-o"})
 _INSTALLED = "/installed"
 """Stands for the folder in which a program builds what it fetches itself."""
-_NAME = compile_lazily(r"[A-Za-z_]\w*")
-_LITERAL = compile_lazily(r"[\w./=:\[\]-]+")
+_NAME = re.compile(r"[A-Za-z_]\w*")
+_LITERAL = re.compile(r"[\w./=:\[\]-]+")
 _SHIFTED = explain_input("shifted")
 _MOVED = explain_input("moved")
 Output = list[Traced]

@@ -11,13 +11,12 @@ from auditor.readers.shell.run import run
 from auditor.readers.shell.state import Command, State
 from auditor.readers.shell.tree import ShellError
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
-_SHEBANG = compile_lazily(r"#!.{0,40}\b(?:ba|da|k|z)?sh\b")
-_SCRIPT_NAME = compile_lazily(r"\.(?:ba)?sh(?:\.\w+)?\)?$")
-_VARIABLE = compile_lazily(r"\$\{([A-Za-z_]\w*)\}|\$([A-Za-z_]\w*)")
+_SHEBANG = re.compile(r"#!.{0,40}\b(?:ba|da|k|z)?sh\b")
+_SCRIPT_NAME = re.compile(r"\.(?:ba)?sh(?:\.\w+)?\)?$")
+_VARIABLE = re.compile(r"\$\{([A-Za-z_]\w*)\}|\$([A-Za-z_]\w*)")
 _MARK = "\ue005"
-_INSERTED = compile_lazily(f"{_MARK}(\\w+){_MARK}")
+_INSERTED = re.compile(f"{_MARK}(\\w+){_MARK}")
 
 
 def list_template_programs(

@@ -37,11 +37,10 @@ from auditor.readers.shell.run import run_once
 from auditor.readers.shell.state import Command, Constants, Repository, Script, State
 from auditor.readers.shell.tree import ShellError
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
-_DIGEST = compile_lazily(r"digest|sha|image", re.IGNORECASE)
-_BLOCK = compile_lazily(r"([\w-]+)<<(.+)")
+_DIGEST = re.compile(r"digest|sha|image", re.IGNORECASE)
+_BLOCK = re.compile(r"([\w-]+)<<(.+)")
 
 
 def run_script(

@@ -3,6 +3,7 @@
 The commands of a task determine its effects. Its name only counts for commands whose effect is unknown.
 """
 
+import re
 from collections.abc import Callable, Sequence
 
 from msgspec import Struct
@@ -16,19 +17,18 @@ from auditor.analysis.vocabulary.purposes import mentions
 from auditor.analysis.vocabulary.secrets import is_confidential, is_for_infrastructure, may_deploy_with
 from auditor.model.facts.actions import Check
 from auditor.readers.shell.state import SOMETIMES, Command, TaskShell
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 _IDLE = frozenset({":", "echo", "printf", "true"})
-_INSTALLS = compile_lazily(r"(?:p?npm|yarn) (?:ci|i|install)|yarn")
-_SETS_UP = compile_lazily(
+_INSTALLS = re.compile(r"(?:p?npm|yarn) (?:ci|i|install)|yarn")
+_SETS_UP = re.compile(
     r"\b(?:build|codegen|generate|git-hooks|husky|install|is-ci|ngcc|only-allow|patch-package|prepare|svelte-kit)\b"
 )
-_RUNS_SCRIPT = compile_lazily(
+_RUNS_SCRIPT = re.compile(
     r"(?:(?:python[\d.]*|node|tsx|ts-node(?:-esm)?|bun|deno)(?: (?:run|-[AuB]|-r dotenv/config|--(?:allow|env-file|experimental-strip)\S*))* )?"
     r"(?!-)([\w./-]+\.(?:py|[cm]?[jt]s))(?: |$)"
 )
-_RUNS_MODULE = compile_lazily(r"(?:node|tsx|ts-node|bun(?: run)?) (?!-)([\w.-]+/[\w./-]*)(?: |$)")
+_RUNS_MODULE = re.compile(r"(?:node|tsx|ts-node|bun(?: run)?) (?!-)([\w.-]+/[\w./-]*)(?: |$)")
 
 
 def find_script_path(command: Command) -> str:

@@ -2,6 +2,7 @@
 
 import itertools
 import math
+import re
 from collections.abc import Iterable
 from typing import Literal
 
@@ -10,7 +11,6 @@ from msgspec.structs import replace
 
 from auditor.model.facts.inputs import Input, InputOrigin, InputType
 from auditor.model.place import At
-from auditor.readers.text.regex import compile_lazily
 
 MAX_TEXTS = 16
 MAX_LENGTH = 2000
@@ -20,9 +20,9 @@ OWN = "${{ own:"
 """Starts the mark of the run's own commit or ref. The name of the ref follows if it is known."""
 FORK_ONLY = "fork"
 """`ValueOrigin.ref` of a value that is an input only if an outsider can choose it."""
-STORED = compile_lazily(r"\$\{(SECRET|FILE)__(\w+)\}")
+STORED = re.compile(r"\$\{(SECRET|FILE)__(\w+)\}")
 """The mark of a secret, or of a file of another ref. They have no origin, because most commands only pass them on."""
-_DERIVED = compile_lazily(r"(?:\$\{\{ \?[^{}]*\}\})+\$\{\}")
+_DERIVED = re.compile(r"(?:\$\{\{ \?[^{}]*\}\})+\$\{\}")
 Form = Literal["lines", "line", "name", "word"]
 _FORMS: tuple[Form, ...] = ("lines", "line", "name", "word")
 

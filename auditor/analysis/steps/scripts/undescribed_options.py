@@ -3,6 +3,7 @@
 Such an argument can select what the tool deploys, as `--branch` does, or be harmless, as `--message` is.
 """
 
+import re
 from collections.abc import Iterable, Iterator, Sequence
 
 from msgspec.structs import astuple, replace
@@ -16,12 +17,11 @@ from auditor.analysis.tools.schema import Rule
 from auditor.model.place import At
 from auditor.readers.shell.runners import RUNNERS
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 
 _EFFECTS = CHANGES | {"build", "copy", "upload", "upload_chart"}
 """The effects for which it matters what a tool receives."""
-_OPTION = compile_lazily(r"--[A-Za-z][\w.-]{0,60}|-[A-Za-z][A-Za-z-]{0,60}")
-_ASSIGNMENT = compile_lazily(r"([A-Za-z_]\w{0,60})=")
+_OPTION = re.compile(r"--[A-Za-z][\w.-]{0,60}|-[A-Za-z][A-Za-z-]{0,60}")
+_ASSIGNMENT = re.compile(r"([A-Za-z_]\w{0,60})=")
 
 
 def record_command_options(words: Sequence[Traced], at: At, context: JobContext) -> None:

@@ -1,5 +1,6 @@
 """Record what a script that was not read may do with the credentials that it receives."""
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 
 from msgspec.structs import replace
@@ -9,16 +10,13 @@ from auditor.analysis.steps.credentials.leaked_secrets import mentions_secret
 from auditor.model.facts.actions import Touch
 from auditor.model.place import At
 from auditor.readers.shell.state import State
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 _FILE = r"(?>\$\{\{[^{}]*\}\}|[\w$~{}./-])++(?<=\w)"
-_CALL = compile_lazily(
-    rf"(?:(bash|bun|node|perl|pwsh|python[\d.]*|ruby|sh|tsx|zsh)(?: -[a-bd-lnu-z]+)* )?({_FILE})(?: |$)"
-)
-_SEPARATOR = compile_lazily(r"[=:@]")
-_SUFFIX = compile_lazily(r"\.(?:(?:ba|z)?sh|[cm]?[jt]s|pl|ps1|py|rb)$")
-_PROGRAM = compile_lazily(r"(?:^|/)(?:build|dist|node_modules|target|vendor|\.?venv)/|/(?:gradlew|mvnw)$")
+_CALL = re.compile(rf"(?:(bash|bun|node|perl|pwsh|python[\d.]*|ruby|sh|tsx|zsh)(?: -[a-bd-lnu-z]+)* )?({_FILE})(?: |$)")
+_SEPARATOR = re.compile(r"[=:@]")
+_SUFFIX = re.compile(r"\.(?:(?:ba|z)?sh|[cm]?[jt]s|pl|ps1|py|rb)$")
+_PROGRAM = re.compile(r"(?:^|/)(?:build|dist|node_modules|target|vendor|\.?venv)/|/(?:gradlew|mvnw)$")
 """Programs that a job builds or installs."""
 
 

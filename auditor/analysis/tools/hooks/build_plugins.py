@@ -14,21 +14,20 @@ from auditor.analysis.steps.images.images import (
 from auditor.analysis.tools.hooks import jib
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
-_JIB = compile_lazily(r"(?:[\w:-]*:)?jib|(?:[\w.]+:)?jib(?:-maven-plugin(?::[\d.]+)?)?:build")
-_LOCAL_BUILD = compile_lazily(r"(?:[\w:-]*:)?jibDockerBuild|(?:[\w.]+:)?jib(?:-maven-plugin(?::[\d.]+)?)?:dockerBuild")
-_PUSH = compile_lazily(
+_JIB = re.compile(r"(?:[\w:-]*:)?jib|(?:[\w.]+:)?jib(?:-maven-plugin(?::[\d.]+)?)?:build")
+_LOCAL_BUILD = re.compile(r"(?:[\w:-]*:)?jibDockerBuild|(?:[\w.]+:)?jib(?:-maven-plugin(?::[\d.]+)?)?:dockerBuild")
+_PUSH = re.compile(
     r"(?:.*[ /:;])?(?:[Dd]ocker ?[/:] ?publish|docker(?:BuildAndPush|Push|PushImage|PushNative)|publishImage)(?:[ ;].*)?"
 )
-_MAVEN_PUSH = compile_lazily(r"(?:docker|dockerfile|k8s):push")
-_SPRING = compile_lazily(r"(?:[\w:.-]*:)?(?:bootBuildImage|build-image(?:-no-fork)?)")
-_DOTNET = compile_lazily(r"(?:.*:)?(?:PublishContainer|PublishProfile=DefaultContainer|ContainerRegistry=.+)")
+_MAVEN_PUSH = re.compile(r"(?:docker|dockerfile|k8s):push")
+_SPRING = re.compile(r"(?:[\w:.-]*:)?(?:bootBuildImage|build-image(?:-no-fork)?)")
+_DOTNET = re.compile(r"(?:.*:)?(?:PublishContainer|PublishProfile=DefaultContainer|ContainerRegistry=.+)")
 """The project can select the target, so a registry also shows that an image is published."""
-_PROPERTY = compile_lazily(r"(?:-[DP]|[-/]{1,2}p(?:roperty)?:|--)?([\w.-]+)(?:=(.*))?")
+_PROPERTY = re.compile(r"(?:-[DP]|[-/]{1,2}p(?:roperty)?:|--)?([\w.-]+)(?:=(.*))?")
 _SKIPS = ("dry-run", "docker.skip", "docker.skip.push", "dockerfile.skip", "jib.skip")
 _BUILD_FILES = ("build.gradle", "build.gradle.kts", "build.sbt", "pom.xml")
-_SIGNS = compile_lazily(r"(?i)cosign|sigstore|\bnotation\b")
+_SIGNS = re.compile(r"(?i)cosign|sigstore|\bnotation\b")
 
 
 def record_image(tasks: list[str], command: Command, context: JobContext) -> None:

@@ -1,14 +1,15 @@
 """Record the migrations that a Capfile adds to a deployment."""
 
+import re
+
 from auditor.analysis.steps.commands.migrations import migrations
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools.hooks.ssh import servers
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
-_RAILS = compile_lazily(r"""(?m)^require[ (]["']capistrano/rails(?:/migrations)?["']""")
-_OTHER_TASK = compile_lazily(
+_RAILS = re.compile(r"""(?m)^require[ (]["']capistrano/rails(?:/migrations)?["']""")
+_OTHER_TASK = re.compile(
     r"(?m)^[^#\n]*(?:migration_command|migrat\w+\W{1,4}clear"
     r"|db:(?:migrate:)?(?:down|drop|purge|redo|reset|rollback|setup|truncate_all|\w+:load)\b)"
 )

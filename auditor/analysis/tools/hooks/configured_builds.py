@@ -1,11 +1,12 @@
 """Determine from the files of a repository whether a platform builds an image. Each function can raise Unreadable."""
 
+import re
+
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools.unread import Invocation
-from auditor.readers.text.regex import compile_lazily
 
-_DOCKER_PLATFORM = compile_lazily(r"(?i)default_platform:.*docker")
-_AZD_CONTAINERS = compile_lazily(r"""(?m)^[ \t]+host:[ \t]*["']?(?:aks|containerapp)\b""")
+_DOCKER_PLATFORM = re.compile(r"(?i)default_platform:.*docker")
+_AZD_CONTAINERS = re.compile(r"""(?m)^[ \t]+host:[ \t]*["']?(?:aks|containerapp)\b""")
 
 
 def has_dockerfile(deployment: Invocation, context: JobContext) -> bool:

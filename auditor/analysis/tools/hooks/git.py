@@ -1,5 +1,7 @@
 """Record tags, releases, pushes and pull requests that git, gh and release tools create."""
 
+import re
+
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands import triggers
 from auditor.analysis.steps.context import Checkout, JobContext
@@ -12,13 +14,12 @@ from auditor.model.facts.actions import TagCreation
 from auditor.model.place import At
 from auditor.readers.shell.state import Command
 from auditor.readers.text.references import is_reference, mask_references
-from auditor.readers.text.regex import compile_lazily
 
 _COMMIT_OF_RUN = frozenset({"$GITHUB_SHA", "${GITHUB_SHA}", "${{ github.sha }}", "${CI_COMMIT_SHA}"})
 _PUT = frozenset({"PUT", "-XPUT", "--method=PUT", "--request=PUT"})
-_OTHER_HOST = compile_lazily(r"[/@.](?:bitbucket|codeberg|dev\.azure|git-codecommit|gite[ae]|gitlab|visualstudio)\.")
-_MERGE_REQUESTS = compile_lazily(r"/projects/.{1,200}/merge_requests/?$")
-_YAML_CONTENTS = compile_lazily(r"(?:^|/)repos/(.{1,200}?)/contents/(.{1,400}\.ya?ml)$")
+_OTHER_HOST = re.compile(r"[/@.](?:bitbucket|codeberg|dev\.azure|git-codecommit|gite[ae]|gitlab|visualstudio)\.")
+_MERGE_REQUESTS = re.compile(r"/projects/.{1,200}/merge_requests/?$")
+_YAML_CONTENTS = re.compile(r"(?:^|/)repos/(.{1,200}?)/contents/(.{1,400}\.ya?ml)$")
 
 
 def record_command(command: Command, context: JobContext) -> None:

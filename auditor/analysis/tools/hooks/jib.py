@@ -8,22 +8,19 @@ from auditor.analysis.steps.context import JobContext
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
-from auditor.readers.text.regex import compile_lazily
 
 _MAX_FILES = 300
-_OPTION = compile_lazily(r"(?:--image|-Dimage|-Djib\.to\.image)=(.+)")
+_OPTION = re.compile(r"(?:--image|-Dimage|-Djib\.to\.image)=(.+)")
 _OTHER_PROJECTS = ("--exclude", "--file", "--non-recursive", "--project", "-N", "-b", "-f", "-p")
-_TASK = compile_lazily(r"(?:([\w:-]*):)?jib(?:DockerBuild)?")
-_COMMENT = compile_lazily(r"(?m)(?:^|[ \t])//.*|<!--[\s\S]{0,2000}?-->")
-_TARGET = compile_lazily(r"\bto\s{0,9}\{((?:\{[^{}]{0,500}\}|[^{}]){1,2000})\}|<to>([\s\S]{1,2000}?)</to>")
-_IMAGE = compile_lazily(r"\bimage[ \t]{0,40}=[ \t]{0,40}(.+)|<image>([^<\s]+)</image>")
-_TAGS = compile_lazily(
-    r"(?m)\btags[ \t]{0,40}=[ \t]{0,40}(?:\[|setOf\()([^\]]+?)[\])][ \t\r]*$|<tags>([\s\S]*?)</tags>"
-)
-_TAG = compile_lazily(r"<tag>([^<]+)</tag>")
-_TEXT = compile_lazily(r"""["']([^"'\s]*)["']""")
-_VARIABLE = compile_lazily(r"\$\{([^{}]+)\}|\$([\w.]+)")
-_ENVIRONMENT = compile_lazily(r"""System\.getenv\(["'](\w+)["']\)|(?:System\.)?env\.(\w+)""")
+_TASK = re.compile(r"(?:([\w:-]*):)?jib(?:DockerBuild)?")
+_COMMENT = re.compile(r"(?m)(?:^|[ \t])//.*|<!--[\s\S]{0,2000}?-->")
+_TARGET = re.compile(r"\bto\s{0,9}\{((?:\{[^{}]{0,500}\}|[^{}]){1,2000})\}|<to>([\s\S]{1,2000}?)</to>")
+_IMAGE = re.compile(r"\bimage[ \t]{0,40}=[ \t]{0,40}(.+)|<image>([^<\s]+)</image>")
+_TAGS = re.compile(r"(?m)\btags[ \t]{0,40}=[ \t]{0,40}(?:\[|setOf\()([^\]]+?)[\])][ \t\r]*$|<tags>([\s\S]*?)</tags>")
+_TAG = re.compile(r"<tag>([^<]+)</tag>")
+_TEXT = re.compile(r"""["']([^"'\s]*)["']""")
+_VARIABLE = re.compile(r"\$\{([^{}]+)\}|\$([\w.]+)")
+_ENVIRONMENT = re.compile(r"""System\.getenv\(["'](\w+)["']\)|(?:System\.)?env\.(\w+)""")
 
 
 def find_images(command: Command, context: JobContext) -> list[str]:

@@ -1,5 +1,6 @@
 """Record the linters, scans and tests that `pre-commit run` starts as hooks."""
 
+import re
 from collections.abc import Iterator
 
 from msgspec.structs import replace
@@ -15,7 +16,6 @@ from auditor.model.facts.actions import Check
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.references import split_words
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 from auditor.readers.text.yaml import Node
 from auditor.words import clip
@@ -26,8 +26,8 @@ _COMMANDS = _LISTS.mapping("commands")
 _WITHOUT_LINTER = _LISTS.words("without_linter")
 _FILES = (".pre-commit-config.yaml", ".pre-commit-config.yml")
 _SELECTING = ("--files", "--from-ref", "--source", "-s", "--directory", "-d")
-_FINDS_SECRETS = compile_lazily(r"(?i)secret|gitleaks|trufflehog|ggshield|talisman")
-_GENERATED = compile_lazily(r"(?i)[._-]lock\b|baseline|go\\?\.sum")
+_FINDS_SECRETS = re.compile(r"(?i)secret|gitleaks|trufflehog|ggshield|talisman")
+_GENERATED = re.compile(r"(?i)[._-]lock\b|baseline|go\\?\.sum")
 _ONLY_STAGED = "without `--all-files`, the hooks check only uncommitted changes, and a pipeline has none"
 
 

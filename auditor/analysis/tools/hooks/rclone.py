@@ -1,5 +1,6 @@
 """Record the uploads of rclone, like those of a cloud client."""
 
+import re
 from itertools import dropwhile
 
 from auditor.analysis.steps import options
@@ -9,10 +10,9 @@ from auditor.analysis.tools.loading import find_options
 from auditor.analysis.vocabulary.secrets import is_confidential
 from auditor.readers.shell.state import Command
 from auditor.readers.text.references import mask_references
-from auditor.readers.text.regex import compile_lazily
 
 _COPIES = frozenset({"copy", "copyto", "move", "moveto", "sync"})
-_REMOTE = compile_lazily(r"[^/\s]{2,}:")
+_REMOTE = re.compile(r"[^/\s]{2,}:")
 """A single letter is a drive of Windows."""
 
 

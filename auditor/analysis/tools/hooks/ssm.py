@@ -1,6 +1,7 @@
 """Record the scripts of `aws ssm send-command`. If the job requires their success, they count like scripts over SSH."""
 
 import json
+import re
 from typing import Any
 
 from msgspec.structs import replace
@@ -17,17 +18,16 @@ from auditor.readers.shell import jq
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.references import mask_references
-from auditor.readers.text.regex import compile_lazily
 
 TOOL = "aws ssm"
 _WAITS, _FIRST_TOUCH, _FIRST_PROBE = "ssm waits", "ssm touch", "ssm probe"
 """Keys in `Actions.current` that describe the last script."""
 _SCRIPT = "ssm script "
 """Followed by the output of `send-command`, the key for the position of the first touch of its script."""
-_COMMANDS = compile_lazily(r"""\bcommands"?\s*[=:]\s*""")
-_ITEM = compile_lazily(r"""(?s)\s*("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|[^,\]"'\s][^,\]]*)\s*(,|\]|$)""")
-_FILE = compile_lazily(r"\$\(cat ([^\s()|]+)\)")
-_ACCEPTS_OTHER_STATE = compile_lazily(r"Success\\?\||\|Success")
+_COMMANDS = re.compile(r"""\bcommands"?\s*[=:]\s*""")
+_ITEM = re.compile(r"""(?s)\s*("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|[^,\]"'\s][^,\]]*)\s*(,|\]|$)""")
+_FILE = re.compile(r"\$\(cat ([^\s()|]+)\)")
+_ACCEPTS_OTHER_STATE = re.compile(r"Success\\?\||\|Success")
 
 
 def record_command(command: Command, context: JobContext) -> bool:

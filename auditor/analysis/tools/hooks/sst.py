@@ -9,18 +9,17 @@ from auditor.analysis.steps.scripts.key_values import find_closing_bracket
 from auditor.analysis.tools.unread import Invocation
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
 _MAX_FILES = 300
-_CONFIGURATION = compile_lazily(r"(?:^|/)sst\.config\.[cm]?[jt]s$")
-_IMPORT = compile_lazily(r"""(?:from |import ?\(?|readdir\w*\()\s{0,20}["'`](\.{1,2}/[\w./-]*)""")
-_COMMENT = compile_lazily(r"(?m)^[ \t]*(?://|/?\*).*")
-_SERVICE = compile_lazily(r"(?:\baws\.Service(?:\.v1)?|\.addService)\(")
-_HIDDEN_SERVICE = compile_lazily(r"""\bService\(|(?:from |import ?\(?)["'`][@~#](?!aws-|pulumi/|types/)""")
+_CONFIGURATION = re.compile(r"(?:^|/)sst\.config\.[cm]?[jt]s$")
+_IMPORT = re.compile(r"""(?:from |import ?\(?|readdir\w*\()\s{0,20}["'`](\.{1,2}/[\w./-]*)""")
+_COMMENT = re.compile(r"(?m)^[ \t]*(?://|/?\*).*")
+_SERVICE = re.compile(r"(?:\baws\.Service(?:\.v1)?|\.addService)\(")
+_HIDDEN_SERVICE = re.compile(r"""\bService\(|(?:from |import ?\(?)["'`][@~#](?!aws-|pulumi/|types/)""")
 """A service under another name, or an import from another package of the repository, which can contain one."""
-_RUNS_COMMANDS = compile_lazily(r"\b(?:local|remote)\.(?:Command|run)\b|\bdynamic\.Resource|child_process")
-_EXISTING_IMAGE = compile_lazily(r"\bimage(?:,|:\s{0,40}[^\s{])")
-_WAIT = compile_lazily(r"(?m)(?<![\w.])wait(?:ForSteadyState)?(?: ?: ?([^,}\n]+)|,)")
+_RUNS_COMMANDS = re.compile(r"\b(?:local|remote)\.(?:Command|run)\b|\bdynamic\.Resource|child_process")
+_EXISTING_IMAGE = re.compile(r"\bimage(?:,|:\s{0,40}[^\s{])")
+_WAIT = re.compile(r"(?m)(?<![\w.])wait(?:ForSteadyState)?(?: ?: ?([^,}\n]+)|,)")
 
 
 def note_waiting(command: Command, context: JobContext) -> bool:

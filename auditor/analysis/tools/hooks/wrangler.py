@@ -1,5 +1,7 @@
 """Record the effects of Wrangler, the client for Cloudflare Workers and Pages."""
 
+import re
+
 from auditor.analysis.scope.declared import matches_any
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
@@ -11,12 +13,11 @@ from auditor.analysis.tools.matching import match_words, require_tool
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
-_BUILD = compile_lazily(r"""(?m)^[^#/\n]{0,200}\bimage"? *[=:] *["'][^"'\n]{0,200}[Dd]ockerfile""")
+_BUILD = re.compile(r"""(?m)^[^#/\n]{0,200}\bimage"? *[=:] *["'][^"'\n]{0,200}[Dd]ockerfile""")
 _LOCAL_BY_DEFAULT = frozenset({"d1 execute", "d1 migrations apply"})
-_OLD_VERSION = compile_lazily(r'"wrangler": *"[~^]?(?:2\.|3\.(?:[12]?\d|3[0-2])\.)')
-_PULL_REQUEST = compile_lazily(r"(?i)head[_.]ref|pull_request|event\.number|PR_NUMBER")
+_OLD_VERSION = re.compile(r'"wrangler": *"[~^]?(?:2\.|3\.(?:[12]?\d|3[0-2])\.)')
+_PULL_REQUEST = re.compile(r"(?i)head[_.]ref|pull_request|event\.number|PR_NUMBER")
 
 
 def record_command(command: Command, context: JobContext) -> None:

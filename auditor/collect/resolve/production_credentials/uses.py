@@ -7,6 +7,7 @@ a migration. `job.touches` is None if they are unknown. The output is a `UseInde
 A job has an *open question* if the files do not show whether it changes production. Its credentials are *possible* uses.
 """
 
+import re
 from collections.abc import Iterator, Mapping
 from typing import Literal
 
@@ -32,17 +33,16 @@ from auditor.model.configuration import Scope
 from auditor.model.facts.actions import PULLED_IMAGE, Credential, Touch
 from auditor.model.facts.pipelines import Job
 from auditor.model.ids import repository_of
-from auditor.readers.text.regex import compile_lazily
 
 GITHUB_ACTIONS = "GitHub Actions"
 CredentialKind = Literal["secret", "role"]
 CredentialKey = tuple[CredentialKind, str]
 """The type of a credential and its normalized name."""
 
-_DATABASE_ADDRESS = compile_lazily(r"(?:(?<=MONGO)|(?<=MONGODB)|(?<=POSTGRES)|(?<=REDIS)|(?<=SQL))_UR[IL](?![A-Z])")
+_DATABASE_ADDRESS = re.compile(r"(?:(?<=MONGO)|(?<=MONGODB)|(?<=POSTGRES)|(?<=REDIS)|(?<=SQL))_UR[IL](?![A-Z])")
 """Matches `_URI` in `MONGO_URI`."""
-_PRIVATE_KEY = compile_lazily(r"(?:_PRIVATE)?_KEY$")
-_PASSPHRASE = compile_lazily(r"(?:(?:_PRIVATE)?_KEY)?_PASSPHRASE$")
+_PRIVATE_KEY = re.compile(r"(?:_PRIVATE)?_KEY$")
+_PASSPHRASE = re.compile(r"(?:(?:_PRIVATE)?_KEY)?_PASSPHRASE$")
 
 
 class Use(Struct, frozen=True):

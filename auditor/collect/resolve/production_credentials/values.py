@@ -12,6 +12,7 @@ differ. If the lists of secrets were read from GitHub, they decide. A role that 
 means that it can run the code of an unreviewed pull request. `job.touches` lists its actions on external systems.
 """
 
+import re
 from collections.abc import Mapping
 
 from msgspec import Struct
@@ -34,9 +35,8 @@ from auditor.model.facts.actions import ProductionCredential
 from auditor.model.facts.pipelines import Job
 from auditor.model.facts.settings import StoredNames, StoreLevel, StoreType, names_id
 from auditor.model.ids import repository_of
-from auditor.readers.text.regex import compile_lazily
 
-_OF_ONE_RESOURCE = compile_lazily(r"(?i)_(?=[A-F]*\d)(?=\d*[A-F])[0-9A-F]{8,}\b|STATIC_WEB_APPS_API_TOKEN_\w+_\d{8,}\b")
+_OF_ONE_RESOURCE = re.compile(r"(?i)_(?=[A-F]*\d)(?=\d*[A-F])[0-9A-F]{8,}\b|STATIC_WEB_APPS_API_TOKEN_\w+_\d{8,}\b")
 """A name that ends with the ID of a resource, as the setup of a platform generates it."""
 
 

@@ -1,5 +1,6 @@
 """Select the jobs of GitHub Actions that publish a package or a release image. For a library, they change production."""
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 
 from auditor.analysis.people.permissions import Fix
@@ -22,11 +23,10 @@ from auditor.collect.resolve.services.repository import Repository
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import LISTED_JOB, PULLED_IMAGE, Publish, Secret
 from auditor.model.facts.pipelines import Job
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import join_quoted
 
 OTHER_CREDENTIALS = "whether the registry accepts tokens or trusted publishers outside of the job's environment"
-_TEST_REGISTRY = compile_lazily(r"(?i)test[._-]?pypi|pypi[._-]?test|localhost|127\.0\.0\.1")
+_TEST_REGISTRY = re.compile(r"(?i)test[._-]?pypi|pypi[._-]?test|localhost|127\.0\.0\.1")
 
 
 def select_publishers(

@@ -14,12 +14,11 @@ from auditor.collectors.github.changes.pulls import Pull, is_signed_by_github
 from auditor.model.accounts import AccountIndex
 from auditor.model.facts.hosting import UNKNOWN_ACCOUNT
 from auditor.model.readings import Contributor
-from auditor.readers.text.regex import compile_lazily
 
 Role = Literal["author", "commit author", "co-author", "pusher"]
-_TRAILER = compile_lazily(r"^co-authored-by:([^<>\n]*)<([^<>\n]+)>", re.IGNORECASE | re.MULTILINE)
-_NO_REPLY = compile_lazily(r"(?:\d+\+)?([^@+]+)@users\.noreply\.github\.com", re.IGNORECASE)
-_WITH_ID = compile_lazily(r"<\s*\d+\+([\w-]+(?:\[bot\])?)@users\.noreply\.github\.com\s*>", re.IGNORECASE)
+_TRAILER = re.compile(r"^co-authored-by:([^<>\n]*)<([^<>\n]+)>", re.IGNORECASE | re.MULTILINE)
+_NO_REPLY = re.compile(r"(?:\d+\+)?([^@+]+)@users\.noreply\.github\.com", re.IGNORECASE)
+_WITH_ID = re.compile(r"<\s*\d+\+([\w-]+(?:\[bot\])?)@users\.noreply\.github\.com\s*>", re.IGNORECASE)
 _GITHUB_NAMES = {"web-flow", "GitHub"}
 """The committer of changes that are made on GitHub's web pages."""
 _ACCOUNT_TYPES = {"User", "Bot"}

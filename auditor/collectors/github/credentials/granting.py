@@ -1,11 +1,11 @@
 """Describe how to give a token a missing permission. GitHub Apps and fine-grained tokens have permissions, and classic
 tokens have scopes."""
 
+import re
 from typing import Any
 
 from auditor.analysis.questions.commands import ENTERPRISE_OWNER
 from auditor.readers.http.errors import RequestError
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import inflect, sentence
 
 APPS_ONLY = "Checks: read"
@@ -46,8 +46,8 @@ _FIELD_PERMISSIONS = {
 """GraphQL fields that need a permission of their own. An actor that a token cannot read is usually a team."""
 _CHECK_PERMISSIONS = {"CheckRun": APPS_ONLY, "StatusContext": STATUSES}
 """The types in the list of a commit's checks. GitHub refuses each entry separately, without naming its type."""
-_TYPE_NAME = compile_lazily(rb'"__typename":\s*"(\w+)"')
-_CLASSIC = compile_lazily(r"gh[op]_|[0-9a-f]{40}$")
+_TYPE_NAME = re.compile(rb'"__typename":\s*"(\w+)"')
+_CLASSIC = re.compile(r"gh[op]_|[0-9a-f]{40}$")
 
 
 def permission_hint(needs: str, message: str = "", token: str = "") -> str:

@@ -4,6 +4,7 @@ organizations require additional permissions.
 Each request of the collector names the permission that it requires (`needs=`).
 """
 
+import re
 from collections.abc import Iterable, Iterator
 from fnmatch import fnmatchcase
 from functools import partial
@@ -23,7 +24,6 @@ from auditor.evidence.context import CollectContext
 from auditor.model.gap import Gap
 from auditor.model.ids import repository_of_branch
 from auditor.readers.http.errors import RequestError
-from auditor.readers.text.regex import compile_lazily
 
 MAX_REPOSITORIES = 30
 """Maximum number of repositories per owner that are considered."""
@@ -46,7 +46,7 @@ _READS = {
     ),
     "admin": "all settings of the repository",
 }
-_PERMISSION = compile_lazily(r"[A-Z][a-z]+(?:[ -][a-z]+)*: (?:read|write)(?: \(of the organization\))?")
+_PERMISSION = re.compile(r"[A-Z][a-z]+(?:[ -][a-z]+)*: (?:read|write)(?: \(of the organization\))?")
 
 
 def check_access(config: Config, context: CollectContext) -> Iterator[Access | Notice]:

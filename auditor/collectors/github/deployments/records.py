@@ -4,6 +4,7 @@ GitHub creates a record for each job that uses an environment, and other program
 """
 
 import json
+import re
 from dataclasses import dataclass, field
 from typing import Any, Literal
 
@@ -14,7 +15,6 @@ from auditor.model.evidence import Period
 from auditor.model.facts.hosting import GHOST
 from auditor.model.place import At
 from auditor.readers.http.errors import RequestError
-from auditor.readers.text.regex import compile_lazily
 
 NEEDS = "Deployments: read"
 PAGE = "/deployments"
@@ -26,7 +26,7 @@ _FIELDS = (
     "databaseId createdAt commitOid state creator { __typename login } "
     "statuses(first: 20) { totalCount nodes { state createdAt logUrl } }"
 )
-_RUN_URL = compile_lazily(r"https?://[^/]+/([^/]+/[^/]+)/actions/runs/(\d{1,18})\b(.*/jobs?/)?")
+_RUN_URL = re.compile(r"https?://[^/]+/([^/]+/[^/]+)/actions/runs/(\d{1,18})\b(.*/jobs?/)?")
 """The URL of a run or job. It can contain a former name of the repository."""
 _STARTED = {"IN_PROGRESS", "SUCCESS"}
 _SUCCEEDED = {"ACTIVE", "SUCCESS"}

@@ -3,17 +3,16 @@
 import re
 
 from auditor.readers.text import redact
-from auditor.readers.text.regex import compile_lazily
 
 MAX_TITLE = 256
 MAX_DESCRIPTION = 4000
 _MAX_WORD = 200
-_NUMBER = compile_lazily(r"\d")
-_TICKET = compile_lazily(r"[A-Z]-?\d")
-_COMMENT = compile_lazily(r"<!--.*?(?:-->|\Z)", re.DOTALL)
-_IMAGE_DIGEST = compile_lazily(r"""(?:@|(?:digest|image)[\s\\"'`*:=|]{1,12})(sha256:[0-9a-f]{64})\b""", re.IGNORECASE)
-_DIGEST = compile_lazily(r"\bsha256:[0-9a-f]{64}\b")
-_FILE = compile_lazily(r"checksum|sha256sum|\.(?:t?gz|zip|xz|exe|deb|rpm|jar|whl|dmg|msi)\b", re.IGNORECASE)
+_NUMBER = re.compile(r"\d")
+_TICKET = re.compile(r"[A-Z]-?\d")
+_COMMENT = re.compile(r"<!--.*?(?:-->|\Z)", re.DOTALL)
+_IMAGE_DIGEST = re.compile(r"""(?:@|(?:digest|image)[\s\\"'`*:=|]{1,12})(sha256:[0-9a-f]{64})\b""", re.IGNORECASE)
+_DIGEST = re.compile(r"\bsha256:[0-9a-f]{64}\b")
+_FILE = re.compile(r"checksum|sha256sum|\.(?:t?gz|zip|xz|exe|deb|rpm|jar|whl|dmg|msi)\b", re.IGNORECASE)
 
 
 def clean_title(text: str) -> str:

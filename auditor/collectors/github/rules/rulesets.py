@@ -1,6 +1,7 @@
 """Read branch rules from the rulesets of a repository or organization (GitHub Docs, REST, "Rules"). GitHub selects the
 rules of a branch, so no pattern is matched here."""
 
+import re
 from collections.abc import Iterator
 from typing import Any
 
@@ -25,9 +26,8 @@ from auditor.model.place import At
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text import redact
 from auditor.readers.text.json_locations import ResponseDocument
-from auditor.readers.text.regex import compile_lazily
 
-_ALL_FILES = compile_lazily(r"/?(?:\*\*/)*\*\*?")
+_ALL_FILES = re.compile(r"/?(?:\*\*/)*\*\*?")
 """File patterns that match all files, or all whose names do not start with a dot. GitHub does not document which."""
 _WRITERS = {1, 3, 4}
 """Roles that include every account with write access."""

@@ -1,5 +1,7 @@
 """Find the tag that an unread workflow deploys, in its inputs or in the manifest templates of the repository."""
 
+import re
+
 from auditor.analysis.scope.first_party import is_well_known
 from auditor.analysis.steps.files.workspace import Workspace
 from auditor.analysis.steps.images.digest_access import names_digest
@@ -10,13 +12,12 @@ from auditor.discovery.base import NOT_LIVE
 from auditor.model.facts.actions import ImageSetting, Trace
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
-from auditor.readers.text.regex import compile_lazily
 
 MAX_TEMPLATES = 100
-_IMAGE = compile_lazily(r"""(?m)^[ -]{1,40}image: {1,10}["']?([^\s"']{1,300})""")
-_NEW_TAG = compile_lazily(r"""\b(?:name|newName): ["']?([^\s"']{1,300})["']?\s{1,40}newTag: ["']?([^\s"']{1,300})""")
-_SELECTED_IMAGE = compile_lazily(r"(?i)[\w.-]+:\$\{\{[^}]*image[_-]?tag")
-_PLACEHOLDER = compile_lazily(r"[$<{%]|__")
+_IMAGE = re.compile(r"""(?m)^[ -]{1,40}image: {1,10}["']?([^\s"']{1,300})""")
+_NEW_TAG = re.compile(r"""\b(?:name|newName): ["']?([^\s"']{1,300})["']?\s{1,40}newTag: ["']?([^\s"']{1,300})""")
+_SELECTED_IMAGE = re.compile(r"(?i)[\w.-]+:\$\{\{[^}]*image[_-]?tag")
+_PLACEHOLDER = re.compile(r"[$<{%]|__")
 
 
 def find_tagged_images(call: ActionStep, *, follows_build: bool) -> list[ImageSetting]:

@@ -1,5 +1,6 @@
 """Determine whether the inputs of a call select an environment other than production."""
 
+import re
 from collections.abc import Iterable
 from itertools import pairwise
 
@@ -13,16 +14,15 @@ from auditor.analysis.vocabulary.stages import (
 )
 from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.collectors.github_actions.values.lookup import Lookup
-from auditor.readers.text.regex import compile_lazily
 
-_SOURCE = compile_lazily(
+_SOURCE = re.compile(
     r"(?i)(?<![a-z])(?:artifacts?|base|build|cache|docker\w*|e2e|ecr|from|images?|origin|registry|source|src|tags?|tests?)"
     r"(?![a-z])"
 )
 """Words in the name of an input that describes what is deployed, and not where. Production can promote from staging."""
-_PLACE = compile_lazily(r"(?i)(?:^|[_-])(?:account|cluster|namespace|overlay|stack|workspace)(?:[_-]?name)?$")
-_PATH = compile_lazily(r"[\w.-]+(?:/[\w.-]*)+")
-_REF = compile_lazily(r"(?i)branch|(?<![a-z])ref(?![a-z])")
+_PLACE = re.compile(r"(?i)(?:^|[_-])(?:account|cluster|namespace|overlay|stack|workspace)(?:[_-]?name)?$")
+_PATH = re.compile(r"[\w.-]+(?:/[\w.-]*)+")
+_REF = re.compile(r"(?i)branch|(?<![a-z])ref(?![a-z])")
 
 
 def is_called_for_other_stage(nodes: Iterable[JobNode], lookup: Lookup) -> bool:

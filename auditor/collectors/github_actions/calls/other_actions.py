@@ -10,13 +10,12 @@ from auditor.collectors.github_actions.jobs.job_signs import available_secrets
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.collectors.github_actions.parsing.workflow import Action, Step, split_reference
 from auditor.collectors.github_actions.values.lookup import Lookup
-from auditor.readers.text.regex import compile_lazily
 
-_SCAN = compile_lazily(
+_SCAN = re.compile(
     r"scan|trivy|grype|snyk|gitleaks|trufflehog|seekret|(?:git|detect)-secrets|semgrep|sonar", re.IGNORECASE
 )
 # Words in the names of actions whose steps can matter, although they receive no credentials.
-_RELEVANT_ACTION = compile_lazily(r"build|docker|image|sign|attest|sbom|test|lint|check|migrat|gitops|login|auth")
+_RELEVANT_ACTION = re.compile(r"build|docker|image|sign|attest|sbom|test|lint|check|migrat|gitops|login|auth")
 
 
 def read_composite_action(

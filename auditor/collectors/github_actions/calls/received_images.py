@@ -1,15 +1,15 @@
 """Find the image that a called workflow pushes, if a script computes its tags from a name that the caller passes."""
 
+import re
 from collections.abc import Iterator
 
 from auditor.analysis.steps.context import Actions
 from auditor.collectors.github_actions.parsing.workflow import Step
 from auditor.collectors.github_actions.values.lookup import Lookup
-from auditor.readers.text.regex import compile_lazily
 
-WHOLE_NAME = compile_lazily(r"[a-z0-9-]+(?:\.[a-z0-9-]+)+(?::\d+)?(?:/[a-z0-9._-]+)+")
+WHOLE_NAME = re.compile(r"[a-z0-9-]+(?:\.[a-z0-9-]+)+(?::\d+)?(?:/[a-z0-9._-]+)+")
 """Matches the name of an image with its registry."""
-_STEP_OUTPUT = compile_lazily(r"\$\{\{ *steps\.([\w-]+)\.outputs\.[\w-]+ *\}\}")
+_STEP_OUTPUT = re.compile(r"\$\{\{ *steps\.([\w-]+)\.outputs\.[\w-]+ *\}\}")
 
 
 def list_received_images(lookup: Lookup, actions: Actions) -> list[str]:

@@ -54,41 +54,40 @@ from auditor.model.place import At
 from auditor.model.question import with_values
 from auditor.model.record import Remark
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 
 # Names of called workflows that manage issues and pull requests, or send messages.
-_HARMLESS_CALL = compile_lazily(
+_HARMLESS_CALL = re.compile(
     r"label|issue|stale|triage|assign|comment|welcome|add-.*project|references|auto-?merge|dependabot"
     r"|asana|jira|slack|notif",
     re.IGNORECASE,
 )
 # Names of calls that publish a chart, or deploy it.
-_CHART = compile_lazily(r"helm|chart", re.IGNORECASE)
-_TASK = compile_lazily(r"migrat|restart|run[ _-]task", re.IGNORECASE)
-_CONTAINERS = compile_lazily(
+_CHART = re.compile(r"helm|chart", re.IGNORECASE)
+_TASK = re.compile(r"migrat|restart|run[ _-]task", re.IGNORECASE)
+_CONTAINERS = re.compile(
     r"(?i)image|digest|docker|container|registry|ghcr|helm|chart|kube|k8s|kustomize|argo|gitops|namespace|cluster|cloud.?run"
     r"|(?<![a-z])(?:acr|aks|ecr|ecs|eks|gke|tags?)(?![a-z])"
 )
-_BESIDE_DEPLOYMENT = compile_lazily(r"(?i)(?<![a-z])(?:pre|post|before|after)[ _-]deploy")
-_PREFLIGHT = compile_lazily(r"(?i)pre[_-]?flight\.ya?ml$")
-_TARGET_INPUT = compile_lazily(r"(?i)(?:app|application|cluster|namespace|service)(?:[_-]?name)?")
-_LATEST = compile_lazily(r"(?<![\w-])latest(?![\w-])")
-_IMAGE_NAME = compile_lazily(r"(?i)image[_-]?name")
-_IMAGE_OR_DIGEST = compile_lazily(r"(?i)image|digest")
-_TEXT_CHECK = compile_lazily(
+_BESIDE_DEPLOYMENT = re.compile(r"(?i)(?<![a-z])(?:pre|post|before|after)[ _-]deploy")
+_PREFLIGHT = re.compile(r"(?i)pre[_-]?flight\.ya?ml$")
+_TARGET_INPUT = re.compile(r"(?i)(?:app|application|cluster|namespace|service)(?:[_-]?name)?")
+_LATEST = re.compile(r"(?<![\w-])latest(?![\w-])")
+_IMAGE_NAME = re.compile(r"(?i)image[_-]?name")
+_IMAGE_OR_DIGEST = re.compile(r"(?i)image|digest")
+_TEXT_CHECK = re.compile(
     r"(?i)(?<![a-z])titles?(?![a-z])|changelog|commit[_-]?(?:lint|message)|(?:conventional|semantic)[_-](?:commit|pr|pull)"
     r"|(?<![a-z])(?:cla|dco|(?:all|existing|validate|verify)[_-]contributors?|spell(?:ing|check)?|branch[_-]name)(?![a-z])"
 )
-_SERVICE_TEST = compile_lazily(
+_SERVICE_TEST = re.compile(
     r"(?i)(?:(?:_|call|reusable|run|shared)[_-]?)?(?:(?:acceptance|cypress|e2e|end-to-end|lighthouse|playwright|smoke)"
     r"[_-]?){1,2}(?:test(?:s|ing)?)?\.ya?ml"
 )
-_LINTER = compile_lazily(
+_LINTER = re.compile(
     r"(?i)(?:reusable.)?(?:(?:action|es|hado|yaml)lint|flake8|mypy|prettier|rubocop|ruff|shellcheck)\.ya?ml"
 )
-_CODE_CHECK = compile_lazily(r"(?i)test|scan|secur|(?<![a-z])(?:and|ci)(?![a-z])")
-_WHOLE_PIPELINE = compile_lazily(r"(?i)audit|build|check|cicd|lint|pipeline|release|valid|verif")
-_BUILDS = compile_lazily(r"build|publish|release", re.IGNORECASE)
+_CODE_CHECK = re.compile(r"(?i)test|scan|secur|(?<![a-z])(?:and|ci)(?![a-z])")
+_WHOLE_PIPELINE = re.compile(r"(?i)audit|build|check|cicd|lint|pipeline|release|valid|verif")
+_BUILDS = re.compile(r"build|publish|release", re.IGNORECASE)
 
 
 def record_unread_call(lookup: Lookup, job: JobSigns, scope: Scope) -> None:

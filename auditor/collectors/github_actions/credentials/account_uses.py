@@ -18,21 +18,20 @@ from auditor.collectors.github_actions.parsing.workflow import Step
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.model.facts.machines import AccountAction, AccountUse, CredentialType
 from auditor.model.place import At
-from auditor.readers.text.regex import compile_lazily
 
-_APP_ID = compile_lazily(r"(?:github|gh)?(?:app|application|appclient|client)id")
-_APP_KEY = compile_lazily(r"(?:github|gh)?(?:app|application)?(?:privatekey|pem)|appkey")
-_TOKEN_INPUT = compile_lazily(r"(?:github|gh|repo|access|personal|personalaccess)?(?:token|pat)")
-_TOKEN_OUTPUT = compile_lazily(r"(?i)\bsteps\.([^{}]+?)\.outputs\.[\w-]*token")
-_VARIABLE = compile_lazily(r"\$\{?(\w+)|\benv\.(\w+)")
+_APP_ID = re.compile(r"(?:github|gh)?(?:app|application|appclient|client)id")
+_APP_KEY = re.compile(r"(?:github|gh)?(?:app|application)?(?:privatekey|pem)|appkey")
+_TOKEN_INPUT = re.compile(r"(?:github|gh|repo|access|personal|personalaccess)?(?:token|pat)")
+_TOKEN_OUTPUT = re.compile(r"(?i)\bsteps\.([^{}]+?)\.outputs\.[\w-]*token")
+_VARIABLE = re.compile(r"\$\{?(\w+)|\benv\.(\w+)")
 # Lines that give a credential to Git, or to a client of the API.
-_GIT_LOGIN = compile_lazily(r"@github\.com[/:]|x-access-token|extraheader|git.*(?:credential|remote|insteadOf)|\.netrc")
-_SSH_LOGIN = compile_lazily(r"ssh-add|\.ssh/(?!known_hosts)")
-_KEY_FILE = compile_lazily(r"""(?:GIT_SSH_COMMAND|core\.sshCommand).{0,300}? (?:-i *|IdentityFile=)["']?([^\s"']+)""")
-_API_LOGIN = compile_lazily(r"(?i)authorization:|\b(?:GH|GITHUB)_TOKEN=|gh auth login|curl.* (?:-u|--user) ")
-_MAY_LOG_IN = compile_lazily(r"git|ssh|gh auth|GITHUB_ENV|x-access-token|extraheader|\.netrc")
+_GIT_LOGIN = re.compile(r"@github\.com[/:]|x-access-token|extraheader|git.*(?:credential|remote|insteadOf)|\.netrc")
+_SSH_LOGIN = re.compile(r"ssh-add|\.ssh/(?!known_hosts)")
+_KEY_FILE = re.compile(r"""(?:GIT_SSH_COMMAND|core\.sshCommand).{0,300}? (?:-i *|IdentityFile=)["']?([^\s"']+)""")
+_API_LOGIN = re.compile(r"(?i)authorization:|\b(?:GH|GITHUB)_TOKEN=|gh auth login|curl.* (?:-u|--user) ")
+_MAY_LOG_IN = re.compile(r"git|ssh|gh auth|GITHUB_ENV|x-access-token|extraheader|\.netrc")
 """Matches at least the scripts that store a credential for later steps."""
-_READ = compile_lazily(r"\bGET /\S*")
+_READ = re.compile(r"\bGET /\S*")
 _BY_API: dict[ActionTrait, AccountAction] = {
     "approves": "approve",
     "enables_auto_merge": "auto-merge",

@@ -1,5 +1,7 @@
 """Recognize the API keys that a deployment only passes to the application."""
 
+import re
+
 from msgspec.structs import replace
 
 from auditor.analysis.steps.context import JobContext
@@ -7,10 +9,9 @@ from auditor.analysis.vocabulary import secrets as secret_names
 from auditor.analysis.vocabulary.secrets import is_for_infrastructure, names_database_login
 from auditor.analysis.vocabulary.stages import mentions_production, resembles_production
 from auditor.model.facts.actions import Credential, Touch
-from auditor.readers.text.regex import compile_lazily
 
-_API_KEY = compile_lazily(r"(?i)(?:\w+_)?API_?(?:KEY|TOKEN)|TOKEN")
-_PRIVILEGED = compile_lazily(
+_API_KEY = re.compile(r"(?i)(?:\w+_)?API_?(?:KEY|TOKEN)|TOKEN")
+_PRIVILEGED = re.compile(
     r"(?i)ADMIN|MANAGE|MASTER|ROOT|SECRET|SERVICE|WRITE|DATABASE|(?<![A-Z])DB|NEON|SUPABASE|TURSO|UPSTASH"
     r"|COCKROACH|CONVEX|HASURA|PLANETSCALE|PRISMA|XATA"
 )

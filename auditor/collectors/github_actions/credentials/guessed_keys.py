@@ -18,9 +18,8 @@ from auditor.collectors.github_actions.credentials.key_uses import Received
 from auditor.collectors.github_actions.credentials.runner_credentials import Runner
 from auditor.collectors.github_actions.credentials.step_credentials import Reach
 from auditor.model.facts.actions import Credential, Touch
-from auditor.readers.text.regex import compile_lazily
 
-_TARGET = compile_lazily(r" to (?!cloud\b|cluster|host\b|remote|server)([a-z0-9]{3,})")
+_TARGET = re.compile(r" to (?!cloud\b|cluster|host\b|remote|server)([a-z0-9]{3,})")
 """The platform in the name of a step, as in "Deploy to Render"."""
 _GENERAL_WORDS = CLEAR_PRODUCTION_WORDS | {"api", "app", "key", "secret", "the", "token"}
 """Words that do not show which secret a step uses."""

@@ -20,37 +20,36 @@ from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.analysis.vocabulary.words import normalize
 from auditor.model.place import At
 from auditor.readers.text.memo import remember
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 
-DECRYPTS = compile_lazily(
+DECRYPTS = re.compile(
     r"decrypt|\b(?:git[- ]crypt unlock|git secret reveal|transcrypt|op inject|(?:env|dotenv-vault) pull|secrets download)\b"
     r"|\b(?:age|gpg2?|openssl|sops)\b[^\n|;]{0,200} -d\b"
 )
 """Commands that leave decrypted or downloaded secrets in files. They can read their key from any variable."""
-_IMPORTS_KEY = compile_lazily(r"\bgpg2?\b.{0,200} --import(?!\S)")
-PACKAGE_LOGIN = compile_lazily(r"(?:docker|podman|buildah|\bko|nerdctl|registry|oras|crane|npm) login|\.npmrc")
+_IMPORTS_KEY = re.compile(r"\bgpg2?\b.{0,200} --import(?!\S)")
+PACKAGE_LOGIN = re.compile(r"(?:docker|podman|buildah|\bko|nerdctl|registry|oras|crane|npm) login|\.npmrc")
 _CONNECTION = r"vpn|wireguard|tailscale|tunnel|proxy|(?<!dis)connect"
-_LOGIN_ACTION = compile_lazily(
+_LOGIN_ACTION = re.compile(
     rf"(?i)/(?!.*(?:app|build|cr-|deploy|detect|disconnect|scan|test))(?:.*(?:{_CONNECTION}|log-?in|auth\b|crypt|sops|secrets\b))"
 )
-_VENDOR_ACTION = compile_lazily(r"(?i)[\w-]+/(?:github-)?action")
-_LOGIN_COMMAND = compile_lazily(
+_VENDOR_ACTION = re.compile(r"(?i)[\w-]+/(?:github-)?action")
+_LOGIN_COMMAND = re.compile(
     rf"[\w-]{{0,30}}(?:{_CONNECTION})|wg\b|\S+ (?:[a-z]+ )?(?:access|auth|connect|login|proxy|signin|tunnel)(?:\s|$)"
     r"|\S+ (?:join|up) .{0,200}(?:key|token)[ =]"
 )
-_LAUNCHER = compile_lazily(r"\s*(?:(?:export|if|nohup|npx|sudo|then|-\S+) +|\w+=\"?\$\(|\w+=\S* +){0,9}(?:\S*/)?")
-_ASSIGNMENT = compile_lazily(r"\S*[=:]|\S+ +=")
+_LAUNCHER = re.compile(r"\s*(?:(?:export|if|nohup|npx|sudo|then|-\S+) +|\w+=\"?\$\(|\w+=\S* +){0,9}(?:\S*/)?")
+_ASSIGNMENT = re.compile(r"\S*[=:]|\S+ +=")
 _WITHOUT_LOGIN = frozenset({"bun", "cat", "cd", "echo", "make", "pnpm", "printf", "sed", "skopeo", "yarn"})
-_KEY_PARAMETER = compile_lazily(
+_KEY_PARAMETER = re.compile(
     r"(?:(?:ACCESS|API|AUTH|BEARER|CLIENT|DEPLOY|DEPLOYMENT|KUBE|PRIVATE|PROXY|SECRET|SERVICE|SSH)_?){0,2}"
     r"(?:KEY|PASSWORD|SECRET|TOKEN)(?:_FILE)?"
 )
-_REFERENCE = compile_lazily(r"\$\{\{([^{}]*)\}\}")
-_ARGUMENT = compile_lazily(r"(?:(?<!\S)--?([\w-]+)[= ]+)?([^\s-]\S*)")
-WRITTEN_FILE = compile_lazily(r"(?:>|\btee )\s*[\"']?(?!&|/dev/|\$\{?GITHUB_(?:ENV|OUTPUT))([^\s\"';>]+)")
-_COPY_ACTION = compile_lazily(r"(?i)rsync|scp")
-_VARIABLE = compile_lazily(r"\$\{\{.*?\}\}|\$\{\w+\}|\$\w+")
+_REFERENCE = re.compile(r"\$\{\{([^{}]*)\}\}")
+_ARGUMENT = re.compile(r"(?:(?<!\S)--?([\w-]+)[= ]+)?([^\s-]\S*)")
+WRITTEN_FILE = re.compile(r"(?:>|\btee )\s*[\"']?(?!&|/dev/|\$\{?GITHUB_(?:ENV|OUTPUT))([^\s\"';>]+)")
+_COPY_ACTION = re.compile(r"(?i)rsync|scp")
+_VARIABLE = re.compile(r"\$\{\{.*?\}\}|\$\{\w+\}|\$\w+")
 
 
 class Received(Struct, frozen=True):

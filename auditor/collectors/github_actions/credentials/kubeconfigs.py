@@ -1,5 +1,6 @@
 """Determine whether a job has replaced the kubeconfig that an earlier step wrote."""
 
+import re
 from collections.abc import Iterable
 
 from msgspec import Struct
@@ -7,11 +8,10 @@ from msgspec import Struct
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.vocabulary.secrets import platform_of_tool
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 
-_DEFAULT = compile_lazily(r"(?:~|\$HOME|\$\{HOME\})/\.kube/config")
-_LOGS_IN = compile_lazily(r" (?:(?:aks|clusters|memberships) get-credentials|update-kubeconfig)\b")
-_SELECTS = compile_lazily(r"(?i)context|kubectx|--kubeconfig|--user\b|KUBECONFIG=|\.kube\b")
+_DEFAULT = re.compile(r"(?:~|\$HOME|\$\{HOME\})/\.kube/config")
+_LOGS_IN = re.compile(r" (?:(?:aks|clusters|memberships) get-credentials|update-kubeconfig)\b")
+_SELECTS = re.compile(r"(?i)context|kubectx|--kubeconfig|--user\b|KUBECONFIG=|\.kube\b")
 
 
 class Kubeconfig(Struct):

@@ -1,5 +1,6 @@
 """Find the cloud roles that a job passes to an action, workflow or tool, which then requests the OIDC token itself."""
 
+import re
 from collections.abc import Iterator, Mapping
 from typing import Literal
 
@@ -8,12 +9,11 @@ from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.model.facts.federation import CloudLogin
 from auditor.readers.text.located import Text
 from auditor.readers.text.redact import remove_secrets
-from auditor.readers.text.regex import compile_lazily
 
-_AWS_INPUT = compile_lazily(r"role_to_assume|(?:assume|aws|ecr|iam|oidc)_role(?:_arn)?$")
-_AWS_ROLE = compile_lazily(r"arn:aws[\w-]*:iam::[^:]+:role/")
-_AZURE_INPUT = compile_lazily(r"(?:arm|az|azure)_client_id")
-_FOR_WORKLOAD = compile_lazily(r"exec|task|service|instance|lambda|function|runtime|cfn|cloudformation")
+_AWS_INPUT = re.compile(r"role_to_assume|(?:assume|aws|ecr|iam|oidc)_role(?:_arn)?$")
+_AWS_ROLE = re.compile(r"arn:aws[\w-]*:iam::[^:]+:role/")
+_AZURE_INPUT = re.compile(r"(?:arm|az|azure)_client_id")
+_FOR_WORKLOAD = re.compile(r"exec|task|service|instance|lambda|function|runtime|cfn|cloudformation")
 """Inputs for the role of the deployed application."""
 
 

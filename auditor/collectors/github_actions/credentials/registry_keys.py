@@ -1,5 +1,6 @@
 """Find the stored passwords with which a job pushes its images."""
 
+import re
 from collections.abc import Iterable, Iterator, Sequence
 
 from msgspec import Struct
@@ -12,16 +13,15 @@ from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.model.facts.actions import Publish
 from auditor.readers.text.images import CLOUD_REGISTRIES
 from auditor.readers.text.references import split_words
-from auditor.readers.text.regex import compile_lazily
 
 MAX_LOGINS = 20
 """For one job."""
 _DOCKER_HUB = "docker.io"
-_ACTION = compile_lazily(r"(?i)docker/login-action@|[^@]*(?:cr|docker|podman|registry)-login")
-_COMMAND = compile_lazily(r"\b(?:buildah|crane auth|docker|oras|podman|regctl registry|skopeo) login\b([^|;&]*)")
-_USER = compile_lazily(r"\s(?:-u|--username)[ =]+(?:\$\{\{[^{}]*\}\}|[^\s;|&])+")
-_VARIABLE = compile_lazily(r"\$\{?(\w+)")
-_REFERENCE = compile_lazily(r"\$[{ ]*(?:env\.|secrets\.|vars\.)?([\w.-]+)[ }]*(?:/|$)")
+_ACTION = re.compile(r"(?i)docker/login-action@|[^@]*(?:cr|docker|podman|registry)-login")
+_COMMAND = re.compile(r"\b(?:buildah|crane auth|docker|oras|podman|regctl registry|skopeo) login\b([^|;&]*)")
+_USER = re.compile(r"\s(?:-u|--username)[ =]+(?:\$\{\{[^{}]*\}\}|[^\s;|&])+")
+_VARIABLE = re.compile(r"\$\{?(\w+)")
+_REFERENCE = re.compile(r"\$[{ ]*(?:env\.|secrets\.|vars\.)?([\w.-]+)[ }]*(?:/|$)")
 
 
 class RegistryLogin(Struct, frozen=True):

@@ -24,11 +24,10 @@ from auditor.collectors.github_actions.credentials.secrets import find_secrets
 from auditor.collectors.github_actions.jobs.runners import is_hosted
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 
-GITOPS_NAME = compile_lazily(r"(?i)gitops|(?<![a-z])(?:argo|flux)|^(?!.*(?:arch|docker|lint|validat)).*manifest")
+GITOPS_NAME = re.compile(r"(?i)gitops|(?<![a-z])(?:argo|flux)|^(?!.*(?:arch|docker|lint|validat)).*manifest")
 """Workflows and actions that commit to another repository, which accepts no OIDC token. Images also have manifests."""
-_PLATFORM = compile_lazily(r"(?i)CAPROVER|CLUSTER|DIGITALOCEAN|DOKKU|FIREBASE|HELM|PULUMI|RAILWAY|SERVER|TERRAFORM|VPS")
+_PLATFORM = re.compile(r"(?i)CAPROVER|CLUSTER|DIGITALOCEAN|DOKKU|FIREBASE|HELM|PULUMI|RAILWAY|SERVER|TERRAFORM|VPS")
 """Targets of deployments for which `secrets.yaml` has no words."""
 
 

@@ -26,7 +26,6 @@ from auditor.analysis.vocabulary.secrets import (
 )
 from auditor.collectors.github_actions.credentials.key_uses import Received, list_tool_options, names_key_parameter
 from auditor.model.facts.actions import Credential, Touch
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 
 LARGE_CLOUDS = frozenset({"aws", "azure", "gcp"})
@@ -39,26 +38,26 @@ _WITH_OTHER_PASSWORDS = frozenset({"docker", "pulumi", "serverless", "terraform"
 """Tools that use the role of a cloud, and other passwords for registries, licenses or their state."""
 _OVER_SSH = frozenset({"docker", "fab", "mina", "pm2"})
 """Tools that can connect with the SSH key of an earlier step."""
-_ACTION_NAME = compile_lazily(r"[\w-]+/[\w./-]+")
-_WHOLE_FILE = compile_lazily(
+_ACTION_NAME = re.compile(r"[\w-]+/[\w./-]+")
+_WHOLE_FILE = re.compile(
     r"""(?m)^\s*(?:echo|printf)(?: -\w| ["']%s(?:\\n)?["'])? ["']?\$(?:\{\{[^{}]*\}\}|\{?\w+\}?)["']? *(?:\|[^|>]*)?> *"""
     r"""(?!\S*(?:known_hosts|\.pub|ssh/config))([^\s;>]+)"""
 )
 """A command that writes only one value, and its file."""
-_DETACHED = compile_lazily(r"\s*(?:sudo )?(?:docker|podman) run\b[^;|&]*\s(?:-d|--detach)\s")
+_DETACHED = re.compile(r"\s*(?:sudo )?(?:docker|podman) run\b[^;|&]*\s(?:-d|--detach)\s")
 """A command that starts a container in the background."""
-_DEPLOYED_VALUE = compile_lazily(
+_DEPLOYED_VALUE = re.compile(
     r"\s--(?:set(?:-json|-literal|-string)?|from-literal|docker-password)[= ]+(?:\$\{\{[^{}]*\}\}|[^\s;|&])+"
 )
 """An option of `helm` or `kubectl` whose value goes to the application."""
-_REFERENCED = compile_lazily(r"(?:\$\{?|\b(?:env|secrets)\.)(\w+)")
+_REFERENCED = re.compile(r"(?:\$\{?|\b(?:env|secrets)\.)(\w+)")
 """The name of a variable or secret in a script."""
-_SSH_PASSWORD = compile_lazily(rf"sshpass -p{OPTION_VALUE}")
-_CLUSTER_KEY = compile_lazily(
+_SSH_PASSWORD = re.compile(rf"sshpass -p{OPTION_VALUE}")
+_CLUSTER_KEY = re.compile(
     r"(?i)(?:KUBE|K8S|OPENSHIFT|RANCHER|^CLUSTER)[\w-]{0,40}(?:CONFIG(?!_?MAP)|(?<!MAP_)DATA|TOKEN)"
 )
 """The name of a kubeconfig or of a token for a cluster."""
-_DECRYPTING_TOOL = compile_lazily(r"(?i)ANSIBLE_VAULT|SOPS")
+_DECRYPTING_TOOL = re.compile(r"(?i)ANSIBLE_VAULT|SOPS")
 
 
 def as_key(secret: Received, default_platform: str = "") -> Credential:

@@ -41,24 +41,23 @@ from auditor.readers.github_expressions import (
 )
 from auditor.readers.github_expressions.parse import Access
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 
 AUTOMATIC = "GITHUB_TOKEN"
 """The token that GitHub creates for each job. It is not a stored secret."""
 _MARK = "\ue010"
 """Encloses the name of a secret, as a substitute for its value."""
-_NAME = compile_lazily(r"[\w-]+")
-_MAY_BE_SECRET = compile_lazily(r"\b(?:secrets|env|inputs|needs)\b", re.IGNORECASE)
-_GIT_TOKEN = compile_lazily(r"(?:gh|github|repo)[-_]?(?:token|pat)", re.IGNORECASE)
-_STEP_OUTPUT = compile_lazily(r"steps\.([\w-]+)\.outputs\.([\w-]+)")
-_PLAIN_VALUE = compile_lazily(r"\$\{\{\s*needs\.[\w.-]+\s*\}\}|[^$]+")
+_NAME = re.compile(r"[\w-]+")
+_MAY_BE_SECRET = re.compile(r"\b(?:secrets|env|inputs|needs)\b", re.IGNORECASE)
+_GIT_TOKEN = re.compile(r"(?:gh|github|repo)[-_]?(?:token|pat)", re.IGNORECASE)
+_STEP_OUTPUT = re.compile(r"steps\.([\w-]+)\.outputs\.([\w-]+)")
+_PLAIN_VALUE = re.compile(r"\$\{\{\s*needs\.[\w.-]+\s*\}\}|[^$]+")
 """The output of a job, or a literal."""
-_ENCODES = compile_lazily(r"\|\s*base64\b(?!\s+--?[dD])")
-_EXPRESSION = compile_lazily(r"\$\{\{.*?\}\}", re.DOTALL)
+_ENCODES = re.compile(r"\|\s*base64\b(?!\s+--?[dD])")
+_EXPRESSION = re.compile(r"\$\{\{.*?\}\}", re.DOTALL)
 _FOR_MANY_PLATFORMS = frozenset({"alchemy", "docker", "nx", "pulumi", "serverless", "sst", "terraform", "turbo"})
 """Tools with a key of their own, which also read the keys of the platforms that they change."""
-_WHOLE_CONTEXT = compile_lazily(r"\$\{\{[^}]*toJSON\(\s*secrets\s*\)", re.IGNORECASE)
+_WHOLE_CONTEXT = re.compile(r"\$\{\{[^}]*toJSON\(\s*secrets\s*\)", re.IGNORECASE)
 
 
 def list_secrets(lookups: Sequence[Lookup], find_action: Callable[[str], Action | None]) -> list[Secret]:

@@ -29,28 +29,27 @@ from auditor.model.facts.federation import CloudLogin
 from auditor.model.facts.machines import AccountUse
 from auditor.model.place import At
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 
 # Commands that keep a value for later steps: in a file, an agent or the configuration of a tool.
-_STORES = compile_lazily(r">\s*(?!&|/dev/null)\S|\b(?:tee|ssh-add|log-?in|auth|config|configure)\b")
+_STORES = re.compile(r">\s*(?!&|/dev/null)\S|\b(?:tee|ssh-add|log-?in|auth|config|configure)\b")
 # Actions that do so.
-_STORING_ACTION = compile_lazily(
+_STORING_ACTION = re.compile(
     r"log-?in|auth|credential|ssh|kube|k8s|context|secret|vault|setup|config|file|env|doctl|crypt|sops", re.IGNORECASE
 )
 # A redirection after a quoted text with several lines, such as a program of `jq`.
-_STORES_AFTER_QUOTE = compile_lazily(r"(?m)^[^'\n]*' *>>? *(?![&>]|/dev/null)\S")
-_LOGIN_ACTION = compile_lazily(
+_STORES_AFTER_QUOTE = re.compile(r"(?m)^[^'\n]*' *>>? *(?![&>]|/dev/null)\S")
+_LOGIN_ACTION = re.compile(
     r"(?i)/.*(?:log-?in|auth|assume|cred|oidc|kubeconfig|(?:configure|setup)-(?:aws|az|gc)|(?:aws|azure|gcp)-setup)"
 )
-_ECR_LOGIN = compile_lazily(r"ecr[ -](?:get-)?login")
-_REMOTE_COMMAND = compile_lazily(r"\s*ssh\s")
-_SSH_LOGIN = compile_lazily(r"(?i)(?:ssh[_-]?)?(?:(?:private[_-]?)?key|pass(?:word)?)")
+_ECR_LOGIN = re.compile(r"ecr[ -](?:get-)?login")
+_REMOTE_COMMAND = re.compile(r"\s*ssh\s")
+_SSH_LOGIN = re.compile(r"(?i)(?:ssh[_-]?)?(?:(?:private[_-]?)?key|pass(?:word)?)")
 _REMOTE_INPUTS = frozenset({"command", "envs", "script"})
-_VARIABLE_NAME = compile_lazily(r"\$\{?(\w+)")
-_SELECTOR = compile_lazily(r"secrets\[\s*env\.(\w+)")
+_VARIABLE_NAME = re.compile(r"\$\{?(\w+)")
+_SELECTOR = re.compile(r"secrets\[\s*env\.(\w+)")
 """A variable that contains only the name of a secret."""
-_EXPRESSION = compile_lazily(r"\$\{\{.*?\}\}")
+_EXPRESSION = re.compile(r"\$\{\{.*?\}\}")
 
 
 class Reach(Struct, frozen=True):

@@ -37,13 +37,12 @@ from auditor.collectors.github_actions.credentials.runner_credentials import Run
 from auditor.collectors.github_actions.credentials.secret_purposes import CLOUDS, LARGE_CLOUDS, OPTION_VALUE, as_key
 from auditor.collectors.github_actions.credentials.step_credentials import Reach
 from auditor.model.facts.actions import Credential, Touch
-from auditor.readers.text.regex import compile_lazily
 
 _WITHOUT_VARIABLES = frozenset({"aws", "az", "flyctl", "fly", "gcloud", "helm", "kubectl", "rsync", "scp", "ssh"})
 """Tools that read no variables other than their own."""
-_SERVER_LOGIN = compile_lazily(r"(?i)BECOME|ROOT_PASS|SUDO")
+_SERVER_LOGIN = re.compile(r"(?i)BECOME|ROOT_PASS|SUDO")
 """Passwords with which a script gains privileges on a server."""
-_STORAGE_OPTION = compile_lazily(rf"\s--(?:account-key|connection-string|sas-token){OPTION_VALUE}")
+_STORAGE_OPTION = re.compile(rf"\s--(?:account-key|connection-string|sas-token){OPTION_VALUE}")
 _STORAGE_VARIABLES = "AZURE_STORAGE_CONNECTION_STRING AZURE_STORAGE_KEY AZURE_STORAGE_SAS_TOKEN"
 """The variables that `az storage` reads if it has none of these options."""
 

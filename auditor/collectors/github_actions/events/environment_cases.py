@@ -1,5 +1,6 @@
 """Keep only the runs that select an environment, so that the steps of a job are evaluated for the same ref and payload."""
 
+import re
 from collections.abc import Iterator, Sequence
 
 from msgspec import Struct
@@ -12,12 +13,9 @@ from auditor.collectors.github_actions.values.lookup import Lookup, RunContext
 from auditor.readers.github_expressions import Prefix, Value, known
 from auditor.readers.github_expressions.evaluate import apply_test
 from auditor.readers.github_expressions.values import ANYTHING, EITHER
-from auditor.readers.text.regex import compile_lazily
 
-_TEST = compile_lazily(
-    r"(?i)(?:\b(contains|endsWith|startsWith)\(\s*)?\bgithub\.([\w.]+)(?:\s*(,|[=!]=)\s*'([^'\n]+)')?"
-)
-_DIVISIBLE = compile_lazily(
+_TEST = re.compile(r"(?i)(?:\b(contains|endsWith|startsWith)\(\s*)?\bgithub\.([\w.]+)(?:\s*(,|[=!]=)\s*'([^'\n]+)')?")
+_DIVISIBLE = re.compile(
     r"(?:base_|head_)?ref|ref_name|ref_type|event\.(?:action|ref|pull_request\.(?:base|head)\.ref"
     r"|release\.(?:name|prerelease|tag_name|target_commitish)|workflow_run\.(?:event|head_branch))"
 )

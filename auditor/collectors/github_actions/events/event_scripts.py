@@ -3,6 +3,7 @@
 This gives the outputs that conditions and environments depend on, and shows which events run different commands.
 """
 
+import re
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 
@@ -55,20 +56,19 @@ from auditor.readers.shell.run import run_once
 from auditor.readers.shell.state import Command, Options, State
 from auditor.readers.shell.unread_output import has_unread_output
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 
 MAX_STEPS = 300
 Summary = frozenset[tuple[str, ...]]
 """The programs that the scripts of a job run, and the environments that they name."""
-_TRACED = compile_lazily(r"(?i)digest|sha|image")
+_TRACED = re.compile(r"(?i)digest|sha|image")
 """Outputs whose origin matters, not their text."""
-_PLAIN = compile_lazily(r"[\w./-]{0,100}")
-_STATUS = compile_lazily(r"(?i)\b(?:always|failure|cancelled|success)\s*\(")
-_JOB_STATE = compile_lazily(r"(?i)(?<!\.outputs)\.result\b|\[.result|(?<![\w.-])env[.\[]")
+_PLAIN = re.compile(r"[\w./-]{0,100}")
+_STATUS = re.compile(r"(?i)\b(?:always|failure|cancelled|success)\s*\(")
+_JOB_STATE = re.compile(r"(?i)(?<!\.outputs)\.result\b|\[.result|(?<![\w.-])env[.\[]")
 """Values that depend on the results of jobs, or that a step can replace."""
-_EVENT = compile_lazily(r"(?i)github[._](?:event_name|ref)")
-_PART = compile_lazily(r"\$\{\{.*?\}\}|[\w$]+")
+_EVENT = re.compile(r"(?i)github[._](?:event_name|ref)")
+_PART = re.compile(r"\$\{\{.*?\}\}|[\w$]+")
 
 
 class EventScripts(Struct):

@@ -7,6 +7,7 @@ closed with or without a merge, and a run after another workflow that a pull req
 
 import itertools
 import math
+import re
 from collections.abc import Container, Iterator, Mapping, Sequence
 
 from msgspec import UNSET, Struct, UnsetType
@@ -17,7 +18,6 @@ from auditor.collectors.github_actions.parsing.workflow import Trigger, Workflow
 from auditor.model.facts.pipelines import Cause
 from auditor.readers.filter_patterns import list_filter_values, select_names
 from auditor.readers.github_expressions import ANY_TEXT, Values, known
-from auditor.readers.text.regex import compile_lazily
 
 _MAX_CHAIN = 3
 """GitHub starts at most this number of workflows after each other with `workflow_run`."""
@@ -30,9 +30,9 @@ _ONLY_OPEN = frozenset(
 
 Workflows = Mapping[str, Sequence[Workflow]]
 """The workflows of a repository by `name`, which several can share."""
-_ANY_TAG = compile_lazily(r"github\.ref(?:_name)?\s*(?:,|[!=]=)\s*'(?:refs/tags/?|refs/heads/[^']*)'")
+_ANY_TAG = re.compile(r"github\.ref(?:_name)?\s*(?:,|[!=]=)\s*'(?:refs/tags/?|refs/heads/[^']*)'")
 """A comparison with the same result for every tag."""
-_TAG_NAME = compile_lazily(r"\bref(?:_name)?\b|\bevent\.release\.(?:tag_name|name|target_commitish)\b|\.outputs\.")
+_TAG_NAME = re.compile(r"\bref(?:_name)?\b|\bevent\.release\.(?:tag_name|name|target_commitish)\b|\.outputs\.")
 """Values that can depend on the name of the tag."""
 MAX_CASES = 12
 

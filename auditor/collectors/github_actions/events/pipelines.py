@@ -5,6 +5,7 @@ A waiver or baseline entry applies to the pipeline that replaces its own, if the
 added pipeline for `pull_request_target` or comments.
 """
 
+import re
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
 from functools import partial
@@ -30,12 +31,11 @@ from auditor.collectors.github_actions.values.conditions import may_run
 from auditor.collectors.github_actions.values.lookup import Lookup, RunContext, unite
 from auditor.readers.github_expressions import known
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 
 _SWITCHES = CLEAR_PRODUCTION_WORDS | {"push", "load", "publish", "dry-run", "dry_run", "skip", "deploy"}
 """Inputs of actions whose value changes what a step does."""
-_REF_AS_TAG = compile_lazily(r"[\w}](?<!HEAD):\$(?:\{\{ *github\.ref_name|\{?GITHUB_REF_NAME)")
-_TAGS = compile_lazily(r"(?i)refs/(?:tags|\*|heads/\*)|ref_type|ref_name|GITHUB_REF##|git describe")
+_REF_AS_TAG = re.compile(r"[\w}](?<!HEAD):\$(?:\{\{ *github\.ref_name|\{?GITHUB_REF_NAME)")
+_TAGS = re.compile(r"(?i)refs/(?:tags|\*|heads/\*)|ref_type|ref_name|GITHUB_REF##|git describe")
 _JobSignature = tuple[str, tuple[tuple[int, tuple[str, ...]], ...], str]
 """The ID of a job, the number and switches of each step that can run, and the target."""
 

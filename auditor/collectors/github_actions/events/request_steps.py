@@ -1,5 +1,6 @@
 """Determine which pull requests a step acts on."""
 
+import re
 from collections.abc import Iterator
 
 from msgspec.structs import replace
@@ -16,11 +17,10 @@ from auditor.readers.github_expressions import (
     known,
 )
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 
 _BOTS = {"dependabot[bot]": "dependabot", "renovate[bot]": "renovate"}
 """Account -> the word with which workflows and the names of branches refer to it."""
-_HEAD = compile_lazily(r"(?i)head_?ref|head\.(?:ref|sha)|head_branch|refs/pull/")
+_HEAD = re.compile(r"(?i)head_?ref|head\.(?:ref|sha)|head_branch|refs/pull/")
 
 
 def pushes_to_request(write: GithubWrite, step: Step, lookup: Lookup, context: JobContext) -> bool:

@@ -1,5 +1,6 @@
 """Find the side branches whose pushes get the same credentials as the other runs of a job."""
 
+import re
 from collections.abc import Iterator
 
 from msgspec import UNSET
@@ -18,9 +19,8 @@ from auditor.collectors.github_actions.values.conditions import (
 )
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 
-_REFERENCE = compile_lazily(r"\$\{\{ *(inputs|secrets|vars)\.([\w-]+) *\}\}")
+_REFERENCE = re.compile(r"\$\{\{ *(inputs|secrets|vars)\.([\w-]+) *\}\}")
 
 
 def mark_side_branches(job: AnalyzedJob, repository: Repository) -> None:

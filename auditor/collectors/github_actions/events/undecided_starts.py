@@ -1,5 +1,6 @@
 """Find the jobs that run for pull requests only if a script with an unknown result allows it."""
 
+import re
 from collections.abc import Iterator, Mapping
 
 from msgspec import Struct
@@ -16,15 +17,14 @@ from auditor.collectors.github_actions.values.certain_values import CertainValue
 from auditor.collectors.github_actions.values.conditions import can_be_skipped
 from auditor.collectors.github_actions.values.lookup import MAX_LEVELS, Lookup, RunContext, output_key
 from auditor.readers.github_expressions import known
-from auditor.readers.text.regex import compile_lazily
 
 REASON = "it is unknown whether the steps run for pull requests, because a condition depends on an unknown output"
 HINT = "Check the event in the `if` of the job, such as `github.event_name == 'push'`."
 _MAX_VALUES = 6
-_OUTPUT = compile_lazily(r"\b(needs|jobs|steps)\.([\w-]+)\.outputs(?:\.|\[')([\w-]+)")
-_CREDENTIAL = compile_lazily(r"(?i)\bsecrets[.\[)]|github\.token")
-_EXCLUDED = compile_lazily(r"outputs\.[\w-]+\s*!=\s*'([^']*)'")
-_CHANGED_FILES = compile_lazily(
+_OUTPUT = re.compile(r"\b(needs|jobs|steps)\.([\w-]+)\.outputs(?:\.|\[')([\w-]+)")
+_CREDENTIAL = re.compile(r"(?i)\bsecrets[.\[)]|github\.token")
+_EXCLUDED = re.compile(r"outputs\.[\w-]+\s*!=\s*'([^']*)'")
+_CHANGED_FILES = re.compile(
     r"(?i)\bgit\b.{0,40}\bdiff\b|\bgh pr diff|pulls\.listFiles|paths?-filter|changed-files|files?-change|\bnx .{0,30}affected"
     r"|skip-duplicate|actions/cache"
 )

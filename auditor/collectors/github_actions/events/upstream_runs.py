@@ -1,5 +1,6 @@
 """Determine which results of another workflow let a job run, for workflows that start after it (`workflow_run`)."""
 
+import re
 from collections.abc import Iterator
 
 from msgspec.structs import replace
@@ -11,11 +12,10 @@ from auditor.collectors.github_actions.parsing.workflow import Workflow
 from auditor.model.facts.actions import RunCheck
 from auditor.model.record import Remark
 from auditor.readers.github_expressions import ANY_STATUS
-from auditor.readers.text.regex import compile_lazily
 
 _RESULTS = ("success", "failure", "cancelled")
-_OTHER_EVENT = compile_lazily(r"workflow_run\.event\b(?! *== *'push'| *!= *'pull_request')")
-_HEAD_BRANCH = compile_lazily(r"head_branch(?: *== *'(\w+)')?")
+_OTHER_EVENT = re.compile(r"workflow_run\.event\b(?! *== *'push'| *!= *'pull_request')")
+_HEAD_BRANCH = re.compile(r"head_branch(?: *== *'(\w+)')?")
 _OTHER_COMMIT = "The run uses the newest commit of the default branch, which may not be the one that was tested."
 
 

@@ -1,5 +1,6 @@
 """Determine which jobs and runs can produce the artifacts that a job downloads."""
 
+import re
 from collections.abc import Iterable, Iterator, Mapping
 
 from msgspec.structs import replace
@@ -16,15 +17,12 @@ from auditor.collectors.github_actions.jobs.analyzed import AnalyzedJob
 from auditor.collectors.github_actions.jobs.outcomes import JobGraph
 from auditor.model.facts.inputs import Input
 from auditor.model.ids import repository_of
-from auditor.readers.text.regex import compile_lazily
 
-_THIS_RUN = compile_lazily(r"|\$\{\{ ?github\.run_id ?\}\}|\$\{GITHUB_RUN_ID\}")
-_UPSTREAM_RUN = compile_lazily(r"\$\{\{ ?github\.event\.workflow_run\.id ?\}\}")
-_HEAD_BRANCH = compile_lazily(r"(?<![!(])github\.event\.workflow_run\.head_branch\s*==\s*'([^']+)'")
-_RUN_BRANCH = compile_lazily(r"\$\{\{ ?github\.ref_name ?\}\}|\$\{?GITHUB_REF_NAME\}?")
-_EVENT_FILTER = compile_lazily(
-    r"""(?:\s(?:--event|-e)[ =]|\.event\s*==\s*)['"]?(?:push|schedule|workflow_dispatch)\b"""
-)
+_THIS_RUN = re.compile(r"|\$\{\{ ?github\.run_id ?\}\}|\$\{GITHUB_RUN_ID\}")
+_UPSTREAM_RUN = re.compile(r"\$\{\{ ?github\.event\.workflow_run\.id ?\}\}")
+_HEAD_BRANCH = re.compile(r"(?<![!(])github\.event\.workflow_run\.head_branch\s*==\s*'([^']+)'")
+_RUN_BRANCH = re.compile(r"\$\{\{ ?github\.ref_name ?\}\}|\$\{?GITHUB_REF_NAME\}?")
+_EVENT_FILTER = re.compile(r"""(?:\s(?:--event|-e)[ =]|\.event\s*==\s*)['"]?(?:push|schedule|workflow_dispatch)\b""")
 """Without it, a search for a branch also finds the pull requests of forks whose branch has this name."""
 _UNKNOWN_RUN = explain_input("run")
 _FORK_RUN = explain_input("fork-run")

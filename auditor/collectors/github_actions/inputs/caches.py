@@ -1,5 +1,6 @@
 """Determine whether a job restores caches, and whether it can write those of the default branch."""
 
+import re
 from collections.abc import Iterator
 from contextlib import suppress
 
@@ -13,15 +14,14 @@ from auditor.model.facts.inputs import Input
 from auditor.readers.filter_patterns import is_selected
 from auditor.readers.github_expressions import Prefix
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
 _WRITING_EVENTS = frozenset(
     {"delete", "page_build", "push", "registry_package", "repository_dispatch", "schedule", "workflow_dispatch"}
 )
 """On github.com, other events only read the caches of the default branch, unless `cache-mode` allows more."""
 _SWITCHES = ("cache", "bundler-cache", "enable-cache", "use-cache")
-_MANAGER = compile_lazily("packageManager")
-_NPM = compile_lazily(r'"packageManager"\s*:\s*(?:[\[{][^\]]{0,400}?)?"\^?npm\b')
+_MANAGER = re.compile("packageManager")
+_NPM = re.compile(r'"packageManager"\s*:\s*(?:[\[{][^\]]{0,400}?)?"\^?npm\b')
 """Since version 6, `actions/setup-node` uses a cache by default only for npm."""
 
 

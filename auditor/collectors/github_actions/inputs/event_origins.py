@@ -1,5 +1,6 @@
 """Determine who chooses the fields of the context `github`: the texts of an event, and the code that it refers to."""
 
+import re
 from collections.abc import Iterator, Mapping
 
 from auditor.analysis.steps.scripts.traced_values import (
@@ -24,36 +25,35 @@ from auditor.readers.github_expressions import (
     known,
 )
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 
-_OWN = compile_lazily(
+_OWN = re.compile(
     r"sha|workflow_sha|ref|ref_name|event\.(?:after|before|ref|head_commit\.id|release\.(?:tag_name|target_commitish)"
     r"|deployment\.(?:sha|ref)|merge_group\.(?:head|base)_(?:sha|ref))"
 )
-_JOB_OUTPUT = compile_lazily(r"\b(?:jobs|needs)\.([\w-]+)\.outputs\.([\w-]+)")
-_RELEASED = compile_lazily(r"\$\{\{ *steps\.[\w-]+\.outputs\.(?:releases?_created|new[-_]release[-_]published) *\}\}")
-_BASE = compile_lazily(r"base_ref|event\.pull_request\.base\.(?:ref|sha)")
-_COMMIT = compile_lazily(
+_JOB_OUTPUT = re.compile(r"\b(?:jobs|needs)\.([\w-]+)\.outputs\.([\w-]+)")
+_RELEASED = re.compile(r"\$\{\{ *steps\.[\w-]+\.outputs\.(?:releases?_created|new[-_]release[-_]published) *\}\}")
+_BASE = re.compile(r"base_ref|event\.pull_request\.base\.(?:ref|sha)")
+_COMMIT = re.compile(
     r"event\.(?:pull_request\.(?:head\.sha|merge_commit_sha)|review\.commit_id|sha"
     r"|(?:workflow_run|check_suite|check_run)\.(?:head_sha|head_commit\.id|pull_requests\.[^.]+\.head\.sha))"
 )
-_SELECTING = compile_lazily(
+_SELECTING = re.compile(
     r"event\.(?:(?:pull_request\.|issue\.|workflow_run\.pull_requests\.[^.]+\.)?number|(?:issue|pull_request)\.\w*url"
     r"|(?:pull_request\.head\.repo|workflow_run\.head_repository)\.(?:full_name|name|\w+_url))"
 )
-_LINES = compile_lazily(r"event\..*\b(?:body|body\.from|message|payload(?:\..*)?)")
-_LINE = compile_lazily(
+_LINES = re.compile(r"event\..*\b(?:body|body\.from|message|payload(?:\..*)?)")
+_LINE = re.compile(
     r"head_ref|event\.(?:.*\b(?:title|title\.from|display_title|description|homepage|page_name|head_branch|email"
     r"|head\.(?:ref|label|repo\.default_branch)|(?:author|committer|release|label|labels\.[^.]+|assets\.[^.]+)\.name)"
     r"|workflow_run\.path|deployment\.(?:task|environment)|deployment_status\.(?:environment|\w+_url)|context|target_url)"
 )
-_OBJECT = compile_lazily(
+_OBJECT = re.compile(
     r"|event|event\.(?:.*\.)?(?:pull_request|issue|comment|review|discussion|release|head_commit|commits|workflow_run"
     r"|deployment|deployment_status|head|labels?|changes|pages|forkee|author|committer)(?:\.\*|\.\d+)?"
 )
 _SETTINGS = ("event.repository.", "event.organization.", "event.sender.", "event.pull_request.base.")
 _REQUESTS = frozenset({"issue_comment", "pull_request", "pull_request_target"})
-_STRING = compile_lazily(r"'([\w./-]+)'")
+_STRING = re.compile(r"'([\w./-]+)'")
 _RUN = "github.event.workflow_run."
 _OWN_NAMES = ("github.repository", "github.event.repository.full_name", f"{_RUN}repository.full_name")
 

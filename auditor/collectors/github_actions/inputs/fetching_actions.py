@@ -1,5 +1,7 @@
 """Determine what actions fetch: caches, artifacts, refs, files of releases and manifests."""
 
+import re
+
 from auditor.analysis.steps.inputs.fetched import Download, RunArtifact
 from auditor.analysis.steps.inputs.sources import describe_release, name_repository
 from auditor.collectors.github_actions.inputs.caches import list_caches
@@ -8,11 +10,10 @@ from auditor.collectors.github_actions.parsing.workflow import Step
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.collectors.github_actions.values.references import UPSTREAM_RUN
 from auditor.readers.github_expressions import Prefix
-from auditor.readers.text.regex import compile_lazily
 
-_RELEASE = compile_lazily(r"release-download|download-release|fetch-(?:gh-)?release|release-asset-download")
+_RELEASE = re.compile(r"release-download|download-release|fetch-(?:gh-)?release|release-asset-download")
 _LATEST = frozenset({"", "latest"})
-_INPUT = compile_lazily(r"\binputs\.|\bclient_payload\b")
+_INPUT = re.compile(r"\binputs\.|\bclient_payload\b")
 
 
 def record_fetched_files(step: ActionStep, lookup: Lookup) -> None:

@@ -22,31 +22,28 @@ from auditor.collectors.github_actions.values.conditions import (
 )
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.readers.github_expressions import known
-from auditor.readers.text.regex import compile_lazily
 
 _ACTIVITIES = frozenset(
     {"closed", "converted_to_draft", "created", "edited", "opened", "ready_for_review", "reopened", "synchronize"}
 )
 """The activity types that the author of a pull request, issue or discussion can cause."""
-_LOGIN_PART = compile_lazily(r"(?i)(?:contains|sWith)\(\s*[\w.]*(?:actor|login)\s*,\s*'([\w-]+)'")
-_LOGIN_LIST = compile_lazily(r"(?i)contains\(\s*'\W*\w([\w-]+)[^']*'\s*,\s*[\w.]*(?:actor|login)\s*\)")
-_FAILS = compile_lazily(r"""(?:\s*(?:echo|gh|printf|#).*\n)*\s*(?:exit [1-9]\d*|core\.setFailed\(.*\);?)\s*""")
-_DECIDES = compile_lazily(r"\bexit\b|setFailed|\bthrow\b|GITHUB_ENV")
-_CHECKS_PERSON = compile_lazily(
-    r"(?i)author_?association|collaborator|membership|/members\b|(?:actor|login)\W{0,6}[!=]="
-)
-_CHECKS_CODE = compile_lazily(
+_LOGIN_PART = re.compile(r"(?i)(?:contains|sWith)\(\s*[\w.]*(?:actor|login)\s*,\s*'([\w-]+)'")
+_LOGIN_LIST = re.compile(r"(?i)contains\(\s*'\W*\w([\w-]+)[^']*'\s*,\s*[\w.]*(?:actor|login)\s*\)")
+_FAILS = re.compile(r"""(?:\s*(?:echo|gh|printf|#).*\n)*\s*(?:exit [1-9]\d*|core\.setFailed\(.*\);?)\s*""")
+_DECIDES = re.compile(r"\bexit\b|setFailed|\bthrow\b|GITHUB_ENV")
+_CHECKS_PERSON = re.compile(r"(?i)author_?association|collaborator|membership|/members\b|(?:actor|login)\W{0,6}[!=]=")
+_CHECKS_CODE = re.compile(
     r"(?i)repo\.fork|isCrossRepository|full_name\W{0,6}[!=]=|(?:pushed|committed|updated)_?(?:at|date)|committer\.date"
 )
 _HEAD = r"headRefOid|head[._-]?(?:sha|commit)|outputs\.\w*sha\b|rev-parse (?:--short )?HEAD"
-_HOLDS_HEAD = compile_lazily(rf"(?im)^\W*(?:const |let |local |export )?(\w+) ?=.*(?:{_HEAD})")
-_COMPARES = compile_lazily(
+_HOLDS_HEAD = re.compile(rf"(?im)^\W*(?:const |let |local |export )?(\w+) ?=.*(?:{_HEAD})")
+_COMPARES = re.compile(
     r"""(?i)(?:[!=]=|\[ .* =|\btest .* =|\b(?:contains|includes|startsWith|endsWith)\(|\bgrep -q\w*)"""
     r"""(?!=| *(?:null|undefined|true|false|\d|'[^$']*'|"[^$"]*"))|\bcase .* in\b"""
 )
-_CHECKING_ACTION = compile_lazily(r"(?i)permission|member|authoriz|access|-teams?\b|command|branch-deploy")
-_CHECKING_FILE = compile_lazily(r"(?i)(?:permission|member|authoriz)[\w-]{0,40}\.(?:[cm]?js|py|sh|ts)\b")
-_LOADS_MODULE = compile_lazily(r"""\b(?:require|import)\(\s*['"`](?:\$\{|\.)""")
+_CHECKING_ACTION = re.compile(r"(?i)permission|member|authoriz|access|-teams?\b|command|branch-deploy")
+_CHECKING_FILE = re.compile(r"(?i)(?:permission|member|authoriz)[\w-]{0,40}\.(?:[cm]?js|py|sh|ts)\b")
+_LOADS_MODULE = re.compile(r"""\b(?:require|import)\(\s*['"`](?:\$\{|\.)""")
 
 
 class Visit(Struct):

@@ -1,5 +1,6 @@
 """List the inputs that the definition of a job shows: its actions, the workflows that contain it, and other jobs."""
 
+import re
 from collections.abc import Iterable, Iterator, Mapping
 from functools import partial
 
@@ -22,11 +23,10 @@ from auditor.model.facts.actions import JobImage
 from auditor.model.facts.inputs import Input
 from auditor.model.place import At
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 
-_NEEDS = compile_lazily(r"(?i)(?<![\w.-])(?:needs|jobs)(?:\.([\w*-]+)|\['([\w-]+)'\]|(?=\s*[\[)]))(\.result)?")
-_EVENT_FIELD = compile_lazily(r"\$\(.*?((?:\.[A-Za-z_]\w*)+)")
-_INPUTS = compile_lazily(r"(?i)(?<![\w.-])inputs(?:\.([\w-]+)|(?=\s*[\[)]))")
+_NEEDS = re.compile(r"(?i)(?<![\w.-])(?:needs|jobs)(?:\.([\w*-]+)|\['([\w-]+)'\]|(?=\s*[\[)]))(\.result)?")
+_EVENT_FIELD = re.compile(r"\$\(.*?((?:\.[A-Za-z_]\w*)+)")
+_INPUTS = re.compile(r"(?i)(?<![\w.-])inputs(?:\.([\w-]+)|(?=\s*[\[)]))")
 
 
 def list_job_inputs(

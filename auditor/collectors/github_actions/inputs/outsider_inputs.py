@@ -54,15 +54,14 @@ from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.model.facts.inputs import Input
 from auditor.model.place import At
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _CHECKOUT_RELEASES = WordLists(__file__, "outsider_inputs.yaml")
 """The commits and versions of `actions/checkout` that refuse or accept the code of forks."""
 _LISTED_DIGITS = 8
 """The length of the commits in these lists."""
-_VERSION = compile_lazily(r"v?(?P<major>\d{1,3})(?:\.(?P<minor>\d{1,3})[.\d]*)?")
-_CHOSEN_BY_MEMBERS = compile_lazily(
+_VERSION = re.compile(r"v?(?P<major>\d{1,3})(?:\.(?P<minor>\d{1,3})[.\d]*)?")
+_CHOSEN_BY_MEMBERS = re.compile(
     r"^(?:inputs|vars)\.|^gh release|(?<!head)\.labels?\b|\.milestone|\.category|\bbase|\.issue\.pull_request$"
 )
 """Names of inputs whose values an outsider cannot write, such as labels and the base branch."""

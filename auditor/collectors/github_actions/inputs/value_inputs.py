@@ -8,6 +8,7 @@ A text becomes a command in these places:
 - `container`, `services` and `runs-on`
 """
 
+import re
 from collections.abc import Iterable, Iterator, Mapping
 
 from msgspec import UNSET, Struct, UnsetType
@@ -47,46 +48,45 @@ from auditor.model.facts.inputs import Input, InputType, TextUse
 from auditor.model.place import At
 from auditor.readers.github_expressions import find_expressions
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 
-_RELEVANT = compile_lazily(r"\$|\bg(?:it|h)\b|\./|sh\b|env|hub\b")
-_CODE_INPUT = compile_lazily(
+_RELEVANT = re.compile(r"\$|\bg(?:it|h)\b|\./|sh\b|env|hub\b")
+_CODE_INPUT = re.compile(
     r"(?:inline|pre|post|custom)?[-_]?(?:script|commands?|cmd|run)|entrypoint|(?:(?:extra|helm|helmfile)[-_])?args|flags"
 )
-_FILE_INPUT = compile_lazily(r"manifests|task-definition|template|(?:values?|env[-_]vars|compose|var)[-_]?files?")
-_PAYLOAD = compile_lazily(r"\bcontext\.payload((?:\??\.\w+\b(?!\())*)")
-_WRITE_FILE = compile_lazily(r"""(?:write|append)File(?:Sync)?\(\s*['"`]([^'"`]+)""")
-_OF_REQUEST = compile_lazily(
+_FILE_INPUT = re.compile(r"manifests|task-definition|template|(?:values?|env[-_]vars|compose|var)[-_]?files?")
+_PAYLOAD = re.compile(r"\bcontext\.payload((?:\??\.\w+\b(?!\())*)")
+_WRITE_FILE = re.compile(r"""(?:write|append)File(?:Sync)?\(\s*['"`]([^'"`]+)""")
+_OF_REQUEST = re.compile(
     r"(?i)(?<![a-z])(?:(?:pr|pull(?:[_-]?request)?)(?:[._-]?(?:branch|head|id|num|number|ref|sha))?(?![\w.-])"
     r"|(?:pr|pull_request)[._-]head[._-])"
 )
 """The name of a value that selects the head of a pull request. Its base and its merged commit are reviewed."""
 _WITH_PAYLOAD = frozenset({"deployment", "deployment_status", "repository_dispatch", "workflow_dispatch"})
-_EVALUATES = compile_lazily(r"(?i)\b(?:eval|exec|execSync|iex|Invoke-Expression|system|shell\s*=\s*True)\b")
-_COMMITS = compile_lazily(r"commit|create-pull-request|push-action$(?<!build-push-action)|yaml-update")
-_RUNS_NO_FILES = compile_lazily(r"checkout|setup|install|login|auth|token|credentials|slack|/yq")
-_READS_FILES = compile_lazily(r"artifact|cache|comment|label|changed-files|paths-filter|report|status|metadata|harden")
-_BUILDS = compile_lazily(
+_EVALUATES = re.compile(r"(?i)\b(?:eval|exec|execSync|iex|Invoke-Expression|system|shell\s*=\s*True)\b")
+_COMMITS = re.compile(r"commit|create-pull-request|push-action$(?<!build-push-action)|yaml-update")
+_RUNS_NO_FILES = re.compile(r"checkout|setup|install|login|auth|token|credentials|slack|/yq")
+_READS_FILES = re.compile(r"artifact|cache|comment|label|changed-files|paths-filter|report|status|metadata|harden")
+_BUILDS = re.compile(
     r"bench|build|cargo|changesets|chromatic|cypress|devcontainers|docker|goreleaser|gradle|lint|maven|nix|npm|playwright"
     r"|pre-commit|pulumi|semantic-release|size|sonar|terraform|test|tox|yarn"
 )
-_LOADED = compile_lazily(r"""\b(?:require|import)\(\s*['"`](?:\$\{[^}]*WORKSPACE\}|\.|/workspace)/([^'"`]+)""")
-_RELEASES = compile_lazily(r"release|tag|commit|changesets|version")
+_LOADED = re.compile(r"""\b(?:require|import)\(\s*['"`](?:\$\{[^}]*WORKSPACE\}|\.|/workspace)/([^'"`]+)""")
+_RELEASES = re.compile(r"release|tag|commit|changesets|version")
 _CLEANS_OUTPUTS = ("actions/", "aws-actions/", "azure/", "docker/", "google-github-actions/")
-_PARSES_ISSUE = compile_lazily(r"issue.*pars|pars.*issue")
-_READS_EVENT = compile_lazily(r"branch|changed-files|command|find-comment|request-action")
-_CHECKS_OUT_REQUEST = compile_lazily(r"checkout-(?:pr|pull)|(?:pr|pull-request)-checkout")
-_RUNS_PROGRAM = compile_lazily(r"\b(?:python3?|node|ruby|tsx|deno|(?:bun|go|npm|pnpm|uv|yarn) run)\s")
-_OF_ENV = compile_lazily(r"\$\{\{\s*env\.")
-_FIELD = compile_lazily(r"(?:\.\w+)+")
-_SET_OUTPUT = compile_lazily(r"""setOutput\(\s*['"]([\w-]+)['"],\s*(\w+(?:\.\w+)+)\s*\)""")
-_OUTPUT = compile_lazily(r"""setOutput\(\s*['"]([\w-]+)['"],\s*(.*)""")
+_PARSES_ISSUE = re.compile(r"issue.*pars|pars.*issue")
+_READS_EVENT = re.compile(r"branch|changed-files|command|find-comment|request-action")
+_CHECKS_OUT_REQUEST = re.compile(r"checkout-(?:pr|pull)|(?:pr|pull-request)-checkout")
+_RUNS_PROGRAM = re.compile(r"\b(?:python3?|node|ruby|tsx|deno|(?:bun|go|npm|pnpm|uv|yarn) run)\s")
+_OF_ENV = re.compile(r"\$\{\{\s*env\.")
+_FIELD = re.compile(r"(?:\.\w+)+")
+_SET_OUTPUT = re.compile(r"""setOutput\(\s*['"]([\w-]+)['"],\s*(\w+(?:\.\w+)+)\s*\)""")
+_OUTPUT = re.compile(r"""setOutput\(\s*['"]([\w-]+)['"],\s*(.*)""")
 _COMPARISON = r"(?:[\w.!]+|/[^/\n]+/\w*)\.(?:test|includes|startsWith|endsWith)\([^()\n]*\)"
-_BOOLEAN = compile_lazily(rf"(?m)\bconst (\w+) = {_COMPARISON};?$")
-_CONSTANT = compile_lazily(rf"""(?:true|false|\d+|'[^'\\]*'|"[^"\\]*"|{_COMPARISON})\s*\);?\s*""")
-_RETURN = compile_lazily(r"(?m)return (\w+(?:\.\w+)+);?$")
-_WORDS = compile_lazily(r"\w+")
-_OF_MEMBERS = compile_lazily(r"(?<!head\.)\blabels?\b|milestone|release")
+_BOOLEAN = re.compile(rf"(?m)\bconst (\w+) = {_COMPARISON};?$")
+_CONSTANT = re.compile(rf"""(?:true|false|\d+|'[^'\\]*'|"[^"\\]*"|{_COMPARISON})\s*\);?\s*""")
+_RETURN = re.compile(r"(?m)return (\w+(?:\.\w+)+);?$")
+_WORDS = re.compile(r"\w+")
+_OF_MEMBERS = re.compile(r"(?<!head\.)\blabels?\b|milestone|release")
 _CONTEXT_VARIABLES = {
     f"GITHUB_{name.upper()}": name
     for name in ("base_ref", "head_ref", "ref", "ref_name", "repository", "repository_owner", "server_url", "sha",

@@ -4,6 +4,7 @@
 the outputs of steps and jobs and the variables in GITHUB_ENV in `Lookup.traced`.
 """
 
+import re
 from collections.abc import Iterator
 
 from msgspec.structs import replace
@@ -29,7 +30,6 @@ from auditor.model.place import At
 from auditor.readers.github_expressions import Expression, ExpressionError, evaluate, find_expressions, parse
 from auditor.readers.github_expressions.parse import Access, Call, Literal, Logical
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 MAX_STEPS = 2000
@@ -38,11 +38,11 @@ ANY_NAME = "*"
 """Stands for the outputs or variables whose names a step does not show."""
 TEMPORARY = "/runner/temp"
 """Stands for the temporary folder of the runner."""
-_PLACEHOLDER = compile_lazily(r"\{(\d{1,3})\}")
-_WORD = compile_lazily(
+_PLACEHOLDER = re.compile(r"\{(\d{1,3})\}")
+_WORD = re.compile(
     r"(?i)(?:^|[._-]|(?-i:[a-z](?=[A-Z])))(?:digest|id|imageid|number|sha|count|token|login|url|outcome|conclusion)$"
 )
-_OF_REQUEST = compile_lazily(r"(?i)(?:head|pr)[_-]?(?:ref|sha|branch)|(?:comment[_-])?body|title|\w+_files")
+_OF_REQUEST = re.compile(r"(?i)(?:head|pr)[_-]?(?:ref|sha|branch)|(?:comment[_-])?body|title|\w+_files")
 
 
 def trace(text: Text, lookup: Lookup, run: RunContext | None = None) -> Traced:

@@ -1,5 +1,6 @@
 """List the runs of `auditor` in a workflow, and find out whether triggers and conditions can skip them."""
 
+import re
 from collections.abc import Iterable, Iterator
 
 from msgspec import UNSET
@@ -21,10 +22,9 @@ from auditor.collectors.github_actions.steps.own_action import is_own_action
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.model.facts.actions import AuditRun
 from auditor.readers.text.cron import count_longest_pause
-from auditor.readers.text.regex import compile_lazily
 
-_CHECK_COMMAND = compile_lazily(r"(?m)^(?![ \t]*(?:#|echo |printf ))[^\n]{0,300}\bauditor(?:@[\w.]{1,40})? check\b")
-_REQUEST_REF = compile_lazily(
+_CHECK_COMMAND = re.compile(r"(?m)^(?![ \t]*(?:#|echo |printf ))[^\n]{0,300}\bauditor(?:@[\w.]{1,40})? check\b")
+_REQUEST_REF = re.compile(
     r"\bgithub\.(?:sha|ref|head_ref|event\.(?:number|pull_request\.(?:head|merge_commit_sha|number)))\b"
 )
 

@@ -1,5 +1,6 @@
 """Find scans that a setting turns off, and images that are published although a scan or signature has failed."""
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 from itertools import pairwise
@@ -17,14 +18,13 @@ from auditor.model.place import At
 from auditor.readers.github_expressions import Values, known
 from auditor.readers.github_expressions.values import ANYTHING
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 
 _COMPARISONS = 50
 """Comparisons of two steps that count as one operation, because they evaluate no expression."""
-_SWITCH = compile_lazily(
+_SWITCH = re.compile(
     r"(?<![\w.])(?:(?:vars|env|(?:github\.event\.)?inputs)\.[\w-]+|github\.event\.head_commit\.message)"
 )
-_LITERAL = compile_lazily(r"'([^']*)'")
+_LITERAL = re.compile(r"'([^']*)'")
 
 
 class _Effects(Struct):

@@ -1,16 +1,17 @@
 """Determine whether the next run cancels a job that is still in progress."""
 
+import re
+
 from msgspec.structs import replace
 
 from auditor.analysis.steps.context import Actions
 from auditor.collectors.github_actions.parsing.workflow import Concurrency
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.model.facts.actions import HOSTS, Touch
-from auditor.readers.text.regex import compile_lazily
 
 REASON = "`cancel-in-progress` stops it when the next run starts"
-_UNIQUE = compile_lazily(r"github\.(?:run_id|run_number|sha)\b")
-_REF = compile_lazily(r"github\.ref(?:_name)?\b")
+_UNIQUE = re.compile(r"github\.(?:run_id|run_number|sha)\b")
+_REF = re.compile(r"github\.ref(?:_name)?\b")
 
 
 def mark_cancelled_waiting(actions: Actions, lookup: Lookup) -> None:

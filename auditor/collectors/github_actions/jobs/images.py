@@ -1,13 +1,14 @@
 """List the images, actions and called workflows that a job uses, each with its pinned digest or commit."""
 
+import re
+
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.model.facts.actions import JobImage
 from auditor.model.place import At
 from auditor.readers.text.images import split
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 
-COMMIT = compile_lazily(r"[0-9a-f]{40}")
+COMMIT = re.compile(r"[0-9a-f]{40}")
 """A full commit SHA."""
 
 

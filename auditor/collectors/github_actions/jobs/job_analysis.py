@@ -12,6 +12,7 @@ Terms:
 - `node.problem` is set if the job calls a reusable workflow that could not be read.
 """
 
+import re
 from collections.abc import Iterable, Mapping
 from typing import Any
 
@@ -70,9 +71,8 @@ from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.collectors.github_actions.values.references import TAG_VARIABLES, reference_finder
 from auditor.collectors.github_actions.values.step_values import StepValues
 from auditor.model.facts.actions import Secret
-from auditor.readers.text.regex import compile_lazily
 
-_STANDARD_RUNNER = compile_lazily(r"(?:macos|ubuntu|windows)-(?:latest|slim|\d[\d.]*)(?:-\w+)?")
+_STANDARD_RUNNER = re.compile(r"(?:macos|ubuntu|windows)-(?:latest|slim|\d[\d.]*)(?:-\w+)?")
 """The label of a machine that GitHub creates for one job."""
 
 

@@ -1,5 +1,6 @@
 """Determine what a job passes to later jobs: its outputs and its artifacts."""
 
+import re
 from collections.abc import Mapping, Sequence
 
 from msgspec import Struct
@@ -21,9 +22,8 @@ from auditor.collectors.github_actions.known_actions.image_tags import list_pass
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.collectors.github_actions.values.references import UPSTREAM_RUN, reference_finder
 from auditor.model.facts.actions import Trace
-from auditor.readers.text.regex import compile_lazily
 
-_COMPARISON = compile_lazily(r"\$\{\{\s*[\w.-]+\s*[!=]=[^{}&|]*\}\}")
+_COMPARISON = re.compile(r"\$\{\{\s*[\w.-]+\s*[!=]=[^{}&|]*\}\}")
 """An expression whose value is a Boolean, and therefore not a digest."""
 
 

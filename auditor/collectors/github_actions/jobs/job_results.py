@@ -11,15 +11,14 @@ from auditor.collectors.github_actions.jobs.outcomes import JobGraph
 from auditor.collectors.github_actions.parsing.workflow import Job
 from auditor.collectors.github_actions.steps.weakening import weaken
 from auditor.collectors.github_actions.values.lookup import Lookup
-from auditor.readers.text.regex import compile_lazily
 
 # What the author of a pull request chooses. Its event has no `head_commit`.
-_CHOSEN = compile_lazily(r"github\.event\.pull_request\.(?:labels|title|body)\b", re.IGNORECASE)
+_CHOSEN = re.compile(r"github\.event\.pull_request\.(?:labels|title|body)\b", re.IGNORECASE)
 # The results of earlier jobs, as in `needs.test.result` and `toJSON(needs)`.
-_RESULTS = compile_lazily(r"\bneeds\b(?!\.[\w-]+\.outputs)", re.IGNORECASE)
-_NAMED_JOB = compile_lazily(r"\bneeds\.([\w-]+)", re.IGNORECASE)
-_FAILING_SCRIPT = compile_lazily(r"(?>echo [^\n;&|]*+(?:\n|;|&&)\s*+)*+(?:exit [1-9]|false)")
-_FAILED_RESULT = compile_lazily(r"contains\(\s*needs\.\*\.result\s*,\s*'(?:failure|cancelled)'\s*\)")
+_RESULTS = re.compile(r"\bneeds\b(?!\.[\w-]+\.outputs)", re.IGNORECASE)
+_NAMED_JOB = re.compile(r"\bneeds\.([\w-]+)", re.IGNORECASE)
+_FAILING_SCRIPT = re.compile(r"(?>echo [^\n;&|]*+(?:\n|;|&&)\s*+)*+(?:exit [1-9]|false)")
+_FAILED_RESULT = re.compile(r"contains\(\s*needs\.\*\.result\s*,\s*'(?:failure|cancelled)'\s*\)")
 
 
 def weaken_job(actions: Actions, counts: dict[str, int], lookup: Lookup, graph: JobGraph) -> None:

@@ -1,5 +1,6 @@
 """Collect the names, events and credentials that show whether a job deploys to production."""
 
+import re
 from collections.abc import Iterable, Mapping
 from pathlib import PurePosixPath
 
@@ -26,7 +27,6 @@ from auditor.collectors.github_actions.parsing.workflow import Step
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.model.place import At
 from auditor.readers.text.references import split_words
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LOCATION_INPUTS = frozenset({"aws-region", "location", "project_id", "region", "subscription-id"})
@@ -36,15 +36,13 @@ _TEXT_INPUTS = WordLists(__file__, "job_signs.yaml").words("text_inputs")
 _CAUSES = {"deployment": "dispatch", "registry_package": "upstream", "release": "release"}
 """Events that start a release, although their general cause does not show this."""
 _BRANCH_ENDS = frozenset({"delete", "pull_request", "pull_request_target"})
-_REQUEST_NUMBER = compile_lazily(r"(?i)(?:pr|pull[-_]?request)(?:[-_]?(?:id|num|number))?")
-_VERSION = compile_lazily(r"v?(?:[\d.*+]|\[0-9\])+")
-_PREFIXED_VERSION = compile_lazily(rf"([a-z]+)[-_/]{_VERSION.pattern}")
+_REQUEST_NUMBER = re.compile(r"(?i)(?:pr|pull[-_]?request)(?:[-_]?(?:id|num|number))?")
+_VERSION = re.compile(r"v?(?:[\d.*+]|\[0-9\])+")
+_PREFIXED_VERSION = re.compile(rf"([a-z]+)[-_/]{_VERSION.pattern}")
 """A pattern such as `staging-v*`. With more words, as in `dev-portal-v*`, it names a component."""
-_COMPARED_INPUT = compile_lazily(r"\binputs\.[\w-]+ *== *'([\w-]+)'")
-_WHOLE_VALUE = compile_lazily(r"\$\{\{ *(?:github\.event\.)?inputs\.[\w-]+ *(?:\|\|[^{}]*)?\}\}")
-_PAYLOAD_VALUE = compile_lazily(
-    r"\$\{\{ *(?:[\w.-]+ *\|\| *)*github\.event\.client_payload\.[\w.-]+ *(?:\|\|[^{}]*)?\}\}"
-)
+_COMPARED_INPUT = re.compile(r"\binputs\.[\w-]+ *== *'([\w-]+)'")
+_WHOLE_VALUE = re.compile(r"\$\{\{ *(?:github\.event\.)?inputs\.[\w-]+ *(?:\|\|[^{}]*)?\}\}")
+_PAYLOAD_VALUE = re.compile(r"\$\{\{ *(?:[\w.-]+ *\|\| *)*github\.event\.client_payload\.[\w.-]+ *(?:\|\|[^{}]*)?\}\}")
 
 
 def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> JobSigns:

@@ -20,12 +20,11 @@ from auditor.collectors.github_actions.values.conditions import is_possible
 from auditor.collectors.github_actions.values.lookup import Lookup, RunContext, leg_key, unite
 from auditor.readers.github_expressions import ANY_STATUS, Anything, Prefix, Values, known
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 
-_NAME = compile_lazily(r"[\w-]+")
-_SEPARATOR = compile_lazily(r"[./_-]")
+_NAME = re.compile(r"[\w-]+")
+_SEPARATOR = re.compile(r"[./_-]")
 _COMPLEX = (dict, list, Prefix, Anything)
-_INPUT = compile_lazily(r"\s*\$\{\{\s*(?:github\.event\.)?inputs\.([\w-]+)\s*\}\}\s*", re.IGNORECASE)
+_INPUT = re.compile(r"\s*\$\{\{\s*(?:github\.event\.)?inputs\.([\w-]+)\s*\}\}\s*", re.IGNORECASE)
 
 
 class EnvironmentLegs(Struct, frozen=True):

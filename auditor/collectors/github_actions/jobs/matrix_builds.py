@@ -1,16 +1,16 @@
 """Describe how one step can refer to the builds of all jobs of a matrix."""
 
+import re
 from collections.abc import Iterator, Sequence
 
 from msgspec.structs import replace
 
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.model.facts.actions import Build, BuildMatrix
-from auditor.readers.text.regex import compile_lazily
 
-_NAME = compile_lazily(r"[\w.-]+")
+_NAME = re.compile(r"[\w.-]+")
 """A value that can be part of the name of an artifact."""
-_REFERENCE = compile_lazily(r"\$\{\{\s*(matrix\.[\w.-]+)\s*\}\}")
+_REFERENCE = re.compile(r"\$\{\{\s*(matrix\.[\w.-]+)\s*\}\}")
 
 
 def add_matrix(builds: Sequence[Build], lookup: Lookup) -> list[Build]:

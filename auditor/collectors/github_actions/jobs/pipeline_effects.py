@@ -14,6 +14,7 @@ A *touch* is an action on an external system, such as a deployment. It is `unrea
 `publishes` contains the pushed images, `smokes` the smoke tests, and `unknown_effects` the commands with unknown effects.
 """
 
+import re
 from typing import NamedTuple
 
 from msgspec.structs import replace
@@ -38,11 +39,10 @@ from auditor.collectors.github_actions.values.step_values import selects_git_tag
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import UnknownCommand
 from auditor.model.ids import local_name
-from auditor.readers.text.regex import compile_lazily
 
-_ACTION_NAME = compile_lazily(r"[\w.-]+/([\w./-]*)@")
+_ACTION_NAME = re.compile(r"[\w.-]+/([\w./-]*)@")
 """A reference to an action. Its group is the name without the owner."""
-_RESTORES = compile_lazily(
+_RESTORES = re.compile(
     r"(?i)roll(?:ing)?[ _-]?back|revert|restore|previous(?:[ _-][a-z]+)?[ _-]?(?:commit|image|release|revision|sha|tag|version)"
     r"(?! (?:\w+ )?fail(?:ed|s))|deploy(?: the)?[ _-]?previous"
 )

@@ -1,5 +1,7 @@
 """Find the unread commands, actions and workflows that may publish an image, or create a Git tag or a release."""
 
+import re
+
 from auditor.analysis.production.signs import JobSigns, Question
 from auditor.analysis.steps.images.images import PULLED
 from auditor.analysis.vocabulary.purposes import names_other_work, names_test
@@ -7,21 +9,20 @@ from auditor.analysis.vocabulary.secrets import is_for_git_host
 from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.collectors.github_actions.credentials.permissions import permissions_of
 from auditor.model.record import Remark
-from auditor.readers.text.regex import compile_lazily
 
-_BUILDS = compile_lazily(r"(?i)build|publish|release")
-_IMAGES = compile_lazily(r"(?i)image|docker|container")
-_ACTION = compile_lazily(r"\S+@\S+")
+_BUILDS = re.compile(r"(?i)build|publish|release")
+_IMAGES = re.compile(r"(?i)image|docker|container")
+_ACTION = re.compile(r"\S+@\S+")
 """The name and inputs of an action show whether it pushes an image."""
-_PUBLISHES = compile_lazily(r"(?i)push|publish")
-_USES = compile_lazily(r"[\w.-]+/(?:[\w./-]*/)?([\w.-]+)/?@\S+")
-_CREATES_TAG = compile_lazily(
+_PUBLISHES = re.compile(r"(?i)push|publish")
+_USES = re.compile(r"[\w.-]+/(?:[\w./-]*/)?([\w.-]+)/?@\S+")
+_CREATES_TAG = re.compile(
     r"(?i)(?:auto(?:matic)?|bump|create|git(?:hub)?|push|release|semantic).?(?:a.)?(?:new.)?(?:release|tag|version)"
     r"|version.?bump|tag.?(?:and.)?(?:release|version)|release.automation"
 )
-_VERSIONING = compile_lazily(r"(?i)bump|git.?tag|semantic|[-_]and[-_]")
+_VERSIONING = re.compile(r"(?i)bump|git.?tag|semantic|[-_]and[-_]")
 """Names that indicate a Git tag even beside another subject."""
-_OTHER_SUBJECT = compile_lazily(
+_OTHER_SUBJECT = re.compile(
     r"(?i)(?<![a-z])(?:get|pr|read)(?![a-z])|branch|changelog|comment|docker|draft|image|jira|note|octopus|pull|sentry"
 )
 

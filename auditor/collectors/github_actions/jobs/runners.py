@@ -1,22 +1,22 @@
 """Determine the runners of a job."""
 
 import itertools
+import re
 from collections.abc import Iterable, Iterator
 
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.model.facts.inputs import Input
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 
 MAX_RUNNERS = 256
 """GitHub runs at most this many jobs for a matrix."""
-_HOSTED = compile_lazily(r"(?:ubuntu|windows|macos)-[\w.-]+|(?:blacksmith|depot|buildjet|namespace|warp)-.*")
-_MACHINE_TYPE = compile_lazily(r"(?i)\$|codebuild|\d.?(?:core|v?cpu)|large|medium|runs-on|small|ubicloud|ubuntu")
+_HOSTED = re.compile(r"(?:ubuntu|windows|macos)-[\w.-]+|(?:blacksmith|depot|buildjet|namespace|warp)-.*")
+_MACHINE_TYPE = re.compile(r"(?i)\$|codebuild|\d.?(?:core|v?cpu)|large|medium|runs-on|small|ubicloud|ubuntu")
 """An expression, or a label that describes a pool of machines for builds."""
-_STANDARD = compile_lazily(
+_STANDARD = re.compile(
     r"(?i)(?:ubuntu|windows|macos)-(?:latest|slim|\d[\d.]*)(?:-(?:arm|intel|vs\d+))?|macos-(?:latest|\d+)-x?large"
 )
-_CMDLET = compile_lazily(r"(?>\s*#.*\n)*+\s*(?:\$\w+ = )?[A-Z][a-z]+-[A-Z][a-z]\w*\s")
+_CMDLET = re.compile(r"(?>\s*#.*\n)*+\s*(?:\$\w+ = )?[A-Z][a-z]+-[A-Z][a-z]\w*\s")
 """The start of a script that only PowerShell can run. Later lines can be a script for another machine."""
 
 

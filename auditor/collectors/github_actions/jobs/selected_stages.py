@@ -1,5 +1,6 @@
 """Find the environment that conditional steps, keys or the output of an earlier job select for a run."""
 
+import re
 from collections.abc import Iterator, Sequence
 
 from msgspec.structs import replace
@@ -16,12 +17,11 @@ from auditor.collectors.github_actions.values.lookup import Lookup, output_key
 from auditor.readers.github_expressions import ANY_STATUS, known
 from auditor.readers.text.located import Text
 from auditor.readers.text.references import list_references
-from auditor.readers.text.regex import compile_lazily
 
-_LITERAL = compile_lazily(r"""['"]([\w-]+)['"]""")
-_COMPARISON = compile_lazily(r"[!=]= *'[^']*'")
-_SETS_VALUES = compile_lazily(r"GITHUB_(?:ENV|OUTPUT)\b")
-_COMPARED_OUTPUT = compile_lazily(r"\bneeds\.([\w-]+)\.outputs\.([\w-]+)\s*==")
+_LITERAL = re.compile(r"""['"]([\w-]+)['"]""")
+_COMPARISON = re.compile(r"[!=]= *'[^']*'")
+_SETS_VALUES = re.compile(r"GITHUB_(?:ENV|OUTPUT)\b")
+_COMPARED_OUTPUT = re.compile(r"\bneeds\.([\w-]+)\.outputs\.([\w-]+)\s*==")
 
 
 def note_selected_stage(signs: JobSigns, variants: Sequence[Lookup]) -> None:

@@ -4,6 +4,7 @@ It is the workflow file that contains the job, at the ref of the run or of the c
 """
 # upstream: sigstore/fulcio config/identity/config.yaml, up to 1.8
 
+import re
 from collections.abc import Iterator, Sequence
 
 from msgspec import UNSET
@@ -14,9 +15,8 @@ from auditor.collectors.github_actions.events.event_types import BRANCH, find_ev
 from auditor.collectors.github_actions.events.events import Event
 from auditor.model.facts.pipelines import Job
 from auditor.readers.github_expressions import Prefix
-from auditor.readers.text.regex import compile_lazily
 
-_COMPLETE_REF = compile_lazily(r"[0-9a-f]{40}|refs/.+")
+_COMPLETE_REF = re.compile(r"[0-9a-f]{40}|refs/.+")
 
 
 def add_subjects(fact: Job, node: JobNode, events: Sequence[Event]) -> Job:

@@ -1,5 +1,6 @@
 """Determine the target of a deployment from the environment of the job, or from the inputs of its workflow."""
 
+import re
 from itertools import pairwise
 
 from msgspec.structs import replace
@@ -11,12 +12,11 @@ from auditor.analysis.vocabulary.stages import names_other_environment, names_pr
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch
-from auditor.readers.text.regex import compile_lazily
 
-_ENVIRONMENT_INPUT = compile_lazily(r"(?i)(?:^|[_-])(?:env|environ|environment|stage|space|sandbox)(?:[_-]?name)?$")
-_OTHER_INPUT = compile_lazily(r"(?i)(?:^|[_-])(?:source|src|from|origin|build|node|rails|rack|mix|test)[_-]")
-_NAME = compile_lazily(r"[\w-]+")
-_MEMBER = compile_lazily(r"(event\.)?\b(inputs|secrets)(?:\.|\[')([\w-]+)")
+_ENVIRONMENT_INPUT = re.compile(r"(?i)(?:^|[_-])(?:env|environ|environment|stage|space|sandbox)(?:[_-]?name)?$")
+_OTHER_INPUT = re.compile(r"(?i)(?:^|[_-])(?:source|src|from|origin|build|node|rails|rack|mix|test)[_-]")
+_NAME = re.compile(r"[\w-]+")
+_MEMBER = re.compile(r"(event\.)?\b(inputs|secrets)(?:\.|\[')([\w-]+)")
 
 
 def name_target(touch: Touch, environment: str, lookup: Lookup) -> Touch:

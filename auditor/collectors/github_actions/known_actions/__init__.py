@@ -5,6 +5,8 @@ The other modules contain the hooks of these rows: one function for each action 
 keeps state. A hook receives the `ActionStep`. If it returns False, the command and the effect of its row also apply.
 """
 
+import re
+
 from auditor.analysis.steps.commands.checks.checks import find_action_checks
 from auditor.analysis.tools.hooks.docker.build_inputs import record_described_build
 from auditor.analysis.tools.loading import find_action, find_action_row, load_hook
@@ -13,7 +15,6 @@ from auditor.analysis.tools.schema import Rule
 from auditor.collectors.github_actions.known_actions.described import HOOKS, record_call
 from auditor.collectors.github_actions.known_actions.running import run_possible_commands
 from auditor.collectors.github_actions.known_actions.step import ActionStep
-from auditor.readers.text.regex import compile_lazily
 
 _RULES_FOR_NAMES = (
     "releasing.publish_to_named_store",
@@ -23,7 +24,7 @@ _RULES_FOR_NAMES = (
     "websites.publish_named_pages",
 )
 """Each function records an unknown action whose name and inputs show its effect, and returns whether it did."""
-_INSTALLS = compile_lazily(
+_INSTALLS = re.compile(
     r"[^/]+/(?:(?:action-|actions/)?setup-[^/]+|[^/]+-(?:setup|installer)(?:-action)?|install-[^/]*cli-action)"
 )
 

@@ -1,5 +1,6 @@
 """Actions that create SBOMs and attestations."""
 
+import re
 from typing import Literal
 
 from auditor.analysis.steps.effects.attesting import (
@@ -15,10 +16,9 @@ from auditor.collectors.github_actions.known_actions.artifacts import upload_sbo
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.model.facts.actions import Trace
 from auditor.readers.text.references import split_words
-from auditor.readers.text.regex import compile_lazily
 
 # The programs and the usual names for checksums of files.
-_FILE_CHECKSUMS = compile_lazily(r"(?i)sha\d*sum|checksums\.txt$")
+_FILE_CHECKSUMS = re.compile(r"(?i)sha\d*sum|checksums\.txt$")
 # The commit of `sigstore/cosign-installer` in the printed steps -> its major version.
 _INSTALLER_COMMITS = {"6f9f17788090df1f26f669e9d70d6ae9567deba6": 4}
 _PROVENANCE = "https://slsa.dev/provenance/v1"

@@ -13,19 +13,18 @@ from auditor.analysis.vocabulary.stages import names_production
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.model.facts.actions import TagCreation
 from auditor.model.place import At
-from auditor.readers.text.regex import compile_lazily
 
-_OWN_NAMES = compile_lazily(r"\{[\w\s,]{0,40}\brepo\b[\w\s,]{0,40}\}\s*=\s*context\.repo\b")
+_OWN_NAMES = re.compile(r"\{[\w\s,]{0,40}\brepo\b[\w\s,]{0,40}\}\s*=\s*context\.repo\b")
 """Defines the variable `repo` as the name of the repository of the run."""
 _MAX_CALLS = 20
 # The files and values in `changes` of yaml-update-action: `{"FILE": {"PATH": "VALUE"}}`.
-_CHANGED_FILE = compile_lazily(r'"([^"\n]{1,300})"\s*:\s*\{')
-_PROPERTY = compile_lazily(r'"([^"\n]{1,300})"\s*:\s*"([^"\n]{0,1000})"')
-_WORD = compile_lazily(r"[A-Za-z][\w.-]{2,60}")
+_CHANGED_FILE = re.compile(r'"([^"\n]{1,300})"\s*:\s*\{')
+_PROPERTY = re.compile(r'"([^"\n]{1,300})"\s*:\s*"([^"\n]{0,1000})"')
+_WORD = re.compile(r"[A-Za-z][\w.-]{2,60}")
 # A call such as `github.rest.repos.createRelease(...)`.
-_CALL = compile_lazily(r"\b(?:github|octokit)\.(?:rest\.)?(\w+)\.(\w+)\s*\(")
-_READS = compile_lazily(r"(?:get|list|check|compare|download|search|paginate)[A-Z]?\w*")
-_RUNS = compile_lazily(
+_CALL = re.compile(r"\b(?:github|octokit)\.(?:rest\.)?(\w+)\.(\w+)\s*\(")
+_READS = re.compile(r"(?:get|list|check|compare|download|search|paginate)[A-Z]?\w*")
+_RUNS = re.compile(
     r"child_process|\bexec(?:Sync)?\.?\w*\(|\bfetch\(|axios|https?\.request|github\.(?:request|graphql)\("
 )
 # Groups of GitHub's API that concern conversations and reports, not code and releases.

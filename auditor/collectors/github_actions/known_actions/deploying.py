@@ -4,6 +4,7 @@ Each one is recorded as the program that has the same effect, such as `aws` or `
 """
 
 import json
+import re
 from contextlib import suppress
 from typing import Any
 
@@ -29,13 +30,12 @@ from auditor.collectors.github_actions.known_actions.step import ActionStep, mas
 from auditor.model.facts.actions import ImageSetting
 from auditor.model.place import At
 from auditor.readers.text.references import split_words
-from auditor.readers.text.regex import compile_lazily
 
-_VARIABLE = compile_lazily(r"\$(?:(\w+)|\{(\w+)\})")
+_VARIABLE = re.compile(r"\$(?:(\w+)|\{(\w+)\})")
 _VALUES_INPUT = "with.values"
 """The name under which a command reads the input `values` as a file."""
-_OVERRIDE = compile_lazily(r"(?m)^(\w+): +")
-_PARAMETER = compile_lazily(r"(?<![^\s,])[\w.-]+=[^\s,]+")
+_OVERRIDE = re.compile(r"(?m)^(\w+): +")
+_PARAMETER = re.compile(r"(?<![^\s,])[\w.-]+=[^\s,]+")
 
 
 def record_change(

@@ -1,5 +1,6 @@
 """Record the releases of GoReleaser, with the images in its configuration file."""
 
+import re
 from collections.abc import Iterator
 
 from auditor.analysis.steps import options
@@ -10,7 +11,6 @@ from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
 from auditor.readers.text.references import split_words
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 from auditor.words import clip
 
@@ -20,7 +20,7 @@ _NO_RELEASE = ("--snapshot", "--skip-publish", "--version", "-v", "--help")
 # Section with images -> its name in `--skip`.
 _SECTIONS = {"dockers": "docker", "docker_manifests": "docker", "dockers_v2": "docker", "kos": "ko"}
 # A template such as `{{ .Tag }}` or `{{ if .Prerelease }}`.
-_TEMPLATE = compile_lazily(r"\{\{-?\s*\.(\w+)\s*-?\}\}")
+_TEMPLATE = re.compile(r"\{\{-?\s*\.(\w+)\s*-?\}\}")
 _NAMES = {"ShortCommit": "sha", "FullCommit": "sha", "Commit": "sha", "Branch": "branch"}
 
 

@@ -16,16 +16,15 @@ from auditor.analysis.steps.images.tags import is_image_list, tag_kind
 from auditor.collectors.github_actions.known_actions.step import ActionStep, Start, mask_expressions
 from auditor.model.facts.actions import Trace
 from auditor.readers.text.references import split_words
-from auditor.readers.text.regex import compile_lazily
 
-_TEMPLATE = compile_lazily(r"(?<!\$)\{\{\s*#?/?\s*(\w+)[^{}]*\}\}")
+_TEMPLATE = re.compile(r"(?<!\$)\{\{\s*#?/?\s*(\w+)[^{}]*\}\}")
 _DEFAULT_RULES = ("type=schedule", "type=ref,event=branch", "type=ref,event=tag", "type=ref,event=pr")
 _ALL_STARTS = (Start("push", "refs/heads/"), Start("push", "refs/tags/"), Start("pull_request", "refs/pull/"))
 _DEFAULT_BRANCHES = frozenset({"main", "master", "trunk"})
-_VERSION = compile_lazily(r"v?((\d+)\.(\d+)\.(\d+)(-.+)?)")
-_MAY_BE_VERSION = compile_lazily(r"[\d${]")
-_GROUP = compile_lazily(r"\((?!\?)([^()]*)")
-_NUMBERS = compile_lazily(r"v?(?:\\d|\[0-9\])\+?(\\?\.(?:\\d|\[0-9\])\+?)?")
+_VERSION = re.compile(r"v?((\d+)\.(\d+)\.(\d+)(-.+)?)")
+_MAY_BE_VERSION = re.compile(r"[\d${]")
+_GROUP = re.compile(r"\((?!\?)([^()]*)")
+_NUMBERS = re.compile(r"v?(?:\\d|\[0-9\])\+?(\\?\.(?:\\d|\[0-9\])\+?)?")
 
 TAGS_VARIABLE = "DOCKER_METADATA_OUTPUT_TAGS"
 """Variable with the references, which later steps can read."""
@@ -33,27 +32,27 @@ _TAG_LIST = "tag list "
 """Prefix of the keys in `Actions.current` for the references of each metadata action of a job."""
 _READ = r"while (?:IFS= )?read (?:-r )?(?P<name>\w+)(?P<body>[;\n](?:(?!\bdone\b|\bwhile\b)[\s\S]){1,4000})done"
 _TAG_LOOPS = (
-    compile_lazily(_READ + r' *<<< *"(?P<list>[^"\n]{1,4000})"'),
-    compile_lazily(r"""(?:echo|printf ['"]%s\\n['"]) "(?P<list>[^"\n]{1,4000})" *\| *""" + _READ),
-    compile_lazily(r"for (?P<name>\w+) in (?P<list>\$[^;\n]{1,300})(?P<body>[;\n][\s\S]{1,4000}?)\bdone\b"),
-    compile_lazily(r'echo "(?P<list>[^"\n]{1,4000})"(?= *\| *xargs\b)'),
+    re.compile(_READ + r' *<<< *"(?P<list>[^"\n]{1,4000})"'),
+    re.compile(r"""(?:echo|printf ['"]%s\\n['"]) "(?P<list>[^"\n]{1,4000})" *\| *""" + _READ),
+    re.compile(r"for (?P<name>\w+) in (?P<list>\$[^;\n]{1,300})(?P<body>[;\n][\s\S]{1,4000}?)\bdone\b"),
+    re.compile(r'echo "(?P<list>[^"\n]{1,4000})"(?= *\| *xargs\b)'),
 )
-_VARIABLE = compile_lazily(r"\$\{?(\w+)\}?")
-_FIRST_TAG = compile_lazily(
+_VARIABLE = re.compile(r"\$\{?(\w+)\}?")
+_FIRST_TAG = re.compile(
     rf"""\$\(echo (?:\$\{{?{TAGS_VARIABLE}\}}? *\| *cut -d ?['"] ['"] -f ?1|"\$\{{?{TAGS_VARIABLE}\}}?" *\| *head -n? ?1)\)"""
 )
-_TAG_OPTIONS = compile_lazily(
+_TAG_OPTIONS = re.compile(
     r"""\$\(\s*jq\b[^\n]*?map\("(?:-t|--tag) "[^\n]*?(?:DOCKER_METADATA_OUTPUT_JSON|\{"tags": \[[^\n\]]*\])[}"']*\s*\)"""
 )
-_ASSIGNED_OPTIONS = compile_lazily(rf"\b([A-Za-z_]\w{{0,80}})={_TAG_OPTIONS.pattern}")
+_ASSIGNED_OPTIONS = re.compile(rf"\b([A-Za-z_]\w{{0,80}})={_TAG_OPTIONS.pattern}")
 
-_FORMAT = compile_lazily(r"\$\{\{ *format\( *'((?:[\w./:@-]|\{\d\}){1,300})' *,([^(){}\n]{1,600})\) *\}\}")
-_FORMAT_ARGUMENT = compile_lazily(r"(?:'[^']*'|[^,'])+")
-_OPTIONAL_LATEST = compile_lazily(
+_FORMAT = re.compile(r"\$\{\{ *format\( *'((?:[\w./:@-]|\{\d\}){1,300})' *,([^(){}\n]{1,600})\) *\}\}")
+_FORMAT_ARGUMENT = re.compile(r"(?:'[^']*'|[^,'])+")
+_OPTIONAL_LATEST = re.compile(
     r"\$\{\{([^{}\n]{1,300}&&) *(?:'([\w./:-]{1,300}):latest'|format\( *'([\w./:{}-]{1,300}):latest'(,[^(){}\n]{1,300})\))"
     r" *\|\| *'' *\}\}"
 )
-_FORMAT_FIELD = compile_lazily(r"\{(\d)\}")
+_FORMAT_FIELD = re.compile(r"\{(\d)\}")
 
 Attributes = dict[str, str]
 

@@ -12,10 +12,9 @@ from auditor.analysis.vocabulary.secrets import is_public_name
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.model.facts.federation import CloudLogin
 from auditor.readers.text.redact import remove_secrets
-from auditor.readers.text.regex import compile_lazily
 
-_JOB_TOKEN = compile_lazily(r"github\.token|GITHUB_TOKEN|GH_TOKEN", re.IGNORECASE)
-_SECRET = compile_lazily(r"(?<![\w.-])secrets(?:\.|\[['\"])([A-Za-z_]\w*)", re.IGNORECASE)
+_JOB_TOKEN = re.compile(r"github\.token|GITHUB_TOKEN|GH_TOKEN", re.IGNORECASE)
+_SECRET = re.compile(r"(?<![\w.-])secrets(?:\.|\[['\"])([A-Za-z_]\w*)", re.IGNORECASE)
 _CLOUDS = {"aws-actions": "aws", "azure": "azure", "google-github-actions": "gcp"}
 """Owner of a login action -> its cloud."""
 

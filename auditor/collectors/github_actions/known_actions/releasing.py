@@ -1,5 +1,6 @@
 """Actions that create Git tags and releases."""
 
+import re
 from typing import Literal
 
 from auditor.analysis.steps.effects import uploading
@@ -9,14 +10,13 @@ from auditor.analysis.vocabulary.purposes import find_action_tool
 from auditor.collectors.github_actions.known_actions.running import record_scripts
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.model.facts.actions import Trace
-from auditor.readers.text.regex import compile_lazily
 
-_PUBLISHES = compile_lazily(r"changeset|publish|release")
-_STORE = compile_lazily(
+_PUBLISHES = re.compile(r"changeset|publish|release")
+_STORE = re.compile(
     r"(?:publish-)?(?:(?:browser|chrome|edge|firefox|vscode)-(?:add-?ons?|extension|web-?store)|bpp|google-play"
     r"|testflight(?:-build)?)(?:-publish)?"
 )
-_ONLY_TAGS = compile_lazily(r"(?:\w+ ){0,2}changeset (?:git-)?tag")
+_ONLY_TAGS = re.compile(r"(?:\w+ ){0,2}changeset (?:git-)?tag")
 _VERSION_OUTPUTS = list_words("semantic-release", "version_outputs")
 
 

@@ -1,5 +1,6 @@
 """Actions that copy files to a server or run commands on it. Their names and inputs follow the same patterns."""
 
+import re
 from typing import Any
 
 from msgspec.structs import replace
@@ -10,7 +11,6 @@ from auditor.analysis.vocabulary.purposes import find_action_tool
 from auditor.collectors.github_actions.known_actions.deploying import record_change
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.readers.text.references import split_words
-from auditor.readers.text.regex import compile_lazily
 
 _COPYING_TOOLS = {
     **dict.fromkeys(("ftp", "ftps", "lftp", "sftp"), "sftp"),
@@ -18,18 +18,18 @@ _COPYING_TOOLS = {
     "scp": "scp",
 }
 """Word in the name of an action -> the program with the same effect."""
-_GENERAL_WORD = compile_lazily(
+_GENERAL_WORD = re.compile(
     r"and|commands?|compute|copy|deployer|deployments|easy|exec(?:ute)?|fast|files?|mirror|pipelines?|remote|scripts?"
     r"|server|simple|ssh|uploader|using|via|with"
 )
 """Words in a name that add no other effect."""
-_HAS_SCRIPT_STOP = compile_lazily(r"v(?:0\.[\d.]+|1\.[01]\.\d+|1\.2\.0)")
-_SCRIPT_INPUT = compile_lazily(
+_HAS_SCRIPT_STOP = re.compile(r"v(?:0\.[\d.]+|1\.[01]\.\d+|1\.2\.0)")
+_SCRIPT_INPUT = re.compile(
     r"(?:(?:after|post|remote|ssh)[-_]?){0,2}(?:cmd|commands?|run|script)(?:[-_]?after)?|last_ssh|post[-_]upload"
 )
-_EARLIER_SCRIPT = compile_lazily(r"first_ssh|(?:before|pre)[-_]?(?:commands?|script|upload)|script_before")
-_HOST_INPUT = compile_lazily(r"(?:(?:remote|ssh|target)[-_])?(?:host(?:name|s)?|server)|instance_name")
-_KEY_INPUT = compile_lazily(r"(?:(?:private|remote|s?ftp|ssh)[-_]?){0,2}(?:key|pass|password|passphrase)")
+_EARLIER_SCRIPT = re.compile(r"first_ssh|(?:before|pre)[-_]?(?:commands?|script|upload)|script_before")
+_HOST_INPUT = re.compile(r"(?:(?:remote|ssh|target)[-_])?(?:host(?:name|s)?|server)|instance_name")
+_KEY_INPUT = re.compile(r"(?:(?:private|remote|s?ftp|ssh)[-_]?){0,2}(?:key|pass|password|passphrase)")
 
 
 def run_named_access(step: ActionStep) -> bool:

@@ -14,17 +14,16 @@ from auditor.analysis.vocabulary.purposes import find_action_tool
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.model.facts.actions import Wrapper
 from auditor.model.place import At
-from auditor.readers.text.regex import compile_lazily
 
 _COMMAND_INPUTS = ("run", "command", "commands", "exec")
-_CHECK_INPUT = compile_lazily(r"(?:build|lint|test)(?:[-_]?(?:cmd|commands?|script))?")
-_PROGRAM = compile_lazily(r"\./|[a-z][\w-]*\s+\S")
+_CHECK_INPUT = re.compile(r"(?:build|lint|test)(?:[-_]?(?:cmd|commands?|script))?")
+_PROGRAM = re.compile(r"\./|[a-z][\w-]*\s+\S")
 """The beginning of a command, unlike a switch or the name of a target."""
-_NAMES = compile_lazily(r"[\w-]+(?:\s*[,\n]\s*[\w-]+)+")
+_NAMES = re.compile(r"[\w-]+(?:\s*[,\n]\s*[\w-]+)+")
 """A list of names, such as the commands of a chat bot."""
-_REQUEST = compile_lazily(r"curl|fetch|hook|http|request")
-_REQUEST_KEY = compile_lazily(r"bearer|headers|password")
-_URL_INPUT = compile_lazily(r"(?:\w+[-_])?ur[il]|endpoint|webhook")
+_REQUEST = re.compile(r"curl|fetch|hook|http|request")
+_REQUEST_KEY = re.compile(r"bearer|headers|password")
+_URL_INPUT = re.compile(r"(?:\w+[-_])?ur[il]|endpoint|webhook")
 _PROGRAM_OF_WORD = {
     **dict.fromkeys(("action.playbook", "ansible", "playbook"), "ansible-playbook"),
     **dict.fromkeys(("k8s", "kubernetes"), "kubectl"),
@@ -32,8 +31,8 @@ _PROGRAM_OF_WORD = {
 }
 _PLACES = frozenset({"aks", "docker", "eks", "gke", "wrapper"})
 """Words in the name of an action that only show where its tool runs."""
-_ARGUMENT_INPUT = compile_lazily(r"args|arguments|cmd|exec|run|(?:\w+_)?subcommand|(?:tg_)?commands?")
-_ACCESS_INPUT = compile_lazily(r"cluster|comment|config|credential|key|password|region|role|token|version|zone")
+_ARGUMENT_INPUT = re.compile(r"args|arguments|cmd|exec|run|(?:\w+_)?subcommand|(?:tg_)?commands?")
+_ACCESS_INPUT = re.compile(r"cluster|comment|config|credential|key|password|region|role|token|version|zone")
 
 
 def record_command(step: ActionStep, template: str, /, **variables: str) -> None:

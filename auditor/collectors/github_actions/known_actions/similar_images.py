@@ -1,5 +1,7 @@
 """Evaluate unknown actions whose names and inputs show that they build, push, tag or copy an image."""
 
+import re
+
 from auditor.analysis.steps.images.digest_origin import UNNAMED_PUSH
 from auditor.analysis.steps.images.images import (
     PUSHING_ACTION,
@@ -13,19 +15,18 @@ from auditor.analysis.tools.loading import find_action_row
 from auditor.collectors.github_actions.known_actions.step import ActionStep, mask_expressions
 from auditor.readers.text.images import split
 from auditor.readers.text.references import is_reference, mask_references
-from auditor.readers.text.regex import compile_lazily
 
-_SEPARATOR = compile_lazily(r"[-_/]")
+_SEPARATOR = re.compile(r"[-_/]")
 _SUBJECTS = frozenset(
     {"acr", "buildkit", "container", "docker", "ecr", "gcr", "ghcr", "image", "kaniko", "oci", "registry"}
 )
 _COPIES = frozenset({"copy", "mirror", "promote", "retag", "tag"})
-_OTHER_WORK = compile_lazily(r"attest|sbom|scan|sign|dry.?run|(?:no|skip).?push|build.?only")
-_OTHER_PURPOSE = compile_lazily(r"bump|chart|check|clean|delete|deploy|exist|gitops|helm|readme|remove|update")
-_PLATFORM = compile_lazily(
+_OTHER_WORK = re.compile(r"attest|sbom|scan|sign|dry.?run|(?:no|skip).?push|build.?only")
+_OTHER_PURPOSE = re.compile(r"bump|chart|check|clean|delete|deploy|exist|gitops|helm|readme|remove|update")
+_PLATFORM = re.compile(
     r"cluster|k8s|kube|(?<![a-z])(?:aks|ecs|eks|gke|lambda)(?![a-z])|^(?:deployment|service)(?:.?name)?$"
 )
-_LOGIN_INPUT = compile_lazily(r"password|secret.?access")
+_LOGIN_INPUT = re.compile(r"password|secret.?access")
 _IMAGE_INPUTS = ("image", "imagename", "repository", "repo", "name")
 _BUILD_INPUTS = ("buildargs", "buildfile", "context", "dockerfile", "file", "platforms")
 _SOURCE_INPUTS = ("source", "src", "from", "sourceimage", "sourcetag", "oldtag")

@@ -1,5 +1,6 @@
 """A step that runs an action, as the functions for known actions receive it."""
 
+import re
 from collections.abc import Collection, Mapping
 
 from msgspec import Struct, field
@@ -16,9 +17,8 @@ from auditor.readers.github_expressions import find_expressions
 from auditor.readers.shell.state import Command
 from auditor.readers.text.located import Text
 from auditor.readers.text.references import mask_references
-from auditor.readers.text.regex import compile_lazily
 
-_ITEM = compile_lazily(r'[^\s,"]+')
+_ITEM = re.compile(r'[^\s,"]+')
 
 
 class Start(Struct, frozen=True):

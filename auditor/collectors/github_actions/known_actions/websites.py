@@ -1,5 +1,6 @@
 """Actions that deploy to hosts of websites and functions. Most hosts have one production site and any number of previews."""
 
+import re
 from typing import Any
 
 from auditor.analysis.steps import options
@@ -14,9 +15,8 @@ from auditor.collectors.github_actions.known_actions.deploying import find_image
 from auditor.collectors.github_actions.known_actions.step import ActionStep
 from auditor.model.ids import local_name, remove_label, repository_of
 from auditor.readers.text.references import split_words
-from auditor.readers.text.regex import compile_lazily
 
-_PAGES_ACTION = compile_lazily(
+_PAGES_ACTION = re.compile(
     r"(?:(?:(?:gh|git)?actions?|deploy|publish|to)-)*(?:gh|github)-?pages(?:-(?:action|deploy|publish))*"
 )
 

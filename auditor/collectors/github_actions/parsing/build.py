@@ -4,6 +4,7 @@ Values with a wrong type are omitted, because `validate` reports them. If an exp
 such as `env: ${{ fromJSON(inputs.env) }}`, the mapping has the expression under the key `*`.
 """
 
+import re
 from collections.abc import Callable, Iterator
 from functools import cached_property
 from typing import Literal
@@ -28,14 +29,13 @@ from auditor.model.place import At
 from auditor.readers.text.block_lines import Position, line_finder
 from auditor.readers.text.document import Document
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 ALL = "*"
 _ALL_SCOPES: dict[str, Literal["", "read", "write"]] = {"read-all": "read", "write-all": "write"}
-_SET_OUTPUT = compile_lazily(r"""\becho (["']?)(?:::set-output name=([\w-]+)::|##\[set-output name=([\w-]+);?\])""")
+_SET_OUTPUT = re.compile(r"""\becho (["']?)(?:::set-output name=([\w-]+)::|##\[set-output name=([\w-]+);?\])""")
 """The deprecated commands that set an output. GitHub treats them like a line in `GITHUB_OUTPUT`."""
-_SET_VARIABLE = compile_lazily(r"""\becho (["']?)::set-env name=(\w+)::""")
+_SET_VARIABLE = re.compile(r"""\becho (["']?)::set-env name=(\w+)::""")
 """The deprecated command that sets a variable. Unless the workflow allows it, the step fails."""
 
 

@@ -8,9 +8,8 @@ from auditor.collectors.github_actions.parsing.workflow import Job, Trigger
 from auditor.readers.github_expressions import ExpressionError, find_expressions, parse_condition
 from auditor.readers.github_expressions.parse import Access, Expression, Logical, Not
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 
-_WHOLE = compile_lazily(r"\s*\$\{\{.*\}\}\s*", re.DOTALL)
+_WHOLE = re.compile(r"\s*\$\{\{.*\}\}\s*", re.DOTALL)
 _EVENT_INPUTS = ["github", "event", "inputs"]
 
 

@@ -1,5 +1,6 @@
 """Check what GitHub verifies after the schema: IDs, dependencies, and references to workflows and actions."""
 
+import re
 from collections.abc import Mapping
 
 from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics
@@ -7,14 +8,13 @@ from auditor.collectors.github_actions.parsing.validate import is_expression
 from auditor.collectors.github_actions.parsing.workflow import Job, Step
 from auditor.model.place import At
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 MAX_EXPRESSION = 21_000
 """Maximum length of a text that contains an expression."""
-_ID = compile_lazily(r"(?!__)[A-Za-z_][A-Za-z0-9_-]{0,98}")
-_CALLED = compile_lazily(r"(?:[.$]/|[^/@]+/[^/@]+/)\.github/workflows/[^/@]+\.ya?ml(@.+)?")
-_ACTION = compile_lazily(r"[^/\\@]+(?:[/\\]+[^/\\@]+)+[/\\]*@[^@]+")
+_ID = re.compile(r"(?!__)[A-Za-z_][A-Za-z0-9_-]{0,98}")
+_CALLED = re.compile(r"(?:[.$]/|[^/@]+/[^/@]+/)\.github/workflows/[^/@]+\.ya?ml(@.+)?")
+_ACTION = re.compile(r"[^/\\@]+(?:[/\\]+[^/\\@]+)+[/\\]*@[^@]+")
 _LOCAL = ("./", ".\\", "$/", "docker://")
 
 

@@ -1,5 +1,7 @@
 """Parse one workflow file, and list what GitHub rejects and ignores in it."""
 
+import re
+
 from auditor.collectors.github_actions.parsing.build import Builder
 from auditor.collectors.github_actions.parsing.check_conditions import check_conditions
 from auditor.collectors.github_actions.parsing.check_jobs import check_jobs
@@ -13,14 +15,13 @@ from auditor.collectors.github_actions.parsing.workflow import Workflow, Workflo
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import sort_and_limit
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import EncodingError, Node, TextError, parse
 from auditor.words import clip
 
 MAX_NODES = 50_000
 """Maximum number of keys and values, with those that aliases repeat."""
 MAX_DEPTH = 50
-_COMMENTED_OUT = compile_lazily(rb"#[ \t]*jobs:")
+_COMMENTED_OUT = re.compile(rb"#[ \t]*jobs:")
 _TAG_TYPES = {"bool": "boolean", "int": "number", "float": "number", "null": "null"}
 """The YAML tags that GitHub supports beside `!!str`, with the type of their values."""
 

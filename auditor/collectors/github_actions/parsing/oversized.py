@@ -1,5 +1,6 @@
 """Find the workflows that are too large to parse together with the workflows that they call."""
 
+import re
 from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
@@ -7,12 +8,11 @@ from pathlib import Path
 from auditor.collectors.github_actions.budget import MAX_RUN_BYTES
 from auditor.collectors.github_actions.calls.expand import MAX_LEVELS
 from auditor.readers.text import files
-from auditor.readers.text.regex import compile_lazily
 
 MAX_BYTES = 512_000
 """GitHub starts no run of a larger file."""
-_CALL = compile_lazily(rb"""\n[ \t]+uses:[ \t]*["']?[.$]/\.github/workflows/([\w.-]+)""")
-_OWN_EVENT = compile_lazily(rb"\b(?:push|pull_request\w*|release|schedule|workflow_run|\w+_dispatch)\b")
+_CALL = re.compile(rb"""\n[ \t]+uses:[ \t]*["']?[.$]/\.github/workflows/([\w.-]+)""")
+_OWN_EVENT = re.compile(rb"\b(?:push|pull_request\w*|release|schedule|workflow_run|\w+_dispatch)\b")
 
 
 def find_oversized(paths: Sequence[Path], root: Path) -> dict[Path, str]:

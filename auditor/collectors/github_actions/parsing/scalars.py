@@ -3,17 +3,17 @@
 `on` and `yes` are strings, `012` is the number 12, and `3.10` becomes the text `3.1`.
 """
 
+import re
 from typing import Literal
 
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.scalars import resolve_tag
 from auditor.readers.text.yaml import Node
 
 Type = Literal["null", "boolean", "number", "text"]
 NULLS = frozenset({"", "~", "null", "Null", "NULL"})
 _BOOLEANS = frozenset({"true", "True", "TRUE", "false", "False", "FALSE"})
-_NUMBER = compile_lazily(r"[-+]?(?:\.[0-9]+|[0-9]+(?:\.[0-9]*)?)(?:[eE][-+]?[0-9]+)?")
-_INTEGER = compile_lazily(r"0x[0-9a-fA-F]+|0o[0-7]+")
+_NUMBER = re.compile(r"[-+]?(?:\.[0-9]+|[0-9]+(?:\.[0-9]*)?)(?:[eE][-+]?[0-9]+)?")
+_INTEGER = re.compile(r"0x[0-9a-fA-F]+|0o[0-7]+")
 _SPECIAL = {".inf": "Infinity", ".nan": "NaN"}
 _FIRST = frozenset("~nNtTfF+-.0123456789")
 """The first characters of scalars that may not be text."""

@@ -10,15 +10,15 @@ A type is either a mapping of keys, or a text with alternatives: `word or list o
 """
 
 import functools
+import re
 from pathlib import Path
 
 import msgspec
 from msgspec import Struct
 
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import load_table
 
-_CONTAINER = compile_lazily(r"(?:^| or )(list|map) of (.+)")
+_CONTAINER = re.compile(r"(?:^| or )(list|map) of (.+)")
 SCALARS = frozenset({"text", "word", "boolean", "number", "null", "any"})
 
 

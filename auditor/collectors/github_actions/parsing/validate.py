@@ -4,6 +4,8 @@ GitHub adds keys several times a year. An unknown key is therefore `unclear`, an
 `misspelled` and `explain_invalid_key` for the exceptions.
 """
 
+import re
+
 from auditor.collectors.github_actions.parsing.check_expressions import STATUS, check_expressions
 from auditor.collectors.github_actions.parsing.diagnostics import Diagnostics, describe_path
 from auditor.collectors.github_actions.parsing.misspelled import find_misspelled
@@ -11,11 +13,10 @@ from auditor.collectors.github_actions.parsing.scalars import NULLS, resolve
 from auditor.collectors.github_actions.parsing.schema import Keys, Shape
 from auditor.readers.text import yaml_mistakes
 from auditor.readers.text.located import Diagnostic
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 from auditor.words import clip, join_quoted
 
-_CONSTANT = compile_lazily(r"\$\{\{\s*'(?:[^']|'')*'\s*\}\}")
+_CONSTANT = re.compile(r"\$\{\{\s*'(?:[^']|'')*'\s*\}\}")
 """An expression that is allowed everywhere, because GitHub replaces it by its text."""
 _WORDS = {"boolean": "`true` or `false`", "number": "a number", "word": "text", "text": "text", "null": "empty"}
 _TEXT = Shape(scalars=frozenset({"text"}))
@@ -24,7 +25,7 @@ NOT_PERMISSIONS = frozenset({"administration", "members", "metadata", "secrets",
 """Permissions of GitHub Apps that `permissions` does not have."""
 _NOT_IN_CALLS = frozenset({"deprecationMessage", "options"})
 """Keys that only the inputs of actions or of `workflow_dispatch` have."""
-_RUNNER_GROUP = compile_lazily(r"(?:(?:org|organization|ent|enterprise)/)?[^/]+")
+_RUNNER_GROUP = re.compile(r"(?:(?:org|organization|ent|enterprise)/)?[^/]+")
 
 
 def validate(root: Node, shape: Shape, diagnostics: Diagnostics) -> None:

@@ -13,13 +13,12 @@ from msgspec import Struct
 
 from auditor.model.place import At
 from auditor.readers.text.located import Diagnostic, Text
-from auditor.readers.text.regex import compile_lazily
 
 DEFAULT_REF = "HEAD"
 """The reference to the default branch of a repository."""
-REPOSITORY = compile_lazily(r"[A-Za-z0-9][\w-]*/(?!\.+(?![\w.-]))[\w.-]+", re.ASCII)
+REPOSITORY = re.compile(r"[A-Za-z0-9][\w-]*/(?!\.+(?![\w.-]))[\w.-]+", re.ASCII)
 """`OWNER/NAME`."""
-REF = compile_lazily(r"(?!.*\.\.)\w[\w./+@-]{0,254}", re.ASCII)
+REF = re.compile(r"(?!.*\.\.)\w[\w./+@-]{0,254}", re.ASCII)
 """A branch, tag or commit."""
 
 

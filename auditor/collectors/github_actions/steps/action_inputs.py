@@ -5,6 +5,8 @@ inputs with the values of their expressions. For `docker/build-push-action@v6` w
 version is 6 and the input `tags` can be `app:edge`.
 """
 
+import re
+
 from msgspec.structs import replace
 
 from auditor.analysis.steps.context import JobContext
@@ -23,9 +25,8 @@ from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.collectors.github_actions.values.step_values import StepValues
 from auditor.readers.github_expressions import Prefix
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 
-_VERSION = compile_lazily(r"v?(\d+)(?:\.|$)")
+_VERSION = re.compile(r"v?(\d+)(?:\.|$)")
 _SITE_INPUTS = frozenset({"app-name", "projectname"})
 """Inputs with the name of the deployed site."""
 

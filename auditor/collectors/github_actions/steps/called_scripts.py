@@ -1,14 +1,14 @@
 """Add the lines of script files to the step that runs them, so that their keys and messages count in the same way."""
 
+import re
 from collections.abc import Sequence
 
 from msgspec.structs import replace
 
 from auditor.collectors.github_actions.parsing.workflow import Step
 from auditor.readers.text.references import split_words
-from auditor.readers.text.regex import compile_lazily
 
-_PARAMETER = compile_lazily(r"\$(?:([1-9])|\{([1-9])(?::?[-?][^{}]*)?\})")
+_PARAMETER = re.compile(r"\$(?:([1-9])|\{([1-9])(?::?[-?][^{}]*)?\})")
 
 
 def include_scripts(step: Step, scripts: Sequence[tuple[str, str]]) -> Step:

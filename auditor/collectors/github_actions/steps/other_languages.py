@@ -20,19 +20,18 @@ from auditor.model.place import At
 from auditor.readers.shell import powershell, state
 from auditor.readers.shell.powershell_translation import translate
 from auditor.readers.text.references import split_words
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 POWERSHELL = frozenset({"powershell", "pwsh"})
-_HAS_VARIABLE = compile_lazily(r"\$| @\w")
-_PUSHES_IMAGE = compile_lazily(
+_HAS_VARIABLE = re.compile(r"\$| @\w")
+_PUSHES_IMAGE = re.compile(
     r"(?i)(?:& )?(?:dotnet .*[:=](?:Publish|Default)Container|(?:docker|podman) (?:push|.* --push))(?!\S)"
 )
-_CHECK_WORD = compile_lazily(r"#.*|((?<!la)(?<!at)test|lint|check(?=s?\())")
+_CHECK_WORD = re.compile(r"#.*|((?<!la)(?<!at)test|lint|check(?=s?\())")
 """A word that indicates a check, or "" for a comment."""
-_PLAIN_CALL = compile_lazily(r"([\w.]+?)(?:\.exe)?( [\w ./\\:;=,*-]*)?")
+_PLAIN_CALL = re.compile(r"([\w.]+?)(?:\.exe)?( [\w ./\\:;=,*-]*)?")
 """A single command of `cmd` without variables, quotes or operators."""
-_COMPUTED = compile_lazily(r"(?:\$\(|\| )[A-Z]\w+-[A-Z]")
+_COMPUTED = re.compile(r"(?:\$\(|\| )[A-Z]\w+-[A-Z]")
 
 
 def translate_or_record(script: Script, shell: str, lookup: Lookup, context: JobContext) -> Script | None:

@@ -11,17 +11,16 @@ from auditor.collectors.github_actions.values.conditions import FAILED, can_be_s
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.readers.github_expressions import ExpressionError, parse_condition
 from auditor.readers.github_expressions.parse import Expression, Logical
-from auditor.readers.text.regex import compile_lazily
 
 _MAX_CONDITIONS = 4
 _MAX_LENGTH = 500
-_CHANGING = compile_lazily(r"(?i)hashFiles|\bjob\.|\b(?:env|steps)\b(?!\.[\w-])|\b(?:cancelled|failure) *\(")
+_CHANGING = re.compile(r"(?i)hashFiles|\bjob\.|\b(?:env|steps)\b(?!\.[\w-])|\b(?:cancelled|failure) *\(")
 """Values that can differ between two steps, whatever the steps between them contain."""
-_VARIABLE = compile_lazily(r"(?i)\benv\.([\w-]+)")
-_STEP = compile_lazily(r"(?i)\bsteps\.([\w-]+)")
-_SUCCESS = compile_lazily(r"(?i)\bsuccess\(\) *&&|&& *success\(\)")
-_SUBFOLDER = compile_lazily(r"(?!\.\.?(?:/|$))[\w.-]+(?:/[\w.-]+)*")
-_UNKNOWN_FOLDER = compile_lazily(r"""(?:\bcd|\bpushd|-C) +["']?\$""")
+_VARIABLE = re.compile(r"(?i)\benv\.([\w-]+)")
+_STEP = re.compile(r"(?i)\bsteps\.([\w-]+)")
+_SUCCESS = re.compile(r"(?i)\bsuccess\(\) *&&|&& *success\(\)")
+_SUBFOLDER = re.compile(r"(?!\.\.?(?:/|$))[\w.-]+(?:/[\w.-]+)*")
+_UNKNOWN_FOLDER = re.compile(r"""(?:\bcd|\bpushd|-C) +["']?\$""")
 
 Written = Mapping[str, tuple[str, ...]]
 """Variable -> the values that the scripts so far have written to GITHUB_ENV."""

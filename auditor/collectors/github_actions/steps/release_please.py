@@ -1,5 +1,6 @@
 """Find the commands that run even if release-please creates no release, so that its pull request approves nothing."""
 
+import re
 from collections.abc import Mapping
 
 from msgspec.structs import replace
@@ -19,12 +20,11 @@ from auditor.readers.github_expressions import (
     known,
     parse_condition,
 )
-from auditor.readers.text.regex import compile_lazily
 
-_OUTPUT = compile_lazily(r"\$\{\{ *(jobs|needs|steps)\.([\w-]+)\.(outputs)(?:\.|\[')([\w./-]+)(?:'\])? *\}\}")
-_RUN_VALUE = compile_lazily(r"\b(?:outputs|inputs\.|matrix\.|github\.event\.(?!pull_request\.head|repository))")
-_IMAGE_NAMES = compile_lazily(r"steps\.[\w-]+\.outputs\.(?:annotations|labels|registry|tags)\b")
-_EXPRESSION = compile_lazily(r"\$\{\{([^{}]{1,500})\}\}")
+_OUTPUT = re.compile(r"\$\{\{ *(jobs|needs|steps)\.([\w-]+)\.(outputs)(?:\.|\[')([\w./-]+)(?:'\])? *\}\}")
+_RUN_VALUE = re.compile(r"\b(?:outputs|inputs\.|matrix\.|github\.event\.(?!pull_request\.head|repository))")
+_IMAGE_NAMES = re.compile(r"steps\.[\w-]+\.outputs\.(?:annotations|labels|registry|tags)\b")
+_EXPRESSION = re.compile(r"\$\{\{([^{}]{1,500})\}\}")
 _WITHOUT_RELEASE = {"paths_released": known("[]"), "releases_created": known("", "false")}
 """Output -> its values without a release. Since version 4, the action sets the text `false`, which counts as true."""
 _MAX_DEPTH = 8

@@ -10,6 +10,7 @@ to `context.actions`. In this example, the effect is a *touch*, which is an acti
 5. Keep the outputs and variables of the script for later steps.
 """
 
+import re
 from typing import NamedTuple
 
 from msgspec import Struct
@@ -49,10 +50,9 @@ from auditor.readers.github_expressions import known
 from auditor.readers.shell.simple import SHELLS
 from auditor.readers.shell.state import State
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
-_INPUT_WORD = compile_lazily(r"(?<=\w )\$\{\{ ?(?:github\.event\.)?inputs\.([\w-]+) ?\}\}(?!\S)")
+_INPUT_WORD = re.compile(r"(?<=\w )\$\{\{ ?(?:github\.event\.)?inputs\.([\w-]+) ?\}\}(?!\S)")
 """An expression for an input that is a whole argument of a command. Its group is the name of the input."""
 
 

@@ -1,5 +1,6 @@
 """Recognize the runs in which semantic-release ends before it publishes anything."""
 
+import re
 from collections.abc import Mapping
 
 from auditor.analysis.steps.context import Actions
@@ -7,12 +8,9 @@ from auditor.analysis.steps.files.workspace import Workspace
 from auditor.collectors.github_actions.parsing.workflow import Step
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
 _TOOL = "semantic-release"
-_COMMAND = compile_lazily(
-    r"(?:npx(?: -y| --yes)?|pnpm(?: dlx| exec)?|yarn(?: dlx)?|bunx) semantic-release(?:@[\w.^~]+)?"
-)
+_COMMAND = re.compile(r"(?:npx(?: -y| --yes)?|pnpm(?: dlx| exec)?|yarn(?: dlx)?|bunx) semantic-release(?:@[\w.^~]+)?")
 """Without options, variables and other commands, which can hide the pull request from the tool."""
 _OVERRIDES = frozenset({"ci", "unset_gha_env", "GITHUB_ACTIONS", "GITHUB_EVENT_NAME", "GITHUB_REF"})
 _SETTINGS = (
@@ -20,7 +18,7 @@ _SETTINGS = (
     *(f".releaserc{suffix}" for suffix in ("", ".cjs", ".js", ".json", ".mjs", ".yaml", ".yml")),
     *(f"release.config.{suffix}" for suffix in ("cjs", "js", "mjs")),
 )
-_WITHOUT_CI = compile_lazily(r"""\b(?:ci['"]?\s*:\s*false|noCi)\b""")
+_WITHOUT_CI = re.compile(r"""\b(?:ci['"]?\s*:\s*false|noCi)\b""")
 
 
 def skips_release(step: Step, lookup: Lookup) -> bool:

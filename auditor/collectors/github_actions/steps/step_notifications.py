@@ -1,5 +1,6 @@
 """Find the messages that the steps of a job send after a failure, also from composite actions."""
 
+import re
 from collections.abc import Collection, Iterator, Mapping
 
 from msgspec import Struct
@@ -25,11 +26,10 @@ from auditor.readers.shell.state import State
 from auditor.readers.shell.tree import ShellError
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 
 Counts = tuple[int, int]
 """The numbers of changes and of unknown commands before a step."""
-_CALL = compile_lazily(r"\.(?:createComment|createCommitComment|createReview|issues\.create)\s*\(|hooks\.slack\.com")
+_CALL = re.compile(r"\.(?:createComment|createCommitComment|createReview|issues\.create)\s*\(|hooks\.slack\.com")
 
 
 class StepNotifications(Struct):

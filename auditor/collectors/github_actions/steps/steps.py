@@ -30,6 +30,7 @@ Terms:
 - The *budget* limits the work for one workflow. Exceeding it raises TooLargeError.
 """
 
+import re
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
@@ -103,14 +104,13 @@ from auditor.model.ids import repository_of
 from auditor.model.place import At
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import sentence
 
 MAX_ACTION_STEPS = 1000
 """Steps of composite actions in one variant of a job. Actions that use each other several times multiply their steps."""
-_RUN_REPOSITORY = compile_lazily(r"\$\{\{.*\bgithub\.(?:repository\b|event\.(?!inputs|client_payload))")
+_RUN_REPOSITORY = re.compile(r"\$\{\{.*\bgithub\.(?:repository\b|event\.(?!inputs|client_payload))")
 """An expression for the repository of the run, or for a fork of it."""
-_CHANGES_COMMIT = compile_lazily(r"\bgit (?:checkout|cherry-pick|merge|pull|rebase|reset|switch)\b")
+_CHANGES_COMMIT = re.compile(r"\bgit (?:checkout|cherry-pick|merge|pull|rebase|reset|switch)\b")
 
 
 class _Counts(NamedTuple):

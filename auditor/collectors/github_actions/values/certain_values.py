@@ -3,6 +3,7 @@
 A value that depends on the result of a job selects nothing, because scripts are evaluated as if all jobs succeeded.
 """
 
+import re
 from collections.abc import Iterator, Mapping
 
 from msgspec import Struct
@@ -15,14 +16,13 @@ from auditor.readers.shell import constants
 from auditor.readers.shell.constants import ANY, OPEN, UNKNOWN, UNSET
 from auditor.readers.shell.state import Constants, Options, State
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 
 OUTPUTS, ENVIRONMENT = "${GITHUB_OUTPUT}", "${GITHUB_ENV}"
 _RUN_VALUES = ("event_name", "ref", "ref_name", "ref_type", "head_ref", "base_ref", "repository", "repository_owner")
 """The values of the context `github` that scripts receive as variables, such as GITHUB_REF."""
 # Contexts whose values the files do not show. Those of other contexts differ between runs.
-_HIDDEN = compile_lazily(r"(?i)\b(?:vars|secrets|steps|needs|jobs|env|matrix)\b")
-VARIABLE = compile_lazily(r"\$\{\{ *env\.(\w+) *\}\}")
+_HIDDEN = re.compile(r"(?i)\b(?:vars|secrets|steps|needs|jobs|env|matrix)\b")
+VARIABLE = re.compile(r"\$\{\{ *env\.(\w+) *\}\}")
 _RUN_VARIABLES = {f"GITHUB_{key.upper()}": f"${{{{ github.{key} }}}}" for key in _RUN_VALUES}
 _RUN_VARIABLES |= {"CI": "true", "GITHUB_ACTIONS": "true", "OS": "Windows_NT"}
 _SHORT_REFS = dict.fromkeys(

@@ -28,21 +28,20 @@ from auditor.readers.github_expressions import (
     parse,
 )
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 
 MAX_LEVELS = 20
 """Inputs and variables can refer to each other to this depth."""
 Path = tuple[str, ...]
-PATH = compile_lazily(r"[A-Za-z_][\w-]*(?:\.[\w/ -]+)*")
+PATH = re.compile(r"[A-Za-z_][\w-]*(?:\.[\w/ -]+)*")
 """An expression that only reads a context value, such as `needs.build.outputs.digest`."""
-_STEP_OUTPUT = compile_lazily(r"\$\{\{ steps\.([^{}]+)\.outputs\.([\w-]+) \}\}")
+_STEP_OUTPUT = re.compile(r"\$\{\{ steps\.([^{}]+)\.outputs\.([\w-]+) \}\}")
 _ANY_RESULT = known("success", "failure", "cancelled", "skipped")
-_STORED = compile_lazily(r"\$\{\{ *(secrets|vars)\.(?a:([A-Za-z_]\w{0,200})) *\}\}")
-_GLOBAL = compile_lazily(r" (?:github|runner|vars)\.\w+ ")
+_STORED = re.compile(r"\$\{\{ *(secrets|vars)\.(?a:([A-Za-z_]\w{0,200})) *\}\}")
+_GLOBAL = re.compile(r" (?:github|runner|vars)\.\w+ ")
 _OPERATION_LENGTH = 20
 """The characters of a filled expression that count as one operation. Callers that repeat an input multiply its length."""
-_SECRET_INDEX = compile_lazily(r"secrets\[([^\[\]]+)\]")
+_SECRET_INDEX = re.compile(r"secrets\[([^\[\]]+)\]")
 
 
 @cache_by_text

@@ -13,17 +13,16 @@ from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.readers.github_expressions import Expression, ExpressionError, Values, evaluate, parse
 from auditor.readers.github_expressions.parse import Access, Call, Logical
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 
 MAX_ALTERNATIVES = 16
 MAX_LENGTH = 1000
 LEVELS = 4
 """How many of the levels of `Lookup` a rewritten expression uses. This limits expressions that contain each other."""
-_MAY_USE_OUTPUTS = compile_lazily(r"\b(?:outputs|env|inputs|matrix)\b", re.IGNORECASE)
-_PLAIN = compile_lazily(r"(?!matrix\.)[\w./ -]+", re.IGNORECASE)
-_REFERENCE = compile_lazily(r"\$\{\{ ([\w./* -]+) \}\}")
-_KEY = compile_lazily(r"[\w./-]+")
-_PLACEHOLDER = compile_lazily(r"\{\{|\}\}|\{(\d{1,3})\}")
+_MAY_USE_OUTPUTS = re.compile(r"\b(?:outputs|env|inputs|matrix)\b", re.IGNORECASE)
+_PLAIN = re.compile(r"(?!matrix\.)[\w./ -]+", re.IGNORECASE)
+_REFERENCE = re.compile(r"\$\{\{ ([\w./* -]+) \}\}")
+_KEY = re.compile(r"[\w./-]+")
+_PLACEHOLDER = re.compile(r"\{\{|\}\}|\{(\d{1,3})\}")
 
 
 class Contexts(Protocol):

@@ -1,5 +1,6 @@
 """Determine whether a later step can fail the job because of the output of a deployment whose exit code is ignored."""
 
+import re
 from collections.abc import Iterable, Sequence
 
 from auditor.analysis.vocabulary.secrets import names_chat_service
@@ -8,18 +9,17 @@ from auditor.collectors.github_actions.values.conditions import SUCCEEDED, is_po
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.model.place import At
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 
-_NAME = compile_lazily(r"[\w-]+(?:\.[\w-]+){0,2}")
-_WRITTEN_FILE = compile_lazily(r"""(?:>|\btee(?: -a)? ) ?["']?(?!/dev/)(?:[^\s>]{0,200}/)?([\w.-]+)""")
-_ASSIGNED = compile_lazily(r"\b(\w+)(?:=|<<)")
-_TESTS = compile_lazily(
+_NAME = re.compile(r"[\w-]+(?:\.[\w-]+){0,2}")
+_WRITTEN_FILE = re.compile(r"""(?:>|\btee(?: -a)? ) ?["']?(?!/dev/)(?:[^\s>]{0,200}/)?([\w.-]+)""")
+_ASSIGNED = re.compile(r"\b(\w+)(?:=|<<)")
+_TESTS = re.compile(
     r"(?m)^(?![ \t]*(?:#|$|(?:cat|cp|echo|gzip|head|printf|rm|tail) (?!.*(?:[|;]|&&)))).|(?:exit|return) [1-9]"
 )
 """A line of a shell script that does more than print."""
-_EXITS = compile_lazily(r"\bexit (?!0\b)")
-_THROWS = compile_lazily(r"\b(?:assert|exit|exitCode|parse|reject|require|setFailed|throw)\b")
-_REPORTS = compile_lazily(r"(?i)comment|sentry|status|summary|upload-artifact")
+_EXITS = re.compile(r"\bexit (?!0\b)")
+_THROWS = re.compile(r"\b(?:assert|exit|exitCode|parse|reject|require|setFailed|throw)\b")
+_REPORTS = re.compile(r"(?i)comment|sentry|status|summary|upload-artifact")
 
 
 def find_tested_commands(script: str, commands: Sequence[Command]) -> set[At]:

@@ -1,11 +1,11 @@
 """Find references in texts whose expressions `Lookup.fill` has resolved as far as possible."""
 
+import re
 from collections.abc import Callable
 
 from auditor.analysis.steps.context import JobContext, Reference, TagKind, find_variables
 from auditor.collectors.github_actions.values.lookup import PATH
 from auditor.readers.github_expressions import find_expressions, list_paths
-from auditor.readers.text.regex import compile_lazily
 
 TAG_VARIABLES: dict[str, TagKind] = {
     "GITHUB_SHA": "commit",
@@ -19,7 +19,7 @@ TAG_VARIABLES: dict[str, TagKind] = {
 """Value of GitHub Actions -> type of an image tag that contains it."""
 UPSTREAM_RUN = "${{ github.event.workflow_run.id }}"
 """The run that starts a workflow with `workflow_run`. It is also the key of its artifacts in `JobContext.earlier_jobs`."""
-_OUTPUT = compile_lazily(r"(jobs|steps|needs)\.([\w/ -]+)\.outputs\.([\w*-][\w./*-]*)")
+_OUTPUT = re.compile(r"(jobs|steps|needs)\.([\w/ -]+)\.outputs\.([\w*-][\w./*-]*)")
 """An output, with a path if it contains JSON. `Lookup.fill` replaces `needs` by `jobs`, except for jobs that are not needed."""
 
 

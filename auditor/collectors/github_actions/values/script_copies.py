@@ -1,20 +1,19 @@
 """Find the texts that JavaScript copies to outputs and variables, and the places in which JSON stays data."""
 
+import re
 from collections.abc import Mapping
 
-from auditor.readers.text.regex import compile_lazily
-
 _KEEPING = r"\??\.(?:trim\w*|slice|substring|split|to(?:Lower|Upper)Case)\([^()\n]*\)|\[\d+\]"
-_COPY = compile_lazily(rf"""(\w+)((?:\??\.\w+\b(?!\())*)(?:{_KEEPING})*(?: *(?:\|\||\?\?) *(?:''|""))?""")
-_CONSTANT = compile_lazily(r"(?m)\bconst (\w+) *= *(.{1,200}?);?$")
-_WRITE = compile_lazily(r"""(?m)(setOutput|exportVariable)\(\s*['"]([\w-]+)['"],\s*(.{1,200}?)(?:\);?)?$""")
-_RETURN = compile_lazily(r"(?m)^return (.{1,200}?);?$")
-_LITERAL = compile_lazily(r"""true|false|\d+|'[^']*'|"[^"]*\"""")
-_VALIDATES = compile_lazily(r"\.(?:test|match|includes|has)\(|isNaN|isInteger|\bswitch\b")
+_COPY = re.compile(rf"""(\w+)((?:\??\.\w+\b(?!\())*)(?:{_KEEPING})*(?: *(?:\|\||\?\?) *(?:''|""))?""")
+_CONSTANT = re.compile(r"(?m)\bconst (\w+) *= *(.{1,200}?);?$")
+_WRITE = re.compile(r"""(?m)(setOutput|exportVariable)\(\s*['"]([\w-]+)['"],\s*(.{1,200}?)(?:\);?)?$""")
+_RETURN = re.compile(r"(?m)^return (.{1,200}?);?$")
+_LITERAL = re.compile(r"""true|false|\d+|'[^']*'|"[^"]*\"""")
+_VALIDATES = re.compile(r"\.(?:test|match|includes|has)\(|isNaN|isInteger|\bswitch\b")
 _CONTEXTS = {"context.payload.": "github.event.", "process.env.": "env."}
-_JSON = compile_lazily(r"(?i)\$\{\{\s*toJSON\([\w.*-]+\)\s*\}\}")
-_CLOSED = compile_lazily(r"""'(?:[^'\\\n]|\\.)*'|"(?:[^"\\\n]|\\.)*"|`[^`\\]*`|//.*\n|/\*[^*]*\*/""")
-_HERE_DOCUMENT = compile_lazily(r"""(?m)^[ \t]*(?:cat|jq|tee)\b[^|\n]*<<-? *(['"])\w+\1[^|\n]*\n[ \t]*\Z""")
+_JSON = re.compile(r"(?i)\$\{\{\s*toJSON\([\w.*-]+\)\s*\}\}")
+_CLOSED = re.compile(r"""'(?:[^'\\\n]|\\.)*'|"(?:[^"\\\n]|\\.)*"|`[^`\\]*`|//.*\n|/\*[^*]*\*/""")
+_HERE_DOCUMENT = re.compile(r"""(?m)^[ \t]*(?:cat|jq|tee)\b[^|\n]*<<-? *(['"])\w+\1[^|\n]*\n[ \t]*\Z""")
 
 
 def find_copies(script: str) -> dict[tuple[bool, str], list[str]]:

@@ -14,19 +14,18 @@ from auditor.readers.shell.state import Constants, State
 from auditor.readers.shell.tree import ShellError
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 
-_OUTCOME = compile_lazily(r"\bsteps\.([\w-]+)\.outcome\b")
-_OUTCOME_VALUE = compile_lazily(r"\$\{\{ *steps\.([\w-]+)\.outcome *\}\}")
-_MAY_SUCCEED = compile_lazily(r"\btrap |\bexit(?: \"?\$|\s*(?:[\n;]|\Z))")
-_FAILS = compile_lazily(r"(?:\A|[\n;])\s*exit [1-9]\d?\s*\Z")
-_SUCCEEDS = compile_lazily(r"\bexit(?: 0\b| \$|\s*(?:[\n;]|\Z))")
-_SAVED = compile_lazily(r'(?m)^echo "?([\w-]+)=\$\{?(\w+)\}?"? *>> *"?\$\{?GITHUB_OUTPUT')
-_ONLY_REPORTS = compile_lazily(r"\s*(?:$|[#{}]|(?:cat|echo|else|fi|head|ls|printf|set|tail)\b|if \[|\w+=(?:\d|\$\?))")
-_PREPARES = compile_lazily(r"\s*(?:cd|mkdir|popd|pushd|npm ci|uv sync)(?: [\w ./=-]*)?")
-_ONLY_WAITS = compile_lazily(r"(?:(?:echo|sleep) [^\n;&|>]*(?:\n|$))+")
-_SETS_FAILED = compile_lazily(r"\s*core\.setFailed\(")
-_CHANGES = compile_lazily(r"(?i)\b(?:apply|push|ssh|tag|upgrade)\b")
+_OUTCOME = re.compile(r"\bsteps\.([\w-]+)\.outcome\b")
+_OUTCOME_VALUE = re.compile(r"\$\{\{ *steps\.([\w-]+)\.outcome *\}\}")
+_MAY_SUCCEED = re.compile(r"\btrap |\bexit(?: \"?\$|\s*(?:[\n;]|\Z))")
+_FAILS = re.compile(r"(?:\A|[\n;])\s*exit [1-9]\d?\s*\Z")
+_SUCCEEDS = re.compile(r"\bexit(?: 0\b| \$|\s*(?:[\n;]|\Z))")
+_SAVED = re.compile(r'(?m)^echo "?([\w-]+)=\$\{?(\w+)\}?"? *>> *"?\$\{?GITHUB_OUTPUT')
+_ONLY_REPORTS = re.compile(r"\s*(?:$|[#{}]|(?:cat|echo|else|fi|head|ls|printf|set|tail)\b|if \[|\w+=(?:\d|\$\?))")
+_PREPARES = re.compile(r"\s*(?:cd|mkdir|popd|pushd|npm ci|uv sync)(?: [\w ./=-]*)?")
+_ONLY_WAITS = re.compile(r"(?:(?:echo|sleep) [^\n;&|>]*(?:\n|$))+")
+_SETS_FAILED = re.compile(r"\s*core\.setFailed\(")
+_CHANGES = re.compile(r"(?i)\b(?:apply|push|ssh|tag|upgrade)\b")
 
 
 def raise_saved_code(identity: str, script: Script, later_steps: Iterable[Step], lookup: Lookup) -> Script:

@@ -23,32 +23,31 @@ from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
 from auditor.readers.text.located import Text
 from auditor.readers.text.references import is_reference
-from auditor.readers.text.regex import compile_lazily
 
 DIGEST_ORIGINS = frozenset({"build", "check", "promotion", "artifact"})
 """Outputs with these origins remain references, so that the digest can be traced."""
 # A variable or the output of a command, which has another meaning in other steps.
-_SHELL_VALUE = compile_lazily(r"\$(?!\{\{|\{?GITHUB_)|`")
-_ITEM = compile_lazily(r"(?m)(?:^|(?<=,)|(?<=, ))\$\{\{[^{}]*\}\}(?= *(?:,|$))")
-_COMMIT_IN_TAG = compile_lazily(r"\$\((?:git rev-parse |echo \$\{*\s*(?:github\.sha|GITHUB_SHA))[^()]*\)")
+_SHELL_VALUE = re.compile(r"\$(?!\{\{|\{?GITHUB_)|`")
+_ITEM = re.compile(r"(?m)(?:^|(?<=,)|(?<=, ))\$\{\{[^{}]*\}\}(?= *(?:,|$))")
+_COMMIT_IN_TAG = re.compile(r"\$\((?:git rev-parse |echo \$\{*\s*(?:github\.sha|GITHUB_SHA))[^()]*\)")
 # Registries accept only names in lower case.
-_LOWER_CASE = compile_lazily(r"\$\(echo (.{1,500}) \| tr '?\[?(?::upper:|A-Z)\]?'? '?\[?(?::lower:|a-z)\]?'?\)")
+_LOWER_CASE = re.compile(r"\$\(echo (.{1,500}) \| tr '?\[?(?::upper:|A-Z)\]?'? '?\[?(?::lower:|a-z)\]?'?\)")
 # Commands that may run only under a condition.
-_BRANCH = compile_lazily(r"\b(?:if|case)\s|&&|\|\|")
-_OUTPUT = compile_lazily(r"\$\{\{ (?:jobs|steps)\.")
-_DATED_TAG = compile_lazily(r"([A-Za-z]+[_-])\$\(date [^()]*\)")
-_WORD = compile_lazily(r"[A-Za-z0-9][A-Za-z0-9_.-]*")
-_ARGUMENTS = compile_lazily(r"[\w.:=/-]+(?: [\w.:=/-]+)+")
-_RESULT = compile_lazily(r"(?:&&|\|\||\{\{)\s*([\w./-]+)\s*(?=\|\||\}\})")
+_BRANCH = re.compile(r"\b(?:if|case)\s|&&|\|\|")
+_OUTPUT = re.compile(r"\$\{\{ (?:jobs|steps)\.")
+_DATED_TAG = re.compile(r"([A-Za-z]+[_-])\$\(date [^()]*\)")
+_WORD = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.-]*")
+_ARGUMENTS = re.compile(r"[\w.:=/-]+(?: [\w.:=/-]+)+")
+_RESULT = re.compile(r"(?:&&|\|\||\{\{)\s*([\w./-]+)\s*(?=\|\||\}\})")
 """A value of a context that can be the result of an expression."""
-_STORED_CONDITION = compile_lazily(r"\b(?:env|jobs|needs|secrets|steps|vars)\.")
+_STORED_CONDITION = re.compile(r"\b(?:env|jobs|needs|secrets|steps|vars)\.")
 _UNDECIDED = "${undecided}"
-_VARIABLE = compile_lazily(r"\$\{\{\s*env\.([\w-]+)\s*\}\}")
-_FILE_CONTENT = compile_lazily(r"\$\(cat ((?:[\w.-]+/)*([\w.-]+))\)")
+_VARIABLE = re.compile(r"\$\{\{\s*env\.([\w-]+)\s*\}\}")
+_FILE_CONTENT = re.compile(r"\$\(cat ((?:[\w.-]+/)*([\w.-]+))\)")
 _FILE_WRITERS = frozenset({"aws", "az", "cp", "gcloud", "git", "gsutil", "mv", "rsync", "scp", "tar", "unzip"})
-_LITERAL_VARIABLE = compile_lazily(r"\w+=[^$`]*")
+_LITERAL_VARIABLE = re.compile(r"\w+=[^$`]*")
 # A variable with a default value: `${NAME:-prod}`.
-_DEFAULT = compile_lazily(r"\$\{(\w+):?[-=]")
+_DEFAULT = re.compile(r"\$\{(\w+):?[-=]")
 
 
 class StepValues(Struct):

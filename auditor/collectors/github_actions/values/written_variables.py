@@ -1,5 +1,7 @@
 """Track the texts that the scripts of a job write to GITHUB_ENV, for the conditions of later steps and for its outputs."""
 
+import re
+
 from msgspec import Struct
 
 from auditor.analysis.steps.commands.interpreting import HARMLESS
@@ -18,19 +20,18 @@ from auditor.readers.github_expressions import (
 from auditor.readers.shell.constants import ANY, UNSET, is_known
 from auditor.readers.shell.state import Command, Options, State
 from auditor.readers.text.located import Text
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 
-_ASSIGNMENT = compile_lazily(r"""\becho +["']?(\w+)=""")
-_STARTS_CODE = compile_lazily(
+_ASSIGNMENT = re.compile(r"""\becho +["']?(\w+)=""")
+_STARTS_CODE = re.compile(
     r"(?:\.|bundle|cargo|go|pipx|source|standard-version|uv|\S*release\S*) |(?:npm|pnpm|yarn) (?!(?:ci|install|view)?$)"
 )
 """Known programs, with their first argument, that can start code of the repository."""
-_APPEND = compile_lazily(r"""(?:>>|\btee -a) *["']?\$(?:GITHUB_ENV\b|\{GITHUB_ENV\})""")
-_OTHER_WRITE = compile_lazily(r"(?im)github[._]env\b|(?:^|[;&|]|\bthen|\bdo)[ \t]*(?:\.|eval|exec|source) ")
-_READS_VARIABLE = compile_lazily(r"\$\{?(?!GITHUB_)[A-Za-z_]|\benv\.")
-_EXPORTING_ACTION = compile_lazily(r"devbox|doppler|env|infisical|mise|parameter|release|secret|ssm|vault|var")
-_CODE_INPUT = compile_lazily(r"(?i)cmd|command|run$|script")
+_APPEND = re.compile(r"""(?:>>|\btee -a) *["']?\$(?:GITHUB_ENV\b|\{GITHUB_ENV\})""")
+_OTHER_WRITE = re.compile(r"(?im)github[._]env\b|(?:^|[;&|]|\bthen|\bdo)[ \t]*(?:\.|eval|exec|source) ")
+_READS_VARIABLE = re.compile(r"\$\{?(?!GITHUB_)[A-Za-z_]|\benv\.")
+_EXPORTING_ACTION = re.compile(r"devbox|doppler|env|infisical|mise|parameter|release|secret|ssm|vault|var")
+_CODE_INPUT = re.compile(r"(?i)cmd|command|run$|script")
 
 
 def runs_unread_code(state: State) -> bool:

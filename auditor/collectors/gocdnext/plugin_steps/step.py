@@ -1,5 +1,6 @@
 """A plugin run: its inputs with resolved variables, and its command as words."""
 
+import re
 from collections.abc import Mapping
 
 from msgspec import Struct
@@ -12,9 +13,8 @@ from auditor.readers.shell.expand import create_field
 from auditor.readers.shell.state import Command
 from auditor.readers.text.located import Text
 from auditor.readers.text.references import split_words
-from auditor.readers.text.regex import compile_lazily
 
-_RELEASE = compile_lazily(r"v?0\.([0-9]{1,4})(?:\.[0-9]+)?")
+_RELEASE = re.compile(r"v?0\.([0-9]{1,4})(?:\.[0-9]+)?")
 
 
 class Step(Struct):

@@ -1,5 +1,6 @@
 """Requests to gocdnext's REST API. Responses are recorded as sources, and errors name the role that is required."""
 
+import re
 from collections import Counter
 from collections.abc import Iterator
 from email.utils import parsedate_to_datetime
@@ -17,7 +18,6 @@ from auditor.readers.http.client import MAX_PAGES, Client, Server, Transport
 from auditor.readers.http.errors import RETRY_HINT, RequestError
 from auditor.readers.http.response_store import StoredResponse
 from auditor.readers.text.json_locations import ResponseDocument
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.times import now, parse_time
 
 ROOT = "/api/v1"
@@ -26,7 +26,7 @@ ADMIN_HINT = "Set `sources.gocdnext.admin_file` or `admin_url`, or use a token w
 MAX_FAILURES = 2
 """Server errors after which requests of the same type are no longer sent, because each is retried for seconds."""
 _NEEDS_MAINTAINER = ("/crons", "/pr-head-config", "/deploy-targets")
-_ID = compile_lazily(r"[0-9a-f-]{36}")
+_ID = re.compile(r"[0-9a-f-]{36}")
 
 
 def path_of(*parts: str, **parameters: str | int) -> str:

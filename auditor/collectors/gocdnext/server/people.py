@@ -3,6 +3,7 @@
 Similar names never make two accounts the same person. They only make the answer unknown.
 """
 
+import re
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from itertools import combinations
@@ -13,11 +14,10 @@ from auditor.collectors.gocdnext.server.missing import Missing
 from auditor.collectors.gocdnext.server.records import User
 from auditor.model.accounts import AccountIndex
 from auditor.model.configuration import Scope
-from auditor.readers.text.regex import compile_lazily
 
-_PRIVATE_ADDRESS = compile_lazily(r"(?:\d+\+)?([^@]+)@users\.noreply\.[^@]+")
+_PRIVATE_ADDRESS = re.compile(r"(?:\d+\+)?([^@]+)@users\.noreply\.[^@]+")
 """The address that GitHub uses in commits to hide the real one. It contains the login."""
-_TAG = compile_lazily(r"\+[^@]*(?=@)")
+_TAG = re.compile(r"\+[^@]*(?=@)")
 ANONYMOUS = "an anonymous request"
 
 

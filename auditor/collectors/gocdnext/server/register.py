@@ -1,6 +1,7 @@
 """Read the deployments of a gocdnext server for the register of changes."""
 
 import math
+import re
 from collections import defaultdict
 from collections.abc import Iterator
 
@@ -29,10 +30,9 @@ from auditor.model.readings import (
     Wanted,
 )
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.times import seconds_between
 
-_DIGEST = compile_lazily(r"sha256:[0-9a-f]{64}\b")
+_DIGEST = re.compile(r"sha256:[0-9a-f]{64}\b")
 _RUN_PATH = "/runs/"
 """The part of an error message which shows that the request was for a single run."""
 _DAY = 24 * 60 * 60

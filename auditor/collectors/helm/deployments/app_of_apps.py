@@ -5,6 +5,7 @@ A chart gets the values of the deliveries that install it. Otherwise, it is a ro
 those that `root_values` chooses.
 """
 
+import re
 from collections.abc import Callable, Iterable, Iterator
 from os.path import normpath, relpath
 from pathlib import Path
@@ -22,13 +23,12 @@ from auditor.collectors.helm.deployments.root_values import MAX_CANDIDATES, Root
 from auditor.collectors.helm.value_entries import ONE_OF, TOO_DEEP, UNREAD_VALUES, is_unread
 from auditor.discovery.base import Tree
 from auditor.model.installation import Installation
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError
 
 MAX_LEVELS = 10
 """Number of charts that may install each other in a row."""
 MAX_RENDERINGS = 500
-_MISSING_ENVIRONMENT = compile_lazily(r"(?<=[-_./])(?=\.ya?ml$)")
+_MISSING_ENVIRONMENT = re.compile(r"(?<=[-_./])(?=\.ya?ml$)")
 """Matches the place of an environment that is missing in the name of a file."""
 
 

@@ -8,7 +8,6 @@ from pathlib import Path
 
 from auditor.discovery.references import reference_pattern, search_references
 from auditor.readers.folders import is_below
-from auditor.readers.text.regex import compile_lazily
 
 _TOOLS = (
     b"argoproj.io/",
@@ -27,14 +26,14 @@ _TOOLS = (
     b"argocd app create",
 )
 """Texts in files that declare deployments."""
-_INSTALLS = compile_lazily(rb"install|upgrade|apply|helm (?:package|push)|chart-releaser|helm-gh-pages")
-_IGNORED = compile_lazily(rb"\n[ \t]*(?:#[^\n]*|- path:[^\n]*\s+exclude: true)")
+_INSTALLS = re.compile(rb"install|upgrade|apply|helm (?:package|push)|chart-releaser|helm-gh-pages")
+_IGNORED = re.compile(rb"\n[ \t]*(?:#[^\n]*|- path:[^\n]*\s+exclude: true)")
 """Matches comments, and folders that an ApplicationSet excludes."""
-_OTHER_SEARCH = compile_lazily(rb"""find \S{1,200} -name ["']?[\w*-]+\.(?!ya?ml|tgz|lock)\w+(?![\w*]|.{0,200} -o )""")
+_OTHER_SEARCH = re.compile(rb"""find \S{1,200} -name ["']?[\w*-]+\.(?!ya?ml|tgz|lock)\w+(?![\w*]|.{0,200} -o )""")
 """Matches a search for files that are neither charts nor manifests."""
-_ANY_CHART = compile_lazily(rb"""chart(?:: *["']?(?:\$|\{\{)| *= *(?:var\.|each\.|local\.|"\$\{(?!path\.)))""")
+_ANY_CHART = re.compile(rb"""chart(?:: *["']?(?:\$|\{\{)| *= *(?:var\.|each\.|local\.|"\$\{(?!path\.)))""")
 """Matches a variable in place of a chart."""
-_OTHER_HELM_CALL = compile_lazily(
+_OTHER_HELM_CALL = re.compile(
     rb"""helm(?:["'], *\[?["'](?:upgrade|install)| template (?:\\\n|[^\n]){0,1000}?\|[\s\\]*(?:kubectl|oc) )"""
 )
 """Matches a deployment with Helm whose chart is not determined: in a program, or through `kubectl`."""

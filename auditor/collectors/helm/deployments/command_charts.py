@@ -22,49 +22,48 @@ from auditor.collectors.helm.deployments.deliveries import Delivery
 from auditor.collectors.helm.value_entries import POST_RENDERED, SET_AT_RUN_TIME, UNREAD_VALUES
 from auditor.discovery.base import File
 from auditor.model.installation import UNKNOWN, Layer
-from auditor.readers.text.regex import compile_lazily
 
 if TYPE_CHECKING:
     from auditor.analysis.steps.options import Options
 
 _SCRIPTS = frozenset({".sh", ".bash", ".mk", ".ps1", ".just"})
-_SCRIPT_NAMES = compile_lazily(
+_SCRIPT_NAMES = re.compile(
     r"(?i)makefile|jenkinsfile(?:\..*)?|.*\.jenkinsfile|justfile|taskfile\.ya?ml|skaffold\.ya?ml"
 )
-_PIPELINE = compile_lazily(
+_PIPELINE = re.compile(
     r"/(?:\.gitlab-ci\.yml|\.gitlab/.*|\.circleci/.*|azure-pipelines.*|\.azure-pipelines/.*"
     r"|bitbucket-pipelines\.yml|\.buildkite/.*|cloudbuild.*|buildspec.*|\.tekton/.*|\.travis\.yml|\.drone\.yml|\.woodpecker.*)$"
 )
-_PARSED_PIPELINE = compile_lazily(r"/\.github/(?:workflows|actions)/.*\.ya?ml$")
-_EXPRESSION = compile_lazily(r"\$\{\{([^{}]*)\}\}")
-_COMMAND = compile_lazily(
+_PARSED_PIPELINE = re.compile(r"/\.github/(?:workflows|actions)/.*\.ya?ml$")
+_EXPRESSION = re.compile(r"\$\{\{([^{}]*)\}\}")
+_COMMAND = re.compile(
     r"\bhelm3?[ \t]+(?:(?:secrets|-[\w-]+(?:[= ](?!secrets\b)[^\s-]\S*)?)[ \t]+){0,20}(?:upgrade|install)\b[^\n;&|]*"
 )
-_TEMPLATE = compile_lazily(r"(\bhelm3?[ \t]+template\b[^\n;&|>]*)((?:\|\s*|[^\n;&])*)")
+_TEMPLATE = re.compile(r"(\bhelm3?[ \t]+template\b[^\n;&|>]*)((?:\|\s*|[^\n;&])*)")
 """A command that renders a chart, and its pipe or redirection."""
-_APPLY = compile_lazily(
+_APPLY = re.compile(
     r"\b(?:kubectl|oc|kapp)\b[^\n;&|]{0,300}\b(?:apply|create|replace|deploy)\b(?![^\n]{0,300}--dry-run)"
 )
-_KUSTOMIZE = compile_lazily(r"\bkustomize build\b|\bkubectl\b[^\n;&|]{0,300}(?:kustomize| -k)\b")
-_FILTER = compile_lazily(r"\|\s*+(?!(?:kubectl|oc|kapp|tee|cat)\b)[^\s|]")
+_KUSTOMIZE = re.compile(r"\bkustomize build\b|\bkubectl\b[^\n;&|]{0,300}(?:kustomize| -k)\b")
+_FILTER = re.compile(r"\|\s*+(?!(?:kubectl|oc|kapp|tee|cat)\b)[^\s|]")
 """A command in a pipe that may change manifests."""
-_CONTINUATION = compile_lazily(r"(?<![ \t])[ \t]*(?:\\\r?\n|\r?\n(?=[ \t]+--?[a-zA-Z]))[ \t]*")
+_CONTINUATION = re.compile(r"(?<![ \t])[ \t]*(?:\\\r?\n|\r?\n(?=[ \t]+--?[a-zA-Z]))[ \t]*")
 """A line break within a command: after a backslash, or before an option, as in folded YAML text."""
-_SKAFFOLD_CHART = compile_lazily(r"(?m)^[ \t-]*chartPath[ \t]*:[ \t]*[\"']?([\w./${}-]+)")
-_LOCAL_CLUSTER = compile_lazily(
+_SKAFFOLD_CHART = re.compile(r"(?m)^[ \t-]*chartPath[ \t]*:[ \t]*[\"']?([\w./${}-]+)")
+_LOCAL_CLUSTER = re.compile(
     r"\bkind create cluster\b|helm/kind-action|\bk3d cluster create\b|\bminikube start\b|setup-minikube"
 )
 """The creation of a cluster for tests."""
-_EDITOR = compile_lazily(r"\b(?:yq|sed)\b")
-_PATH = compile_lazily(r"[\w./${}-]+")
-_COMMIT = compile_lazily(
+_EDITOR = re.compile(r"\b(?:yq|sed)\b")
+_PATH = re.compile(r"[\w./${}-]+")
+_COMMIT = re.compile(
     r"^(?>[^\n]*?\bgit\b)[^\n]*\b(?:commit|push)\b|create-pull-request|git-auto-commit|add-and-commit", re.MULTILINE
 )
-_REFERENCE = compile_lazily(r"\$\{[^{}]*\}|\$\([^()]*\)|\$\w+|<[\w-]+>")
-_SUBSTITUTION = compile_lazily(r"\$\([^()]*\)")
-_PARENTS = compile_lazily(r"^(?:\.{0,2}(?:/|$))+")
-_ASSIGNMENT = compile_lazily(r"(?<![\w.-])([A-Z][A-Z0-9_]*+)(?:: +|\+?=)(?=[\"']?([^\s\"']{0,300}))")
-_VALUES_VARIABLE = compile_lazily(r"( (?:-f|--values)[ =]\"?)\$(?:\{(?:env\.)?(\w+)\}|(\w+))")
+_REFERENCE = re.compile(r"\$\{[^{}]*\}|\$\([^()]*\)|\$\w+|<[\w-]+>")
+_SUBSTITUTION = re.compile(r"\$\([^()]*\)")
+_PARENTS = re.compile(r"^(?:\.{0,2}(?:/|$))+")
+_ASSIGNMENT = re.compile(r"(?<![\w.-])([A-Z][A-Z0-9_]*+)(?:: +|\+?=)(?=[\"']?([^\s\"']{0,300}))")
+_VALUES_VARIABLE = re.compile(r"( (?:-f|--values)[ =]\"?)\$(?:\{(?:env\.)?(\w+)\}|(\w+))")
 _REUSED = ("--reuse-values", "--reset-then-reuse-values")
 
 

@@ -8,11 +8,10 @@ from auditor.analysis.kubernetes.applications_in_values import has_applications
 from auditor.analysis.kubernetes.applied.sources import AppliedSource
 from auditor.collectors.helm.value_entries import POST_RENDERED, TOO_DEEP, UNREAD_VALUES, is_external
 from auditor.model.installation import Installation
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 CHART_FILE = "Chart.yaml"
-_DELIVERY = compile_lazily(rb"""kind:(?<![^\n]kind:)[ \t]*["']?(?:Application|ApplicationSet|HelmRelease)\b""")
+_DELIVERY = re.compile(rb"""kind:(?<![^\n]kind:)[ \t]*["']?(?:Application|ApplicationSet|HelmRelease)\b""")
 _API_GROUPS = (b"argoproj.io/", b"toolkit.fluxcd.io/")
 
 

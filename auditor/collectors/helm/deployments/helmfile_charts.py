@@ -1,5 +1,6 @@
 """Find the charts of a repository that helmfile deploys, and their values."""
 
+import re
 from collections.abc import Iterator
 from os.path import lexists, normpath, relpath
 from pathlib import Path
@@ -17,10 +18,9 @@ from auditor.collectors.helm.value_entries import POST_RENDERED, UNREAD_VALUES
 from auditor.model import installation
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
-_INSERTED = compile_lazily(rb"(?<!\$)\$\{|(?<!%)%\{")
+_INSERTED = re.compile(rb"(?<!\$)\$\{|(?<!%)%\{")
 """Matches an expression in a template of Terraform."""
 
 

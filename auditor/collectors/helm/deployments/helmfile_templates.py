@@ -2,6 +2,7 @@
 
 import base64
 import json
+import re
 from pathlib import Path
 
 from msgspec.structs import replace
@@ -12,12 +13,11 @@ from auditor.collectors.helm.chart import ChartFiles, parse_mapping
 from auditor.collectors.helm.render import RenderError, Request, render
 from auditor.collectors.helm.value_entries import MAX_VALUES_SIZE
 from auditor.readers.text import files
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, decode, parse
 
-_VARIABLE = compile_lazily(r"""\{\{\s*(?:requiredEnv|env)\s+"\w+"\s*(?:\|\s*quote\s*)?\}\}""")
+_VARIABLE = re.compile(r"""\{\{\s*(?:requiredEnv|env)\s+"\w+"\s*(?:\|\s*quote\s*)?\}\}""")
 """Matches an expression that inserts an environment variable. Helm rejects other uses of helmfile's own functions."""
-_UNAVAILABLE = compile_lazily(r"\b(?:get|lookup|now|rand\w+|uuidv4|gen[A-Z]\w+)\b[^{}\n]{0,200}\}\}")
+_UNAVAILABLE = re.compile(r"\b(?:get|lookup|now|rand\w+|uuidv4|gen[A-Z]\w+)\b[^{}\n]{0,200}\}\}")
 """Matches functions whose result in Helm differs from that in helmfile, or from run to run."""
 _CHART = b"apiVersion: v2\nname: values\nversion: 1.0.0\n"
 _OUTPUT = b'kind: Values\ntext: {{ include "values" .Values | b64enc | quote }}\n'

@@ -1,6 +1,7 @@
 """Find the manifests that change what a chart renders: post-renderers of Flux, and kustomizations around a chart or
 its release."""
 
+import re
 from collections.abc import Sequence
 from functools import cached_property
 from operator import is_
@@ -11,12 +12,9 @@ from auditor.analysis.kubernetes.applied.walk import find_reachable
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, nodes, possible_paths
 from auditor.collectors.helm.deployments.deliveries import Delivery, may_declare_deliveries
 from auditor.readers.text.kustomization_keys import may_render_charts
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, parse
 
-_CHANGES = compile_lazily(
-    rb"(?i)\b(?:images|imageTags|patches\w*|replacements|transformers|components|replicas)[\"']? *:"
-)
+_CHANGES = re.compile(rb"(?i)\b(?:images|imageTags|patches\w*|replacements|transformers|components|replicas)[\"']? *:")
 
 
 class _DeliveryIndex:

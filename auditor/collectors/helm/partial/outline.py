@@ -4,6 +4,7 @@ The templates are evaluated twice. With the values that are certain, they show w
 which it always creates. With the default values in place of the unknown ones, they show the names of these objects.
 """
 
+import re
 from collections import Counter
 from collections.abc import Iterator
 from itertools import takewhile
@@ -29,11 +30,10 @@ from auditor.collectors.helm.workloads import Container
 from auditor.evidence.context import CollectContext
 from auditor.model import installation
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError
 
 MAX_CHARTS = 100
-_WITHOUT_DIGEST = compile_lazily(r"[^@$]+|[^@]*(:(?![0-9a-f]{64})\w[\w.-]*)")
+_WITHOUT_DIGEST = re.compile(r"[^@$]+|[^@]*(:(?![0-9a-f]{64})\w[\w.-]*)")
 """Matches an image that is completely known, or that ends with a known tag."""
 _SERVICES = frozenset({"Deployment", "StatefulSet", "DaemonSet"})
 _Key = tuple[str, str, int, int]

@@ -1,5 +1,6 @@
 """Read the objects in the output of a template that was rendered with unknown values."""
 
+import re
 from collections.abc import Iterator
 
 from msgspec import Struct
@@ -9,11 +10,10 @@ from auditor.analysis.kubernetes.template_functions import UNKNOWN
 from auditor.collectors.helm.partial.partial_rendering import INDENTED, POSSIBLE
 from auditor.collectors.helm.templates import KINDS_WITHOUT_PODS
 from auditor.collectors.helm.workloads import Container, find_containers, find_objects
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, parse
 
-_KIND = compile_lazily(r"""["']?kind["']?: +["']?([A-Za-z0-9]+)["']?\s*(?:#.*)?""")
-_KEY = compile_lazily(r"""["']?\w+["']?:(?:\s|$)|- """)
+_KIND = re.compile(r"""["']?kind["']?: +["']?([A-Za-z0-9]+)["']?\s*(?:#.*)?""")
+_KEY = re.compile(r"""["']?\w+["']?:(?:\s|$)|- """)
 Lines = list[tuple[str, int]]
 """Texts, each with its line in the template."""
 

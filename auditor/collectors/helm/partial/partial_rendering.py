@@ -4,6 +4,7 @@ An unknown value becomes UNKNOWN. If a condition is unknown, all of its branches
 """
 
 import json
+import re
 import sys
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
@@ -11,7 +12,6 @@ from typing import Any
 from auditor.analysis.kubernetes import template_functions as functions
 from auditor.analysis.kubernetes.template_functions import MAX_TEXT, UNKNOWN, PartialMapping, Variables, is_unknown
 from auditor.analysis.kubernetes.template_syntax import Action, Text, parse_template, split_action
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError
 
 POSSIBLE = f"{UNKNOWN}\1"
@@ -20,12 +20,12 @@ INDENTED = f"{UNKNOWN}\2"
 """Marks unknown text whose lines are all indented, so that it cannot start another object."""
 MAX_STEPS = 300_000
 MAX_DEPTH = 40
-_SETS_METADATA = compile_lazily(r"^\s*set \$?\.Values(?:\.\w+){1,9}\.(?:annotations|labels) ")
+_SETS_METADATA = re.compile(r"^\s*set \$?\.Values(?:\.\w+){1,9}\.(?:annotations|labels) ")
 """A change that selects neither objects nor images. The Ingress of `helm create` has one."""
-_CHANGES_MAPPING = compile_lazily(
+_CHANGES_MAPPING = re.compile(
     r"(?<![\w.$\"-])(?:set|unset|merge|mergeOverwrite|mustMerge\w*)\s(?!\s*(?:\(?dict\b|\((?:deepCopy|mustDeepCopy)\b))"
 )
-_CHECKSUM = compile_lazily(r"\|\s*sha256sum\b")
+_CHECKSUM = re.compile(r"\|\s*sha256sum\b")
 Items = list[Text | Action]
 
 

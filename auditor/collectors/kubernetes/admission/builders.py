@@ -1,10 +1,11 @@
 """Paths of the builder in SLSA provenance, and patterns that match exactly one builder."""
 
+import re
+
 from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.collectors.kubernetes.patterns.regexps import search_globs
-from auditor.readers.text.regex import compile_lazily
 
-_WORKFLOW = compile_lazily(r"https://github\.com/[\w.-]+/[\w.-]+/\.github/workflows/[\w.-]+@[^@]*")
+_WORKFLOW = re.compile(r"https://github\.com/[\w.-]+/[\w.-]+/\.github/workflows/[\w.-]+@[^@]*")
 
 PATHS = {"https://slsa.dev/provenance/v1": "runDetails.builder.id", "https://slsa.dev/provenance/v0.2": "builder.id"}
 

@@ -1,12 +1,11 @@
 """The Deployments for which a policy is evaluated: those with a certain image, and without a name that it lists."""
 
+import re
 from collections.abc import Collection
 
 from msgspec import Struct
 
-from auditor.readers.text.regex import compile_lazily
-
-_NAME = compile_lazily(r"[a-z0-9][a-z0-9.-]*")
+_NAME = re.compile(r"[a-z0-9][a-z0-9.-]*")
 
 
 class Deployments(Struct, frozen=True):

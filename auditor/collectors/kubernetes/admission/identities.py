@@ -13,18 +13,17 @@ from msgspec.structs import replace
 from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.collectors.kubernetes.patterns.regexps import globs, is_unanchored, search_globs
 from auditor.model.facts.kubernetes import Identity
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 from auditor.words import join_words
 
-_REPOSITORY = compile_lazily(r"^https://(?P<host>[a-z0-9.-]{1,100})/(?P<path>[^@]*)(?:@(?P<ref>.*))?$", re.DOTALL)
-_CODE_HOST = compile_lazily(r"(?:^|\.)(?:git|ghe)[a-z0-9-]{0,60}\.")
-_ENDS_OPEN = compile_lazily(r"^[^*]*\.ya?ml\*+$")
+_REPOSITORY = re.compile(r"^https://(?P<host>[a-z0-9.-]{1,100})/(?P<path>[^@]*)(?:@(?P<ref>.*))?$", re.DOTALL)
+_CODE_HOST = re.compile(r"(?:^|\.)(?:git|ghe)[a-z0-9-]{0,60}\.")
+_ENDS_OPEN = re.compile(r"^[^*]*\.ya?ml\*+$")
 """Matches the path of one workflow with a wildcard in place of its ref."""
-_NAMED_REPOSITORIES = compile_lazily(r"^(https://[^/*]+/[^/*]+/)(?=[^/]*[A-Za-z0-9]{2})[^/@]+(/\.github/workflows/.*@)")
+_NAMED_REPOSITORIES = re.compile(r"^(https://[^/*]+/[^/*]+/)(?=[^/]*[A-Za-z0-9]{2})[^/@]+(/\.github/workflows/.*@)")
 """Matches a subject whose repository has a literal part in its name, such as `shop-*`."""
-_VARIABLE = compile_lazily(r"\{\{|\$[{(]")
-_SPECIAL = compile_lazily(r"[?\[\]{}\\]")
+_VARIABLE = re.compile(r"\{\{|\$[{(]")
+_SPECIAL = re.compile(r"[?\[\]{}\\]")
 _ANY = "\x01"
 """Stands for any name: only a pattern that matches every name matches it."""
 _REFS = {

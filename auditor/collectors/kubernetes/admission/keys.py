@@ -8,14 +8,12 @@ from typing import Literal
 
 from msgspec import Struct
 
-from auditor.readers.text.regex import compile_lazily
-
 MAX_TEXT = 64_000
 State = Literal["parsed", "placeholder", "broken"]
 
-_BLOCK = compile_lazily(r"-----BEGIN ([A-Z0-9 ]{1,40})-----(.{0,8000}?)-----END ([A-Z0-9 ]{1,40})-----", re.DOTALL)
+_BLOCK = re.compile(r"-----BEGIN ([A-Z0-9 ]{1,40})-----(.{0,8000}?)-----END ([A-Z0-9 ]{1,40})-----", re.DOTALL)
 _BEGIN = "-----BEGIN "
-_PLACEHOLDER = compile_lazily(
+_PLACEHOLDER = re.compile(
     r"<|\.\.\.|…|\b(?:your|replace|change|insert|todo|example|placeholder|paste|here)|xxx", re.IGNORECASE
 )
 

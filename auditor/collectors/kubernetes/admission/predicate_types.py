@@ -3,19 +3,18 @@
 import re
 
 from auditor.model.facts.attestations import Predicate
-from auditor.readers.text.regex import compile_lazily
 
 TYPES: dict[str, Predicate] = {
     "https://slsa.dev/provenance/v1": "provenance",
     "https://slsa.dev/provenance/v0.2": "provenance",
 }
-_SBOM = compile_lazily(r"^https://(cyclonedx\.org/bom(/v1\.[0-9]{1,2})?|spdx\.dev/Document(/v[0-9.]{1,5})?)$")
+_SBOM = re.compile(r"^https://(cyclonedx\.org/bom(/v1\.[0-9]{1,2})?|spdx\.dev/Document(/v[0-9.]{1,5})?)$")
 # Probable category of unknown types.
 _MEANT: tuple[tuple[re.Pattern[str], Predicate], ...] = (
     (re.compile(r"slsa", re.IGNORECASE), "provenance"),
     (re.compile(r"cyclone|spdx|sbom", re.IGNORECASE), "sbom"),
 )
-_VERIFICATION_SUMMARY = compile_lazily(r"^https://slsa\.dev/verification_summary/v[0-9.]{1,4}$")
+_VERIFICATION_SUMMARY = re.compile(r"^https://slsa\.dev/verification_summary/v[0-9.]{1,4}$")
 
 
 def categorize(predicate_type: str) -> tuple[Predicate, str]:

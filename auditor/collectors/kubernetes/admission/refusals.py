@@ -1,17 +1,17 @@
 """Checks for objects that the API server rejects: unknown versions, invalid names and filters of the wrong type."""
 
+import re
 from collections.abc import Iterator
 
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import filters
 from auditor.collectors.kubernetes.policy_kind import LATER, Release
 from auditor.collectors.kubernetes.policy_kinds import find_kind
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 from auditor.words import clip
 
 _LABEL = r"[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?"
-_NAME = compile_lazily(rf"^{_LABEL}(?:\.{_LABEL}){{0,30}}$")
+_NAME = re.compile(rf"^{_LABEL}(?:\.{_LABEL}){{0,30}}$")
 _LISTS = ("kinds", "names", "namespaces", "operations")
 LONGEST_RULE_NAME = 63
 TIMEOUTS = range(1, 31)

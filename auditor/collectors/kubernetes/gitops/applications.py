@@ -1,5 +1,6 @@
 """List what each Application of Argo CD, and each Kustomization and HelmRelease of Flux, takes from where."""
 
+import re
 from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
@@ -21,11 +22,10 @@ from auditor.analysis.vocabulary.unknown_inputs import explain_input
 from auditor.collectors.kubernetes.gitops.deliveries import Decided, Deliveries
 from auditor.collectors.kubernetes.gitops.origins import Origin, Origins, unknown
 from auditor.readers.git.revisions import ANY_TAG, parse_revision
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
-_SIGNER = compile_lazily(r"\^?https://github\.com/([\w.-]+/[\w.-]+)/\.github/[^@|]+@(refs/(?:heads|tags)/[\w./-]+)\$")
-_SOURCE_KEYS = compile_lazily(r"\b(?:repoURL|targetRevision)\b")
+_SIGNER = re.compile(r"\^?https://github\.com/([\w.-]+/[\w.-]+)/\.github/[^@|]+@(refs/(?:heads|tags)/[\w./-]+)\$")
+_SOURCE_KEYS = re.compile(r"\b(?:repoURL|targetRevision)\b")
 _GENERATORS_WITH_INPUTS = ("git", "pullRequest", "scmProvider", "plugin")
 
 

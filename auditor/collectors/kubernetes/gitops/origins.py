@@ -1,5 +1,6 @@
 """Convert the addresses and versions of repositories, charts and images to inputs."""
 
+import re
 from collections.abc import Callable
 
 from msgspec import Struct
@@ -13,18 +14,17 @@ from auditor.model.place import At
 from auditor.readers.git.remotes import remote_name
 from auditor.readers.git.revisions import ANY_TAG, parse_revision
 from auditor.readers.text.images import split
-from auditor.readers.text.regex import compile_lazily
 
-_EXACT = compile_lazily(r"=?\s*v?\d+\.\d+\.\d+[\w.+-]*")
-_COMMIT_TAG = compile_lazily(r"(?:^|[-_.+g])(?:[0-9a-f]{7}|[0-9a-f]{40}|(?=\d*[a-f])[0-9a-f]{8,39})(?:$|[-_.])")
-_LOGIN = compile_lazily(r"//[^/@]*@")
-_REFERENCE = compile_lazily(r"[?&](?:ref|version)=([^&]*)")
-_RAW = compile_lazily(
+_EXACT = re.compile(r"=?\s*v?\d+\.\d+\.\d+[\w.+-]*")
+_COMMIT_TAG = re.compile(r"(?:^|[-_.+g])(?:[0-9a-f]{7}|[0-9a-f]{40}|(?=\d*[a-f])[0-9a-f]{8,39})(?:$|[-_.])")
+_LOGIN = re.compile(r"//[^/@]*@")
+_REFERENCE = re.compile(r"[?&](?:ref|version)=([^&]*)")
+_RAW = re.compile(
     r"https://(?:raw\.githubusercontent\.com/([^/]+/[^/]+)|github\.com/([^/]+/[^/]+)/raw)/((?:refs/\w+/)?[^/]+)/.*"
 )
-_RELEASE = compile_lazily(r"https://github\.com/([^/]+/[^/]+)/releases/(?:latest/download|download/([^/]+))/.*")
-_REPOSITORY = compile_lazily(r"(?:git::)?((?:[\w+]+://)?[^/:]+(?::\d+)?[:/](?:.+?(?:\.git\b|(?=//))|[^/]+/[^/]+)).*")
-_FILE = compile_lazily(r"https?://(?!.*(?:\.git/|//)).*\.(?:ya?ml|json)")
+_RELEASE = re.compile(r"https://github\.com/([^/]+/[^/]+)/releases/(?:latest/download|download/([^/]+))/.*")
+_REPOSITORY = re.compile(r"(?:git::)?((?:[\w+]+://)?[^/:]+(?::\d+)?[:/](?:.+?(?:\.git\b|(?=//))|[^/]+/[^/]+)).*")
+_FILE = re.compile(r"https?://(?!.*(?:\.git/|//)).*\.(?:ya?ml|json)")
 
 
 class Origin(Struct, frozen=True):

@@ -1,5 +1,6 @@
 """Apply the updaters to the first-party images of production, as inputs of their branches and as facts."""
 
+import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from fnmatch import fnmatchcase
@@ -28,11 +29,10 @@ from auditor.model.question import Answer, Topic
 from auditor.model.record import group_by
 from auditor.readers.text import files
 from auditor.readers.text.images import NotAnImage, parse, split
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 _Found = tuple[Updater, Update]
-_PATTERN = compile_lazily(r"[*?\[]")
+_PATTERN = re.compile(r"[*?\[]")
 
 
 class Updates:

@@ -2,6 +2,7 @@
 match."""
 
 import itertools
+import re
 from collections.abc import Iterator
 
 from msgspec import UNSET
@@ -19,11 +20,10 @@ from auditor.collectors.kubernetes.admission.identities import identity, split_i
 from auditor.collectors.kubernetes.admission.keys import Key
 from auditor.collectors.kubernetes.kyverno.policies import Entry, Rule
 from auditor.model.facts.kubernetes import SignerGroup
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, text_of
 
-_REFERENCE = compile_lazily(r"^(k8s|awskms|gcpkms|azurekms|hashivault|pkcs11|gitlab|https?)://")
-_VARIABLE = compile_lazily(r"\{\{\s{0,20}([A-Za-z0-9_]{1,63})")
+_REFERENCE = re.compile(r"^(k8s|awskms|gcpkms|azurekms|hashivault|pkcs11|gitlab|https?)://")
+_VARIABLE = re.compile(r"\{\{\s{0,20}([A-Za-z0-9_]{1,63})")
 _MAX_NESTING = 8
 
 

@@ -13,7 +13,6 @@ from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.admission.builders import PATHS, is_one_workflow, list_builders
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 _BELOW: dict[str, dict[str, tuple[str, ...]]] = {
@@ -25,11 +24,11 @@ _BELOW: dict[str, dict[str, tuple[str, ...]]] = {
 }
 _BUILDER = ("id", "version", "builderDependencies")
 _OTHER_ROOTS = {"request", "images", "element", "serviceAccountName", "serviceAccountNamespace"}
-_VARIABLE = compile_lazily(r"^\{\{(.{1,2000})\}\}$", re.DOTALL)
-_PATH = compile_lazily(r'^(?:"?[A-Za-z_][A-Za-z0-9_]{0,100}"?)(?:\."?[A-Za-z_][A-Za-z0-9_]{0,100}"?){0,20}$')
-_LITERAL = compile_lazily(r"^(?:'([^']{0,1000})'|`\"?([^`\"]{0,1000})\"?`)$")
-_REGEX = compile_lazily(r"^regex_match\(\s{0,20}(['`])(.{0,1000}?)\1\s{0,20},\s{0,20}(.{1,300}?)\s{0,20}\)$", re.DOTALL)
-_PARTIAL = compile_lazily(r"^(starts_with|ends_with|contains|pattern_match|regex_match)\(")
+_VARIABLE = re.compile(r"^\{\{(.{1,2000})\}\}$", re.DOTALL)
+_PATH = re.compile(r'^(?:"?[A-Za-z_][A-Za-z0-9_]{0,100}"?)(?:\."?[A-Za-z_][A-Za-z0-9_]{0,100}"?){0,20}$')
+_LITERAL = re.compile(r"^(?:'([^']{0,1000})'|`\"?([^`\"]{0,1000})\"?`)$")
+_REGEX = re.compile(r"^regex_match\(\s{0,20}(['`])(.{0,1000}?)\1\s{0,20},\s{0,20}(.{1,300}?)\s{0,20}\)$", re.DOTALL)
+_PARTIAL = re.compile(r"^(starts_with|ends_with|contains|pattern_match|regex_match)\(")
 _SINGLE = {"Equals", "Equal"}
 _ANY_OF = {"AnyIn", "In", "AllIn"}
 _WILD = set("*?")

@@ -18,16 +18,15 @@ from auditor.collectors.kubernetes.kyverno.installation import (
 )
 from auditor.model.place import At
 from auditor.readers.text.images import tag_and_digest
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
 SWITCHES = frozenset({"forceFailurePolicyIgnore", "enablePolicyException"})
 
-_VERSION = compile_lazily(r"^v?([0-9]{1,3})\.([0-9]{1,3})(?:[.+-][A-Za-z0-9.+-]{0,60})?$")
+_VERSION = re.compile(r"^v?([0-9]{1,3})\.([0-9]{1,3})(?:[.+-][A-Za-z0-9.+-]{0,60})?$")
 # upstream: kyverno/kyverno pkg/toggle/toggle.go, since 1.9
 VARIABLES = {"FLAG_FORCE_FAILURE_POLICY_IGNORE": "forceFailurePolicyIgnore"}
 """Environment variable -> flag that it sets if the flag is missing."""
-_FLAG = compile_lazily(r"^--?([A-Za-z][A-Za-z0-9]{0,60})(?:=(.*))?$", re.DOTALL)
+_FLAG = re.compile(r"^--?([A-Za-z][A-Za-z0-9]{0,60})(?:=(.*))?$", re.DOTALL)
 
 
 def find_kyverno(manifests: Manifests, default: At) -> Kyverno:

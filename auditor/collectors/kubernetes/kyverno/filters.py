@@ -1,6 +1,7 @@
 """Exemptions that Kyverno's ConfigMap and webhooks create: resource filters, excluded accounts, selectors and match
 conditions."""
 
+import re
 from collections.abc import Iterable, Iterator
 from typing import Any
 
@@ -25,11 +26,10 @@ from auditor.collectors.kubernetes.kyverno.webhook_paths import limit_to_policie
 from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.model.ids import join_id
 from auditor.model.place import At
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError
 
 SKIPPED = ("kube-system", "kube-public", "kube-node-lease", "kyverno")
-_FILTER = compile_lazily(r"\[([^\[\]]{0,2000})\]")
+_FILTER = re.compile(r"\[([^\[\]]{0,2000})\]")
 _EXCLUDED = {
     "excludeGroups": "group",
     "excludeUsernames": "user",

@@ -1,5 +1,7 @@
 """Determines which objects in a namespace a Kyverno rule applies to, according to `match` and `exclude`."""
 
+import re
+
 from auditor.analysis.kubernetes.values import items, texts
 from auditor.collectors.kubernetes.admission.extent import (
     NEVER,
@@ -17,11 +19,10 @@ from auditor.collectors.kubernetes.admission.requests import DEBUGGING, POD, Gro
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView, is_empty, match_labels, match_names
 from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.model.place import At
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 from auditor.words import inflect, join_quoted
 
-_VERSION = compile_lazily(r"^(v[0-9]{1,4}((alpha|beta)[0-9]{1,4})?|\*)$")
+_VERSION = re.compile(r"^(v[0-9]{1,4}((alpha|beta)[0-9]{1,4})?|\*)$")
 
 
 def rule_matches(

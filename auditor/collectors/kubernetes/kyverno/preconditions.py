@@ -5,6 +5,7 @@ assumed to be true for some Pods and false for others.
 """
 
 import json
+import re
 from collections.abc import Callable
 
 from auditor.collectors.kubernetes.admission.extent import ALWAYS, Applicability, all_of, any_of, never, sometimes
@@ -12,10 +13,9 @@ from auditor.collectors.kubernetes.admission.match_conditions import constant_va
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView
 from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.model.place import At
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
-_VARIABLE = compile_lazily(
+_VARIABLE = re.compile(
     r"^\{\{\s{0,20}(request\.[A-Za-z.]{1,60})\s{0,20}(?:\|\|\s{0,20}['\"`][A-Za-z]{0,40}['\"`]\s{0,20})?\}\}$"
 )
 _EQUAL, _IN = {"Equals", "Equal"}, {"In", "AnyIn", "AllIn"}

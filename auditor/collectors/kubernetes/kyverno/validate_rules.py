@@ -1,5 +1,6 @@
 """`validate` rules of ClusterPolicies and Policies, as far as they reject every object of a kind."""
 
+import re
 from collections.abc import Callable, Iterator
 
 from auditor.analysis.kubernetes.values import items
@@ -27,10 +28,9 @@ from auditor.collectors.kubernetes.patterns.references import COMPLETED
 from auditor.model.ids import join_id
 from auditor.model.place import At
 from auditor.model.record import Remark
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
-_EXCLUDED_PREFIX = compile_lazily(r"!\s*([^*?]+)\*+")
+_EXCLUDED_PREFIX = re.compile(r"!\s*([^*?]+)\*+")
 
 
 def validate_rules(

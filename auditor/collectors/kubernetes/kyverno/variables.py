@@ -1,20 +1,18 @@
 """Finds the variables (`{{ ... }}`) of a rule, and those that are undefined."""
 
+import re
 from collections.abc import Iterable, Iterator
 
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.kyverno.policies import Rule
 from auditor.collectors.kubernetes.patterns.automata import matches
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
-_VARIABLE = compile_lazily(r"(?:^|[^\\])\{\{((?:\{[^{}]{0,500}\}|[^{}]){0,2000})\}\}")
+_VARIABLE = re.compile(r"(?:^|[^\\])\{\{((?:\{[^{}]{0,500}\}|[^{}]){0,2000})\}\}")
 # upstream: kyverno/kyverno pkg/engine/context/context.go, up to 1.19
-_RESERVED = compile_lazily(
-    r"request|serviceAccountName|serviceAccountNamespace|element|@|images|image|[a-z_0-9]\([^{}]"
-)
+_RESERVED = re.compile(r"request|serviceAccountName|serviceAccountNamespace|element|@|images|image|[a-z_0-9]\([^{}]")
 # upstream: kyverno/kyverno pkg/validation/policy/background.go, up to 1.19
-_OF_USER = compile_lazily(
+_OF_USER = re.compile(
     r"(?<!\.)\b(?:serviceAccountName|serviceAccountNamespace|request\.userInfo|request\.roles|request\.clusterRoles)\b"
 )
 _MOST = 20_000

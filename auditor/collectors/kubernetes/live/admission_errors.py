@@ -8,7 +8,6 @@ from msgspec import Struct
 from auditor.analysis.vocabulary.controllers import CONNAISSEUR, ENGINES, KYVERNO, POLICY_CONTROLLER
 from auditor.collectors.kubernetes.engines import KYVERNO_IMAGE_POLICIES
 from auditor.readers.text import redact
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import sentence
 
 LONGEST = 400
@@ -20,23 +19,23 @@ ROLE = (
 _SEE = "Correct what the message describes, or use a namespace where it does not apply."
 
 # upstream: kubernetes/kubernetes staging/src/k8s.io/apiserver/pkg/admission/plugin/webhook/errors/statuserror.go, since 1.18
-_DENIED = compile_lazily(r'admission webhook "([^"]+)" denied the request(?:: | )(.*)', re.DOTALL)
+_DENIED = re.compile(r'admission webhook "([^"]+)" denied the request(?:: | )(.*)', re.DOTALL)
 _WEBHOOKS = {
     KYVERNO: re.compile(r"(?:^|\.)kyverno\.svc(?:-|$)"),
     POLICY_CONTROLLER: re.compile(r"^policy\.sigstore\.dev$"),
     CONNAISSEUR: re.compile(r"^connaisseur\b"),
 }
 # upstream: kyverno/kyverno pkg/webhooks/resource/ivpol/handler.go, since 1.14
-_FAILED = compile_lazily(r"(?:^|; )Policy (\S+) failed: ")
+_FAILED = re.compile(r"(?:^|; )Policy (\S+) failed: ")
 """Matches messages of Kyverno's ImageValidatingPolicies. `error` instead of `failed` means that the image could not be
 read."""
 
 # upstream: sigstore/cosign pkg/cosign/verify.go, since 2.0
-_UNSIGNED = compile_lazily(
+_UNSIGNED = re.compile(
     r"no signatures (?:found|associated)|no signature is associated with|no valid bundles exist in registry"
 )
-_NONE_VALID = compile_lazily(r"no matching signatures")
-_UNREAD = compile_lazily(
+_NONE_VALID = re.compile(r"no matching signatures")
+_UNREAD = re.compile(
     r"dial tcp|connection re(?:fused|set)|no such host|timeout|timed out|deadline exceeded|context canceled|x509: "
     r"|\bEOF\b|UNAUTHORIZED|DENIED|TOOMANYREQUESTS|MANIFEST_UNKNOWN|NAME_UNKNOWN|unexpected status code|"
     r"server gave HTTP"

@@ -1,5 +1,6 @@
 """Requests to the API server of a cluster, with all possible errors."""
 
+import re
 import tempfile
 import time
 from collections.abc import Iterator, Sequence
@@ -26,7 +27,6 @@ from auditor.readers.http.errors import RETRY_HINT, RequestError
 from auditor.readers.http.response_store import KEPT_HEADERS, StoredResponse
 from auditor.readers.text import redact, times
 from auditor.readers.text.json_locations import ResponseDocument
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import sentence
 
 PAGE = 500
@@ -45,7 +45,7 @@ _NAMESPACES = "/auditor/namespaces"
 """Key under which these namespaces are stored, because a replay has no kubeconfig. It is never requested."""
 _EXPIRED = frozenset({401, 410})
 """The statuses for credentials and for lists that have expired."""
-_VERSION = compile_lazily(r"v(\d{1,3})\.(\d{1,3})\b")
+_VERSION = re.compile(r"v(\d{1,3})\.(\d{1,3})\b")
 LOG_IN = "Log in again, or use another context."
 _CHECK_SERVER = "Check the `server` of cluster `{}` in the kubeconfig, and the network connection, such as a VPN."
 ROLE = "Run `auditor init --kubernetes` to print the required role."

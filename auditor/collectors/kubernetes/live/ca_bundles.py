@@ -4,12 +4,12 @@ Kyverno's CA has the serial number 0. The API server accepts it, but `cryptograp
 """
 
 import base64
+import re
 from datetime import UTC, datetime
 
 from auditor.readers.der import DerValue, InvalidDer
-from auditor.readers.text.regex import compile_lazily
 
-_CERTIFICATE = compile_lazily(r"-----BEGIN CERTIFICATE-----([^-]*)-----END CERTIFICATE-----")
+_CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----([^-]*)-----END CERTIFICATE-----")
 _SEQUENCE, _BITS, _UTC_TIME, _GENERALIZED_TIME = 0x30, 0x03, 0x17, 0x18
 
 

@@ -3,6 +3,7 @@
 Inline values, patches and the manifests of a local sync can contain secrets. Only their presence is kept.
 """
 
+import re
 from collections.abc import Mapping
 from functools import partial
 from typing import Any
@@ -13,7 +14,6 @@ from auditor.collectors.kubernetes.live.field_rules import Rule, fields, keep, s
 from auditor.collectors.kubernetes.resources import FLUX_SOURCES
 from auditor.collectors.kubernetes.tracking import TRACKING_ID
 from auditor.readers.text.redact import MARK
-from auditor.readers.text.regex import compile_lazily
 
 ARGO, HELM = "argoproj.io", "helm.toolkit.fluxcd.io"
 SKIP_RECONCILE = "argocd.argoproj.io/skip-reconcile"
@@ -22,7 +22,7 @@ SOURCE_CHANGED = "sourceChanged"
 """Key in the status of an Application that is `true` if its sources have changed since the last sync."""
 UPDATER = "argocd-image-updater.argoproj.io/"
 KARGO = "kargo.akuity.io/authorized-stage"
-_HTTP_PATH = compile_lazily(r"^(https?://[^/]*/).+")
+_HTTP_PATH = re.compile(r"^(https?://[^/]*/).+")
 
 
 def _keep_address(value: Any) -> Any:

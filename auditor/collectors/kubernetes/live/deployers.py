@@ -4,6 +4,7 @@ If none are configured, these are ServiceAccounts that no workload uses, because
 tokens. Workloads in the cluster, such as Argo CD, Flux or an operator, do not count, except for runners of CI products.
 """
 
+import re
 from collections.abc import Iterator
 
 from msgspec import UNSET, UnsetType
@@ -27,7 +28,6 @@ from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
 from auditor.model.question import Topic
 from auditor.model.record import Fact, Remark
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import sentence
 
 EXEC_REQUIRES_CREATE = (1, 35)
@@ -36,13 +36,13 @@ _UNKNOWN_RELEASE = (
     "The version of Kubernetes could not be read. Before 1.35, the account can run commands in Pods, because it has the "
     "permission `get` on `pods/exec`."
 )
-_PLATFORM = compile_lazily(
+_PLATFORM = re.compile(
     r"kube-(?:system|public|node-lease)|openshift(?:-.*)?|cattle-.*|fleet-(?:default|local)|gke-(?:connect|managed).*"
 )
 """Matches namespaces whose accounts the provider of the cluster uses."""
 _OTHERS = frozenset({"argocd-manager", "admin-user", "headlamp-admin"})
 """ServiceAccounts for an Argo CD in another cluster and for dashboards."""
-_RUNNER = compile_lazily(
+_RUNNER = re.compile(
     r"(?:^|/)(?:gitlab-runner(?:-helper)?|actions-runner(?:-dind(?:-rootless)?)?|gocdnext-agent|inbound-agent|jnlp-slave|"
     r"jenkins|buildkite/agent|drone-runner-kube|woodpecker-agent|teamcity-agent|bitbucket-pipelines-runner|act_runner|"
     r"forgejo/runner|azp-agent|circleci/runner-agent|gocd-agent-[\w.-]+|kubernetes-agent-tentacle)(?:[:@]|$)"

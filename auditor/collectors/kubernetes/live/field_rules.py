@@ -1,16 +1,16 @@
 """Describes which parts of a JSON value are kept, and applies such a description."""
 
+import re
 from collections.abc import Callable, Mapping
 from typing import Any
 
 from auditor.readers.text import redact
-from auditor.readers.text.regex import compile_lazily
 
 Rule = Callable[[Any], Any] | Mapping[str, "Rule"]
 """A function that returns what is kept of a value, or key -> rule. Keys without a rule are dropped, and `*` stands for
 all other keys. A mapping applies to each entry of a list. Applying a rule to its own result changes nothing."""
 
-_ADDRESS_WITH_LOGIN = compile_lazily(r"://[^\s'\"@]{1,1000}@[^\s'\"]{1,1000}")
+_ADDRESS_WITH_LOGIN = re.compile(r"://[^\s'\"@]{1,1000}@[^\s'\"]{1,1000}")
 
 
 def fields(*parts: str | Mapping[str, Rule]) -> dict[str, Rule]:

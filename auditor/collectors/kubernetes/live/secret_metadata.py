@@ -4,6 +4,7 @@ Kubernetes omits the values in this format. However, the annotation that `kubect
 them. The values of annotations, and responses in other formats, are therefore removed immediately.
 """
 
+import re
 from collections.abc import Iterator
 from itertools import chain
 from typing import Any
@@ -11,9 +12,8 @@ from typing import Any
 import msgspec
 
 from auditor.readers.http.response_store import Response
-from auditor.readers.text.regex import compile_lazily
 
-_LIST = compile_lazily(r"/api/v1/(?:namespaces/[^/?]*/)?secrets(?:[/?]|$)")
+_LIST = re.compile(r"/api/v1/(?:namespaces/[^/?]*/)?secrets(?:[/?]|$)")
 OPTIONS = "&includeObject=Metadata&fieldSelector=type!%3Dhelm.sh/release.v1,type!%3Dbootstrap.kubernetes.io/token"
 """Excludes releases of Helm, which are not credentials, and tokens for new nodes, which expire."""
 FORM = {"Accept": "application/json;as=Table;v=v1;g=meta.k8s.io"}
@@ -22,9 +22,9 @@ TABLE, WITHHELD = "Table", "Withheld"
 _NOTED = ("name", "namespace", "creationTimestamp", "labels", "ownerReferences")
 _OF_ACCOUNT = "kubernetes.io/service-account-token"
 _INVALID, _USED = "kubernetes.io/legacy-token-invalid-since", "kubernetes.io/legacy-token-last-used"
-_BY_ITSELF = compile_lazily(r".+-token-[a-z0-9]{5}")
+_BY_ITSELF = re.compile(r".+-token-[a-z0-9]{5}")
 """Matches the tokens that Kubernetes created for every ServiceAccount before 1.24."""
-_TIME = compile_lazily(r"\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])T[0-2]\d:[0-5]\d:[0-5]\dZ")
+_TIME = re.compile(r"\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])T[0-2]\d:[0-5]\d:[0-5]\dZ")
 _RENEWED = {
     "cert-manager.io/certificate-name": "cert-manager",
     "controller.cert-manager.io/fao": "cert-manager",

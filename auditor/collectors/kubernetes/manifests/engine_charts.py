@@ -1,6 +1,7 @@
 """Generates the relevant objects that the charts of admission controllers create from their values."""
 
 import json
+import re
 from collections.abc import Callable, Iterator
 from typing import Any
 
@@ -10,11 +11,10 @@ from auditor.analysis.kubernetes.objects import VALUES
 from auditor.analysis.kubernetes.releases import Release
 from auditor.analysis.vocabulary.controllers import CONNAISSEUR, KYVERNO, POLICY_CONTROLLER
 from auditor.readers.text.node_builder import build_node, merge_values
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
-_VERSION = compile_lazily(r"^[v=~ ]{0,3}([0-9]{1,3})\.([0-9]{1,3})(?:\.|$)")
-_TEMPLATE = compile_lazily(r"\{\{[^{}]{0,300}\}\}")
+_VERSION = re.compile(r"^[v=~ ]{0,3}([0-9]{1,3})\.([0-9]{1,3})(?:\.|$)")
+_TEMPLATE = re.compile(r"\{\{[^{}]{0,300}\}\}")
 _JOINED = ("excludeGroups", "excludeUsernames", "excludeRoles", "excludeClusterRoles")
 _FALSE = {"", "false", "0", "null", "~"}
 _DECIDING: dict[str, tuple[tuple[str, ...], ...]] = {
@@ -42,7 +42,7 @@ _SWITCHES = (
     ("image",),
 )
 """Mappings in Kyverno's values whose entries can be unknown independently."""
-_FILLED = compile_lazily(r"\$[({]|\{\{(?!-? *include)")
+_FILLED = re.compile(r"\$[({]|\{\{(?!-? *include)")
 """Matches placeholders that are replaced before the chart reads a value. `include` belongs to the chart."""
 Parts = Iterator[dict[str, Any]]
 

@@ -1,13 +1,13 @@
 """Resolves configured paths and globs below the folder of auditor.yaml."""
 
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
 from auditor.collectors.kubernetes.manifests.kustomize.listed_files import exists
 from auditor.readers.text import globs
-from auditor.readers.text.regex import compile_lazily
 
-_GLOB = compile_lazily(r"[*?\[]")
+_GLOB = re.compile(r"[*?\[]")
 
 
 def expand(pattern: str, root: Path) -> Iterator[Path]:

@@ -1,5 +1,7 @@
 """Decides which objects matter for an audit, and which facts are uncertain if an object could not be read."""
 
+import re
+
 from auditor.analysis.kinds import ADMISSION_KINDS, ROLLOUT_KINDS
 from auditor.analysis.kubernetes.objects import VALUES, WORKLOADS, Object
 from auditor.analysis.kubernetes.values import items
@@ -8,7 +10,6 @@ from auditor.collectors.kubernetes import updaters
 from auditor.collectors.kubernetes.engines import KYVERNO_WEBHOOKS, is_any_controller
 from auditor.collectors.kubernetes.policy_kinds import POLICY_KINDS, find_kind
 from auditor.collectors.kubernetes.workloads import may_migrate
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import text_of
 
 CONTAINERS = "workload.containers"
@@ -19,9 +20,9 @@ _POLICIES = frozenset(kind.kind for kind in POLICY_KINDS)
 RELEVANT = WORKLOADS | _POLICIES | _WEBHOOKS | updaters.KINDS | {"Namespace", "ConfigMap", "Secret", VALUES, *OBJECTS}
 """Kinds of objects that controls evaluate, or that affect what they evaluate. Objects of other kinds
 are relevant if they run Pods."""
-CONTROLLERS = compile_lazily(r"kyverno|sigstore|cosign|policy-controller|connaisseur")
+CONTROLLERS = re.compile(r"kyverno|sigstore|cosign|policy-controller|connaisseur")
 """Matches the name or service of a webhook that belongs to an admission controller."""
-_PERSON = compile_lazily(rb"""\bkind["']?\s{0,20}:\s{0,20}["']?(?:User|Group)\b""")
+_PERSON = re.compile(rb"""\bkind["']?\s{0,20}:\s{0,20}["']?(?:User|Group)\b""")
 
 
 def binds_users(text: bytes) -> bool:

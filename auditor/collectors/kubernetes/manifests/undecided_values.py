@@ -1,14 +1,15 @@
 """Finds values of policies and rollouts that depend on variables which could not be read."""
 
+import re
+
 from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.rollouts import OBJECTS, is_supported
 from auditor.collectors.kubernetes.policy_kinds import find_kind
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 # upstream: drone/envsubst parse/parse.go, since 1.0
-VARIABLE = compile_lazily(r"\$\{(\w+)(?:(?::[=?+-]|=)([^{}]*)|(\^\^?|,,?))?\}")
+VARIABLE = re.compile(r"\$\{(\w+)(?:(?::[=?+-]|=)([^{}]*)|(\^\^?|,,?))?\}")
 _TEXTS = frozenset({"message", "messageExpression", "description", "annotations"})
 """Keys of a policy that do not affect what it rejects."""
 _PROGRAM_INPUT = frozenset({"template", "job", "args", "command", "env", "query", "annotations"})

@@ -12,17 +12,16 @@ from auditor.collectors.kubernetes.manifests.relevance import CONTROLLERS, RELEV
 from auditor.collectors.kubernetes.policy_kinds import POLICY_GROUPS, POLICY_KINDS
 from auditor.collectors.kubernetes.resources import RESOURCES
 from auditor.readers.text import files
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, decode
 
 MAX_BYTES = 128 * 1024 * 1024
 """Maximum size of a file whose text is searched for kinds."""
-_KIND = compile_lazily(rb"""\bkind["']?\s{0,20}:\s{0,20}["']?([^\s"',}#]+)""")
-_API_VERSION = compile_lazily(rb"""^["']?apiVersion["']?\s{0,20}:\s{0,20}["']?([\w./-]+)""", re.MULTILINE)
+_KIND = re.compile(rb"""\bkind["']?\s{0,20}:\s{0,20}["']?([^\s"',}#]+)""")
+_API_VERSION = re.compile(rb"""^["']?apiVersion["']?\s{0,20}:\s{0,20}["']?([\w./-]+)""", re.MULTILINE)
 _BEGINNING = 64 * 1024
 """Number of bytes within which the first object of a manifest begins."""
 _BULK = frozenset({DEFINITION, b"ConfigMap", b"Secret"})
-_NAME = compile_lazily(r"[\w.-]+")
+_NAME = re.compile(r"[\w.-]+")
 _ADMISSION = frozenset(ADMISSION_KINDS)
 _FROM_MANIFESTS = _ADMISSION | {"namespace", "workload", *ROLLOUT_KINDS}
 """Kinds of fact that manifests provide and that a missing object can affect."""

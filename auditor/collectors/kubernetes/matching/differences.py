@@ -10,15 +10,14 @@ from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.matching.compared_fields import FILLED_IN, JOINED, ORDERED, TOOLS, UNREAD, Fields
 from auditor.readers.text import redact
 from auditor.readers.text.images import shorten_digests, split
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 LONGEST, BEFORE = 60, 12
 """Maximum length of a value in a report, and of the part before the first difference."""
-_VARIABLE = compile_lazily(r"\$[{(A-Za-z_]")
+_VARIABLE = re.compile(r"\$[{(A-Za-z_]")
 """Matches placeholders that Flux, envsubst or a kustomization replaces."""
-_TOOLS = compile_lazily(TOOLS)
-_PLAIN = compile_lazily(r"[\w-]+")
+_TOOLS = re.compile(TOOLS)
+_PLAIN = re.compile(r"[\w-]+")
 
 
 class FieldDifference(NamedTuple):

@@ -1,9 +1,10 @@
 """Decides which users and groups in bindings are people."""
 
+import re
+
 from auditor.collectors.kubernetes.live.roles import principals
 from auditor.model.accounts import matches_account
 from auditor.model.configuration import Scope
-from auditor.readers.text.regex import compile_lazily
 
 _EVERYONE = frozenset(
     {
@@ -26,7 +27,7 @@ _PROVIDERS = {
     "Flux": r"user:gotk:[^:]+:reconciler",
 }
 """Product -> its components, and the administrator accounts that exist in each of its clusters."""
-_BUILT_IN = compile_lazily("|".join(_PROVIDERS.values()))
+_BUILT_IN = re.compile("|".join(_PROVIDERS.values()))
 
 
 class PeopleFilter:

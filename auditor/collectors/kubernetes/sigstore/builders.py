@@ -11,19 +11,18 @@ from collections.abc import Iterator
 from msgspec import Struct
 
 from auditor.collectors.kubernetes.admission.builders import PATHS, common_builders, list_builders
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
-_CUE = compile_lazily(
+_CUE = re.compile(
     r"""//[^\n]{0,5000}|(?P<label>(?:[A-Za-z_$][A-Za-z0-9_$]{0,200}|"[^"\\\n]{0,500}")[?!]?)[ \t]{0,50}:"""
     r"""|(?P<string>"[^"\\\n]{0,2000}")|(?P<mark>[{}\n,|])|(?P<other>[^\s{},|"]{1,500})"""
 )
-_CHECK = compile_lazily(
+_CHECK = re.compile(
     r"""^input\.([A-Za-z0-9_.]{1,200})\s{0,20}==\s{0,20}"([^"\\]{0,1000})"$"""
     r"""|^"([^"\\]{0,1000})"\s{0,20}==\s{0,20}input\.([A-Za-z0-9_.]{1,200})$"""
 )
-_RULE = compile_lazily(r"^isCompliant(?:\s{1,20}if)?\s{0,20}\{", re.MULTILINE)
-_DEFAULT = compile_lazily(r"^default\s{1,20}isCompliant\s{0,20}(?::=|=)\s{0,20}false\s{0,20}$", re.MULTILINE)
+_RULE = re.compile(r"^isCompliant(?:\s{1,20}if)?\s{0,20}\{", re.MULTILINE)
+_DEFAULT = re.compile(r"^default\s{1,20}isCompliant\s{0,20}(?::=|=)\s{0,20}false\s{0,20}$", re.MULTILINE)
 MAX_TEXT = 100_000
 
 

@@ -5,6 +5,7 @@ resources (CREATE and UPDATE of Pods and of pods/ephemeralcontainers), and exclu
 `webhooks.knative.dev/exclude`.
 """
 
+import re
 from collections.abc import Iterator
 from typing import Literal
 
@@ -21,7 +22,6 @@ from auditor.collectors.kubernetes.admission.webhooks import Webhook, label_exem
 from auditor.collectors.kubernetes.engines import find_installer
 from auditor.collectors.kubernetes.namespaces import labels_of
 from auditor.model.place import At
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 INCLUDE, EXCLUDE = "policy.sigstore.dev/include", "webhooks.knative.dev/exclude"
@@ -30,7 +30,7 @@ SETTINGS, HOME = "config-policy-controller", "cosign-system"
 DEFAULT_TIMEOUT = 25
 """Default timeout of the webhooks in seconds."""
 NoMatch = Literal["deny", "warn", "allow"]
-_FLAG = compile_lazily(r"^--?webhook-name(?:=(.*))?$")
+_FLAG = re.compile(r"^--?webhook-name(?:=(.*))?$")
 
 
 class PolicyController(Struct, frozen=True):

@@ -1,19 +1,19 @@
 """Defects for which policy-controller's webhook rejects a ClusterImagePolicy, as one table for each part of a policy
 (`auditor.readers.text.validation_rules`)."""
 
+import re
 from collections.abc import Iterator
 
 from msgspec import Struct
 
 from auditor.analysis.kubernetes.values import is_set, items
 from auditor.collectors.kubernetes.admission.keys import read_keys
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.validation_rules import ValidationRule, Violations, find_violations
 from auditor.readers.text.yaml import Node
 
 FORMS = ("key", "keyless", "static")
-GLOB = compile_lazily(r"^[a-zA-Z0-9_:/*.@-]{1,1000}$")
-_KMS = compile_lazily(r"^(?:awskms|gcpkms|azurekms|hashivault)://")
+GLOB = re.compile(r"^[a-zA-Z0-9_:/*.@-]{1,1000}$")
+_KMS = re.compile(r"^(?:awskms|gcpkms|azurekms|hashivault)://")
 _HASHES = ("sha224", "sha256", "sha384", "sha512")
 _RESOURCES = {"pods", "deployments", "replicasets", "statefulsets", "daemonsets", "jobs", "cronjobs"}
 _OF_OBJECT = ("fetchConfigFile", "includeSpec", "includeObjectMeta", "includeTypeMeta")

@@ -3,6 +3,7 @@
 Each value counts, unlike in `matching`: for a chart, `false` is not the same as a missing key.
 """
 
+import re
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from posixpath import normpath
@@ -15,7 +16,6 @@ from auditor.collectors.kubernetes.live.field_rules import select
 from auditor.collectors.kubernetes.live.inline_values import InlineValues, Names
 from auditor.readers.git.remotes import remote_name
 from auditor.readers.text.redact import MARK
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, parse
 
 Path = tuple[str, ...]
@@ -29,9 +29,9 @@ _SETTINGS = frozenset(
 """Keys that decide how and where reviewed content is applied. All others decide what the content is."""
 _PARAMETERS = "parameters"
 """The list of Helm's `--set` options. Its entries are compared by their names."""
-_IMAGE_PARAMETER = compile_lazily(r"(?i)(?:image|image\.(?:name|repository)|tag|digest)$")
+_IMAGE_PARAMETER = re.compile(r"(?i)(?:image|image\.(?:name|repository)|tag|digest)$")
 # upstream: kubernetes-sigs/kustomize api/hasher/hasher.go, since 3.0
-_NAME_HASH = compile_lazily(r"-[245-9bcdfghkmt]{10}")
+_NAME_HASH = re.compile(r"-[245-9bcdfghkmt]{10}")
 """What Kustomize appends to the name of a generated ConfigMap or Secret."""
 _NAMED_LEVELS = 3
 """Number of keys that a finding names inside of inline values."""

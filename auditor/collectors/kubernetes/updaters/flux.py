@@ -1,5 +1,6 @@
 """The image automation of Flux. It commits the version that an ImagePolicy selects to each line with its marker."""
 
+import re
 from collections.abc import Iterator
 from pathlib import PurePosixPath
 from posixpath import normpath
@@ -9,11 +10,10 @@ from msgspec.structs import replace
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import is_open
 from auditor.collectors.kubernetes.updaters.update import Objects, Update, Updater, describe_missing
-from auditor.readers.text.regex import compile_lazily
 
 _GROUP = "image.toolkit.fluxcd.io"
 _EFFECT = "commit new versions to the deployed branch"
-_MARKER = compile_lazily(rb"""\$imagepolicy["']:[ \t]*["']([\w.-]+):([\w.-]+)(?::(\w+))?""")
+_MARKER = re.compile(rb"""\$imagepolicy["']:[ \t]*["']([\w.-]+):([\w.-]+)(?::(\w+))?""")
 """Matches the namespace and name of the policy, and the part of the image reference if not the whole is set."""
 
 

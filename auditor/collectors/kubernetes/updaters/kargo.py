@@ -1,5 +1,6 @@
 """Kargo. A Stage changes the Applications that authorize it, without an approval. Branch rules decide about its commits."""
 
+import re
 from collections.abc import Iterator
 
 from msgspec.structs import replace
@@ -9,13 +10,12 @@ from auditor.analysis.kubernetes.values import is_open, items
 from auditor.collectors.kubernetes.updaters.update import Doubt, Objects, Update, Updater, describe_missing
 from auditor.model.place import At
 from auditor.readers.text.images import split
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 _GROUP = "kargo.akuity.io"
-_VARIABLE = compile_lazily(r"\$\{\{\s*((?:vars|ctx)\.\w+)\s*\}\}")
-_IMAGE = compile_lazily(r"""imageFrom\(\s*(?:["']([^"']+)["']|(vars\.\w+))""")
-_DIGEST = compile_lazily(r"\.Digest\b|sha256:")
+_VARIABLE = re.compile(r"\$\{\{\s*((?:vars|ctx)\.\w+)\s*\}\}")
+_IMAGE = re.compile(r"""imageFrom\(\s*(?:["']([^"']+)["']|(vars\.\w+))""")
+_DIGEST = re.compile(r"\.Digest\b|sha256:")
 
 
 def _read(obj: Object, objects: Objects) -> Iterator[Update]:

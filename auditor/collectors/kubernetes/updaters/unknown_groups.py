@@ -1,5 +1,6 @@
 """Objects of unknown controllers. If one names an image, its controller may deploy new versions of it."""
 
+import re
 from collections.abc import Container, Iterable, Iterator
 
 from auditor.analysis.kubernetes.names import TEST_GROUPS, nodes
@@ -9,14 +10,13 @@ from auditor.collectors.kubernetes.updaters import GROUPS, MARKS
 from auditor.model.evidence import Assumed
 from auditor.model.question import with_values
 from auditor.readers.text.images import split
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import is_template
 
 _KNOWN = frozenset(
     {"argoproj.io", "flagger.app", "helm.cattle.io", "serving.knative.dev", *GROUPS, *POLICY_GROUPS, *TEST_GROUPS}
 )
-_GROUP = compile_lazily(rb"""apiVersion["']?:[ \t]*["']?([\w.-]+)/""")
-_IMAGE_IN_FILE = compile_lazily(
+_GROUP = re.compile(rb"""apiVersion["']?:[ \t]*["']?([\w.-]+)/""")
+_IMAGE_IN_FILE = re.compile(
     rb"""(?im)(?:(?:image|repo)\w{0,20}["']?:[ \t\[]*["']?[\w.:-]+|[-:\[,][ \t]*["']?[\w-]+\.[\w.:-]{2,200}/[\w.-]+)/\w"""
 )
 """Matches an image after a key such as `image`, or any image with a registry and a folder."""

@@ -5,6 +5,7 @@ evaluated like resources in files. To support another module, read its source, a
 `google`.
 """
 
+import re
 from collections.abc import Iterator
 from dataclasses import replace
 
@@ -13,13 +14,12 @@ from auditor.collectors.terraform.modules import Folder, Resource
 from auditor.collectors.terraform.published_modules import aws, azure, google
 from auditor.collectors.terraform.published_modules.arguments import Arguments
 from auditor.collectors.terraform.values import Values
-from auditor.readers.text.regex import compile_lazily
 
-_REGISTRY = compile_lazily(
+_REGISTRY = re.compile(
     r"(?:registry\.(?:terraform\.io|opentofu\.org)/)?(?P<owner>[\w-]+)/(?P<name>[\w-]+)/(?P<provider>\w+)"
     r"(?://(?P<folder>[\w/.-]+))?"
 )
-_GITHUB = compile_lazily(
+_GITHUB = re.compile(
     r"(?:git::)?(?:(?:https|ssh)://)?(?:git@)?github\.com[/:](?P<owner>[\w-]+)"
     r"/terraform-(?P<provider>[a-z]+)-(?P<name>[\w-]+?)(?:\.git)?(?://(?P<folder>[\w/.-]+))?(?:\?.*)?"
 )

@@ -1,22 +1,22 @@
 """Find the commands that `gcloud builds submit` runs in Google Cloud Build."""
 
+import re
 import shlex
 from collections.abc import Iterable, Mapping
 
 from auditor.readers.shell.runners.task import MAX_TASKS, Call, Task, excerpt, join, split_all_options, values_of
 from auditor.readers.shell.state import MAX_VALUE, Script
 from auditor.readers.text.images import split
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
 _FLAGS = frozenset({"--async", "--no-cache", "--no-source", "--quiet", "--suppress-logs", "-q"})
 """The options without a value."""
-_TOOL_IMAGE = compile_lazily(r"(?:gcr\.io/(?:cloud-builders|k8s-skaffold|kaniko-project)/|(?=docker$))([\w-]+)")
+_TOOL_IMAGE = re.compile(r"(?:gcr\.io/(?:cloud-builders|k8s-skaffold|kaniko-project)/|(?=docker$))([\w-]+)")
 """An image whose entrypoint is the program of the same name."""
 _SDK_IMAGES = ("/cloud-sdk", "/google-cloud-cli")
-_SUBSTITUTION = compile_lazily(r"\$\$|\$\{(\w+)\}|\$(\w+)")
-_ERREXIT = compile_lazily(r"(?:#!|-|\S{0,20}sh )(?:.{0,80}-)?[a-z]{0,9}e[a-z]{0,9}(?:\s|$)")
-_SPECIAL = compile_lazily(r'["\\`]')
+_SUBSTITUTION = re.compile(r"\$\$|\$\{(\w+)\}|\$(\w+)")
+_ERREXIT = re.compile(r"(?:#!|-|\S{0,20}sh )(?:.{0,80}-)?[a-z]{0,9}e[a-z]{0,9}(?:\s|$)")
+_SPECIAL = re.compile(r'["\\`]')
 
 
 def read_tasks(call: Call) -> list[Task] | None:

@@ -1,6 +1,7 @@
 """Find the commands that `just RECIPE` runs, including those of its dependencies."""
 
 import posixpath
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from textwrap import dedent
 
@@ -17,25 +18,24 @@ from auditor.readers.shell.runners.task import (
     values_of,
 )
 from auditor.readers.shell.state import MAX_VALUE, Script
-from auditor.readers.text.regex import compile_lazily
 
 NAMES = ("justfile", "Justfile", ".justfile", "JUSTFILE")
 MAX_DEPTH = 10
 _OPTIONS = frozenset({"-f", "--justfile", "-d", "--working-directory", "--color", "--dotenv-path", "-E", "--shell"})
 _RUNS_NOTHING = frozenset({"-n", "--dry-run", "-l", "--list", "--fmt", "--evaluate", "--summary", "--version", "--set"})
 _STRING = r"""(?s:'{3}.*?'{3}|"{3}.*?"{3}|`{3}.*?`{3})|'[^']*+'|"(?>[^"\\]|\\.)*+"?|`[^`]*+`"""
-_ASSIGNMENT = compile_lazily(r"(?s)(?:(export|alias|set)\s+)?([\w-]+)\s*(?::=\s*(.*))?")
-_HEADER = compile_lazily(rf"@?([\w-]++)((?>{_STRING}|[^:'\"`])*+):(?!=)(.*)")
-_PARAMETER = compile_lazily(rf"([*+]?)(\$?)([\w-]++)(?:\s*=\s*({_STRING}|\(.*\)|[\w-]+))?")
-_DEPENDENCY = compile_lazily(rf"\(((?>{_STRING}|[^()])*+)\)|([\w:-]+)")
-_TERM = compile_lazily(rf"{_STRING}|[\w-]++(?:\([^()]*+\))?|\S")
-_INTERPOLATION = compile_lazily(r"\{\{\{\{|(?<!\$)\{\{(.{0,400}?)\}\}")
-_FILE = compile_lazily(r"""(import|mod)\??\s+(?:([\w-]+)\s*)?(?:['"](.*)['"])?""")
-_PART = compile_lazily(rf"{_STRING}|#.*|\\\n|(?s:.)")
-_ENVIRONMENT = compile_lazily(r"""\benv\(['"](\w+)['"], *['"](.*?)['"]\)""")
-_INTERPRETER = compile_lazily(r"""\bscript\((.*?)\)""")
-_OTHER_SYSTEM = compile_lazily(r"[\[, ](?:windows|macos)[\],]")
-_FOLDER = compile_lazily(r"""working-directory\W+?['"](.*?)['"]""")
+_ASSIGNMENT = re.compile(r"(?s)(?:(export|alias|set)\s+)?([\w-]+)\s*(?::=\s*(.*))?")
+_HEADER = re.compile(rf"@?([\w-]++)((?>{_STRING}|[^:'\"`])*+):(?!=)(.*)")
+_PARAMETER = re.compile(rf"([*+]?)(\$?)([\w-]++)(?:\s*=\s*({_STRING}|\(.*\)|[\w-]+))?")
+_DEPENDENCY = re.compile(rf"\(((?>{_STRING}|[^()])*+)\)|([\w:-]+)")
+_TERM = re.compile(rf"{_STRING}|[\w-]++(?:\([^()]*+\))?|\S")
+_INTERPOLATION = re.compile(r"\{\{\{\{|(?<!\$)\{\{(.{0,400}?)\}\}")
+_FILE = re.compile(r"""(import|mod)\??\s+(?:([\w-]+)\s*)?(?:['"](.*)['"])?""")
+_PART = re.compile(rf"{_STRING}|#.*|\\\n|(?s:.)")
+_ENVIRONMENT = re.compile(r"""\benv\(['"](\w+)['"], *['"](.*?)['"]\)""")
+_INTERPRETER = re.compile(r"""\bscript\((.*?)\)""")
+_OTHER_SYSTEM = re.compile(r"[\[, ](?:windows|macos)[\],]")
+_FOLDER = re.compile(r"""working-directory\W+?['"](.*?)['"]""")
 
 
 class _Recipe(Struct):

@@ -1,5 +1,6 @@
 """Read the rules and variables of a Makefile and of the files that it includes."""
 
+import re
 from collections.abc import Callable, Iterator
 
 from msgspec import Struct
@@ -17,19 +18,18 @@ from auditor.readers.shell.runners.make_variables import (
 )
 from auditor.readers.shell.runners.task import list_settings
 from auditor.readers.shell.state import Script
-from auditor.readers.text.regex import compile_lazily
 
 MAX_INCLUDES = 5
 MAX_LINE_LENGTH = 128 * 1024
 _LINE_WORK = 100
-_CONDITION = compile_lazily(r"(else\s+)?(ifeq|ifneq|ifdef|ifndef)\b\s*(.*)|(else|endif)")
-_DEFINE = compile_lazily(r"((?:export\s+|override\s+)?)define\s+([\w.-]{1,100})\s*(?:([:?+]{0,3})=)?")
-_DIRECTIVE = compile_lazily(r"([-s]?include|export|unexport|undefine|vpath)(?:\s+|$)(?![\s:])(.*)")
-_QUOTED = compile_lazily(r"""(["'])([^"']*)\1\s+(["'])([^"']*)\3""")
-_SPECIAL = compile_lazily(r"\\[#:]|\$[$({]|[#:;=]")
-_FILE_NAME = compile_lazily(r"[./]|^[A-Z]\w*file$|^\$(?:\{wildcard\}|\(find |\(git ls-files)")
-_NAME = compile_lazily(r"[\w-]+")
-_SETTINGS = compile_lazily(r"(?:^|/)\.env(?!.*\.mk$)|\.env$")
+_CONDITION = re.compile(r"(else\s+)?(ifeq|ifneq|ifdef|ifndef)\b\s*(.*)|(else|endif)")
+_DEFINE = re.compile(r"((?:export\s+|override\s+)?)define\s+([\w.-]{1,100})\s*(?:([:?+]{0,3})=)?")
+_DIRECTIVE = re.compile(r"([-s]?include|export|unexport|undefine|vpath)(?:\s+|$)(?![\s:])(.*)")
+_QUOTED = re.compile(r"""(["'])([^"']*)\1\s+(["'])([^"']*)\3""")
+_SPECIAL = re.compile(r"\\[#:]|\$[$({]|[#:;=]")
+_FILE_NAME = re.compile(r"[./]|^[A-Z]\w*file$|^\$(?:\{wildcard\}|\(find |\(git ls-files)")
+_NAME = re.compile(r"[\w-]+")
+_SETTINGS = re.compile(r"(?:^|/)\.env(?!.*\.mk$)|\.env$")
 
 
 class Line(Struct, frozen=True):

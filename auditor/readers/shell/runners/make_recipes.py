@@ -1,5 +1,6 @@
 """Convert the lines of a recipe to scripts for a shell."""
 
+import re
 from collections.abc import Sequence
 from itertools import groupby, takewhile
 from typing import NamedTuple
@@ -8,10 +9,9 @@ from auditor.model.place import At
 from auditor.readers.shell.runners.make_parsing import Line
 from auditor.readers.shell.runners.make_variables import UNKNOWN, Variables, make_relative
 from auditor.readers.shell.state import Script
-from auditor.readers.text.regex import compile_lazily
 
-_FOLDER_CHANGE = compile_lazily(r"(?<![\w./-])(?:cd|pushd)\s")
-_LINE_END = compile_lazily(r"(?<!\\)\n")
+_FOLDER_CHANGE = re.compile(r"(?<![\w./-])(?:cd|pushd)\s")
+_LINE_END = re.compile(r"(?<!\\)\n")
 
 
 class RecipeCommand(NamedTuple):

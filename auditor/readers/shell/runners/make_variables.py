@@ -3,6 +3,7 @@
 The result is text for a shell, in which `$` marks an unknown part: `${NAME}` or `$(command)`.
 """
 
+import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 
@@ -11,18 +12,17 @@ from msgspec import Struct
 from auditor.readers.shell.runners.make_functions import FUNCTIONS, MAX_WORDS
 from auditor.readers.shell.state import MAX_VALUES
 from auditor.readers.text.references import split_words
-from auditor.readers.text.regex import compile_lazily
 
 MAX_LENGTH = 64 * 1024
 MAX_DEPTH = 40
 UNKNOWN = "${make}"
-ASSIGNMENT = compile_lazily(r"(?s)((?:(?:export|override|private)\s+){0,3})([\w.-]{1,100})\s*([?+!]|:{1,3}|)=\s*(.*)")
+ASSIGNMENT = re.compile(r"(?s)((?:(?:export|override|private)\s+){0,3})([\w.-]{1,100})\s*([?+!]|:{1,3}|)=\s*(.*)")
 _UNKNOWN_FUNCTIONS = frozenset({"and", "file", "flavor", "join", "let", "origin", "suffix", "value", "wildcard"})
-_FUNCTION = compile_lazily(r"([a-z-]+)[ \t]+")
-_BRACKETS = compile_lazily(r"[(){},]")
-_WITHOUT_INNER = compile_lazily(r"\([^()]*+\)|\{[^{}]*+\}")
-_REFERENCE = compile_lazily(r"\$\{(\w+)\}")
-_OWN_FOLDER = compile_lazily(r"(?:\$\{(?:CURDIR|PWD)\}|\$\(pwd\))/")
+_FUNCTION = re.compile(r"([a-z-]+)[ \t]+")
+_BRACKETS = re.compile(r"[(){},]")
+_WITHOUT_INNER = re.compile(r"\([^()]*+\)|\{[^{}]*+\}")
+_REFERENCE = re.compile(r"\$\{(\w+)\}")
+_OWN_FOLDER = re.compile(r"(?:\$\{(?:CURDIR|PWD)\}|\$\(pwd\))/")
 
 
 class TooComplexError(Exception):

@@ -1,5 +1,6 @@
 """Find the commands that `make TARGET` runs, including those of its prerequisites."""
 
+import re
 from collections.abc import Callable, Mapping, Sequence
 
 from msgspec import Struct
@@ -20,7 +21,6 @@ from auditor.readers.shell.runners.make_variables import (
 from auditor.readers.shell.runners.task import MAX_TASKS, Call, Task, excerpt, join, quote, split_all_options, values_of
 from auditor.readers.shell.state import Script
 from auditor.readers.text.recent_results import Readers
-from auditor.readers.text.regex import compile_lazily
 
 NAMES = ("GNUmakefile", "makefile", "Makefile")
 MAX_DEPTH = 20
@@ -29,8 +29,8 @@ MAX_RUN_WORK = 500_000
 _OVERRIDES = "MAKEOVERRIDES"
 """The environment variable that passes the names of the command line's variables to an inner `make`."""
 _VALUED = frozenset({"-C", "-f", "-o", "-W", "-I", "--directory", "--file", "--makefile", "-l", "-O"})
-_ATTACHED_VALUE = compile_lazily(r"(-[Cf])(.+)")
-_ERREXIT = compile_lazily(r" -[a-z]{0,9}e|errexit")
+_ATTACHED_VALUE = re.compile(r"(-[Cf])(.+)")
+_ERREXIT = re.compile(r" -[a-z]{0,9}e|errexit")
 
 
 def read_tasks(call: Call) -> list[Task] | None:

@@ -1,5 +1,6 @@
 """Find the scripts of `package.json` that npm, pnpm, Yarn, Bun, Node.js and the runners for workspaces start."""
 
+import re
 from collections.abc import Sequence
 from fnmatch import fnmatchcase
 
@@ -16,7 +17,6 @@ from auditor.readers.shell.runners.task import (
     split_options,
     values_of,
 )
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "package_json.yaml")
@@ -32,7 +32,7 @@ _AFTER_UPLOAD = ("publish", "postpublish")
 """Their checks cannot prevent the upload, so they count as optional."""
 _HOOKS, _VERBS = _LISTS.mapping("hooks"), _LISTS.mapping("events")
 _WITHOUT_HOOKS = frozenset({"--global", "--ignore-scripts", "--lockfile-only", "--package-lock-only", "-g"})
-_PLACEHOLDER = compile_lazily(r"(?<!\$)\{[\d@*%]")
+_PLACEHOLDER = re.compile(r"(?<!\$)\{[\d@*%]")
 _ALL_PACKAGES = frozenset({"--recursive", "--workspaces", "--ws", "-r", "-ws"})
 _DRY_RUNS = frozenset({"--dry", "--dry-run", "--graph"})
 

@@ -11,7 +11,6 @@ import msgspec
 
 from auditor.readers.shell.runners.task import MAX_TASKS, Call, Task, join, quote, sort_tasks, split_options, values_of
 from auditor.readers.shell.state import Script
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_syntax_trees
 from auditor.readers.text.word_lists import load_table
 
@@ -27,11 +26,11 @@ _WITHOUT_EFFECT = frozenset(
     | {"keep_going", "outputs", "quiet", "silent", "site_packages", "sources", "tools", "usage"}
 )
 _KEYS = frozenset({*_NEEDS, *_COMMANDS, *_SETTINGS, *_WITHOUT_EFFECT})
-_ARGUMENTS = compile_lazily(r"\{args(?::([^{}]*))?\}")
-_TEMPLATE = compile_lazily(r"(?<!\$)\{\{(?! ?(?:\.|json ))[^{}]*\}\}")
+_ARGUMENTS = re.compile(r"\{args(?::([^{}]*))?\}")
+_TEMPLATE = re.compile(r"(?<!\$)\{\{(?! ?(?:\.|json ))[^{}]*\}\}")
 _STRING = r'("(?>[^"\\]|\\.)*+"?)'
-_COMMENT = compile_lazily(rf"(?s){_STRING}|//[^\n]*|/\*.*?(?:\*/|\Z)")
-_TRAILING_COMMA = compile_lazily(rf"(?s){_STRING}|,(?=\s*[}}\]])")
+_COMMENT = re.compile(rf"(?s){_STRING}|//[^\n]*|/\*.*?(?:\*/|\Z)")
+_TRAILING_COMMA = re.compile(rf"(?s){_STRING}|,(?=\s*[}}\]])")
 
 
 class _Runner(msgspec.Struct, frozen=True):

@@ -1,9 +1,9 @@
 """Read the commands that semantic-release runs with its plugin `exec`."""
 
+import re
 from collections.abc import Iterator
 
 from auditor.readers.shell.runners.task import MAX_TASKS, Call, Task, excerpt
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
 _FILES = (
@@ -12,12 +12,12 @@ _FILES = (
     "package.json",
 )
 _PHASES = ("prepareCmd", "publishCmd", "successCmd")
-_LITERAL = compile_lazily(r"""\b(\w{7}Cmd)["']?:\s*(["'`])((?>\\.|(?!\2)[^\\])*+)\2\s*[,}]""")
+_LITERAL = re.compile(r"""\b(\w{7}Cmd)["']?:\s*(["'`])((?>\\.|(?!\2)[^\\])*+)\2\s*[,}]""")
 """A setting in JavaScript whose value is a single string."""
-_COMMENT = compile_lazily(r"(?ms)^[ \t]*//[^\n]*|(?<!\S)/\*.*?(?:\*/|\Z)")
-_SCRIPT = compile_lazily(r"module\.exports|export default")
-_TEMPLATE = compile_lazily(r"\$\{(\w+)\.(\w+)\}")
-_ESCAPED_QUOTE = compile_lazily(r"""\\(["'`$])""")
+_COMMENT = re.compile(r"(?ms)^[ \t]*//[^\n]*|(?<!\S)/\*.*?(?:\*/|\Z)")
+_SCRIPT = re.compile(r"module\.exports|export default")
+_TEMPLATE = re.compile(r"\$\{(\w+)\.(\w+)\}")
+_ESCAPED_QUOTE = re.compile(r"""\\(["'`$])""")
 
 
 def read_tasks(call: Call) -> list[Task] | None:

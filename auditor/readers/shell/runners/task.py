@@ -1,16 +1,16 @@
 """Define the call of a task runner, and the tasks that it starts."""
 
 import posixpath
+import re
 import shlex
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 
 from msgspec import Struct
 
 from auditor.readers.shell.state import Repository, Script
-from auditor.readers.text.regex import compile_lazily
 
 MAX_TASKS = 200
-_SETTING = compile_lazily(r"(?m)^(?:export )?(\w+) *[:?]?=")
+_SETTING = re.compile(r"(?m)^(?:export )?(\w+) *[:?]?=")
 
 
 class Task(Struct, frozen=True):

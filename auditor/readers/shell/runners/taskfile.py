@@ -1,6 +1,7 @@
 """Find the commands that `task NAME` runs, including those of its dependencies and of the tasks that it calls."""
 
 import posixpath
+import re
 from collections.abc import Mapping, Sequence
 from fnmatch import fnmatchcase
 
@@ -18,7 +19,6 @@ from auditor.readers.shell.runners.task import (
     values_of,
 )
 from auditor.readers.shell.state import MAX_VALUE, Script
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
 NAMES = tuple(
@@ -27,8 +27,8 @@ NAMES = tuple(
 MAX_DEPTH = 10
 _OPTIONS = frozenset({"-d", "--dir", "-t", "--taskfile", "-o", "--output", "-C", "--concurrency"})
 _RUNS_NOTHING = frozenset({"-n", "--dry", "-l", "--list", "-a", "--list-all", "--status", "--summary", "--version"})
-_TEMPLATE = compile_lazily(r"(?<!\$)\{\{-?(.{0,400}?)-?\}\}")
-_VARIABLE = compile_lazily(
+_TEMPLATE = re.compile(r"(?<!\$)\{\{-?(.{0,400}?)-?\}\}")
+_VARIABLE = re.compile(
     r"""(?:default\s+(?P<before>"[^"]*"|\.\w+)\s+)?\.(?P<name>\w+)"""
     r"""(?:\s*\|\s*default\s+(?P<after>"[^"]*"|\.\w+))?(?:\s*\|\s*(?:q|quote|shellQuote|trim))?"""
 )

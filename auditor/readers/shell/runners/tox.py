@@ -1,14 +1,14 @@
 """Find the commands of environments in `tox.ini`."""
 
 import configparser
+import re
 
 from auditor.readers.shell.runners.task import MAX_TASKS, Call, Task, excerpt, quote, split_all_options, values_of
-from auditor.readers.text.regex import compile_lazily
 
-_SPACES = compile_lazily(r"[^\S\n]{80,}")
-_REFERENCE = compile_lazily(r"\{\[([\w:.-]+)\](\w+)\}")
-_ARGUMENTS = compile_lazily(r"\{posargs(?::([^{}]*))?\}")
-_UNREAD = compile_lazily(r"(?m)(?<![${])\{|^[\w,!.-]+: |^!")
+_SPACES = re.compile(r"[^\S\n]{80,}")
+_REFERENCE = re.compile(r"\{\[([\w:.-]+)\](\w+)\}")
+_ARGUMENTS = re.compile(r"\{posargs(?::([^{}]*))?\}")
+_UNREAD = re.compile(r"(?m)(?<![${])\{|^[\w,!.-]+: |^!")
 """Another substitution, a condition, or an inverted exit code."""
 _UNREAD_KEYS = {"base", "change_dir", "changedir", "ignore_outcome", "platform", "set_env", "setenv"}
 

@@ -5,22 +5,20 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
-from auditor.readers.text.regex import compile_lazily
-
 MAX_LENGTH = 20_000
 MAX_DEPTH = 40
 """Maximum nesting of brackets, calls and conditional operators."""
 MAX_HEIGHT = 160
 """Maximum height of the tree. Members and operators in sequence also count, except `&&`, `||` and `+`."""
 
-_TOKEN = compile_lazily(
+_TOKEN = re.compile(
     r"(?P<blank>[ \t\r\n\f]+|//[^\n]*)"
     r"""|(?P<text>[rR](?:'''(?s:.*?)'''|\"""(?s:.*?)\"""|'[^'\r\n]*'|"[^"\r\n]*")"""
     r"""|'''(?s:[^\\]|\\.)*?'''|\"""(?s:[^\\]|\\.)*?\"""|'(?:[^'\\\r\n]|\\.)*'|"(?:[^"\\\r\n]|\\.)*")"""
     r"|(?P<number>0x[0-9a-fA-F]+[uU]?|[0-9]*\.[0-9]+(?:[eE][-+]?[0-9]+)?|[0-9]+[eE][-+]?[0-9]+|[0-9]+[uU]?)"
     r"|(?P<sign>in\b|&&|\|\||==|!=|<=|>=|[-+*/%<>!?:.,()\[\]{}])|(?P<name>[A-Za-z_][A-Za-z0-9_]*)"
 )
-_ESCAPE = compile_lazily(r"\\([xX][0-9a-fA-F]{2}|u[0-9a-fA-F]{4}|U[0-9a-fA-F]{8}|[0-3][0-7]{2}|.)", re.DOTALL)
+_ESCAPE = re.compile(r"\\([xX][0-9a-fA-F]{2}|u[0-9a-fA-F]{4}|U[0-9a-fA-F]{8}|[0-3][0-7]{2}|.)", re.DOTALL)
 _ESCAPES = dict(zip("abfnrtv\\'\"`?", "\a\b\f\n\r\t\v\\'\"`?", strict=True))
 _CONSTANTS = {"true": True, "false": False, "null": None}
 _LEVELS = {

@@ -3,15 +3,13 @@
 import re
 from bisect import bisect_right
 
-from auditor.readers.text.regex import compile_lazily
-
 MAX_DEPTH = 60
 
-_NAME = compile_lazily(r"[^\W\d][\w-]*")
-_NUMBER = compile_lazily(r"[0-9]+(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?")
-_DIGITS = compile_lazily(r"[0-9]+")
-_SPACES = compile_lazily(r"[ \t\r]+")
-_SPACES_AND_BREAKS = compile_lazily(r"[ \t\r\n]+")
+_NAME = re.compile(r"[^\W\d][\w-]*")
+_NUMBER = re.compile(r"[0-9]+(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?")
+_DIGITS = re.compile(r"[0-9]+")
+_SPACES = re.compile(r"[ \t\r]+")
+_SPACES_AND_BREAKS = re.compile(r"[ \t\r\n]+")
 
 
 class HclError(Exception):

@@ -5,12 +5,11 @@ from typing import Protocol
 
 from auditor.readers.text.hcl.cursor import Cursor
 from auditor.readers.text.hcl.tree import Expr
-from auditor.readers.text.regex import compile_lazily
 
-_PLAIN_TEXT = compile_lazily(r'[^"\\$%\n]+')
-_PLAIN_LINE = compile_lazily(r"[^$%\n]+")
+_PLAIN_TEXT = re.compile(r'[^"\\$%\n]+')
+_PLAIN_LINE = re.compile(r"[^$%\n]+")
 _ESCAPES = {"n": "\n", "r": "\r", "t": "\t", '"': '"', "\\": "\\"}
-_HEREDOC_START = compile_lazily(r"<<(-?)([^\W\d][\w-]*)[ \t\r]*\n")
+_HEREDOC_START = re.compile(r"<<(-?)([^\W\d][\w-]*)[ \t\r]*\n")
 
 
 class ExpressionParser(Protocol):

@@ -2,33 +2,31 @@
 
 import re
 
-from auditor.readers.text.regex import compile_lazily
-
-_FEDERATION = compile_lazily(
+_FEDERATION = re.compile(
     rb"workload_identity_pool|openid_connect_provider|oidc-provider/|AssumeRoleWithWebIdentity"
     rb"|federated_identity_credential|assume_role_policy[^\n]{0,200}file\(|\benable_(?:github_|bitbucket_)?oidc\b"
 )
 _FEDERATION_PARTS = (b"dentity", b"openid", b"oidc", b"assume_role_policy")
 """Each match of `_FEDERATION` contains one of these texts."""
-_FEDERATED_IDENTITY = compile_lazily(
+_FEDERATED_IDENTITY = re.compile(
     rb"principal(?:Set)?://iam\.googleapis\.com/(?![^\n]{0,300}(?:svc\.id\.goog|workforce))|token\.actions\.githubusercontent\.com"
 )
 """An identity in a workload identity pool that is neither a workload of GKE nor a person, or the issuer of GitHub."""
-_MODULE_SOURCE = compile_lazily(rb'''(?m)(?:^|[{,])[ \t]*"?source"?[ \t]*[=:][ \t]*"([^"\n]{1,300})"''')
-_FEDERATION_MODULE = compile_lazily(r"oidc|federat|workload[-_ ]?identity|(?:^|[-_/])wif(?:$|[-_/])", re.IGNORECASE)
-_CLUSTER_MODULE = compile_lazily(
+_MODULE_SOURCE = re.compile(rb'''(?m)(?:^|[{,])[ \t]*"?source"?[ \t]*[=:][ \t]*"([^"\n]{1,300})"''')
+_FEDERATION_MODULE = re.compile(r"oidc|federat|workload[-_ ]?identity|(?:^|[-_/])wif(?:$|[-_/])", re.IGNORECASE)
+_CLUSTER_MODULE = re.compile(
     r"irsa|service[-_]accounts?\b|pod[-_]identity|kubernetes|(?:^|[-_/])(?:eks|gke|aks)(?:$|[-_/])", re.IGNORECASE
 )
-_HOST = compile_lazily(r"^(?:\w+::)?(?:[\w+]+://)?(?:[^/@]*@)?[\w-]+(?:\.[\w-]+)+(?::\d+)?[/:]")
+_HOST = re.compile(r"^(?:\w+::)?(?:[\w+]+://)?(?:[^/@]*@)?[\w-]+(?:\.[\w-]+)+(?::\d+)?[/:]")
 """The beginning of a module source, up to its host. Each module on GitHub has `github` in its host."""
-_CI_MODULE = compile_lazily(r"git(?:hub|lab)|gocdnext|pipeline|deploy|actions|(?:^|[-_/])ci(?:$|[-_/])", re.IGNORECASE)
-_PUBLIC_PRINCIPAL = compile_lazily(rb"""(?:Principal|AWS|identifiers)["']?[ \t]*[=:]\s*(?:\[\s*)?\\?["']\*""")
+_CI_MODULE = re.compile(r"git(?:hub|lab)|gocdnext|pipeline|deploy|actions|(?:^|[-_/])ci(?:$|[-_/])", re.IGNORECASE)
+_PUBLIC_PRINCIPAL = re.compile(rb"""(?:Principal|AWS|identifiers)["']?[ \t]*[=:]\s*(?:\[\s*)?\\?["']\*""")
 """A principal that includes everyone, in an AWS policy."""
-_ACCOUNT_PRINCIPAL = compile_lazily(rb"""\bAWS\\?["']?[ \t]*[=:]|\btype["']?[ \t]*[=:][ \t]*["']AWS["']""")
+_ACCOUNT_PRINCIPAL = re.compile(rb"""\bAWS\\?["']?[ \t]*[=:]|\btype["']?[ \t]*[=:][ \t]*["']AWS["']""")
 """A principal that is an account, role or user, in an AWS policy. Most roles are only for services of AWS."""
-_TOP_LEVEL_BLOCK = compile_lazily(rb"(?m)^(?=[a-z]+[ \t]+[\"{])")
+_TOP_LEVEL_BLOCK = re.compile(rb"(?m)^(?=[a-z]+[ \t]+[\"{])")
 """The beginning of a block at the top level."""
-_IMPERSONATION_ROLE = compile_lazily(
+_IMPERSONATION_ROLE = re.compile(
     rb"roles/iam\.(?:workloadIdentityUser|serviceAccountTokenCreator|serviceAccountUser)\b"
 )
 """Google roles that allow one identity to act as another."""

@@ -11,13 +11,13 @@ The rules need no parser, because they also apply to invalid files, to parts of 
 what they do not recognize.
 """
 
+import re
 from collections.abc import Iterable, Sequence
 from functools import partial
 
 from auditor.readers.text.redact import assignments, commands, encoded, formats, keys
 from auditor.readers.text.redact.known import KnownValues
 from auditor.readers.text.redact.values import MARK, Span, is_distinctive, literal_parts
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 
 __all__ = [
@@ -35,9 +35,9 @@ __all__ = [
 _MAX_ENCODINGS = 3
 _LARGE = 20_000
 """Larger texts, such as schemas, repeat most of their lines, so the distinct lines are searched first."""
-_NAME = compile_lazily(r"[A-Za-z0-9_./#-]*+")
+_NAME = re.compile(r"[A-Za-z0-9_./#-]*+")
 """A text without a character that separates a key or a command from a value, such as most IDs."""
-_LINE_BREAK = compile_lazily("\r\n|[\n\r\x85\u2028\u2029]")
+_LINE_BREAK = re.compile("\r\n|[\n\r\x85\u2028\u2029]")
 
 
 def find_secrets(text: str, depth: int = 0) -> list[Span]:

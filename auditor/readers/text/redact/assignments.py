@@ -9,14 +9,14 @@ from msgspec import Struct
 from auditor.readers.text.redact import keys, nested
 from auditor.readers.text.redact.scalars import read_scalar, read_word
 from auditor.readers.text.redact.values import Span, literal_parts
-from auditor.readers.text.regex import compile_lazily, join_alternatives
+from auditor.readers.text.regex import join_alternatives
 from auditor.readers.text.text_cache import cache_by_text
 
 _NAME_CHARACTERS = string.ascii_letters + string.digits + "_.-"
 _LONGEST_NAME = 100
 _LONG = 500
-_NAME_END = compile_lazily(f"{join_alternatives(keys.STEMS)}(?<!pat(?=h|ch|t))(?<!auth(?=or(?!iz)))" + r"[\w.-]*")
-_SEPARATOR = compile_lazily(
+_NAME_END = re.compile(f"{join_alternatives(keys.STEMS)}(?<!pat(?=h|ch|t))(?<!auth(?=or(?!iz)))" + r"[\w.-]*")
+_SEPARATOR = re.compile(
     r"[\"']?\]?(?:(?P<default>:[-=](?=\S)|(?<!['\"])[ \t]*\|\|[ \t]*(?=['\"]))"
     r"|(?P<equals>[ \t]*(?:=>|[:?+]?=(?![=~]))[ \t]*)"
     r"|(?P<colon>[ \t]*:[ \t]*)"
@@ -26,28 +26,28 @@ _SEPARATOR = compile_lazily(
     r"|(?P<element>>(?=[^<>]{1,1000}</))"
     r"|(?P<space>[ \t]+(?:\\\r?\n[ \t]*)?))"
 )
-_SCHEME = compile_lazily(
+_SCHEME = re.compile(
     r"(?:bearer|basic|token|apikey|api-key|key|digest|splunk|ssws|pass)(?: +|(?<=pass):)", re.IGNORECASE
 )
-_STARTS_ENTRY = compile_lazily(r"(?:^|[\n\r{,(\[\ufeff]|#|- |[\"'`])[ \t]*$")
-_TAKES_WORD = compile_lazily(
+_STARTS_ENTRY = re.compile(r"(?:^|[\n\r{,(\[\ufeff]|#|- |[\"'`])[ \t]*$")
+_TAKES_WORD = re.compile(
     r"\b(?:(?P<certain>config(?:ure)? set|ENV|ARG|setenv|setx|set -\w+|login \S+)|set|config) +(?:-\S+ +)*(?://\S+:)?$"
 )
 """Commands that set a variable without `=`. Sentences also contain `set` and `config`."""
 _SETTING_WORDS = ("set", "config", "ENV", "ARG", "login")
 """Each match of `_TAKES_WORD` contains one of these texts."""
-_QUOTED_ARGUMENT = compile_lazily(r"(?:echo| -(?!c )[\w-]+)[ =][\"']$")
-_FURTHER_WORDS = compile_lazily(r"(?: [^\s\"'=$]+){1,10}(?=[\"'])")
-_DECLARATION = compile_lazily(
+_QUOTED_ARGUMENT = re.compile(r"(?:echo| -(?!c )[\w-]+)[ =][\"']$")
+_FURTHER_WORDS = re.compile(r"(?: [^\s\"'=$]+){1,10}(?=[\"'])")
+_DECLARATION = re.compile(
     r"\b(?:(?:name|key|variable)[\"']?[ \t]*[:= ][ \t]*[\"']?|path[\"']?: *[\"']?/(?:\S*/)?)$", re.IGNORECASE
 )
-_WITHOUT_LITERAL = compile_lazily(
+_WITHOUT_LITERAL = re.compile(
     r"\n ++[\w.-]++: (?:\$\{\{ [\w.-]{1,200}+ \}\}|\[[A-Z_]{1,50}+(?>, [A-Z_]{1,50}+){0,15}+\])(?=\n)", re.ASCII
 )
 """A line whose value is one reference or a list of variables. Most names of secrets in a pipeline are in such lines."""
 _MAX_OVERLAPS = 20
 """A value with more names of secrets in it is redacted as a whole, because reading each of them takes quadratic time."""
-_SQL = compile_lazily(r"(?:identified (?:with \w+ )?by |password for \S{1,200} = |password e)(?=['\"])")
+_SQL = re.compile(r"(?:identified (?:with \w+ )?by |password for \S{1,200} = |password e)(?=['\"])")
 _SQL_PASSWORDS = ("password for ", "password e'", 'password e"')
 
 

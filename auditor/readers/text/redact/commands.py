@@ -6,38 +6,38 @@ from collections.abc import Iterator
 from auditor.readers.text.redact.parts import find_parts, group_parts
 from auditor.readers.text.redact.scalars import read_word
 from auditor.readers.text.redact.values import Span, literal_parts
-from auditor.readers.text.regex import compile_lazily, join_alternatives
+from auditor.readers.text.regex import join_alternatives
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "commands.yaml")
 _PASSWORDS = _LISTS.mapping("password_options")
 _LOGINS = _LISTS.mapping("login_options")
-_POSITIONS = {part: compile_lazily(pattern) for part, pattern in _LISTS.mapping("positions").items()}
+_POSITIONS = {part: re.compile(pattern) for part, pattern in _LISTS.mapping("positions").items()}
 _GROUPS = group_parts(_POSITIONS)
-_SEARCHES = list(zip(map(compile_lazily, _GROUPS), _GROUPS.values(), strict=True))
+_SEARCHES = list(zip(map(re.compile, _GROUPS), _GROUPS.values(), strict=True))
 _ATTACHED = ("mysql", "mariadb", "7z")
 """Programs for which `-p` followed by a space takes no value."""
 _PROGRAMS = sorted({*_PASSWORDS, *_LOGINS}, key=lambda name: (-len(name), name))
-_PROGRAM = compile_lazily(rf"{join_alternatives(_PROGRAMS)}(?=[ \t]|[\"']?,|\r?\n +- )")
+_PROGRAM = re.compile(rf"{join_alternatives(_PROGRAMS)}(?=[ \t]|[\"']?,|\r?\n +- )")
 _LETTERS = "".join(
     sorted({word[1] for words in (_PASSWORDS | _LOGINS).values() for word in words.split() if word[0] == "-"})
 )
-_ANY_OPTION = compile_lazily(rf"-(?<=[\s\"']-)[fsSLkvi]{{0,6}}[{re.escape(_LETTERS)}]")
+_ANY_OPTION = re.compile(rf"-(?<=[\s\"']-)[fsSLkvi]{{0,6}}[{re.escape(_LETTERS)}]")
 """Most lines have no such option, and searching for it is much faster than searching for the programs."""
-_ARGUMENTS = compile_lazily(
+_ARGUMENTS = re.compile(
     r"(?:\$\{\{.{0,500}?\}\}|'[^'\n]{0,500}'|\\\r?\n|\r?\n(?=[ \t]+(?:-[\w-]|- +[\"']?-|- [^:\n]{1,200}(?:\n|$)))|[^\n;|&]|&(?=\w)){0,1000}"
 )
 """The rest of a command. It continues on the next line after a backslash, with an option, or with an item of a list."""
-_CONTINUED_LINES = compile_lazily(r".*+(?>(?:(?<=\\)\n|(?<=\\\r)\n|\n(?=[ \t]+-)).*+)*+")
+_CONTINUED_LINES = re.compile(r".*+(?>(?:(?<=\\)\n|(?<=\\\r)\n|\n(?=[ \t]+-)).*+)*+")
 """The rest of a line, and all lines on which `_ARGUMENTS` can continue."""
-_ITEM = compile_lazily(r"[ \t]+-")
-_OPTION = compile_lazily(
+_ITEM = re.compile(r"[ \t]+-")
+_OPTION = re.compile(
     r"(?<=[\s\"'])(?P<option>--[a-z-]+|-[fsSLkvi]{0,6}?[A-Za-z](?<![fsSLvi]))"
     r"(?P<separator>[\"']?(?:,\s*|\r?\n +- +)|=|[ \t]+(?:\\\r?\n[ \t]*)?|)"
 )
-_READS_PASSWORD = compile_lazily(r"-(?:password-stdin|passphrase-fd|with-token)")
-_PIPED = compile_lazily(r"(?:echo|printf)(?: +-n| +['\"]?%s(?:\\n)?['\"]?)? +(?=[^|\n]+$)")
-_HERE_STRING = compile_lazily(r"[^\n|;]{0,500}?<<<[ \t]*")
+_READS_PASSWORD = re.compile(r"-(?:password-stdin|passphrase-fd|with-token)")
+_PIPED = re.compile(r"(?:echo|printf)(?: +-n| +['\"]?%s(?:\\n)?['\"]?)? +(?=[^|\n]+$)")
+_HERE_STRING = re.compile(r"[^\n|;]{0,500}?<<<[ \t]*")
 
 
 def find(text: str, lines: str) -> Iterator[Span]:

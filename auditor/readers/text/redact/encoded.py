@@ -1,18 +1,18 @@
 """Find secrets in encoded parts of a text: in strings with escapes, such as those of JSON, and in base64."""
 
 import base64
+import re
 import string
 from bisect import bisect_left
 from collections.abc import Callable, Iterator
 
 from auditor.readers.text.redact.values import Span
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 
-_STRING = compile_lazily(r'"(?P<content>[^"\\\n]*+(?>\\.[^"\\\n]*+)*+)"?')
-_ESCAPE = compile_lazily(r'\\[nrt"\\]')
+_STRING = re.compile(r'"(?P<content>[^"\\\n]*+(?>\\.[^"\\\n]*+)*+)"?')
+_ESCAPE = re.compile(r'\\[nrt"\\]')
 _UNESCAPED = {"\\n": "\n", "\\r": "\r", "\\t": "\t", '\\"': '"', "\\\\": "\\"}
-_BASE64 = compile_lazily(r"[A-Za-z0-9+/]++(?>\r?\n[ \t]*[A-Za-z0-9+/]++(?=[\r\n=]|\Z))*+={0,2}")
+_BASE64 = re.compile(r"[A-Za-z0-9+/]++(?>\r?\n[ \t]*[A-Za-z0-9+/]++(?=[\r\n=]|\Z))*+={0,2}")
 _BASE64_AS_A = bytes.maketrans(f"{string.ascii_lowercase}{string.digits}+/".encode(), b"a" * 38)
 _SHORTEST_BASE64 = b"a" * 40
 

@@ -1,11 +1,12 @@
 """Find secrets by their format: well-known tokens, private keys, and credentials in URLs and HTTP headers."""
 
+import re
 from bisect import bisect
 from collections.abc import Iterator
 
 from auditor.readers.text.redact.parts import find_parts, group_parts
 from auditor.readers.text.redact.values import Span, literal_parts
-from auditor.readers.text.regex import compile_lazily, join_alternatives
+from auditor.readers.text.regex import join_alternatives
 
 _TOKENS = {
     "gh": r"gh[pousr]_[A-Za-z0-9]{20,}",
@@ -48,18 +49,18 @@ _TOKENS = {
     "api.telegram.org": r"/bot\d{6,12}:[\w-]{30,}",
 }
 """Text that a token contains -> its pattern. Searching for the text first is much faster."""
-_PATTERNS = {text: compile_lazily(pattern) for text, pattern in _TOKENS.items()}
+_PATTERNS = {text: re.compile(pattern) for text, pattern in _TOKENS.items()}
 _GROUPS = group_parts(_TOKENS)
-_SEARCHES = list(zip(map(compile_lazily, _GROUPS), _GROUPS.values(), strict=True))
-_ANY_TOKEN = compile_lazily(join_alternatives(_TOKENS))
+_SEARCHES = list(zip(map(re.compile, _GROUPS), _GROUPS.values(), strict=True))
+_ANY_TOKEN = re.compile(join_alternatives(_TOKENS))
 _SHORTEST_TOKEN = 14
-_PRIVATE_KEY = compile_lazily(
+_PRIVATE_KEY = re.compile(
     r"-----BEGIN [A-Z0-9 ]{0,40}PRIVATE KEY(?: BLOCK)?-----"
     r"(?:(?:(?!-----)[\s\S]){0,20000}-----END [A-Z0-9 ]{0,40}PRIVATE KEY(?: BLOCK)?-----"
     r"|(?:(?:\s|\\[nr]){1,80}[A-Za-z0-9+/=]{16,})+)"  # or a key that is cut off
 )
-_PUBLIC_KEY = compile_lazily(r"-----BEGIN (PUBLIC KEY|CERTIFICATE)-----(?>[\sA-Za-z0-9+/=]|\\n)*+-----END \1-----")
-_URL_LOGIN = compile_lazily(
+_PUBLIC_KEY = re.compile(r"-----BEGIN (PUBLIC KEY|CERTIFICATE)-----(?>[\sA-Za-z0-9+/=]|\\n)*+-----END \1-----")
+_URL_LOGIN = re.compile(
     r"://(?P<login>[\w.%+-]{0,100}:(?![\d$]|//)(?:[^\s'\"`\\/,]|/(?!/)){1,200}(?=@[\w.-]+[:/])|[^\s/'\"`\\]{1,512})"
     r"@(?!sha\d+:)"
 )
@@ -67,10 +68,10 @@ _URL_LOGIN = compile_lazily(
 _VALUE = r"(?P<value>[\w%+/=.~-]+)"
 _PARAMETER = f"(?:key|sig|signature|x-amz-signature|x-goog-signature|code)={_VALUE}"
 _IN_LOWER_CASE = [
-    ("?", compile_lazily(rf"\?{_PARAMETER}")),
-    ("&", compile_lazily(f"&{_PARAMETER}")),
-    ("bearer ", compile_lazily(rf"bearer +{_VALUE}")),
-    ("basic ", compile_lazily(rf"basic +{_VALUE}")),
+    ("?", re.compile(rf"\?{_PARAMETER}")),
+    ("&", re.compile(f"&{_PARAMETER}")),
+    ("bearer ", re.compile(rf"bearer +{_VALUE}")),
+    ("basic ", re.compile(rf"basic +{_VALUE}")),
 ]
 """Parameters of URLs and schemes of HTTP, after which a random value is a secret."""
 

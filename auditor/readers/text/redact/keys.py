@@ -1,8 +1,8 @@
 """Decide whether the name of a key, a variable or an option stands for a secret."""
 
+import re
 from typing import Literal
 
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 from auditor.readers.text.word_lists import WordLists
 
@@ -19,7 +19,7 @@ _DESCRIPTIVE = _LISTS.words("descriptive_endings")
 _HARMLESS = _LISTS.words("harmless_words")
 _RESOURCES = _LISTS.words("resource_endings")
 _TOPICS = _LISTS.words("topics")
-_WORD = compile_lazily(r"[A-Z]?[a-z]+|[A-Z]+(?![a-z])")
+_WORD = re.compile(r"[A-Z]?[a-z]+|[A-Z]+(?![a-z])")
 
 _ALL = {*_SECRET, *_LAST, *_ENDINGS, *_DOUBTFUL}
 STEMS = sorted(word for word in _ALL if not any(other in word for other in _ALL - {word}))

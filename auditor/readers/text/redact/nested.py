@@ -6,20 +6,19 @@ from collections.abc import Iterator
 from auditor.readers.text.redact import keys
 from auditor.readers.text.redact.scalars import read_scalar, read_word
 from auditor.readers.text.redact.values import Span, literal_parts
-from auditor.readers.text.regex import compile_lazily
 
-_FOLLOWS = compile_lazily(
+_FOLLOWS = re.compile(
     r"(?:&[\w-]+ *)?(?P<text>[|>][-+\d]{0,2})?[ \t]*(?:#[^\n]{0,500})?\r?\n|(?P<flow>\{(?!\{))|(?P<list>\[)"
 )
-_LINE = compile_lazily(r"(?P<indent>[ \t]*)(?P<item>- +)?(?P<content>[^\r\n]*)\r?\n?")
-_WITH_NESTED_LINES = compile_lazily(r"( ++)(?!\t)[^\r\n]*+\r?\n(?>\1 [^\r\n]*+\r?\n)++")
-_KEY = compile_lazily(r"[\"']?(?P<key>[\w./-]{1,253})[\"']?:(?:[ \t]+|(?=[\"'\r\n])|$)")
-_FLOW_MAPPING = compile_lazily(r"\{(?:\$?\{\{[^{}]{0,500}\}\}|\$\{[^{}]{0,500}\}|[^{}]){0,8192}")
-_FLOW_LIST = compile_lazily(r"\[[^\[\]{}]{0,8192}")
-_LIST_OF_NAMES = compile_lazily(r"\[[A-Za-z_, -]{0,1000}+\]")
+_LINE = re.compile(r"(?P<indent>[ \t]*)(?P<item>- +)?(?P<content>[^\r\n]*)\r?\n?")
+_WITH_NESTED_LINES = re.compile(r"( ++)(?!\t)[^\r\n]*+\r?\n(?>\1 [^\r\n]*+\r?\n)++")
+_KEY = re.compile(r"[\"']?(?P<key>[\w./-]{1,253})[\"']?:(?:[ \t]+|(?=[\"'\r\n])|$)")
+_FLOW_MAPPING = re.compile(r"\{(?:\$?\{\{[^{}]{0,500}\}\}|\$\{[^{}]{0,500}\}|[^{}]){0,8192}")
+_FLOW_LIST = re.compile(r"\[[^\[\]{}]{0,8192}")
+_LIST_OF_NAMES = re.compile(r"\[[A-Za-z_, -]{0,1000}+\]")
 """A list without a digit, so that no item looks random."""
-_FLOW_ITEM = compile_lazily(r"[\[,]\s*")
-_FLOW_KEY = compile_lazily(r"[{,\n]\s{0,200}[\"']?(?P<key>[\w./-]{1,253})[\"']?(?::(?:[ \t]+|(?=[\"'\r\n])|$)| += +)")
+_FLOW_ITEM = re.compile(r"[\[,]\s*")
+_FLOW_KEY = re.compile(r"[{,\n]\s{0,200}[\"']?(?P<key>[\w./-]{1,253})[\"']?(?::(?:[ \t]+|(?=[\"'\r\n])|$)| += +)")
 _VALUE_KEYS = frozenset({"value", "default"})
 _NAMES = frozenset(
     {
@@ -37,18 +36,18 @@ _NAMES = frozenset(
     }
 )
 """Keys that have no secret value, also in a job such as `scan-secrets` and in the Secrets that define clusters."""
-_VALUE_AFTER = compile_lazily(
+_VALUE_AFTER = re.compile(
     r"[\"']?(?:[ \t]*\{[^{}]{0,1000}?\b(?=default\b)|,?\s{0,200}[\"']?)(?:value|default)[\"']?[ \t]*(?P<sign>[:=])[ \t]*",
     re.IGNORECASE,
 )
-_VALUE_BEFORE = compile_lazily(r"(?:- |\{)\s*[\"']?value[\"']?:[ \t]*(?=[^\n]*(?:\n[ \t]*)?$)")
-_SECRET_KIND = compile_lazily(r"kind[\"']?: *[\"']?Secret\b")
-_SECRET_DATA = compile_lazily(r"(?<![\w-])(?:data|stringData)[\"']?:[ \t]*")
-_DOCUMENT = compile_lazily(r"\n---|\Z")
-_GENERATORS = compile_lazily(r"secretGenerator:.*(?>\n(?![A-Za-z]|---).*)*+")
-_LITERAL = compile_lazily(r"(?:- |[\[,]) *[\"']?[\w.-]+=")
-_HERE_DOCUMENT = compile_lazily(r"<<-?(?P<end>\w+)\r?\n(?P<text>(?:(?!<<)[\s\S]){0,8192}?)\n[ \t]*(?P=end)\b")
-_CONTINUATION = compile_lazily(r"\\?\r?\n(?P<indent> ++)(?!#|- |\S+:\s)(?P<text>[^\r\n]*[^\s\"'\\])")
+_VALUE_BEFORE = re.compile(r"(?:- |\{)\s*[\"']?value[\"']?:[ \t]*(?=[^\n]*(?:\n[ \t]*)?$)")
+_SECRET_KIND = re.compile(r"kind[\"']?: *[\"']?Secret\b")
+_SECRET_DATA = re.compile(r"(?<![\w-])(?:data|stringData)[\"']?:[ \t]*")
+_DOCUMENT = re.compile(r"\n---|\Z")
+_GENERATORS = re.compile(r"secretGenerator:.*(?>\n(?![A-Za-z]|---).*)*+")
+_LITERAL = re.compile(r"(?:- |[\[,]) *[\"']?[\w.-]+=")
+_HERE_DOCUMENT = re.compile(r"<<-?(?P<end>\w+)\r?\n(?P<text>(?:(?!<<)[\s\S]){0,8192}?)\n[ \t]*(?P=end)\b")
+_CONTINUATION = re.compile(r"\\?\r?\n(?P<indent> ++)(?!#|- |\S+:\s)(?P<text>[^\r\n]*[^\s\"'\\])")
 _NEARBY = 400
 """How far the value of a variable can be from its name, and a key from the start of its line."""
 

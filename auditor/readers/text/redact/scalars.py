@@ -1,20 +1,21 @@
 """Find the end of a value in text that is not parsed. It also ends at an escaped line break or quote."""
 
+import re
+
 from auditor.readers.text.redact.values import Span
-from auditor.readers.text.regex import compile_lazily
 
 _REFERENCE = r"\$?\{\{(?:[^{\n]|\{(?!\{)){0,500}?\}\}|\$\{[^{}\n]{0,500}\}|\$\([^()\n]{0,500}\)|\[redacted\]"
-_QUOTED = compile_lazily(
+_QUOTED = re.compile(
     r'[bfr]?"(?P<double>(?:[^"\\\n]|\\.){0,8192})'
     r"|[bfr]?'(?P<single>(?:[^'\n]|''){0,8192})"
 )
-_WORD = compile_lazily(
+_WORD = re.compile(
     rf"(?:{_REFERENCE}|[^\s\"'`\\;|<>)}}\],&]|[,&)}}\]](?=[^\s\"'`,&)}}\]])(?![\w.-]{{1,64}}=)){{0,8192}}"
 )
-_FLOW = compile_lazily(rf"(?:{_REFERENCE}|[^\n\r\"`\\,}}\[\]:]|:(?! )){{0,8192}}")
-_PLAIN = compile_lazily(r"(?:[^\s\\]|\\(?![n\"])|[ \t](?!#)){0,8192}")
-_IN_QUOTES = {quote: compile_lazily(rf"(?:{_REFERENCE}|[^\n\r\\{quote}]){{0,8192}}") for quote in "\"'`"}
-_PROPERTIES = compile_lazily(r"(?:(?:&[\w-]+|!!\w+) +){0,2}")
+_FLOW = re.compile(rf"(?:{_REFERENCE}|[^\n\r\"`\\,}}\[\]:]|:(?! )){{0,8192}}")
+_PLAIN = re.compile(r"(?:[^\s\\]|\\(?![n\"])|[ \t](?!#)){0,8192}")
+_IN_QUOTES = {quote: re.compile(rf"(?:{_REFERENCE}|[^\n\r\\{quote}]){{0,8192}}") for quote in "\"'`"}
+_PROPERTIES = re.compile(r"(?:(?:&[\w-]+|!!\w+) +){0,2}")
 """An anchor and a tag of YAML."""
 
 

@@ -3,7 +3,6 @@
 import re
 from collections.abc import Iterator
 
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 MARK = "[redacted]"
@@ -12,11 +11,11 @@ Span = tuple[int, int]
 """The start and the end of a part of a text."""
 
 _SETTINGS = WordLists(__file__, "values.yaml").words("settings")
-_REFERENCE = compile_lazily(
+_REFERENCE = re.compile(
     r"\$?\{\{.{0,500}?(?:\}\}|$)|\$\{[^}]{0,500}\}?|\$\([^)]{0,500}\)?|\$[A-Z_][A-Z0-9_]*(?![a-z])|^\$env:\w+"
     r"|(?:^|(?<=:))\$(?:[A-Za-z_]+\d?|\d|[@*])(?![\w$!])|^%\w+%$|\[redacted\]?"
 )
-_NO_SECRET = compile_lazily(
+_NO_SECRET = re.compile(
     r"<[^>]*>|\{\w*\}?|[\[(]|\*+|\.{3}|…|\d{1,5}|%[sv]|\*[a-z_-]+|![A-Za-z]+ .*"  # placeholders, numbers, aliases and tags of YAML
     r"|(?:\.{0,2}|~)(?:/[\w.@-]+)+/?(?<![A-Za-z0-9+/]{30})|@-|@?[\w./-]+\.(?:pem|key|pub|crt|json|ya?ml|txt|env|p12|jks)"
     r"|(?:[a-z0-9+]+://|arn:|vault:|env:|file:|projects/|ENC\[).*"  # locations and encrypted values
@@ -25,11 +24,11 @@ _NO_SECRET = compile_lazily(
     r"|[a-z]+_[a-z_]+)\.[\w.\[\]\"'*-]+|[A-Za-z_.]+(?:\(.*|\[[\"'].*)"  # expressions
     r"|(?:[A-Z0-9]+_)+(?:PASS|PASSWORD|TOKEN|SECRET|KEY|CREDENTIALS)(?:_[A-Z]+)*"  # names of variables
 )
-_NAME_PART = compile_lazily(r"[a-z]{0,15}|[A-Z]{0,15}|[A-Z][a-z]{1,14}|[a-zA-Z0-9]{1,4}")
-_NUMBERED_NAME_PART = compile_lazily(r"[a-z]{1,15}\d{1,3}")
-_NAME_SEPARATOR = compile_lazily(r"[-_./:@\s]")
-_DIGIT = compile_lazily(r"\d")
-_RANDOM = compile_lazily(r"(?![A-Z0-9]+_[A-Z0-9_]+$)(?=.*\d)(?=.*[A-Za-z])[^\s*]+")
+_NAME_PART = re.compile(r"[a-z]{0,15}|[A-Z]{0,15}|[A-Z][a-z]{1,14}|[a-zA-Z0-9]{1,4}")
+_NUMBERED_NAME_PART = re.compile(r"[a-z]{1,15}\d{1,3}")
+_NAME_SEPARATOR = re.compile(r"[-_./:@\s]")
+_DIGIT = re.compile(r"\d")
+_RANDOM = re.compile(r"(?![A-Z0-9]+_[A-Z0-9_]+$)(?=.*\d)(?=.*[A-Za-z])[^\s*]+")
 
 
 def is_distinctive(value: str) -> bool:

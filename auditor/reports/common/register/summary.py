@@ -1,12 +1,12 @@
 """Statements about the whole register: counts, completeness, deviations, and what is unknown."""
 
+import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from auditor.model.register import Completeness, Register, Row, TestName, TestResult, TestStatus
 from auditor.model.run import READINGS_FILE
-from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common.register import marks, programs, services
 from auditor.reports.common.register.wording import (
     DEVIATIONS,
@@ -21,7 +21,7 @@ from auditor.words import join_quoted, plural, shorten_list
 
 SAMPLE_NAME = "changes"
 """The name in the sort key of the sample, in place of a control."""
-_DATE = compile_lazily(r"((?:\bon )?\d{4}-\d\d-\d\d(?: \d\d:\d\d)?)")
+_DATE = re.compile(r"((?:\bon )?\d{4}-\d\d-\d\d(?: \d\d:\d\d)?)")
 
 
 class Deviation(NamedTuple):

@@ -6,11 +6,11 @@ Each check has a name, which the error message contains.
 
 import gzip
 import json
+import re
 from collections.abc import Iterator
 from typing import Any
 
 from auditor.errors import EvidenceError
-from auditor.readers.text.regex import compile_lazily
 from auditor.reports.common.sarif_model.identity import GITHUB_KEY
 from auditor.reports.common.sarif_model.locations import ROOT
 from auditor.reports.common.sarif_model.rules import LONGEST_NAME, LONGEST_TEXT, MOST_TAGS
@@ -20,7 +20,7 @@ MOST_BYTES = 10_000_000
 MOST_RESULTS = 5_000
 MOST_RULES = 25_000
 
-_LINK = compile_lazily(r"(?<!\\)\]\((\d+)\)")
+_LINK = re.compile(r"(?<!\\)\]\((\d+)\)")
 
 
 def check(text: str) -> None:

@@ -1,6 +1,7 @@
 """Record linters, tests and builds."""
 
 import json
+import re
 from itertools import dropwhile, pairwise, takewhile
 
 from auditor.analysis.steps import options
@@ -18,7 +19,6 @@ from auditor.model.place import At
 from auditor.readers.shell.simple import SHELLS
 from auditor.readers.shell.state import Command, State
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "checks.yaml")
@@ -29,7 +29,7 @@ TESTERS = list_programs("test_runner")
 _RUNNERS = _LISTS.words("build_tools")
 PROGRAMS = LINTERS | TESTERS | _RUNNERS
 _BUILT_IN_TASKS = _LISTS.words("built_in_tasks")
-_TASK_NAME = compile_lazily(r"[\w:./-]{1,60}")
+_TASK_NAME = re.compile(r"[\w:./-]{1,60}")
 _FRAMEWORKS = _LISTS.words("frameworks")
 _COMMANDS = {
     "lint": _LISTS.words("lint_commands"),
@@ -47,49 +47,49 @@ _TASK_OPTIONS = _LISTS.words("task_options")
 _PHRASE_PROGRAMS = frozenset(words[0] for _, words in _PHRASES)
 _EXIT_CODE_FROM = frozenset({"--exit-code-from"})  # the service of Compose whose result counts
 _SESSION_OPTIONS = frozenset({"-e", "-s", "--session", "--sessions"})
-_CHECK_TASK = compile_lazily(r"(?:\w{1,20}:)?(?:analy[sz]e|check(?=:)|ci|lint)(?::[\w-]{1,30})?")
-_TEST_TASK = compile_lazily(r"(?:test|spec|parallel:spec|parallel:test)(?::(?!prepare|db)[\w:]+)?")
+_CHECK_TASK = re.compile(r"(?:\w{1,20}:)?(?:analy[sz]e|check(?=:)|ci|lint)(?::[\w-]{1,30})?")
+_TEST_TASK = re.compile(r"(?:test|spec|parallel:spec|parallel:test)(?::(?!prepare|db)[\w:]+)?")
 _KIND_PATTERNS = {
-    "lint": compile_lazily(
+    "lint": re.compile(
         r"lint|vet|fmt|format|check-?style|typecheck|type-check|clippy|tsc|eslint|ruff|flake8|mypy|style"
         r"|analy[sz]e|ktlint|detekt|spotless"
     ),
-    "tests": compile_lazily(
+    "tests": re.compile(
         r"^(?!(?:notify|seed|upload)[:_-](?!and)|check[:_-]links?$|links?[:_-]check$)(?:.*[:_-])?"
         r"(?:tests?|verify|check|e2e|integration|unit|spec|coverage|coveralls|pytest|jest|vitest|mocha)"
         r"(?:$|[:_.-])|^test|Test$|^verify$"
     ),
-    "build": compile_lazily(
+    "build": re.compile(
         r"^(?:build|compile|package|install|assemble|bundle|publish|dist|all|bootJar|jar)(?:$|[:_-])|:build$"
     ),
 }
-_CHECKING_FILE = compile_lazily(r"^(?:check|verify)[_-](?=[\w-]+\.(?:py|[cm]?[jt]s)$)")
+_CHECKING_FILE = re.compile(r"^(?:check|verify)[_-](?=[\w-]+\.(?:py|[cm]?[jt]s)$)")
 """The verb in a name such as `verify-env.ts`, which does not indicate tests."""
-_DEPLOY_TASK = compile_lazily(r"(?:[\w:-]*:(?<!test:)(?<!build:))?(?:deploy[\w-]*|(?!pre(?:pare)?[A-Z])[a-z]\w*Deploy)")
+_DEPLOY_TASK = re.compile(r"(?:[\w:-]*:(?<!test:)(?<!build:))?(?:deploy[\w-]*|(?!pre(?:pare)?[A-Z])[a-z]\w*Deploy)")
 _MAVEN_CHECKS = frozenset({"package", "install", "verify", "deploy"})
-_MAVEN_LINTER = compile_lazily(r"(?:checkstyle|detekt|ktlint|pmd|spotbugs|spotless)[\w.:-]{0,40}:check$")
-_MAVEN_DEPLOYMENT = compile_lazily(
+_MAVEN_LINTER = re.compile(r"(?:checkstyle|detekt|ktlint|pmd|spotbugs|spotless)[\w.:-]{0,40}:check$")
+_MAVEN_DEPLOYMENT = re.compile(
     r"(?!deploy:|nexus|site:|spotless:)\w[\w-]*:(?:apply|(?:re)?deploy\w*)|-D[\w.]*[dD]eploy(?<!skipDeploy)(?:=true)?"
 )
-_IMAGE_WORD = compile_lazily(r"(?i)container|docker|image|jib|k8s")
+_IMAGE_WORD = re.compile(r"(?i)container|docker|image|jib|k8s")
 _GRADLE = frozenset({"gradle", "gradlew"})
 _GRADLE_OPTIONS = find_options("gradle")
 _GRADLE_CHECKS = frozenset({"build", "buildDependents", "buildNeeded", "check"})  # tasks that depend on `check`
-_GRADLE_COMPILES = compile_lazily(
+_GRADLE_COMPILES = re.compile(
     r"test|war|bootWar|(?:buildFat|fat|shadow|uber)Jar|dist(?:Tar|Zip)|installDist|quarkusBuild|compile(?:Java|Kotlin)"
     r"|(?:assemble|bundle)\w*(?:Debug|Release)"
 )
 _INSTALLERS = frozenset({"bun", "bundle", "composer", "dotnet", "npm", "pdm", "pipenv", "pnpm", "poetry", "yarn"})
-_GRADLE_LINTER = compile_lazily(r"(?:checkstyle|detekt|pmd|spotbugs)(?:All|Main|Test)")
-_LINTER_NAME = compile_lazily(r"(?!branch|commit|git|install|pr-?l|setup)[a-z][a-z-]{1,30}lint(?:er)?")
-_LINTER_TASK = compile_lazily(r"check|pmd|spotless|spotbugs|detekt|ktlint")
-_LINTER_PLUGIN = compile_lazily(
+_GRADLE_LINTER = re.compile(r"(?:checkstyle|detekt|pmd|spotbugs)(?:All|Main|Test)")
+_LINTER_NAME = re.compile(r"(?!branch|commit|git|install|pr-?l|setup)[a-z][a-z-]{1,30}lint(?:er)?")
+_LINTER_TASK = re.compile(r"check|pmd|spotless|spotbugs|detekt|ktlint")
+_LINTER_PLUGIN = re.compile(
     r"(?m)^(?![ \t]*//|.{0,200}apply false).{0,80}\b(?:id|plugin:)[ (]{1,3}['\"][\w.]{0,80}"
     r"(?:checkstyle|pmd|spotless|spotbugs|detekt|ktlint)['\"]|^[ \t]*(?:checkstyle|pmd)[ \t]*$"
 )
-_LINTER_OFF = compile_lazily(r"[iI]gnoreFailures\W{1,9}(?:set\()?true|[eE]nforceCheck\W{1,9}false")
-_LISTED_CHANGES = compile_lazily(r"\$\((?:gofmt |go fmt |git [^|)]{0,80}\b(?:diff|ls-files|status)\b)")
-_CLEANS_UP = compile_lazily(
+_LINTER_OFF = re.compile(r"[iI]gnoreFailures\W{1,9}(?:set\()?true|[eE]nforceCheck\W{1,9}false")
+_LISTED_CHANGES = re.compile(r"\$\((?:gofmt |go fmt |git [^|)]{0,80}\b(?:diff|ls-files|status)\b)")
+_CLEANS_UP = re.compile(
     r"(?:cd|echo|kill|popd|printf|rm|(?:docker|podman|docker[ -]compose)(?: -\S+ \S+){0,4} (?:down|logs|rm|stop))(?: |$)"
 )
 _COMPARING = frozenset({"[", "[[", "awk", "cmp", "diff", "false", "test"})

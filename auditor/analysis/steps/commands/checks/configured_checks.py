@@ -1,30 +1,30 @@
 """Note the checks that the settings of a build tool or test runner may add to its command."""
 
+import re
 from collections.abc import Mapping, Sequence
 from posixpath import join
 
 from auditor.analysis.steps.context import JobContext
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
 _SCAN = "vulnerabilities"
 _MAVEN = (
     ("pom.xml",),
     {
-        "lint": compile_lazily(r"(?:checkstyle|detekt|ktlint|pmd|spotbugs|spotless)(?:-maven)?-plugin"),
-        _SCAN: compile_lazily(r"dependency-check-maven"),
+        "lint": re.compile(r"(?:checkstyle|detekt|ktlint|pmd|spotbugs|spotless)(?:-maven)?-plugin"),
+        _SCAN: re.compile(r"dependency-check-maven"),
     },
 )
 _BUILD_SCRIPT = r'"(?:pre|post|vercel-)?build(?::azure)?" *: *"(?:[^"\\\n]|\\.){0,500}?'
 _HOST = (
     ("package.json",),
     {
-        "lint": compile_lazily(
+        "lint": re.compile(
             rf"{_BUILD_SCRIPT}(?:(?<!no-)lint|\btsc\b|type-?check)"
             rf'|\A(?=(?s:.*)"(?:eslint|typescript)" *:)(?s:.*){_BUILD_SCRIPT}next build'
         ),
-        "test": compile_lazily(rf"{_BUILD_SCRIPT}\b(?:jest|(?:p?npm|run|yarn) test|vitest)\b"),
+        "test": re.compile(rf"{_BUILD_SCRIPT}\b(?:jest|(?:p?npm|run|yarn) test|vitest)\b"),
     },
 )
 """Hosting tools run the `build` script of the package."""
@@ -32,24 +32,24 @@ _SETTINGS = {
     "dotnet": (
         ("Directory.Build.props",),
         {
-            "lint": compile_lazily(r"(?i)<(?:EnforceCodeStyleInBuild|TreatWarningsAsErrors)[^<>]{0,200}>true"),
-            _SCAN: compile_lazily(r"(?i)<TreatWarningsAsErrors[^<>]{0,200}>true|<WarningsAsErrors[^<]{0,200}NU190"),
+            "lint": re.compile(r"(?i)<(?:EnforceCodeStyleInBuild|TreatWarningsAsErrors)[^<>]{0,200}>true"),
+            _SCAN: re.compile(r"(?i)<TreatWarningsAsErrors[^<>]{0,200}>true|<WarningsAsErrors[^<]{0,200}NU190"),
         },
     ),
     "mvn": _MAVEN,
     "mvnw": _MAVEN,
     "netlify": _HOST,
-    "next": (("package.json",), {"lint": compile_lazily(r'"(?:eslint|typescript)" *:')}),
+    "next": (("package.json",), {"lint": re.compile(r'"(?:eslint|typescript)" *:')}),
     "pytest": (
         ("pyproject.toml", "pytest.ini", "setup.cfg", "tox.ini"),
-        {"lint": compile_lazily(r"--(?:black|flake8|flakes|isort|mypy|pycodestyle|pylint|ruff)\b")},
+        {"lint": re.compile(r"--(?:black|flake8|flakes|isort|mypy|pycodestyle|pylint|ruff)\b")},
     ),
     "rake": (
         ("Rakefile",),
         {
-            "lint": compile_lazily(r"(?i)lint|rubocop|standard/rake"),
-            "build": compile_lazily(r"build|compile"),
-            _SCAN: compile_lazily(r"(?i)brakeman|bundler?\W{1,2}audit"),
+            "lint": re.compile(r"(?i)lint|rubocop|standard/rake"),
+            "build": re.compile(r"build|compile"),
+            _SCAN: re.compile(r"(?i)brakeman|bundler?\W{1,2}audit"),
         },
     ),
     "swa": _HOST,

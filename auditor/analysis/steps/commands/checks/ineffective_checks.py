@@ -16,7 +16,6 @@ from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools.loading import list_words
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 from auditor.readers.text.yaml import TextError, parse
 
@@ -24,25 +23,23 @@ _LISTS = WordLists(__file__, "ineffective_checks.yaml")
 
 _NO_TESTS = _LISTS.words("options_without_tests")
 _NO_LINTERS = frozenset({"--disable-all", "--default=none", "--default none"})
-_CHOSEN = compile_lazily(r"-E.*|--enable(?:-only)?(?:=.*)?")
-_RUNS_NOTHING = compile_lazily(
+_CHOSEN = re.compile(r"-E.*|--enable(?:-only)?(?:=.*)?")
+_RUNS_NOTHING = re.compile(
     r"(?:-run|--run|-k|-t|--testPathPatterns?|--testNamePattern)[\s=]*['\"]?(?:\^\$|XXX|NONE|none|nothing)['\"]?$"
 )
-_EXCLUDES = compile_lazily(r"(?:-x|--exclude-task)[\s=]*(?:\S*:)?(?:test|check)")
-_SKIPS = compile_lazily(
-    r"(?:-?-skip[\s=]+['\"]?(?:\.|\.\*|Test|\^Test)['\"]?|-exec[\s=]+(?:/bin/)?true)$", re.IGNORECASE
-)
-_HIDES_TESTS = compile_lazily(
+_EXCLUDES = re.compile(r"(?:-x|--exclude-task)[\s=]*(?:\S*:)?(?:test|check)")
+_SKIPS = re.compile(r"(?:-?-skip[\s=]+['\"]?(?:\.|\.\*|Test|\^Test)['\"]?|-exec[\s=]+(?:/bin/)?true)$", re.IGNORECASE)
+_HIDES_TESTS = re.compile(
     r"-D(?:skipTests|maven\.test\.skip(?:\.exec)?|(?P<failures>maven\.test\.failure\.ignore))(?:=(?i:true))?"
 )
-_HIDES_LINTER = compile_lazily(
+_HIDES_LINTER = re.compile(
     r"-D(?:checkstyle|detekt|ktlint|spotless(?:\.check)?)\.(?:skip(?:=true)?|failOnViolation=false)"
 )
-_WAITS = compile_lazily(r"sonar\.qualitygate\.wait(?:[\s\"'>=:,]|value|<)*(true|false)", re.IGNORECASE)
-_OFF_IN_POM = compile_lazily(
+_WAITS = re.compile(r"sonar\.qualitygate\.wait(?:[\s\"'>=:,]|value|<)*(true|false)", re.IGNORECASE)
+_OFF_IN_POM = re.compile(
     r"<(?:skipTests|maven\.test\.skip|maven\.test\.failure\.ignore|testFailureIgnore)>\s{0,80}true\s{0,80}<"
 )
-_OFF_IN_GRADLE = compile_lazily(
+_OFF_IN_GRADLE = re.compile(
     r"(?:\btest|\(['\"]test['\"]\)|\(Test(?:::class)?(?:\.java)?\)|<Test>(?:\(\))?)\s{0,80}"
     r"\{[^{}]{0,2000}?(?:\bignoreFailures\s{0,9}=\s{0,9}true|\benabled\s{0,9}=\s{0,9}false)"
     r"|\btest\.enabled\s{0,9}=\s{0,9}false"

@@ -1,9 +1,9 @@
 """Determine from its name which checks an unread action, script or step runs."""
 
+import re
 from typing import Literal
 
 from auditor.analysis.vocabulary.words import split_words
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 Kind = Literal["lint", "tests", "build"]
@@ -16,8 +16,8 @@ _WORDS: dict[Kind, frozenset[str]] = {
     "tests": _LISTS.words("tests"),
     "build": _LISTS.words("build"),
 }
-_CONJUNCTION = compile_lazily(r"(?i)(?<![a-z])and(?![a-z])|[,&+/]")
-_DETAILS = compile_lazily(r"(?i)\(.*|\$\{\{.*| (?:for|in|on|using|with) .*|\.\w{1,3}$")
+_CONJUNCTION = re.compile(r"(?i)(?<![a-z])and(?![a-z])|[,&+/]")
+_DETAILS = re.compile(r"(?i)\(.*|\$\{\{.*| (?:for|in|on|using|with) .*|\.\w{1,3}$")
 MAX_NAME = 200
 
 

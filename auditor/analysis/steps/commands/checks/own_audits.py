@@ -1,6 +1,7 @@
 """Record the steps that run `auditor check` or `auditor audit`, with the options that decide their exit code."""
 
 import posixpath
+import re
 
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.checks.ineffective_checks import ineffective_reason
@@ -8,7 +9,6 @@ from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools.loading import find_options
 from auditor.model.facts.actions import AuditStep
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 
 _LIMITING = (
     "--allow-unknown", "--as-of", "--base", "--config", "--control", "--demo", "--evidence", "--head", "--offline",
@@ -16,9 +16,7 @@ _LIMITING = (
 )  # fmt: skip
 """Options with which the command can evaluate less, or something else."""
 _TARGET = r"github\.(?:base_ref|event\.pull_request\.base\.(?:ref|sha)|event\.merge_group\.base_(?:ref|sha))"
-_DEFAULT_BASE = compile_lazily(
-    rf"(?:origin/)?(?:\$\{{GITHUB_BASE_REF\}}|\$\{{\{{ {_TARGET}(?: \|\| {_TARGET})* \}}\}})?"
-)
+_DEFAULT_BASE = re.compile(rf"(?:origin/)?(?:\$\{{GITHUB_BASE_REF\}}|\$\{{\{{ {_TARGET}(?: \|\| {_TARGET})* \}}\}})?")
 """Matches a value of `--base` that names the target of the pull request. For other events, it can be empty."""
 
 

@@ -15,20 +15,19 @@ from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.model.place import At
 from auditor.readers.shell.state import Command
 from auditor.readers.shell.tested_output import SUCCESS
-from auditor.readers.text.regex import compile_lazily
 
 _COMPARISONS = frozenset({"!=", "-eq", "-ne", "=", "=="})
-_COUNTS_DEPLOYMENTS = compile_lazily(r"length\(services\[0\]\.deployments\)|\.deployments ?\| ?length")
-_ONE = compile_lazily("1")
-_SELECTION = compile_lazily(r"select\([^()]*\)")
-_LENIENT_FILTER = compile_lazily(r"\b(?:any|if|not|or|select)\b")
-_FILTER_VALUE = compile_lazily(r'== ?"([^"]*)"')
-_OTHER_WORK = compile_lazily(
+_COUNTS_DEPLOYMENTS = re.compile(r"length\(services\[0\]\.deployments\)|\.deployments ?\| ?length")
+_ONE = re.compile("1")
+_SELECTION = re.compile(r"select\([^()]*\)")
+_LENIENT_FILTER = re.compile(r"\b(?:any|if|not|or|select)\b")
+_FILTER_VALUE = re.compile(r'== ?"([^"]*)"')
+_OTHER_WORK = re.compile(
     r"(?i)\b(?:(?:backup|build|certificate|change-set|check|domain|env(?= )|execution|image|invalidation"
     r"|(?<!get-)job|migration|pipeline|scan|snapshot|task|test|upload|workflow)s?|runs)\b"
 )
-_HOST = compile_lazily(r"https?://[^/ ]*")
-_READS = compile_lazily(r"\b(?:describe|get|info|inspect|list|show|status|view)\b")
+_HOST = re.compile(r"https?://[^/ ]*")
+_READS = re.compile(r"\b(?:describe|get|info|inspect|list|show|status|view)\b")
 _CLIENTS_WITH_SERVICES = frozenset({"aws", "az", "gcloud"})
 
 

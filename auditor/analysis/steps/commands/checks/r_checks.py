@@ -1,17 +1,17 @@
 """Recognize R code that only checks a package."""
 
-from auditor.readers.text.regex import compile_lazily
+import re
 
 _MAX_SIZE = 2000
-_COMMENT = compile_lazily(r"(?m)^[ \t]*#.*")
-_SPACE = compile_lazily(r"\s+")
+_COMMENT = re.compile(r"(?m)^[ \t]*#.*")
+_SPACE = re.compile(r"\s+")
 _LITERAL = r'(?:"[\w./=-]*"|TRUE|FALSE|\d+)'
 _ARGUMENT = rf"(?:[\w.]+=)?(?:{_LITERAL}|c\({_LITERAL}(?:,{_LITERAL})*\))"
 _ARGUMENTS = rf"{_ARGUMENT}(?:,{_ARGUMENT})*"
-_CHECK = compile_lazily(rf"(?:options\({_ARGUMENTS}\);?)*(?:devtools::check|rcmdcheck::rcmdcheck)\(({_ARGUMENTS})\);?")
-_FAILS = compile_lazily(r'\berror_on="(?:error|note|warning)"')
+_CHECK = re.compile(rf"(?:options\({_ARGUMENTS}\);?)*(?:devtools::check|rcmdcheck::rcmdcheck)\(({_ARGUMENTS})\);?")
+_FAILS = re.compile(r'\berror_on="(?:error|note|warning)"')
 """By default, `rcmdcheck` only prints the errors."""
-_SKIPS_TESTS = compile_lazily(r"--no-(?:install|tests)|--install=")
+_SKIPS_TESTS = re.compile(r"--no-(?:install|tests)|--install=")
 
 
 def find_r_checks(code: str) -> list[str]:

@@ -6,21 +6,20 @@ from collections.abc import Iterable
 from auditor.analysis.scope.declared import matches_any
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "smoke_targets.yaml")
 
 _OTHERWISE = frozenset({"-x", "--proxy", "--resolve", "--connect-to", "--unix-socket", "--socks5", "--socks5-hostname"})
 """Options that send a request to another host than that of the URL."""
-_URL = compile_lazily(
+_URL = re.compile(
     r"^(?:[a-z]{2,5}://(?:[^/@\s]{1,200}@)?)?(\[[0-9a-f:]{2,40}\]|[a-z0-9.-]{1,253})(?::[0-9]{1,5})?(?:[/?#]|$)",
     re.IGNORECASE,
 )
-_SERVICE = compile_lazily(r"^[a-z0-9-]{1,63}\.([a-z0-9-]{1,63})\.svc(?:\.|$)")
-_OWN = compile_lazily(r"^(?:localhost|127(?:\.[0-9]{1,3}){3}|\[::1\]|0\.0\.0\.0)$")
-_HOST = compile_lazily(r"(?:https?://)?([\w-]{1,63}\.[\w.-]{1,200})(?:/|$)")
-_GITHUB_API = compile_lazily(r"(?i)^\$[{ ]*github[._](?:api|graphql)_url\b[ }]*")
+_SERVICE = re.compile(r"^[a-z0-9-]{1,63}\.([a-z0-9-]{1,63})\.svc(?:\.|$)")
+_OWN = re.compile(r"^(?:localhost|127(?:\.[0-9]{1,3}){3}|\[::1\]|0\.0\.0\.0)$")
+_HOST = re.compile(r"(?:https?://)?([\w-]{1,63}\.[\w.-]{1,200})(?:/|$)")
+_GITHUB_API = re.compile(r"(?i)^\$[{ ]*github[._](?:api|graphql)_url\b[ }]*")
 _THIRD_PARTIES = _LISTS.words("third_parties")
 _TUNNELS = _LISTS.words("tunnels")
 

@@ -1,5 +1,6 @@
 """Record requests and test scripts. They are smoke tests if they run after a deployment."""
 
+import re
 from collections.abc import Iterable
 from itertools import pairwise
 
@@ -19,47 +20,46 @@ from auditor.model.facts.actions import Smoke, UnknownCommand
 from auditor.model.place import At
 from auditor.readers.shell.state import SOMETIMES, Command
 from auditor.readers.text.references import mask_references
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 
 _REQUESTS = HTTP_CLIENTS | {"grpcurl", "grpc_health_probe", "httpie"}
-_HIDES_EXIT_CODE = compile_lazily(r"[|;\n]|(?<!&)&(?:\s|$)")
+_HIDES_EXIT_CODE = re.compile(r"[|;\n]|(?<!&)&(?:\s|$)")
 NO_FAIL = "without `--fail`, error responses count as success"
-_SENDS = compile_lazily(r"-[fgikLsSv]*(?:[dTF].*|X(?:POST|PUT|PATCH|DELETE))|--(?:data|form|json|upload-file).*")
-_POSTS = compile_lazily(r"--(?:post|body)-.*")  # options of wget
-_SERVICE_TEST = compile_lazily(
+_SENDS = re.compile(r"-[fgikLsSv]*(?:[dTF].*|X(?:POST|PUT|PATCH|DELETE))|--(?:data|form|json|upload-file).*")
+_POSTS = re.compile(r"--(?:post|body)-.*")  # options of wget
+_SERVICE_TEST = re.compile(
     r"\b(?:smoke\w*|e2e|end to end|acceptance|health(?:check|y|z)?|synthetics?|cypress|playwright|newman|k6|hurl"
     r"|(?:ping|check|test|wait for|wait on) (?:url|endpoint|site|website|http|response)|(?:url|http|site) (?:check|status))\b"
 )
 """Words that name a test of a running service."""
-_POSSIBLE_TEST = compile_lazily(
+_POSSIBLE_TEST = re.compile(
     r"\b(?:ping|verif\w+|validat\w+|check|checks|tests?|probe|sanity(?! (?:deploy|studio|graphql|build|schema))"
     r"|wait|poll|heartbeat|is active|lighthouse|lhci|monitor)\b"
 )
-_AROUND_TESTS = compile_lazily(
+_AROUND_TESTS = re.compile(
     r"\b(?:install|setup|set up|cache|upload|download|report|results?|notify|notification|slack|comment|summary|seed"
     r"|check out|checkout|login|credentials|create|delete|clean ?up|disable|enable|update|npm ci)\b"
 )
 _TEST_WORDS = STAGE_WORDS | {"api", "check", "checks", "run", "tests", "the"}
-_OTHER_REQUEST = compile_lazily(r"\b(?:ping url|purge|(?:in|re)validate|notify|sitemap|(?:clear|flush) cache)\b")
-_SUBSTITUTION = compile_lazily(r"\$\((?!git rev-parse).*\)")
-_VERSION = compile_lazily(
+_OTHER_REQUEST = re.compile(r"\b(?:ping url|purge|(?:in|re)validate|notify|sitemap|(?:clear|flush) cache)\b")
+_SUBSTITUTION = re.compile(r"\$\((?!git rev-parse).*\)")
+_VERSION = re.compile(
     r"(?i)\$[\w{( .-]{0,80}?(?:sha|version|commit|revision|build_?id|rev-parse|ref_name|tag)(?![a-z])"
 )
-_HEALTH_PATH = compile_lazily(
+_HEALTH_PATH = re.compile(
     r"(?i)/?$|[^?]*(?:health(?:checks?|[yz])?(?![a-z])"
     r"|/_?(?:alive|info|live(?:ness|z)?|login|metrics|ping|readiness|readyz?|status|up|version)"
     r"(?:\.\w+)?/?(?:\?|$))"
 )
-_ADDRESS = compile_lazily(
+_ADDRESS = re.compile(
     r"(?i)https?://|(?<![a-z])(?<!database_)(?<!db_)(?<!redis_)(?:domain|endpoint|host|ur[il])(?![a-z])"
 )
-_TARGET = compile_lazily(r"^deploy(?: (?!and\b|then\b|with\b)\w+)*")
+_TARGET = re.compile(r"^deploy(?: (?!and\b|then\b|with\b)\w+)*")
 STEP_NAME = "step name"
 """Key in `Actions.current` for the name of the running step."""
 _WITHOUT_TRAFFIC = frozenset({"--no-promote", "--no-traffic", "--skip-domain"})
 _MOVES_TRAFFIC = frozenset({"alias", "migrate", "promote", "set-traffic", "update-traffic"})
-_STAGED_ADDRESS = compile_lazily(r"[\w}](?:---|-dot-)[\w$]|status\.traffic|\$\(.*--skip-domain")
+_STAGED_ADDRESS = re.compile(r"[\w}](?:---|-dot-)[\w$]|status\.traffic|\$\(.*--skip-domain")
 
 
 def record_probe(

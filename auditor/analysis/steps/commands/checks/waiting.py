@@ -1,5 +1,7 @@
 """Determine what a command waits for after a deployment, and whether it can fail."""
 
+import re
+
 from msgspec.structs import replace
 
 from auditor.analysis.steps.commands.checks import polls
@@ -8,11 +10,10 @@ from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.options import Options
 from auditor.analysis.vocabulary.secrets import is_for_kubernetes
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 
 Waits = tuple[str, str, str]
 """Type and name of the resource that a command waits for, and why the command cannot fail."""
-_HEALTHY = compile_lazily("Healthy")
+_HEALTHY = re.compile("Healthy")
 _MAY_HAVE_ACCESS = frozenset({"cluster", "credential", STEP_NAME})
 """Keys in `Actions.current`. Only GitHub Actions has named steps, and there, any action can write the kubeconfig."""
 _NO_WATCH = "`--watch=false` checks the status once and does not wait"

@@ -1,5 +1,7 @@
 """Record the migrations that a Dockerfile adds to a build."""
 
+import re
+
 from msgspec.structs import replace
 
 from auditor.analysis.steps import options
@@ -10,13 +12,12 @@ from auditor.analysis.steps.files.workspace import join_path
 from auditor.analysis.tools.hooks.docker import dockerfiles
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
 _VALUES = ("--build-arg", "--build-secret", "--secret")
 _FILES, _TARGETS = ("--dockerfile", "--file", "-f"), ("--build-target", "--target")
 _OPTIONS = frozenset({*_VALUES, *_FILES, *_TARGETS, "--app", "--config", "--platform", "--tag", "-a", "-c", "-t"})
-_DATABASE = compile_lazily(r"(?i)(?<![a-z])(?:database|db|dsn|mysql|postgres)(?![a-z])")
-_BUILD_SECRET = compile_lazily(r" --(?:build-arg[ =]\w+=\$|(?:build-)?secret)")
+_DATABASE = re.compile(r"(?i)(?<![a-z])(?:database|db|dsn|mysql|postgres)(?![a-z])")
+_BUILD_SECRET = re.compile(r" --(?:build-arg[ =]\w+=\$|(?:build-)?secret)")
 
 
 def record_build_migrations(command: Command, context: JobContext) -> None:

@@ -1,5 +1,6 @@
 """Record migrations that run through a script of the project, a job of a cloud, or a script on a server."""
 
+import re
 import shlex
 from collections.abc import Iterable, Sequence
 
@@ -12,28 +13,27 @@ from auditor.analysis.steps.commands.migrations import local_databases, migratio
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.scripts import tasks
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
 
 _LISTS = WordLists(__file__, "migrations.yaml")
 _RUNNERS = _LISTS.words("script_runners")
-_SUFFIX = compile_lazily(r"\.(?:[cm]?[jt]s|py|rb|php|go|sh)\Z|/main\.go\Z")
-_MODULE = compile_lazily(r"(?:\w+\.)+(\w*migrat\w+)")
+_SUFFIX = re.compile(r"\.(?:[cm]?[jt]s|py|rb|php|go|sh)\Z|/main\.go\Z")
+_MODULE = re.compile(r"(?:\w+\.)+(\w*migrat\w+)")
 """The program that `python -m shop.migrate` starts."""
 _BACKWARD = frozenset({"down", "revert", "rollback", "undo"})
 """Operands that leave a script a migration, although it does not apply one."""
 _JOB_OPTIONS = frozenset({"--image", "--name", "--profile", "--project", "--region", "--task-definition", "-n"})
 _FUNCTION_OPTIONS = ("--data", "--function", "--function-name", "--payload", "-d", "-f")
 _MAX_TASK_WORDS = 500
-_DEFINES_TASK = compile_lazily(r"(?i)container_?definitions|containerapp job|register-task-definition|run jobs")
-_TASK_COMMAND = compile_lazily(r"(?i)(?<![\w /])(?:args|command|entrypoint)\b| (?:command|entrypoint) ?[:=]")
+_DEFINES_TASK = re.compile(r"(?i)container_?definitions|containerapp job|register-task-definition|run jobs")
+_TASK_COMMAND = re.compile(r"(?i)(?<![\w /])(?:args|command|entrypoint)\b| (?:command|entrypoint) ?[:=]")
 _SEARCH_TOOLS = frozenset({"ack", "ag", "ast-grep", "rg", "ugrep"})
-_COMMAND_START = compile_lazily(
+_COMMAND_START = re.compile(
     r"$|\S*[=/]|(?:bunx?|bundle|docker|env|exec|np[mx]|php|pipenv|pnpm|poetry|python3?|sudo|uvx?|yarn)\b"
     r"|(?:nice|nohup|time|timeout|xargs)\b|[a-z].* -[\w-]"
 )
-_SQL_CLIENT = compile_lazily(r"(?i)^(?!.*\.(?:[cm]?[jt]s|py|rb|sh)$).*(?:postgres|sql)")
+_SQL_CLIENT = re.compile(r"(?i)^(?!.*\.(?:[cm]?[jt]s|py|rb|sh)$).*(?:postgres|sql)")
 SENT = "`aws ssm send-command` does not wait for the script"
 _STARTED_JOB = "`az containerapp job start` does not wait for the job"
 _RESULTS = {

@@ -1,5 +1,7 @@
 """Determine whether a migration changes a database that exists only during the job."""
 
+import re
+
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.checks import smoke_targets
 from auditor.analysis.steps.context import JobContext
@@ -8,19 +10,18 @@ from auditor.analysis.vocabulary.purposes import stages_of_arguments
 from auditor.analysis.vocabulary.secrets import is_for_database
 from auditor.analysis.vocabulary.stages import mentions_production
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 
-_STARTS = compile_lazily(
+_STARTS = re.compile(
     r"(?:docker|podman)(?:[ -]compose .*\bup| run) .*(?:\bdb\b|database|mariadb|mssql|mysql|postg)"
     r"|(?:service|systemctl)(?=.* (?:re)?start\b).* (?:mariadb|mysql|postgres)|pg_ctl(?:cluster)? .*\bstart\b"
 )
-_ENGINE = compile_lazily(r"mariadb|mssql|mysql|postg")
+_ENGINE = re.compile(r"mariadb|mssql|mysql|postg")
 _CONTAINER_TOOLS = frozenset({"docker", "docker-compose", "podman"})
-_PROXY = compile_lazily(r"proxy|tunnel|bastion|socat|cloudsql|pgbouncer")
-_SETTING = compile_lazily(r"(?i)(?:^|_)DB|DATABASE|GOOSE|FLYWAY|LIQUIBASE|DSN|POSTGRES|^PG|MYSQL|JDBC")
-_ADDRESS = compile_lazily(r"(?i)(?:HOST(?:NAME)?|UR[IL]|DSN|STRING)$")
-_LOCAL_HOST = compile_lazily(r"(?:^|[@/\s=])(?:localhost|127\.0\.0\.1)(?:$|[:/\s?])")
-_MAY_SELECT_HOST = compile_lazily(r"(?i)[$@]|://|conf|host|server|(?:^| )-[hS]")
+_PROXY = re.compile(r"proxy|tunnel|bastion|socat|cloudsql|pgbouncer")
+_SETTING = re.compile(r"(?i)(?:^|_)DB|DATABASE|GOOSE|FLYWAY|LIQUIBASE|DSN|POSTGRES|^PG|MYSQL|JDBC")
+_ADDRESS = re.compile(r"(?i)(?:HOST(?:NAME)?|UR[IL]|DSN|STRING)$")
+_LOCAL_HOST = re.compile(r"(?:^|[@/\s=])(?:localhost|127\.0\.0\.1)(?:$|[:/\s?])")
+_MAY_SELECT_HOST = re.compile(r"(?i)[$@]|://|conf|host|server|(?:^| )-[hS]")
 _MODES = ("APP_ENV", "MIX_ENV", "NODE_ENV", "RACK_ENV", "RAILS_ENV")
 _LOCAL_PORTS = "local ports"
 """Key in `Actions.current`: `database` after the job has started one, `elsewhere` behind a tunnel or on a server."""

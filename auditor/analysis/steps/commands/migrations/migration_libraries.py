@@ -1,36 +1,37 @@
 """Recognize code in Python, JavaScript, TypeScript or Elixir that only applies the pending migrations with a library."""
 
+import re
+
 from auditor.analysis.steps.commands.script_summaries import Summary, read_script
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.files.workspace import Workspace
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "migrations.yaml")
 _FORWARD_CALLS = _LISTS.mapping("forward_calls")
 _NEUTRAL_CALLS = _LISTS.words("neutral_calls")
-_CONNECTS = compile_lazily(r"(?i)(?:create|get|make|open)?_?(?:client|connection|database|db|engine|pool)+")
-_OTHER_CHANGE = compile_lazily(
+_CONNECTS = re.compile(r"(?i)(?:create|get|make|open)?_?(?:client|connection|database|db|engine|pool)+")
+_OTHER_CHANGE = re.compile(
     r"argv|down(?:grade)?|drop(?:[A-Z_]\w*)?|execute|migrateDown|query|raw|(?:revert|rollback|undo)\w*|runAsCLI"
     r"|del|delete(?:From|Many)?|sync(?:hronize)?|truncate|unsafe"
 )
-_DESTRUCTIVE_SQL = compile_lazily(r"(?i)\s*(?:alter|drop|truncate) ")
+_DESTRUCTIVE_SQL = re.compile(r"(?i)\s*(?:alter|drop|truncate) ")
 _KNOWN_PACKAGES = _LISTS.words("known_packages")
-_MAY_REMOVE = compile_lazily(
+_MAY_REMOVE = re.compile(
     r"(?:clean|clear|exec|force|purge|reapply|redo|remove|rename|reset|rm|stamp|unlink|unmark|wipe|write)\w*"
     r"|alter\w*|batch|copyFile\w*|cp(?:Sync)?|delete|f?truncate\w*|file|mark_\w+|migrateTo|prepare|run|table|update\w*"
 )
-_REMOVING_SQL = compile_lazily(r"(?i)\b(?:alter|delete\s+from|drop|truncate|update)\s|\.sql$|^downgrade$")
+_REMOVING_SQL = re.compile(r"(?i)\b(?:alter|delete\s+from|drop|truncate|update)\s|\.sql$|^downgrade$")
 _MAX_SIZE = 16384
-_CALL = compile_lazily(r"([A-Z][\w.]*)\.(\w+)(?:\(\))?")
-_ELIXIR_FUNCTION = compile_lazily(r"(?m)^[ \t]*defp? (\w+)")
-_ELIXIR_COMMENT = compile_lazily(r'(?ms)^[ \t]*#(?!\{)[^\n]*|@(?:module)?doc """.*?"""')
-_WORD = compile_lazily(r"\w+")
-_HIDES_CALLS = compile_lazily(r"(?m)^[ \t]*(?:defdelegate|defmacrop?|import|use)\b|\b(?:apply|spawn\w*)\b")
-_ECTO_FORWARD = compile_lazily(r"Ecto\.Migrator\.run\([&\w.]+,(?: \w+,)? :up,")
-_ELIXIR_NEUTRAL = compile_lazily(r"(?<![\w.])(?:(?:Application|Enum|IO|Logger)\.\w+|Ecto\.Migrator\.with_repo)")
-_OTHER_CALL = compile_lazily(r"\.[a-z_(]")
+_CALL = re.compile(r"([A-Z][\w.]*)\.(\w+)(?:\(\))?")
+_ELIXIR_FUNCTION = re.compile(r"(?m)^[ \t]*defp? (\w+)")
+_ELIXIR_COMMENT = re.compile(r'(?ms)^[ \t]*#(?!\{)[^\n]*|@(?:module)?doc """.*?"""')
+_WORD = re.compile(r"\w+")
+_HIDES_CALLS = re.compile(r"(?m)^[ \t]*(?:defdelegate|defmacrop?|import|use)\b|\b(?:apply|spawn\w*)\b")
+_ECTO_FORWARD = re.compile(r"Ecto\.Migrator\.run\([&\w.]+,(?: \w+,)? :up,")
+_ELIXIR_NEUTRAL = re.compile(r"(?<![\w.])(?:(?:Application|Enum|IO|Logger)\.\w+|Ecto\.Migrator\.with_repo)")
+_OTHER_CALL = re.compile(r"\.[a-z_(]")
 
 
 def only_migrates_forward(path: str, command: Command, context: JobContext) -> bool:

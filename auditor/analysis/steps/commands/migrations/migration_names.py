@@ -1,8 +1,9 @@
 """Determine from its name whether an unread script or step applies migrations."""
 
+import re
+
 from auditor.analysis.vocabulary.purposes import names_deployment
 from auditor.analysis.vocabulary.stages import PRODUCTION_WORDS
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_text
 from auditor.readers.text.word_lists import WordLists
 
@@ -13,12 +14,12 @@ _DATABASE = _LISTS.words("database_words")
 _OTHER_WORK = _LISTS.words("other_work")
 _MIGRATE = frozenset({"migrate", "migrating", "migration", "migrations", "migrator"})
 _TOOLS = frozenset({"alembic", "flyway", "liquibase"})
-_ENDPOINT = compile_lazily(r"(?:https?://|\$).*[^/]/([\w-]+)/?(?:\?.*)?")
-_WORD = compile_lazily(r"(?i:db(?=migrat)|migrate(?=db))|[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
-_CONJUNCTION = compile_lazily(r"(?i)(?<![a-z])(?:and|then)(?![a-z])|[,&+]")
-_CONTEXT = compile_lazily(r"(?i)(?<![a-z])(?:after|before|for|post|pre)[ _-](?:the |db |database )*migrat.*")
+_ENDPOINT = re.compile(r"(?:https?://|\$).*[^/]/([\w-]+)/?(?:\?.*)?")
+_WORD = re.compile(r"(?i:db(?=migrat)|migrate(?=db))|[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
+_CONJUNCTION = re.compile(r"(?i)(?<![a-z])(?:and|then)(?![a-z])|[,&+]")
+_CONTEXT = re.compile(r"(?i)(?<![a-z])(?:after|before|for|post|pre)[ _-](?:the |db |database )*migrat.*")
 """Says only when or why a step does other work, as in "Back up before migration"."""
-_EXPRESSION = compile_lazily(r"\$\{\{.*?\}\}|\$\{?\w+")
+_EXPRESSION = re.compile(r"\$\{\{.*?\}\}|\$\{?\w+")
 
 
 @cache_by_text

@@ -2,6 +2,7 @@
 
 import json
 import posixpath
+import re
 import shlex
 from collections.abc import Iterable
 
@@ -20,7 +21,6 @@ from auditor.readers.shell.state import Command, Script
 from auditor.readers.text.dockerfile import parse_dockerfile
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _MAX_LEVELS = 5
@@ -28,10 +28,10 @@ _MAX_PACKAGES = 200
 _LISTS = WordLists(__file__, "migrations.yaml")
 _FORWARD, _NEUTRAL = _LISTS.words("forward_verbs"), _LISTS.words("neutral_programs")
 _PACKAGE_MANAGERS = frozenset({"bun", "npm", "pnpm", "yarn"})
-_COMPILED = compile_lazily(r"(?:.*/)?(?:build|dist|out)/(.+)\.([cm]?)js")
-REVERTS = compile_lazily(r"(?i)(?<![a-z])(?:down|drop|reset|revert|rollback|truncate|undo)(?![a-z])")
-_DEFAULT = compile_lazily(r"""\$\{[A-Za-z_]\w*:?[-=]["']?([\w:-]+)""")
-_DOCKERFILE = compile_lazily(r"(?i)(?:^|/)[^/]*(?:docker|container)file(?![^/]*\.(?:dockerignore|md)$)[^/]*$")
+_COMPILED = re.compile(r"(?:.*/)?(?:build|dist|out)/(.+)\.([cm]?)js")
+REVERTS = re.compile(r"(?i)(?<![a-z])(?:down|drop|reset|revert|rollback|truncate|undo)(?![a-z])")
+_DEFAULT = re.compile(r"""\$\{[A-Za-z_]\w*:?[-=]["']?([\w:-]+)""")
+_DOCKERFILE = re.compile(r"(?i)(?:^|/)[^/]*(?:docker|container)file(?![^/]*\.(?:dockerignore|md)$)[^/]*$")
 _START = ("ENTRYPOINT", "CMD")
 
 

@@ -1,6 +1,7 @@
 """Find the command that a task of Amazon ECS, Cloud Run or Azure Container Apps runs to migrate a database."""
 
 import json
+import re
 import shlex
 from collections.abc import Iterator
 
@@ -13,20 +14,19 @@ from auditor.analysis.steps.options import Options
 from auditor.analysis.tools.hooks.terraform.terraform_modules import BLOCK_START
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
 _MAX_FILES = 400
-_DEFINITION_FILE = compile_lazily(r"(?i)\.tf$|(?:migrat|task)[^/]*\.(?:json|ya?ml)$")
+_DEFINITION_FILE = re.compile(r"(?i)\.tf$|(?:migrat|task)[^/]*\.(?:json|ya?ml)$")
 _CONTAINERS = frozenset({"ContainerDefinitions", "containerDefinitions"})
-_TASK_RESOURCE = compile_lazily(
+_TASK_RESOURCE = re.compile(
     r'resource +"(?:aws_ecs_task_definition|azurerm_container_app_job|google_cloud_run_v2_job)" +"([\w-]+)"'
 )
-_ARGUMENTS = compile_lazily(r'\b(entryPoint|command|args)"?[ \t]*[=:][ \t]*(\[[^][]*\]|.*)')
-_INLINE_CONTAINER = compile_lazily(r'\bimage"?[ \t]*[=:]')
+_ARGUMENTS = re.compile(r'\b(entryPoint|command|args)"?[ \t]*[=:][ \t]*(\[[^][]*\]|.*)')
+_INLINE_CONTAINER = re.compile(r'\bimage"?[ \t]*[=:]')
 _OVERRIDES = ("--args", "--cli-input-json", "--cli-input-yaml", "--command", "--overrides", "--yaml")
-_LITERAL_NAME = compile_lazily(r"[\w:-]+")
-_LAST_COMMA = compile_lazily(r",\s*\]$")
+_LITERAL_NAME = re.compile(r"[\w:-]+")
+_LAST_COMMA = re.compile(r",\s*\]$")
 
 
 def find_direction(name: str, settings: Options, command: Command, context: JobContext) -> str | None:

@@ -13,7 +13,6 @@ from auditor.analysis.tools.loading import find_options, list_words
 from auditor.analysis.vocabulary.secrets import is_for_database
 from auditor.model.record import Remark
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "migrations.yaml")
@@ -26,23 +25,23 @@ REPORTS_ONLY = _LISTS.words("reporting_options")
 _ALIASES = {"django": "django-admin", "typeorm-ts-node-commonjs": "typeorm", "typeorm-ts-node-esm": "typeorm"}
 CLIENTS = _LISTS.words("database_clients")
 _OTHER_TOOLS = frozenset({*CLIENTS, *_ALIASES, "dotnet", "efbundle", "prisma"})
-_BACKWARD_TARGET = compile_lazily(r"-\d+|0")  # of tern
+_BACKWARD_TARGET = re.compile(r"-\d+|0")  # of tern
 _SUPABASE_HOSTED = frozenset({"db push", "migration repair"})
 _SUPABASE_LOCAL = frozenset({"db reset", "migration down", "migration up"})
 """Commands that change the local database unless an option selects another one."""
-_LIQUIBASE_BACK = compile_lazily(r"rollback(?!.*sql).*", re.IGNORECASE)
+_LIQUIBASE_BACK = re.compile(r"rollback(?!.*sql).*", re.IGNORECASE)
 _TASK_RUNNERS = frozenset({"just", "make", "npm", "pnpm", "task", "yarn"})
 _BUILD_TOOLS = _TASK_RUNNERS | {"gradle", "gradlew", "mvn", "mvnw"}
-_GOAL = compile_lazily(
+_GOAL = re.compile(
     r"(?:[\w.:-]*:)?(?P<tool>flyway|liquibase)(?:-maven-plugin(?:@[\w.-]+|:[\w.-]+)?)?:(?P<verb>\w+)"
     r"|(?:[\w:-]*:)?(?P<task>flyway|liquibase)(?P<of>[A-Z]\w*)"
 )
-_SCRIPT = compile_lazily(
+_SCRIPT = re.compile(
     r"(?:.*[:_-])?(?:migrat\w*|db|schema)[:_.-](?:.*[:_.-])?(?P<verb>down|rollback|undo|revert|reset|drop|redo|fresh)(?:[:_-].*)?",
     re.IGNORECASE,
 )
-_FILE = compile_lazily(r".*\.(?:sql|ddl)", re.IGNORECASE)
-_BACK_FILE = compile_lazily(
+_FILE = re.compile(r".*\.(?:sql|ddl)", re.IGNORECASE)
+_BACK_FILE = re.compile(
     r"(?:.*[/._-])?(?:down|undo|rollback|revert)\.sql|(?:.*/)?U\d[\d._]*__.*\.sql|(?:.*/)?(?:down|rollback|revert|undo)/.*\.sql",
     re.IGNORECASE,
 )
@@ -50,13 +49,13 @@ _GENERATED_SQL = "generated sql"
 """Key in `Actions.current` after the job has generated SQL that reverts migrations (`down`) or may do so (`unknown`)."""
 _LOCAL_DATABASE = "local database"
 """Key in `Actions.current` after the job has created a database on its own machine."""
-_STAGE = compile_lazily(r"(?:^|_)(?:ENV|ENVIRONMENT|STAGE|CONFIG|SETTINGS)(?:_|$)")
-_DDL = compile_lazily(
+_STAGE = re.compile(r"(?:^|_)(?:ENV|ENVIRONMENT|STAGE|CONFIG|SETTINGS)(?:_|$)")
+_DDL = re.compile(
     r"(?i)\b(?!CREATE\s+(?:LOGIN|ROLE|USER)\s|ALTER\s+(?:LOGIN|ROLE|USER)\s+\S+\s+(?:WITH|PASSWORD|IDENTIFIED)\b)"
     r"(?:ALTER|CREATE|DROP|TRUNCATE|RENAME)\s+\w"
 )
 """A statement that changes the schema. A new account or password does not."""
-_ACCOUNT = compile_lazily(r"(?i)\b(?:ALTER|CREATE)\s+(?:LOGIN|ROLE|USER)\s")
+_ACCOUNT = re.compile(r"(?i)\b(?:ALTER|CREATE)\s+(?:LOGIN|ROLE|USER)\s")
 
 
 def list_changes(tool: str) -> list[str]:

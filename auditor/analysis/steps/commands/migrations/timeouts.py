@@ -6,16 +6,15 @@ from urllib.parse import unquote
 
 from auditor.model.record import Remark
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 
-_ZERO = compile_lazily(
+_ZERO = re.compile(
     r"\b(?P<name>(?:ddl[_-])?lock[_-]?timeout|(?:x[_-])?statement[_-]?timeout|idle_in_transaction_session_timeout|transaction_timeout)"
     r"(?:['\"]\s*,\s*|\s*[=:]\s*|\s+TO\s+|\s+)['\"]?\s*(?:0+|-1)\s*(?:ms|s|min|m|h|us)?(?![\w.])",
     re.IGNORECASE,
 )
-_OFF = compile_lazily(r"(?:0+|-1)\s*(?:ms|s|min|m|h|us)?|off|none|disabled?|false", re.IGNORECASE)
-_LOCK = compile_lazily(r"lock_(?:wait_)?timeout", re.IGNORECASE)
-_STATEMENT = compile_lazily(r"statement_timeout|max_(?:execution|statement)_time", re.IGNORECASE)
+_OFF = re.compile(r"(?:0+|-1)\s*(?:ms|s|min|m|h|us)?|off|none|disabled?|false", re.IGNORECASE)
+_LOCK = re.compile(r"lock_(?:wait_)?timeout", re.IGNORECASE)
+_STATEMENT = re.compile(r"statement_timeout|max_(?:execution|statement)_time", re.IGNORECASE)
 _VARIABLES = ("PGOPTIONS", "GOOSE_DBSTRING", "DATABASE_URL", "FLYWAY_INIT_SQL", "FLYWAY_URL", "LIQUIBASE_COMMAND_URL")
 
 

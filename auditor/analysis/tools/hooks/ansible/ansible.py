@@ -1,5 +1,6 @@
 """Record what Ansible changes on servers."""
 
+import re
 from typing import Any
 
 from msgspec.structs import replace
@@ -17,12 +18,11 @@ from auditor.analysis.vocabulary.secrets import is_ssh_key
 from auditor.model.facts.actions import ImageSetting, Trace
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
 _SELECTIONS = ("--skip-tags", "--start-at-task", "--tags", "-t")
 _OPTIONS = frozenset({*_SELECTIONS, "--extra-vars", "--inventory", "--inventory-file", "-e", "-i"})
-_NAMES_IMAGE = compile_lazily(r"(?i)compose\b|container|digest|docker|helm|image|k8s|kube|podman")
-_ROLES_PATH = compile_lazily(r"(?m)^roles_path *= *(\S+)")
+_NAMES_IMAGE = re.compile(r"(?i)compose\b|container|digest|docker|helm|image|k8s|kube|podman")
+_ROLES_PATH = re.compile(r"(?m)^roles_path *= *(\S+)")
 _ONLY_READS = ("--check", "--list-hosts", "--list-tasks", "--syntax-check", "--version", "-C")
 
 

@@ -1,6 +1,7 @@
 """Translate an Ansible playbook into the shell commands that have the same effect on a server."""
 
 import json
+import re
 import shlex
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import takewhile
@@ -9,7 +10,6 @@ from auditor.analysis.steps.commands.nested import MAX_TEXT
 from auditor.analysis.steps.files.workspace import Workspace, join_path
 from auditor.analysis.steps.options import Options
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 from auditor.readers.text.yaml import Node, TextError, parse
 
@@ -23,17 +23,17 @@ IGNORES_FAILURE = "echo ignore_errors"
 _LISTS = WordLists(__file__, "playbooks.yaml")
 _KEYWORDS = _LISTS.words("keywords")
 _COMMANDS = _LISTS.mapping("commands")
-_EXPRESSION = compile_lazily(r"\{\{\W{0,20}(\w{0,80}).{0,300}?\}\}")
-_VARIABLE = compile_lazily(r"\{\{ ?(\w+) ?\}\}")
-_SETTING = compile_lazily(r"(?<!\S)(\w+)=(\S+)")
-_SUCCEEDS = compile_lazily(r"\w+(?:\.rc ?== ?0|\.status ?== ?200| is succe\w+)")
-_FAILS = compile_lazily(r"\w+(?:\.rc ?(?:!=|>) ?0|\.status ?!= ?200| is failed)(?: or .*)?")
-_SUCCESS_CODES = compile_lazily(r"20\d(?:, ?20\d)*")
-_PLAIN_TAG = compile_lazily(r"(?!(?:all|tagged|untagged)$)[\w.:-]+")
+_EXPRESSION = re.compile(r"\{\{\W{0,20}(\w{0,80}).{0,300}?\}\}")
+_VARIABLE = re.compile(r"\{\{ ?(\w+) ?\}\}")
+_SETTING = re.compile(r"(?<!\S)(\w+)=(\S+)")
+_SUCCEEDS = re.compile(r"\w+(?:\.rc ?== ?0|\.status ?== ?200| is succe\w+)")
+_FAILS = re.compile(r"\w+(?:\.rc ?(?:!=|>) ?0|\.status ?!= ?200| is failed)(?: or .*)?")
+_SUCCESS_CODES = re.compile(r"20\d(?:, ?20\d)*")
+_PLAIN_TAG = re.compile(r"(?!(?:all|tagged|untagged)$)[\w.:-]+")
 _GROUPS = frozenset({"block", "hosts", "import_playbook", "import_role", "import_tasks", "include"})
 """Their tasks inherit their tags."""
-_COMPOSE_FILE = compile_lazily(r"[\w.-]*compose[\w.-]*\.ya?ml")
-_CONTROL_LINE = compile_lazily(r"(?m)^ *\{%-? *(?:el|end|for|if)[^%\n]*%\} *$")
+_COMPOSE_FILE = re.compile(r"[\w.-]*compose[\w.-]*\.ya?ml")
+_CONTROL_LINE = re.compile(r"(?m)^ *\{%-? *(?:el|end|for|if)[^%\n]*%\} *$")
 _TRUE = frozenset({"true", "yes"})
 _SERVICE_STATES = {"reloaded": "reload", "restarted": "restart", "started": "start", "stopped": "stop"}
 

@@ -1,5 +1,6 @@
 """Find the images that DigitalOcean App Platform pulls according to the app specification in the repository."""
 
+import re
 from collections.abc import Iterator
 
 from msgspec.structs import replace
@@ -10,10 +11,9 @@ from auditor.analysis.steps.images.digest_access import may_look_up_digest, run_
 from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.model.facts.actions import ImageSetting, Publish, Trace
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
-_FILE = compile_lazily(r"(?:\.do/[^/]+|[^/]*(?:app|spec)[^/]*)\.ya?ml")
+_FILE = re.compile(r"(?:\.do/[^/]+|[^/]*(?:app|spec)[^/]*)\.ya?ml")
 
 
 def add_specified_images(actions: Actions, context: JobContext, publishes: list[Publish]) -> None:

@@ -1,5 +1,7 @@
 """Record the images of Amazon ECS, Lightsail and AWS CodeBuild."""
 
+import re
+
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.files import manifests
@@ -13,11 +15,10 @@ from auditor.analysis.tools.hooks.clouds import client, task_definitions
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
-from auditor.readers.text.regex import compile_lazily
 
-_PUSHED_IMAGE = compile_lazily(r'(?m)^[ \t-]*docker push "?([^\s"]+)"?[ \t]*$')
-_MAY_CHECK_IMAGE = compile_lazily(r"attest|cosign|notation|provenance|sbom|\bmake |\.sh\b")
-_CHECK_PROJECT = compile_lazily(r"(?i:(?<![a-z])(?:check(?!out)|e2e|lint|migrat|scan|test|unit))|Lint|Migrat|Test")
+_PUSHED_IMAGE = re.compile(r'(?m)^[ \t-]*docker push "?([^\s"]+)"?[ \t]*$')
+_MAY_CHECK_IMAGE = re.compile(r"attest|cosign|notation|provenance|sbom|\bmake |\.sh\b")
+_CHECK_PROJECT = re.compile(r"(?i:(?<![a-z])(?:check(?!out)|e2e|lint|migrat|scan|test|unit))|Lint|Migrat|Test")
 _REGISTERED_TASK = "registered task"
 """Key in `Actions.current` after the job has registered a task definition."""
 _OPTIONS = frozenset({"--cli-input-json", "--container-definitions", "--image", "--task-definition"})

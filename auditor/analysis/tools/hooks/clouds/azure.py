@@ -1,5 +1,6 @@
 """Record the builds and scripts of the Azure CLI."""
 
+import re
 from itertools import takewhile
 
 from msgspec.structs import replace
@@ -14,9 +15,8 @@ from auditor.analysis.tools.hooks.docker.build_inputs import find_uploaded_folde
 from auditor.analysis.tools.hooks.docker.cloud_registries import find_azure_host
 from auditor.analysis.tools.hooks.ssh.remote import ssh
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 
-_SEVERAL_COMMANDS = compile_lazily(r"[\n;&]")
+_SEVERAL_COMMANDS = re.compile(r"[\n;&]")
 _RUN_COMMAND = "az vm run-command"
 _IGNORED_RESULT = f"`{_RUN_COMMAND}` succeeds even if its script fails"
 

@@ -1,5 +1,6 @@
 """Determine whether an application of the AWS CDK builds or runs an image when it is deployed."""
 
+import re
 from collections.abc import Iterator
 
 from auditor.analysis.steps.context import JobContext, Services
@@ -8,20 +9,19 @@ from auditor.analysis.steps.images.digest_access import names_digest
 from auditor.analysis.steps.images.images import UNNAMED_IMAGE
 from auditor.analysis.tools.unread import Invocation
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
 MAX_FILES = 300
-_FOLDER = compile_lazily(r"(?i)cdk|infra|^(?:constructs|deploy\w*|iac|stacks?)$")
-_UNUSED = compile_lazily(r"(?:^|/)(?:cdk\.out|examples?|samples?|tests?)/")
+_FOLDER = re.compile(r"(?i)cdk|infra|^(?:constructs|deploy\w*|iac|stacks?)$")
+_UNUSED = re.compile(r"(?:^|/)(?:cdk\.out|examples?|samples?|tests?)/")
 _SUFFIXES = (".cs", ".go", ".java", ".js", ".py", ".ts")
-_ASSET = compile_lazily(
+_ASSET = re.compile(
     r"(?im)^[^#/*\n]{0,200}(?:DockerImageAsset|ContainerImage[._]from_?Asset|from_?Image_?Asset|from_?Asset_?Image)\("
 )
-_STORED = compile_lazily(
+_STORED = re.compile(
     r"(?im)^[^#/*\n]{0,200}\b(?:(?:ContainerImage|DockerImageCode|EcrImage|Source)[._]from_?Ecr(?:_?Repository)?"
     r"|Code[._]from_?Ecr_?Image|EcrImage)\("
 )
-_LOOKUP = compile_lazily(
+_LOOKUP = re.compile(
     r"(?i)sha256|CfnParameter|(?:image|tag)\b.{0,80}StringParameter|StringParameter[._][^;)]{0,200}(?:image|tag)"
 )
 """Code that can provide a digest in place of the tag."""

@@ -1,5 +1,6 @@
 """Record a command of a client for a cloud or hosting platform: its login, its effect and its target."""
 
+import re
 from typing import Any
 
 from msgspec.structs import replace
@@ -19,17 +20,16 @@ from auditor.analysis.tools.hooks.docker import cloud_registries
 from auditor.analysis.tools.loading import Tool, load_hook
 from auditor.analysis.tools.matching import RELEASE_TRACKS, Call, match_command, require_tool
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "client.yaml")
 _IMAGE_OPTIONS, _LOCAL = sorted(_LISTS.words("image_options")), _LISTS.words("local_commands")
 _OPTIONS = _LISTS.words("options").union(_IMAGE_OPTIONS, ["-i"])
-_OUTSIDE_JOB = compile_lazily(r"(?i)\$(?![{ ]*(?:github.workspace|runner.temp))|~|/(?!(?:tmp|workspace)\b)")
+_OUTSIDE_JOB = re.compile(r"(?i)\$(?![{ ]*(?:github.workspace|runner.temp))|~|/(?!(?:tmp|workspace)\b)")
 """On a self-hosted runner, such a folder can be served."""
-_BUCKET = compile_lazily(r"(?:gs|s3)://")
-_MAY_PROMOTE = compile_lazily(r" (?:-p|--prod\S*|--target\S*|promote|alias|redeploy)(?: |$)| \$")
-_OPTION_VALUE = compile_lazily(r"(?:--(?:alias|auth|dir|message|scope|site|token)|-[adst])[ =](?:\$\{\{.*?\}\}|\S)+")
+_BUCKET = re.compile(r"(?:gs|s3)://")
+_MAY_PROMOTE = re.compile(r" (?:-p|--prod\S*|--target\S*|promote|alias|redeploy)(?: |$)| \$")
+_OPTION_VALUE = re.compile(r"(?:--(?:alias|auth|dir|message|scope|site|token)|-[adst])[ =](?:\$\{\{.*?\}\}|\S)+")
 
 
 def record_command(command: Command, context: JobContext) -> None:

@@ -1,5 +1,7 @@
 """Determine the images that a template receives or builds, and whether a stack runs its code only on a schedule."""
 
+import re
+
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools.effects import Deployment
@@ -10,20 +12,19 @@ from auditor.model.facts.actions import ImageSetting
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.references import split_words
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
 _CODE = frozenset({"AWS::ECS::TaskDefinition", "AWS::Lambda::Function", "AWS::Serverless::Function"})
-_SUPPORTING = compile_lazily(
+_SUPPORTING = re.compile(
     r"AWS::(?:CloudWatch|IAM|KMS|SSM|SecretsManager)::\w+|AWS::(?:EC2::SecurityGroup|ECS::Cluster|Logs::LogGroup)"
     r"|AWS::Lambda::(?:EventInvokeConfig|LayerVersion)|AWS::Scheduler::ScheduleGroup"
 )
 """Resources that neither run code nor start it."""
 _SCHEDULERS = frozenset({"events.amazonaws.com", "scheduler.amazonaws.com"})
-_NAME = compile_lazily(r"\w+")
-_SAM_BUILD = compile_lazily(r"(?m)^ {1,40}Docker(?:Context|file):")
+_NAME = re.compile(r"\w+")
+_SAM_BUILD = re.compile(r"(?m)^ {1,40}Docker(?:Context|file):")
 _TEMPLATE = frozenset({"--template", "--template-body", "--template-file", "-t"})
-_PARAMETER = compile_lazily(r"ParameterKey=(\w+),ParameterValue=")
+_PARAMETER = re.compile(r"ParameterKey=(\w+),ParameterValue=")
 
 
 def describe_stack(deployment: Deployment, command: Command, context: JobContext) -> None:

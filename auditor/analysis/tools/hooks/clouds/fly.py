@@ -1,6 +1,7 @@
 """Read the app and the image of Fly.io from its options and `fly.toml`."""
 
 import posixpath
+import re
 import tomllib
 from contextlib import suppress
 
@@ -19,10 +20,9 @@ from auditor.analysis.tools.loading import find_options
 from auditor.analysis.tools.unread import CLIENT_OPTIONS, Invocation
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
-_IMAGE = compile_lazily(r"(?m)^[ \t]*image[ \t]*=")
-_APP = compile_lazily(r"""(?m)^app[ \t]*=[ \t]*["']([\w-]+)""")
+_IMAGE = re.compile(r"(?m)^[ \t]*image[ \t]*=")
+_APP = re.compile(r"""(?m)^app[ \t]*=[ \t]*["']([\w-]+)""")
 
 
 class _BuildSettings(Struct):

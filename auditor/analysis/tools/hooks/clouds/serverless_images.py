@@ -1,5 +1,6 @@
 """Return the images in a configuration of the Serverless Framework."""
 
+import re
 from itertools import filterfalse
 
 from auditor.analysis.steps import options
@@ -11,13 +12,12 @@ from auditor.analysis.tools.unread import Invocation
 from auditor.analysis.vocabulary.stages import names_production
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
 _CONFIG = frozenset({"-c", "--config"})
-_OWN_IMAGE = compile_lazily(r"[\w.-]+")  # a key of `provider.ecr.images`
-_OWN_VALUE = compile_lazily(r"\$\{self:([\w.-]+?)(?:\.\$\{.*)?\}")
-_VARIABLE = compile_lazily(r"\$\{env:(\w+)\}")
+_OWN_IMAGE = re.compile(r"[\w.-]+")  # a key of `provider.ecr.images`
+_OWN_VALUE = re.compile(r"\$\{self:([\w.-]+?)(?:\.\$\{.*)?\}")
+_VARIABLE = re.compile(r"\$\{env:(\w+)\}")
 
 
 def builds_image(deployment: Invocation, context: JobContext) -> bool:

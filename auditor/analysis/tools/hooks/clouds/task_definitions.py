@@ -1,5 +1,7 @@
 """Return the images in a task definition of Amazon ECS."""
 
+import re
+
 from auditor.analysis.steps.context import JobContext, Services
 from auditor.analysis.steps.effects.deployments import reference_setting
 from auditor.analysis.steps.files import file_text
@@ -9,16 +11,15 @@ from auditor.model.place import At
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.references import split_words
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError, parse
 
 # The assignment of an image in a program of jq, such as `.containerDefinitions[0].image = $image`.
-_ASSIGNMENT = compile_lazily(r"\.image\s*\|?=\s*(?:\$([A-Za-z_]\w*)(?!\w)|\"?([^\s\"|)]+))")
-_IMAGE_NAME = compile_lazily(r"(?i)image(?:_?(?:ref|ur[il]))?$|digest")
-_BUILD_IMAGE = compile_lazily(r"(?i)(?<![a-z])(?:base|builder|cache|ci|runner|test|tools?)(?:_|image)")
-_OFFICIAL_IMAGE = compile_lazily(r"(?!sha256:)(?:[\w./]{1,80}/library/|docker\.io/)?[\w.-]+(?::[^/@]*)?")
-_WITHOUT_TAG = compile_lazily(r"[a-z\d-]+\.[a-z\d.-]+/[a-z\d_./-]+")
-_VARIABLE = compile_lazily(r"\.image\s*\|?=\s*(?:env\.|\$ENV\.|env\[\")([A-Za-z_]\w*)")
+_ASSIGNMENT = re.compile(r"\.image\s*\|?=\s*(?:\$([A-Za-z_]\w*)(?!\w)|\"?([^\s\"|)]+))")
+_IMAGE_NAME = re.compile(r"(?i)image(?:_?(?:ref|ur[il]))?$|digest")
+_BUILD_IMAGE = re.compile(r"(?i)(?<![a-z])(?:base|builder|cache|ci|runner|test|tools?)(?:_|image)")
+_OFFICIAL_IMAGE = re.compile(r"(?!sha256:)(?:[\w./]{1,80}/library/|docker\.io/)?[\w.-]+(?::[^/@]*)?")
+_WITHOUT_TAG = re.compile(r"[a-z\d-]+\.[a-z\d.-]+/[a-z\d_./-]+")
+_VARIABLE = re.compile(r"\.image\s*\|?=\s*(?:env\.|\$ENV\.|env\[\")([A-Za-z_]\w*)")
 
 
 def find_images(path: str, command: Command, context: JobContext) -> list[ImageSetting]:

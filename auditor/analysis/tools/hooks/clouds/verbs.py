@@ -1,29 +1,30 @@
 """Determine the effect of a command from its verb, for clients with too many subcommands to list."""
 
+import re
+
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools.loading import Tool
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
-_READ_VERBS = compile_lazily(
+_READ_VERBS = re.compile(
     r"(?:describe|list|(?:batch-)?get|show|head|print)\b.*|info|status|wait|logs?|help|version|config|login|auth"
     r"|configure|sts|components|ls|account|tail|read|query|tokens?"
 )
 _NOUNS = frozenset({"account", "auth", "components", "config", "log", "login", "logs", "query", "token", "tokens"})
 """Commands that only read. After the verb of a hosting client, such a word is the name of an application."""
-_WRITE_VERBS = compile_lazily(
+_WRITE_VERBS = re.compile(
     r"deploy.*|create.*|update.*|set.*|apply|delete.*|remove.*|sync|cp|mv|rm|run.*|start.*|stop.*|restart"
     r"|put.*|publish.*|promote.*|rollback.*|register.*|replace.*|import|up|push|scale|resize|patch.*"
     r"|modify.*|execute.*|invoke.*|import.*|submit|upload.*|reboot.*|terminate.*|add.*|attach.*|detach.*"
     r"|change-.*|enable.*|disable.*|rollout|rsync|ssh|scp|send-command|purge|restage|restore.*"
 )
-_PREPARATION = compile_lazily(
+_PREPARATION = re.compile(
     r"\$|container:p|\b(?:build|builds(?! )|package|synth(?:esize)?|diff|validate|init|install|plugins?|log-?(?:in|out)"
     r"|auth|whoami|link|use|local|emulators|doctor|context|bicep|extension)\b"
 )
 """Commands of cloud clients that change nothing in the cloud. `$`: a variable, which is recorded separately."""
-_READS_DEPLOYMENT = compile_lazily(r"describe|list|list-.*|show|status|tail|validate|view|wait|what-if")
+_READS_DEPLOYMENT = re.compile(r"describe|list|list-.*|show|status|tail|validate|view|wait|what-if")
 _KEEPS_VERSION = frozenset({"restage", "restart", "run-task", "scale", "set-env", "stop"})
 
 

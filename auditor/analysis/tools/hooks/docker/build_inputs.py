@@ -1,5 +1,6 @@
 """Record what an image is built from: a remote context, base images, and the Git references in its Dockerfile."""
 
+import re
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 
@@ -16,15 +17,12 @@ from auditor.model.place import At
 from auditor.readers.shell.state import Command
 from auditor.readers.text.dockerfile import Dockerfile, parse_dockerfile
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
 MAX_ITEMS = 50
 _REMOTE = ("https://", "http://", "git://", "git@", "ssh://", "github.com/")
-_ARGUMENT = compile_lazily(r"""(?<!\S)(\w+)=["']?([^\s"']*)""")
-_VARIABLE = compile_lazily(r"\$\{(\w+)(?::?-([^${}]*))?\}|\$(\w+)")
-_REFERENCE = compile_lazily(
-    r"""(?:git\+|github:|(?<![\w/@.])github\.com/(?=\S{1,200}@))[^\s"';]+|(?<=ADD )\S+\.git\b\S*"""
-)
+_ARGUMENT = re.compile(r"""(?<!\S)(\w+)=["']?([^\s"']*)""")
+_VARIABLE = re.compile(r"\$\{(\w+)(?::?-([^${}]*))?\}|\$(\w+)")
+_REFERENCE = re.compile(r"""(?:git\+|github:|(?<![\w/@.])github\.com/(?=\S{1,200}@))[^\s"';]+|(?<=ADD )\S+\.git\b\S*""")
 
 
 def record_build_inputs(

@@ -1,5 +1,7 @@
 """Record the commands of Docker, and the tools that its containers run."""
 
+import re
+
 from msgspec.structs import replace
 
 from auditor.analysis.steps.commands import nested
@@ -10,9 +12,8 @@ from auditor.analysis.tools.hooks.docker import compose, images
 from auditor.analysis.tools.loading import is_evaluated
 from auditor.readers.shell.simple import SHELLS
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 
-_PREPARES = compile_lazily(r"(?:cd|set|(?:bun|bundle|npm|pip3?|pnpm|poetry|uv|yarn) (?:ci|install|sync))(?: |$)")
+_PREPARES = re.compile(r"(?:cd|set|(?:bun|bundle|npm|pip3?|pnpm|poetry|uv|yarn) (?:ci|install|sync))(?: |$)")
 
 
 def record_command(command: Command, context: JobContext) -> None:

@@ -1,5 +1,6 @@
 """Record the images that the clients of clouds tag or copy in a registry."""
 
+import re
 from itertools import dropwhile
 
 from auditor.analysis.steps import options
@@ -7,11 +8,10 @@ from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.images.images import record_copy
 from auditor.readers.shell.expand import removed_suffix
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _OPTIONS = WordLists(__file__, "cloud_registries.yaml").words("options")
-_SOURCE = compile_lazily(r"""image(Digest|Tag)=["']?((?:\$\{\{.{0,200}?\}\}|[^\s"')])+)""")
+_SOURCE = re.compile(r"""image(Digest|Tag)=["']?((?:\$\{\{.{0,200}?\}\}|[^\s"')])+)""")
 
 
 def record_promotion(command: Command, context: JobContext) -> None:

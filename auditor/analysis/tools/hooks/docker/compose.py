@@ -1,6 +1,7 @@
 """Determine the images that Docker Compose builds and pushes, from the Compose files of the repository."""
 
 import posixpath
+import re
 
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
@@ -10,12 +11,11 @@ from auditor.analysis.tools.loading import find_options
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
 OPTIONS = find_options("docker-compose")
 FILES = ("compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml")
-_DEFAULT_TAG = compile_lazily(r"(?<=:)\$\{(\w+):?-[\w.-]+\}$")
+_DEFAULT_TAG = re.compile(r"(?<=:)\$\{(\w+):?-[\w.-]+\}$")
 _OVERRIDES = tuple(name.replace(".", ".override.") for name in FILES)
 
 

@@ -1,5 +1,6 @@
 """Record what a container runs: a known tool, or else a command whose effect is unknown."""
 
+import re
 from collections.abc import Callable
 from typing import NamedTuple
 
@@ -12,10 +13,9 @@ from auditor.analysis.vocabulary.purposes import names_deployment
 from auditor.readers.shell.simple import SHELLS, unwrap
 from auditor.readers.shell.state import Command
 from auditor.readers.text.images import split
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
-RESTART_POLICY = compile_lazily(r"--restart[ =](?:always|unless-stopped)")
+RESTART_POLICY = re.compile(r"--restart[ =](?:always|unless-stopped)")
 RunTool = Callable[[Command, str, JobContext], bool]
 """Records a command in a container, given the name of the image or service whose entrypoint receives it. The name is ""
 if no entrypoint does. Returns False for an unknown tool."""

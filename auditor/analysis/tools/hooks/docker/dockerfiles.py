@@ -1,5 +1,6 @@
 """Record the linters and tests that a Dockerfile runs while its image is built."""
 
+import re
 from contextlib import suppress
 
 from msgspec.structs import replace
@@ -17,24 +18,21 @@ from auditor.readers.shell.state import Command, Repository, State
 from auditor.readers.shell.tree import ShellError
 from auditor.readers.text.dockerfile import Dockerfile, Instruction, Stage, parse_dockerfile
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_arguments
 
 _MAX_ITEMS = 30
 """The number of stages, and that of instructions, that are evaluated."""
-_SETTING = compile_lazily(
+_SETTING = re.compile(
     r"(?i)^(?:ARG|ENV) .*(?:skip.?tests|test\.skip|failure\.ignore)|-D(?:skipTests|maven\.test\.skip)=\W?\$"
 )
 """A variable that can turn off tests."""
-_ASSIGNMENT = compile_lazily(r"""(\w+)(?:=("[^"]*"|'[^']*'|\S*)|[ \t]+([-$"'].*))?""")
-_VARIABLE = compile_lazily(r"\$\{(\w+)[^${}]*\}|\$(\w+)")
+_ASSIGNMENT = re.compile(r"""(\w+)(?:=("[^"]*"|'[^']*'|\S*)|[ \t]+([-$"'].*))?""")
+_VARIABLE = re.compile(r"\$\{(\w+)[^${}]*\}|\$(\w+)")
 _ANY_VALUE = "${BUILD_ARGUMENT}"
 """The value of a build argument that the files do not show."""
-_CODE = compile_lazily(r"(?:\.|(?:\./)?src)/?\s")
-_MAY_CHECK = compile_lazily(r"(?i)check|clippy|flake8|gradle|lint|mvn|mypy|rspec|rubocop|ruff|test|\bvet\b")
-_FLY_OTHER_BUILD = compile_lazily(
-    r"""(?m)^[ \t]*(?:build-target|builder|image|dockerfile(?! *= *["']Dockerfile["']))\b"""
-)
+_CODE = re.compile(r"(?:\.|(?:\./)?src)/?\s")
+_MAY_CHECK = re.compile(r"(?i)check|clippy|flake8|gradle|lint|mvn|mypy|rspec|rubocop|ruff|test|\bvet\b")
+_FLY_OTHER_BUILD = re.compile(r"""(?m)^[ \t]*(?:build-target|builder|image|dockerfile(?! *= *["']Dockerfile["']))\b""")
 
 
 def record_fly_checks(command: Command, context: JobContext) -> None:

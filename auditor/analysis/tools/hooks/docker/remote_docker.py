@@ -1,5 +1,7 @@
 """Record the commands of Docker that change another machine, through `DOCKER_HOST`, a context or a forwarded socket."""
 
+import re
+
 from msgspec.structs import replace
 
 from auditor.analysis.steps import options
@@ -9,14 +11,13 @@ from auditor.analysis.tools.hooks.docker import compose
 from auditor.analysis.tools.hooks.ssh import servers
 from auditor.analysis.tools.loading import list_words
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 
 CLIENTS = frozenset({"docker", "docker-compose", "nerdctl", "podman"})
-_GLOBAL = compile_lazily(
+_GLOBAL = re.compile(
     r"(?:--(?:config|context|host|log-level|tls(?:cacert|cert|key))|-[Hcl])(=.*)?|(-D|--debug|--tls\w*)"
 )
 _OPTIONS = compose.OPTIONS | {"--description", "--docker"}
-_REMOTE = compile_lazily(r"ssh:|(?:tcp://)?\$\{\{ *secrets\.")
+_REMOTE = re.compile(r"ssh:|(?:tcp://)?\$\{\{ *secrets\.")
 _CHANGES = frozenset(list_words("docker", "changing"))
 _CONTEXT = "docker context "
 """Key in `Actions.current` for the selected context. Followed by a name, it is the key for the host of this context."""

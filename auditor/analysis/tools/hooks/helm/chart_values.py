@@ -4,23 +4,22 @@ import re
 
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.files.file_text import candidate_paths
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 MAX_TEMPLATES = 200
 MAX_TOTAL = 2 * 1024 * 1024
-_WHOLE = compile_lazily(
+_WHOLE = re.compile(
     r"toYaml\s{1,20}\.Values\s|range[^}]{0,200}\.Values\s{0,20}\}\}"
     r"|(?:index|get|dig|tpl|fromYaml|fromJson)\b|\$?\.Values\s{0,20}[|)]|\.Values\s*-?\}\}"
 )
-_IMAGE_END = compile_lazily(
+_IMAGE_END = re.compile(
     r"""(?<![\w.-])image: ++["']?+([^\n]{0,300}?)\{\{([^{}\n]{1,300})\}\}["']?[ \t\r]*(?:#.*)?$""", re.MULTILINE
 )
 """Matches an image that ends with an action: the text before the action, and the action."""
-_FORMATTED_TAG = compile_lazily(r'[- ]*printf "[^"]*:%[sv]"')
-_VALUE = compile_lazily(r"\.Values\.([\w.]+)")
-_PACKAGE = compile_lazily(r"(?:[^:]*/)?([\w-]+?)-v?(?:\d+\.|[$*])[^/]*\.tgz")
-_WORD = compile_lazily(r"[A-Za-z0-9_-]+")
+_FORMATTED_TAG = re.compile(r'[- ]*printf "[^"]*:%[sv]"')
+_VALUE = re.compile(r"\.Values\.([\w.]+)")
+_PACKAGE = re.compile(r"(?:[^:]*/)?([\w-]+?)-v?(?:\d+\.|[$*])[^/]*\.tgz")
+_WORD = re.compile(r"[A-Za-z0-9_-]+")
 
 
 def unused_value(chart: str, key: str, context: JobContext) -> str:

@@ -1,22 +1,22 @@
 """Determine whether the version in Chart.yaml selects an image, as `.Chart.AppVersion` does if no value sets a tag."""
 
 import posixpath
+import re
 from collections.abc import Iterator
 
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.files import manifests
 from auditor.analysis.tools.hooks.helm.chart_values import read_templates
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import parse
 
 MAX_CHARTS = 50
-_ACTION = compile_lazily(r"\{\{([^{}]*)\}\}")
-_IMAGE = compile_lazily(r"\bimage:[\s>|-]*(.*)")
-_DEFINITION = compile_lazily(r'\{\{-?\s*define\s+("[^"]+")')
-_ASSIGNMENT = compile_lazily(r"(\$\w+)\s*:?=([^{}]*)")
-_NAME = compile_lazily(r'\$\w+|"[\w./-]+"')
-_VERSION = compile_lazily(r"\.AppVersion|\.Chart\.Version")
-_FALLBACK = compile_lazily(
+_ACTION = re.compile(r"\{\{([^{}]*)\}\}")
+_IMAGE = re.compile(r"\bimage:[\s>|-]*(.*)")
+_DEFINITION = re.compile(r'\{\{-?\s*define\s+("[^"]+")')
+_ASSIGNMENT = re.compile(r"(\$\w+)\s*:?=([^{}]*)")
+_NAME = re.compile(r'\$\w+|"[\w./-]+"')
+_VERSION = re.compile(r"\.AppVersion|\.Chart\.Version")
+_FALLBACK = re.compile(
     r"\.Values\.([\w.]+)\s*\|\s*default \$?\.Chart\.\w+|default \$?\.Chart\.\w+ \$?\.Values\.([\w.]+)"
 )
 

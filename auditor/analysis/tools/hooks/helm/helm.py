@@ -1,6 +1,7 @@
 """Record the releases that Helm deploys."""
 
 import posixpath
+import re
 
 from msgspec import UNSET
 from msgspec.structs import replace
@@ -16,14 +17,13 @@ from auditor.analysis.tools.matching import match_words
 from auditor.model.facts.actions import Release
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
-_ARCHIVE_VERSION = compile_lazily(r"-?\*|-v?[\d$]")
+_ARCHIVE_VERSION = re.compile(r"-?\*|-v?[\d$]")
 _PACKAGED = "packaged chart "
 """Prefix of the keys in `Actions.current` for the folders of `helm package`."""
 _PULLED = "pulled chart"
 """Key in `Actions.current` after `helm pull`."""
-_VARIABLE_NAME = compile_lazily(r"([\w./-]*\w)/(?:\$\{\{[^{}]*\}\}|\$\{\w+\}|\$\w+)/?")
+_VARIABLE_NAME = re.compile(r"([\w./-]*\w)/(?:\$\{\{[^{}]*\}\}|\$\{\w+\}|\$\w+)/?")
 
 
 def record_command(command: Command, context: JobContext) -> None:

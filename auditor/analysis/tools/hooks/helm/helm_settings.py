@@ -11,15 +11,14 @@ from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.files.workspace import Workspace, join_path
 from auditor.analysis.steps.options import Options
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
 MAX_FILE = 256 * 1024
 
-_NUMBER = compile_lazily(r"[0-9]{1,3}%?")
-_DURATION = compile_lazily(r"[0-9]+|(?:[0-9.]+(?:h|ms?|s))+")
-_KEY_PART = compile_lazily(r"[^.\[\]]+")
-_LIKELY = compile_lazily(r"rollout|canary|progressive|argo|flagger|strategy|workload|controller", re.IGNORECASE)
+_NUMBER = re.compile(r"[0-9]{1,3}%?")
+_DURATION = re.compile(r"[0-9]+|(?:[0-9.]+(?:h|ms?|s))+")
+_KEY_PART = re.compile(r"[^.\[\]]+")
+_LIKELY = re.compile(r"rollout|canary|progressive|argo|flagger|strategy|workload|controller", re.IGNORECASE)
 
 
 def is_public_value(value: str) -> bool:

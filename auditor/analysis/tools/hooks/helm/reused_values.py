@@ -1,20 +1,21 @@
 """Determine whether `helm upgrade --reuse-values` only changes settings, so that the release keeps its images."""
 
+import re
+
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.files import file_text, manifests
 from auditor.analysis.steps.options import Options
 from auditor.analysis.tools.hooks.helm import chart_values, chart_versions, helm_settings
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import TextError
 
 _OTHER_SOURCES = ("--post-renderer", "--reset-values", "--set-file", "--set-json", "--set-literal", "--version")
-_IMAGE_KEY = compile_lazily(r"(?i)\$|image|tag$|digest|version|repository|registry")
-_LIST = compile_lazily(r"(?m)^\s*-|\[")
+_IMAGE_KEY = re.compile(r"(?i)\$|image|tag$|digest|version|repository|registry")
+_LIST = re.compile(r"(?m)^\s*-|\[")
 _WORKFLOWS = ".github/workflows"
-_INSTALLATION = compile_lazily(r"\bhelm (?:upgrade|install) (?:\\\n|\n *--|.)*")
-_ASSIGNED = compile_lazily(r"""[ ,="']([\w.-]+)=(?=["']?[\w$])""")
+_INSTALLATION = re.compile(r"\bhelm (?:upgrade|install) (?:\\\n|\n *--|.)*")
+_ASSIGNED = re.compile(r"""[ ,="']([\w.-]+)=(?=["']?[\w$])""")
 
 
 def keeps_images(command: Command, arguments: Options, context: JobContext, chart: str) -> bool:

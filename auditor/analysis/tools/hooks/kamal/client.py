@@ -1,5 +1,7 @@
 """Record the commands of Kamal, the image that it builds and deploys, and the migrations in its hooks."""
 
+import re
+
 from msgspec.structs import replace
 
 from auditor.analysis.steps import options
@@ -18,13 +20,12 @@ from auditor.analysis.tools.hooks.kamal import kamal_settings
 from auditor.model.facts.actions import ImageSetting, Trace
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
 _DEPLOYS = frozenset({"deploy", "redeploy", "setup"})
 _BEFORE = ("pre-connect", "pre-build", "pre-deploy", "pre-app-boot")
 _AFTER = ("post-app-boot", "post-deploy")
-_OTHER_LANGUAGE = compile_lazily(r"#!(?!.*\b(?:ba|da|z)?sh\b)")
-_MIGRATES = compile_lazily(r"(?im)^(?![ \t]*(?:echo|printf?|puts)\b)[^#\n]*(?:migrat|db:)")
+_OTHER_LANGUAGE = re.compile(r"#!(?!.*\b(?:ba|da|z)?sh\b)")
+_MIGRATES = re.compile(r"(?im)^(?![ \t]*(?:echo|printf?|puts)\b)[^#\n]*(?:migrat|db:)")
 
 
 def record_command(command: Command, context: JobContext) -> None:

@@ -1,23 +1,24 @@
 """Read the configuration of Kamal, which is YAML with the tags of ERB."""
 
+import re
+
 from msgspec import Struct
 
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
 OPTIONS = frozenset({"--config-file", "--destination", "--version", "-c", "-d"})
 _COMPUTED = "$ERB"
 """Replaces the tags that print a value."""
-_TAG = compile_lazily(r"(?s)<%([=#]?)(?>[^%]++|%(?!>))*+(?:%>|\Z)")
+_TAG = re.compile(r"(?s)<%([=#]?)(?>[^%]++|%(?!>))*+(?:%>|\Z)")
 _STATEMENT = "$STATEMENT"
 """Replaces the other tags. A value that contains one is computed."""
-_STATEMENT_LINE = compile_lazily(r"(?m)^(?:[ \t]*\$STATEMENT)+")
-_COMPUTED_LINE = compile_lazily(r"(?m)^[ \t]*\$ERB[ \t]*$")
-_ALTERNATIVE = compile_lazily(r"(?s)<%-?\s*(?:else|elsif|when)\b.*?(?:<%-?\s*end\b|\Z)")
-_NAME = compile_lazily(r"(?m)^([ \t]*(?:image|server):).*")
+_STATEMENT_LINE = re.compile(r"(?m)^(?:[ \t]*\$STATEMENT)+")
+_COMPUTED_LINE = re.compile(r"(?m)^[ \t]*\$ERB[ \t]*$")
+_ALTERNATIVE = re.compile(r"(?s)<%-?\s*(?:else|elsif|when)\b.*?(?:<%-?\s*end\b|\Z)")
+_NAME = re.compile(r"(?m)^([ \t]*(?:image|server):).*")
 
 
 class Settings(Struct, frozen=True):

@@ -1,5 +1,6 @@
 """Record the effects of kubectl, Argo Rollouts, kustomize, Argo CD, Flux and helmfile."""
 
+import re
 from collections.abc import Iterator
 from itertools import pairwise
 from typing import Any, NamedTuple
@@ -34,7 +35,6 @@ from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
 from auditor.readers.text.references import mask_references, split_words
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "cluster.yaml")
@@ -45,7 +45,7 @@ _ARGOCD = require_program("argocd").options
 _KUBECTL_READS = _LISTS.words("kubectl_reads")
 _WITHOUT_PODS = _LISTS.words("resources_without_pods")
 _TASKS = frozenset({"cj", "cronjob", "cronjobs", "job", "jobs"})
-_MATCHED_TEXT = compile_lazily(r"\\\d")  # in the replacement of `sed`
+_MATCHED_TEXT = re.compile(r"\\\d")  # in the replacement of `sed`
 _KUBECTL_LOCAL = _LISTS.words("kubectl_local")
 _READING_VERBS = _LISTS.words("reading_verbs")
 

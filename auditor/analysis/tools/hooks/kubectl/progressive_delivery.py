@@ -1,12 +1,13 @@
 """Determine whether a repository may use Argo Rollouts or Flagger, for which `kubectl rollout status` does not wait."""
 
+import re
+
 from auditor.analysis.steps.files.workspace import MAX_SETTINGS, Workspace
 from auditor.readers.folders import walk
 from auditor.readers.text import files
-from auditor.readers.text.regex import compile_lazily
 
 MAX_FILES = 5000
-_KIND = compile_lazily(rb"""kind["']?:[^\n]{0,200}\b(?:Rollout|Canary)\b""")
+_KIND = re.compile(rb"""kind["']?:[^\n]{0,200}\b(?:Rollout|Canary)\b""")
 
 
 def may_have_rollouts(workspace: Workspace) -> bool:

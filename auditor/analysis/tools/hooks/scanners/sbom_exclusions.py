@@ -4,12 +4,12 @@ Sources: cdxgen's documentation ("Advanced usage", filtering), Syft's documentat
 "Excluding file paths", "Configuration"), Trivy's ("Filtering", "SBOM").
 """
 
+import re
 from collections.abc import Callable, Mapping
 
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.options import Options
 from auditor.analysis.tools.hooks.scanners.scan_exclusions import TRIVY_SETTINGS, Settings, settings_file
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 Variable = Callable[[str], str]
@@ -17,7 +17,7 @@ _SYFT = {"base": ("default-catalogers", "catalogers")}
 _FLAGS = {"base": ("--override-default-catalogers", "--catalogers")}
 CDXGEN = ("--exclude", "--exclude-regex", "--exclude-type", "--filter", "--only")
 _EVERY = frozenset({"all", "image", "package", "file"})
-_NO_PACKAGES = compile_lazily(r"^(?:\.|\*\*|\*)?/(?:proc|sys|dev|run|tmp)(?:/|$)")
+_NO_PACKAGES = re.compile(r"^(?:\.|\*\*|\*)?/(?:proc|sys|dev|run|tmp)(?:/|$)")
 """Folders in which images have no installed packages."""
 
 

@@ -16,7 +16,6 @@ from auditor.analysis.steps.files.workspace import join_path
 from auditor.model.facts.actions import ScanCause
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.word_lists import WordLists
 from auditor.readers.text.yaml import Node, TextError, parse
 from auditor.words import clip
@@ -24,16 +23,16 @@ from auditor.words import clip
 _LISTS = WordLists(__file__, "scan_exclusions.yaml")
 
 _WHOLE = _LISTS.words("all_files")
-_IGNORES_ALL = compile_lazily(
+_IGNORES_ALL = re.compile(
     r"^[ \t]*(?:default[ \t]+ignore[ \t]*:?=[ \t]*true\b|ignore[ \t]*:?=[ \t]*true[ \t]*$"
     r"|ignore[ \t]*(?:if[ \t]*)?(?:\{\s{0,40}true\s{0,40}\}|true\b))",
     re.MULTILINE,
 )
-_ANCHORS = compile_lazily(r"\(\?[a-zA-Z]{1,6}\)|\(\?:|[\^$()]")
+_ANCHORS = re.compile(r"\(\?[a-zA-Z]{1,6}\)|\(\?:|[\^$()]")
 _ANYTHING = _LISTS.words("any_text")
 _ECOSYSTEMS = _LISTS.mapping("ecosystems")
 TRIVY_SETTINGS = {name: tuple(paths.split()) for name, paths in _LISTS.mapping("trivy_settings").items()}
-_WORKDIR = compile_lazily(r"^[ \t]*WORKDIR[ \t]+(\S{1,200})", re.IGNORECASE | re.MULTILINE)
+_WORKDIR = re.compile(r"^[ \t]*WORKDIR[ \t]+(\S{1,200})", re.IGNORECASE | re.MULTILINE)
 
 
 def matches_all_files(pattern: str, context: JobContext) -> bool:

@@ -1,5 +1,6 @@
 """Recognize scripts that only read the state of a server, and determine whether they require a healthy service."""
 
+import re
 from itertools import dropwhile
 
 from msgspec.structs import replace
@@ -10,9 +11,8 @@ from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools.hooks.ssh import server_checks
 from auditor.analysis.vocabulary.purposes import names_deployment
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 
-_READS_STATE = compile_lazily(
+_READS_STATE = re.compile(
     r"(?:df|du|free|journalctl(?!.* --(?:rotate|vacuum))|lsof|netstat|nginx -t|pgrep|ps|ss|tail|uptime|nc -\w*z\w*"
     r"|(?:docker|podman|docker[ -]compose)(?: -\S+ \S+){0,4}(?: container| image| service| stack)?"
     r" (?:images|inspect|logs|ls|ps|services|stats|top)"
@@ -20,28 +20,28 @@ _READS_STATE = compile_lazily(
     r"|(?:helm|kubectl)(?: -[^ =]+[ =]\S+){0,4} (?:describe|get|history|list|logs|rollout status|status|top)"
     r"|dokku (?:logs|[\w-]+:(?:exists|list|report|show))|docker (?:info|system df|version)|service \S+ status)(?: |$)"
 )
-_HELPERS = compile_lazily(
+_HELPERS = re.compile(
     r"(?:\[\[?|\(\(|:|break|cat|cd|continue|cut|date|echo|expr|false|grep|head|hostname|jq|let|ls|printf|pwd|seq|sleep"
     r"|basename|column|dirname|id|nproc|numfmt|realpath|uname|uniq(?: -\w+)*$|which"
     r"|awk \{ ?print [^(>|]*$|sort(?!.* -\w*-?o)|test|tr|true|wc|whoami)(?: |$)"
 )
-_READS_FILES = compile_lazily(
+_READS_FILES = re.compile(
     r"(?:find|ls|md5sum|readlink|sha\d+sum|stat|git (?:log|rev-parse|status)|(?:\[\[?|test)(?: !)? -[Ldefs])(?: |$)"
 )
 _FIND_ACTIONS = ("-delete", "-exec", "-fls", "-fprint", "-ok")
-_PRUNES_IMAGES = compile_lazily(r"(?:docker|podman) image prune(?: |$)")
-_URL_PATH = compile_lazily(r"^(?:https?://[^/]+|localhost[^/]*|[\d.]+:\d+)(/.*|$)")
-_COMPONENT = compile_lazily(r"(?<=[^/])/(?:all|api|app|cache|database|db|details|full|queues?|redis|workers?)/?$")
+_PRUNES_IMAGES = re.compile(r"(?:docker|podman) image prune(?: |$)")
+_URL_PATH = re.compile(r"^(?:https?://[^/]+|localhost[^/]*|[\d.]+:\d+)(/.*|$)")
+_COMPONENT = re.compile(r"(?<=[^/])/(?:all|api|app|cache|database|db|details|full|queues?|redis|workers?)/?$")
 """The part of a service after the path of a health check, as in `/status/db`."""
-_WITHOUT_FILE = compile_lazily(r"--spider|O ?(?:-|/dev/null)")
-_SETTINGS = compile_lazily(r"^/etc/|\.(?:conf|env|service|sh)$")
-_HEALTH = compile_lazily(r"\.Health\b")
-_LISTS_APPLICATION = compile_lazily(
+_WITHOUT_FILE = re.compile(r"--spider|O ?(?:-|/dev/null)")
+_SETTINGS = re.compile(r"^/etc/|\.(?:conf|env|service|sh)$")
+_HEALTH = re.compile(r"\.Health\b")
+_LISTS_APPLICATION = re.compile(
     r"docker[ -]compose(?: -\S+ \S+){0,4} ps (?:api|app|backend|frontend|server|web)(?: --format \S+)?"
 )
-_IS_LISTED_HEALTHY = compile_lazily(r"(?:-[Fiq]+ )*\(healthy\)")
-_IS_ACTIVE = compile_lazily(r"= active\b")
-_IS_HEALTHY = compile_lazily(r"""(?:= |-\w*[wx]\w* |\^)["']*healthy\b""")
+_IS_LISTED_HEALTHY = re.compile(r"(?:-[Fiq]+ )*\(healthy\)")
+_IS_ACTIVE = re.compile(r"= active\b")
+_IS_HEALTHY = re.compile(r"""(?:= |-\w*[wx]\w* |\^)["']*healthy\b""")
 
 
 def reads_state(command: str) -> bool:

@@ -1,5 +1,6 @@
 """Record the changes that ssh, scp, sftp and rsync make on other machines."""
 
+import re
 from typing import Any
 
 from msgspec.structs import replace
@@ -12,11 +13,10 @@ from auditor.analysis.tools.hooks.ssh import dokku, server_files, servers
 from auditor.analysis.vocabulary.secrets import is_ssh_key
 from auditor.readers.shell.state import Command
 from auditor.readers.text.references import is_reference, mask_references
-from auditor.readers.text.regex import compile_lazily
 
-_HOST = compile_lazily(r"[^/:\s]+@[^/:\s]+:|[A-Za-z0-9._${}-]+:(?!//)|(?:scp|rsync)://")
-_STORED = compile_lazily(r"\$\{\{ *(?:secrets|vars)\.")
-_LOCAL_FOLDER = compile_lazily(r"(?i)te?mp(?!l)|workspace|\$\{?(?:HOME|PWD)\b|cache")
+_HOST = re.compile(r"[^/:\s]+@[^/:\s]+:|[A-Za-z0-9._${}-]+:(?!//)|(?:scp|rsync)://")
+_STORED = re.compile(r"\$\{\{ *(?:secrets|vars)\.")
+_LOCAL_FOLDER = re.compile(r"(?i)te?mp(?!l)|workspace|\$\{?(?:HOME|PWD)\b|cache")
 
 
 def ssh(

@@ -1,5 +1,6 @@
 """Determine how a script on a server tests the version that it has started."""
 
+import re
 from collections.abc import Container, Iterable
 
 from msgspec.structs import replace
@@ -13,17 +14,16 @@ from auditor.analysis.tools.hooks.ssh import server_effects
 from auditor.analysis.vocabulary.purposes import names_deployment
 from auditor.analysis.vocabulary.stages import names_production, names_stage
 from auditor.readers.shell.state import Command
-from auditor.readers.text.regex import compile_lazily
 
-_SLOT = compile_lazily(r"(?i)(?<![a-z])(?:blue|green)(?![a-z])")
+_SLOT = re.compile(r"(?i)(?<![a-z])(?:blue|green)(?![a-z])")
 _EDITORS = frozenset({"cp", "install", "ln", "mv", "sed", "tee"})
-_OWN_PROGRAM = compile_lazily(r"(?!.*(?:bin/|artisan|gradlew|mvnw))[.~]?/(?:\S*/)?[\w-]+")
-_PROGRAM_NAME = compile_lazily(r"(?!(?:make|nginx|reboot)$)[\w-]+")
-_STATE_FILE = compile_lazily(
+_OWN_PROGRAM = re.compile(r"(?!.*(?:bin/|artisan|gradlew|mvnw))[.~]?/(?:\S*/)?[\w-]+")
+_PROGRAM_NAME = re.compile(r"(?!(?:make|nginx|reboot)$)[\w-]+")
+_STATE_FILE = re.compile(
     r"(?i)\.(?:log|state)$|(?:^|/)\.?(?:\w+[_-])?(?:deployed|deployment|revision|sha|slot|state|tag)(?:\.env)?$"
 )
 _MAX_CHECKS = 50
-_OTHER_SCRIPT = compile_lazily(
+_OTHER_SCRIPT = re.compile(
     r"(?i)(?!.*[_-](?:and|no|skip|with|without)[_-])(?:(?:before|pre|prepare)[_-]?deploy|.*(?:backup|cleanup|notify))"
 )
 """Scripts that only accompany a deployment."""

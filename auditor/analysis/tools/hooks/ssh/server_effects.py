@@ -1,5 +1,6 @@
 """Determine whether commands on a server start, expose or restore a version of the application."""
 
+import re
 from collections.abc import Collection
 from itertools import takewhile
 
@@ -7,10 +8,9 @@ from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.nested import skip_options
 from auditor.analysis.tools.hooks.docker import compose
 from auditor.readers.shell.state import BACKGROUND, IN_TRAP, Command
-from auditor.readers.text.regex import compile_lazily
 
 CONTAINER_TOOLS = frozenset({"docker", "docker-compose", "podman"})
-WRITES_FILES = compile_lazily(
+WRITES_FILES = re.compile(
     r"(?:\[\[?|:|apt(?:-get)?|asdf|awk|cat|cd|chgrp|chmod|chown|cp|date|echo|export|false|find|git|grep|gzip|head|hugo|ln"
     r"|ls|mise|mkdir|mv|nvm|printf|pwd|rm|rsync|sed|set|sleep|tail|tar|tee|test|touch|true|unzip|whoami|xargs(?: -\S+)* rm"
     r"|7z|bzip2|gunzip|install|mktemp|realpath|restorecon|rmdir|setfacl|sha256sum|stat|unlink|xz|zip|zstd"
@@ -23,48 +23,48 @@ WRITES_FILES = compile_lazily(
 )
 SERVICE_MANAGERS = frozenset({"pm2", "service", "supervisorctl", "systemctl"})
 _STARTS = frozenset({"reload", "reload-or-restart", "restart", "start", "startOrReload", "startOrRestart"})
-_BACKING_SERVICE = compile_lazily(
+_BACKING_SERVICE = re.compile(
     r"(?:\w{1,40}[-_])?(?:database|db|mariadb|memcached|migrate|migrations?|mongo(?:db?)?|mysqld?|postgres(?:ql)?"
     r"|rabbitmq|redis|valkey)(?:-server)?(?:\.service)?"
 )
-_PROXY = compile_lazily(r"(?:caddy|haproxy|nginx|traefik)(?:\.service)?")
+_PROXY = re.compile(r"(?:caddy|haproxy|nginx|traefik)(?:\.service)?")
 _DOCKER = (
     r"(?:docker|podman|docker[ -]compose)(?: -\S+ \S+){0,4}(?: (?:builder|container|image|network|system|volume))?"
 )
-_STARTS_NOTHING = compile_lazily(
+_STARTS_NOTHING = re.compile(
     r"(?:\[\[?|\(\(|:|awk|basename|break|cat|cd|continue|curl|cut|date|df|dirname|du|echo|expr|false|free|grep|head|hostname"
     r"|journalctl|jq|let|logger|ls|lsof|netstat|pgrep|pidof|printf|ps|pwd|readlink|seq|sleep|sort|ss|tail|test|tr|true|uniq|wc|wget"
     r"|git (?:describe|diff|log|rev-parse|show|status)|(?:pm2|supervisorctl|systemctl)(?: --\S+){0,3}"
     r" (?:describe|is-active|list|logs|ls|save|show|status)"
     rf"|{_DOCKER} (?:df|images|inspect|logout|logs|ls|port|prune|ps|rmi|stats))(?: |$)"
 )
-_STOPS = compile_lazily(
+_STOPS = re.compile(
     rf"(?:{_DOCKER} (?:down|kill|rm|stop)|(?:pm2|supervisorctl|systemctl) (?:delete|stop)|p?kill)(?: |$)"
 )
-_TIDIES = compile_lazily(
+_TIDIES = re.compile(
     r"(?:chmod|chown|find|git tag|mkdir|mktemp|rm|rmdir|stat|tee|unlink|uptime|(?:docker|podman) (?:rename|tag)"
     r"|systemctl (?:daemon-reload|enable(?!.* (?:--now|\$))))(?: |$)|(?:.* )?nginx -t$"
 )
-_RELOADS_PROXY = compile_lazily(
+_RELOADS_PROXY = re.compile(
     r"(?:.* )?(?:caddy|haproxy|nginx) (?:-s )?(?:reload|restart)\b|.* (?:reload|restart|up -d) (?:caddy|haproxy|nginx)(?:\.service)?$"
 )
-_ROLLOUT = compile_lazily(
+_ROLLOUT = re.compile(
     r"(?!.* (?:--dry-run|--help|--rollback|-h)(?![\w-]))(?:docker (?:rollout|service update|stack deploy)"
     r"|helm .*\b(?:install|upgrade)|kubectl(?: -[^ =]+[ =]\S+){0,4} (?:apply|rollout restart|set image))\b"
 )
-_RUNTIME = compile_lazily(r"dotnet|gunicorn|java|node|npm|python[\d.]*|uvicorn|yarn")
-_ROLLS_BACK = compile_lazily(
+_RUNTIME = re.compile(r"dotnet|gunicorn|java|node|npm|python[\d.]*|uvicorn|yarn")
+_ROLLS_BACK = re.compile(
     r"(?!.* --dry-run)(?:docker service (?:rollback|update .*--rollback(?!-))|helm rollback|kubectl .*rollout undo)"
 )
-_PREVIOUS = compile_lazily(
+_PREVIOUS = re.compile(
     r"(?i)(?<![a-z])(?:backups?|bak|last|old|prev|previous|rollback)(?![a-z])|HEAD(?:[~^]|@\{1)|ORIG_HEAD"
     r"|event\.before"
 )
-_SAVED = compile_lazily(r"\$\((?:docker inspect|git rev-parse(?: --short)? HEAD\)|readlink)")
-_LOOKED_UP = compile_lazily(r"\$\(|HEAD|event\.before|outputs\.")
-_PREVIOUS_SERVICE = compile_lazily(r"[$/.]|[-_](?:old|prev|previous)$")
-_LOOPBACK = compile_lazily(r"\b(?:localhost|127\.0\.0\.1):(?!80\b|443\b)")
-_NO_CODE = compile_lazily(r"(?i)\.(?:db|dump|log|sql|sqlite3?)\b|/logs?\b")
+_SAVED = re.compile(r"\$\((?:docker inspect|git rev-parse(?: --short)? HEAD\)|readlink)")
+_LOOKED_UP = re.compile(r"\$\(|HEAD|event\.before|outputs\.")
+_PREVIOUS_SERVICE = re.compile(r"[$/.]|[-_](?:old|prev|previous)$")
+_LOOPBACK = re.compile(r"\b(?:localhost|127\.0\.0\.1):(?!80\b|443\b)")
+_NO_CODE = re.compile(r"(?i)\.(?:db|dump|log|sql|sqlite3?)\b|/logs?\b")
 
 
 def _join(command: Command) -> str:

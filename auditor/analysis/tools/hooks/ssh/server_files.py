@@ -1,6 +1,7 @@
 """Find the scripts of the repository on a server, from the copies of a job and the clones that a script updates."""
 
 import posixpath
+import re
 from collections.abc import Iterable, Mapping
 from fnmatch import fnmatchcase
 
@@ -12,15 +13,14 @@ from auditor.model.ids import repository_of
 from auditor.model.place import At
 from auditor.readers.shell.state import Command, Script
 from auditor.readers.text.references import mask_references
-from auditor.readers.text.regex import compile_lazily
 
 _UNCERTAIN = list_words("rsync", "selecting")
 """Options with which the paths do not show what is copied."""
 _GIT_OPTIONS = frozenset({"--branch", "--depth", "-C", "-b", "-c"})
-_HOME = compile_lazily(r"(?:\$HOME|\$\{HOME\}|/home/[^/]+)(?=/|$)")
-_UPDATES_CLONE = compile_lazily(r"\bgit (?:-C \S+ )?(?:checkout|pull|reset)\b")
-_FULL_PATH = compile_lazily(r"(?:~|\$HOME|\$\{HOME\})?/[\w./-]+")
-_OWN_COMMIT = compile_lazily(r"^(?:HEAD|\$\{GITHUB_SHA\}|\$\{\{ ?github\.sha ?\}\}):")
+_HOME = re.compile(r"(?:\$HOME|\$\{HOME\}|/home/[^/]+)(?=/|$)")
+_UPDATES_CLONE = re.compile(r"\bgit (?:-C \S+ )?(?:checkout|pull|reset)\b")
+_FULL_PATH = re.compile(r"(?:~|\$HOME|\$\{HOME\})?/[\w./-]+")
+_OWN_COMMIT = re.compile(r"^(?:HEAD|\$\{GITHUB_SHA\}|\$\{\{ ?github\.sha ?\}\}):")
 _MAX_COPIES = 100
 
 

@@ -13,14 +13,13 @@ from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
 from auditor.readers.text.references import mask_references
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, TextError, parse
 
 _MAX_DEPTH = 10
-_PULL = compile_lazily(r"(?:docker|podman)(?: image)? pull ")
-_OTHER_IMAGE = compile_lazily(r"(?i)digest|sha256:|^(?:docker|podman).* (?:--)?build(?: |$)")
-_DIGEST = compile_lazily(r"(?i)digest|sha256:|@\$")
-_VARIABLE = compile_lazily(r"\$(?:\{(\w+)(?::?[-?][^{}]*)?\}|(\w+))")
+_PULL = re.compile(r"(?:docker|podman)(?: image)? pull ")
+_OTHER_IMAGE = re.compile(r"(?i)digest|sha256:|^(?:docker|podman).* (?:--)?build(?: |$)")
+_DIGEST = re.compile(r"(?i)digest|sha256:|@\$")
+_VARIABLE = re.compile(r"\$(?:\{(\w+)(?::?[-?][^{}]*)?\}|(\w+))")
 
 
 def find_images(

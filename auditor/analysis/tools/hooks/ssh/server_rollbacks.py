@@ -1,5 +1,6 @@
 """Find rollbacks on servers, and those that may leave the broken version in production."""
 
+import re
 from collections.abc import Collection, Iterable, Iterator
 
 from msgspec import UNSET
@@ -9,11 +10,10 @@ from auditor.analysis.steps.context import Actions, Clues
 from auditor.analysis.tools.hooks.ssh import server_effects as effects
 from auditor.model.facts.actions import Touch
 from auditor.model.place import At
-from auditor.readers.text.regex import compile_lazily
 
 _COPIES = frozenset({"cp", "rsync", "scp", "sync"})
 _DRY_RUN = frozenset({"--dry-run", "--dryrun", "-n"})
-_FIXED_HOST = compile_lazily(r"[\w.-]+|\$\{\{ (?:secrets|vars)\.\w+ \}\}")
+_FIXED_HOST = re.compile(r"[\w.-]+|\$\{\{ (?:secrets|vars)\.\w+ \}\}")
 
 
 def mark_doubtful_rollbacks(jobs: Collection[Actions]) -> None:

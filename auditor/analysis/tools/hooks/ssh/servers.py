@@ -1,5 +1,6 @@
 """Determine whether the commands that run on a server over SSH deploy a new version, and with which images."""
 
+import re
 from collections.abc import Callable, Container, Iterable, Sequence
 from itertools import dropwhile, islice, takewhile
 from typing import Any, Literal
@@ -34,31 +35,30 @@ from auditor.model.place import At
 from auditor.readers.shell.state import BACKGROUND, UNCHECKED, Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
-from auditor.readers.text.regex import compile_lazily
 
-_BUILDS = compile_lazily(r"docker[ -]compose(?: -\S+ \S+)* build(?: -\S+)*$")
-_GETS_IMAGE = compile_lazily(r"(?:docker|podman)(?: image|[ -]compose(?: -\S+ \S+)*)? (load|pull)(?: |$)")
-_LISTS_CONTAINERS = compile_lazily(r"(?:docker|podman|docker[ -]compose)(?: -\S+ \S+){0,4} ps(?: |$)")
-_RESTARTS = compile_lazily(
+_BUILDS = re.compile(r"docker[ -]compose(?: -\S+ \S+)* build(?: -\S+)*$")
+_GETS_IMAGE = re.compile(r"(?:docker|podman)(?: image|[ -]compose(?: -\S+ \S+)*)? (load|pull)(?: |$)")
+_LISTS_CONTAINERS = re.compile(r"(?:docker|podman|docker[ -]compose)(?: -\S+ \S+){0,4} ps(?: |$)")
+_RESTARTS = re.compile(
     r"(?:(?:xargs(?: -\S+)* )?kill|killall|nginx|pkill|fuser -k|php\S* artisan \w+:(?:reload|restart|terminate)"
     r"|(?:apache2?ctl|caddy|forever|passenger-config|/etc/init\.d/\S+|rc-service \S+) (?:graceful|reload|restart\S*|start|stop\S*)"
     r"|screen(?: -S \S+)? -(?:d\w*|X)|tmux (?:kill-\w+|new(?:-session)?|send-keys))(?: |$)"
 )
 """Commands that stop or start a process, and return without testing it."""
 _NEVER_WAITS = frozenset({"chmod", "chown", "cp", "echo", "git", "ln", "mkdir", "mv", "printf", "rm", "sleep", "touch"})
-_STATE = compile_lazily(r"(?i)\b(?:is-active|status|(?<!network )(?<!volume )inspect|health\w*|nc|wait\w*)\b|--wait")
+_STATE = re.compile(r"(?i)\b(?:is-active|status|(?<!network )(?<!volume )inspect|health\w*|nc|wait\w*)\b|--wait")
 _RECIPES = {
     "cap": ("config/deploy.rb", ("config/deploy", "lib/capistrano")),
     **dict.fromkeys(("dep", "deployphp/action"), ("deploy.php", ("deploy",))),
 }
 """Program or action -> its main file, and the folders with further tasks."""
-_WAITING_RECIPE = compile_lazily(
+_WAITING_RECIPE = re.compile(
     r"(?i)\b(?:(?:curl|wget)(?!.*(?:POST|Authorization|/download/))|health|smoke|wait(?!: \d)"
     r"|Net::HTTP|fetch\(['\"]?(?:http|\$|\{))|\.sh\b"
 )
 _PM2_FILES = ("ecosystem.config.cjs", "ecosystem.config.js", "ecosystem.json", "pm2.config.js", "pm2.json")
-_WATCHES_FILES = compile_lazily(r"""(?m)^[ \t]*"?watch"? *: *(?:true|(?:\[\s*)?["'])""")
-_PAUSE = compile_lazily(r"sleep|\b(?:loop|retry|times|until|while)\b")
+_WATCHES_FILES = re.compile(r"""(?m)^[ \t]*"?watch"? *: *(?:true|(?:\[\s*)?["'])""")
+_PAUSE = re.compile(r"sleep|\b(?:loop|retry|times|until|while)\b")
 _MAX_TASK_FILES = 200
 _MAX_EARLIER = 200
 

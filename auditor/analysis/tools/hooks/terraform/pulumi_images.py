@@ -1,5 +1,6 @@
 """Find the images of the services in a Pulumi program and its configuration."""
 
+import re
 from collections.abc import Mapping
 
 from auditor.analysis.steps.context import JobContext, Services
@@ -12,33 +13,30 @@ from auditor.model.place import At
 from auditor.readers.text import yaml
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
-from auditor.readers.text.regex import compile_lazily
 
-_FILE = compile_lazily(
-    r"(?!.*(?:node_modules|venv|\btests?)[/._])(?:.*\.(?:cs|go|[jt]s|py)|(?:Pulumi|config)[^/]*\.ya?ml)"
-)
-_COMMENT = compile_lazily(r"(?m)^[ \t]{0,80}(?://|#|/?\*).*")
-_SERVICE = compile_lazily(
+_FILE = re.compile(r"(?!.*(?:node_modules|venv|\btests?)[/._])(?:.*\.(?:cs|go|[jt]s|py)|(?:Pulumi|config)[^/]*\.ya?ml)")
+_COMMENT = re.compile(r"(?m)^[ \t]{0,80}(?://|#|/?\*).*")
+_SERVICE = re.compile(
     r"(?i)\b(?:apprunner|cloudrun(?:v2)?|ecs)[.:](?:New)?(?:EC2|Fargate)?(?:Service|TaskDefinition)\b|ContainerApp\("
     r"|v1[.:](?:New)?Deployment\b|Fargate\w{0,40}\("
 )
-_TARGET = compile_lazily(r"(?i)\$\{|\*|apprunner|cloudrun|container|deployment|ecs|fargate")
-_BUILD = compile_lazily(r"\b(?:[Ee]cr|[Dd]ocker(?:_?[Bb]uild)?)\.(?:New)?Image\(|\bbuildAndPushImage\(")
-_LOOKUP = compile_lazily(r"(?i)(?:get|lookup)_?(?:registry_?)?image|RemoteImage")
-_IMAGE = compile_lazily(
+_TARGET = re.compile(r"(?i)\$\{|\*|apprunner|cloudrun|container|deployment|ecs|fargate")
+_BUILD = re.compile(r"\b(?:[Ee]cr|[Dd]ocker(?:_?[Bb]uild)?)\.(?:New)?Image\(|\bbuildAndPushImage\(")
+_LOOKUP = re.compile(r"(?i)(?:get|lookup)_?(?:registry_?)?image|RemoteImage")
+_IMAGE = re.compile(
     r"""(?im)^[^#/\n]{0,200}?\bimage(?:_?identifier)?["']? ?[:=] ?(?:pulumi\.(?:String\(|interpolate)|f(?=["']))?"""
     r"""(?:["'`]([^"'`\n]{0,300})["'`]( ?\+)?|([\w.-]{1,100}[:/]\S{0,200}|\$\{[\w-]{1,100}\}$)"""
     r"""|(?!str(?:ing)?\b|\*)\S)"""
 )
 """An image as a text with a possible continuation, as a plain value of YAML, or as an expression."""
-_CONFIGURED = compile_lazily(r"""(?m)[ "']([\w.-]{1,100}\.\w{2,9}/[\w./-]{1,200}[:@][\w.:@-]{1,200})["']?$""")
-_IGNORES = compile_lazily(r"(?i)ignore_?changes[^\]}]{0,300}(?:container|image|task_?def|template)")
+_CONFIGURED = re.compile(r"""(?m)[ "']([\w.-]{1,100}\.\w{2,9}/[\w./-]{1,200}[:@][\w.:@-]{1,200})["']?$""")
+_IGNORES = re.compile(r"(?i)ignore_?changes[^\]}]{0,300}(?:container|image|task_?def|template)")
 _COMPUTED = "${image}"
-_KEY = compile_lazily(r"\$\{([\w-]{1,100})\}")
-_PLAIN = compile_lazily(r"(?>[\w./:-]|\$\{\{ github\.(?:sha|run_\w+|ref_name) \}\}|\$\{GITHUB_[A-Z_]+\})++")
+_KEY = re.compile(r"\$\{([\w-]{1,100})\}")
+_PLAIN = re.compile(r"(?>[\w./:-]|\$\{\{ github\.(?:sha|run_\w+|ref_name) \}\}|\$\{GITHUB_[A-Z_]+\})++")
 """A value that cannot contain a digest."""
-_EXPRESSION = compile_lazily(r"\$\{\{[^{}]{0,300}\}\}")
-_IMAGE_KEY = compile_lazily(r"""(?i)image\w{0,20}["']? {0,9}:""")
+_EXPRESSION = re.compile(r"\$\{\{[^{}]{0,300}\}\}")
+_IMAGE_KEY = re.compile(r"""(?i)image\w{0,20}["']? {0,9}:""")
 
 
 def note_program_images(

@@ -1,5 +1,6 @@
 """Find the image of a Terraform module whose variables the pipeline sets in a way that is not understood."""
 
+import re
 from collections.abc import Iterable
 
 from auditor.analysis.steps.context import JobContext, Services
@@ -10,36 +11,33 @@ from auditor.analysis.tools.hooks.terraform.terraform_variables import find_valu
 from auditor.model.facts.actions import ImageSetting, Trace
 from auditor.readers.shell.state import Command
 from auditor.readers.text.images import split
-from auditor.readers.text.regex import compile_lazily
 
-_IMAGE = compile_lazily(
+_IMAGE = re.compile(
     r'(?m)^[ \t]{0,80}"?((?:container_|docker_)?image(?:_uri)?)"?[ \t]{0,80}[=:][ \t]{0,80}"?([^"\n]{1,300})'
 )
-_SERVICE = compile_lazily(r"(?i)apprunner|cloud_?run|container|docker|\becs|_ecs_|kubernetes|lambda|portMappings")
-_OWN_IMAGE = compile_lazily(
-    r"\b(?:aws_ecr_|ko_(?:build|image)\.|local\.|module\.)|\.dkr\.ecr\.|\.azurecr\.io/|\$\{\w+\}$"
-)
+_SERVICE = re.compile(r"(?i)apprunner|cloud_?run|container|docker|\becs|_ecs_|kubernetes|lambda|portMappings")
+_OWN_IMAGE = re.compile(r"\b(?:aws_ecr_|ko_(?:build|image)\.|local\.|module\.)|\.dkr\.ecr\.|\.azurecr\.io/|\$\{\w+\}$")
 """An image from a private registry, or one that the module or a template computes."""
-_IGNORED = compile_lazily(r"ignore_changes\s{0,40}=\s{0,40}(?:all|\[[^=}]{0,500}(?:container|image|task_def|template))")
-_BUILDS = compile_lazily(
+_IGNORED = re.compile(r"ignore_changes\s{0,40}=\s{0,40}(?:all|\[[^=}]{0,500}(?:container|image|task_def|template))")
+_BUILDS = re.compile(
     r'(?m)^(?:resource "(?:docker_registry_image|ko_build|ko_image)"|[ \t]{1,80}docker_?file_?(?:name|path)? {0,80}=)'
 )
-_RESOLVES = compile_lazily(r'"(?:aws_ecr_image|\w{0,40}docker_(?:registry_)?image|ko_build|ko_image)"[ \t]{1,9}"')
+_RESOLVES = re.compile(r'"(?:aws_ecr_image|\w{0,40}docker_(?:registry_)?image|ko_build|ko_image)"[ \t]{1,9}"')
 """A resource or data source that returns a reference with a digest."""
-_MODULE_OUTPUT = compile_lazily(r"\$\{module\.([\w-]+)\.\w+\}")
-_LOOKED_UP = compile_lazily(r"\$\{data\.aws_ecr_image\.([\w-]+)\.(?:id|image_digest)\}")
-_BLOCK = compile_lazily(r'(?m)^(module|data "aws_ecr_image") "([\w-]+)" \{\n((?:[ \t].*\n|\n){0,200})')
-_BUILD_INPUT = compile_lazily(
+_MODULE_OUTPUT = re.compile(r"\$\{module\.([\w-]+)\.\w+\}")
+_LOOKED_UP = re.compile(r"\$\{data\.aws_ecr_image\.([\w-]+)\.(?:id|image_digest)\}")
+_BLOCK = re.compile(r'(?m)^(module|data "aws_ecr_image") "([\w-]+)" \{\n((?:[ \t].*\n|\n){0,200})')
+_BUILD_INPUT = re.compile(
     r"(?m)^[ \t]{1,80}(?:\w{0,20}context|docker_?(?:file\w*|path)|(?:root|source)_(?:dir|path)) {0,80}="
 )
-_TAG_INPUT = compile_lazily(r"(?m)^[ \t]{1,80}(?:image_)?tag {0,80}= {0,80}(\S+)$")
-_CONTAINERS = compile_lazily(
+_TAG_INPUT = re.compile(r"(?m)^[ \t]{1,80}(?:image_)?tag {0,80}= {0,80}(\S+)$")
+_CONTAINERS = re.compile(
     r'(?m)^resource "(?:aws_apprunner_service|aws_ecs_task_definition|azurerm_container_(?:app|group)|google_cloud_run_'
     r'(?:v2_)?(?:job|service)|kubernetes_deployment(?:_v1)?)"'
 )
-_COMMENT = compile_lazily(r"(?ms)^[ \t]{0,80}/\*.*?(?:\*/|\Z)")
-_DEFAULT = compile_lazily(r'(?m)^variable "(\w+)" \{\n(?:[ \t].*\n|\n){0,9}?[ \t]+default {0,40}= "([^"\n]+)"')
-_VARIABLE = compile_lazily(r"^(?:\$\{var\.(\w+)\}|var\.(\w+)$)")
+_COMMENT = re.compile(r"(?ms)^[ \t]{0,80}/\*.*?(?:\*/|\Z)")
+_DEFAULT = re.compile(r'(?m)^variable "(\w+)" \{\n(?:[ \t].*\n|\n){0,9}?[ \t]+default {0,40}= "([^"\n]+)"')
+_VARIABLE = re.compile(r"^(?:\$\{var\.(\w+)\}|var\.(\w+)$)")
 
 
 def find_module_images(module: Module, folder: str, command: Command, context: JobContext) -> list[ImageSetting]:

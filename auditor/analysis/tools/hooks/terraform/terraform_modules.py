@@ -1,24 +1,24 @@
 """Read a Terraform module with the local modules that it calls, and determine what its resources do."""
 
+import re
 from typing import Literal, NamedTuple
 
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.files.workspace import Workspace, join_path
 from auditor.model.place import At
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.regex import compile_lazily
 
 MAX_FILES = 400
-_FILE = compile_lazily(r"\.tf$|terragrunt\.hcl$|(?:container|task)[^.]{0,100}\.json$|\.json\.(?:tftpl|tmpl|tpl)$")
+_FILE = re.compile(r"\.tf$|terragrunt\.hcl$|(?:container|task)[^.]{0,100}\.json$|\.json\.(?:tftpl|tmpl|tpl)$")
 _ROOT = "${get_repo_root()}/"
-_EXAMPLE = compile_lazily(r"(?:^|/)(?:examples?|tests)/")
-_RESOURCE = compile_lazily(r"""(?m)^[ \t]*(?:resource\s+["\w]|removed\s*\{)|\bbackend[ \t]+"|\bcloud[ \t]*\{""")
+_EXAMPLE = re.compile(r"(?:^|/)(?:examples?|tests)/")
+_RESOURCE = re.compile(r"""(?m)^[ \t]*(?:resource\s+["\w]|removed\s*\{)|\bbackend[ \t]+"|\bcloud[ \t]*\{""")
 """With a stored state, a module without resources destroys the previous ones."""
-_MODULE = compile_lazily(r"""(?m)^[ \t]*module[ \t]+["\w]""")
-_SOURCE = compile_lazily(r"""(?m)(?:^|\{)[ \t]*source[ \t]*=[ \t]*"?([^"\n]*)""")
-_ECS_SERVICE = compile_lazily(r'(?m)^[ \t]*resource[ \t]+"aws_ecs_service"')
-_STEADY_STATE = compile_lazily(r"(?m)^[ \t]*wait_for_steady_state[ \t]*=(?![ \t]*false)")
-_WAITING_SERVICE = compile_lazily(
+_MODULE = re.compile(r"""(?m)^[ \t]*module[ \t]+["\w]""")
+_SOURCE = re.compile(r"""(?m)(?:^|\{)[ \t]*source[ \t]*=[ \t]*"?([^"\n]*)""")
+_ECS_SERVICE = re.compile(r'(?m)^[ \t]*resource[ \t]+"aws_ecs_service"')
+_STEADY_STATE = re.compile(r"(?m)^[ \t]*wait_for_steady_state[ \t]*=(?![ \t]*false)")
+_WAITING_SERVICE = re.compile(
     r'(?m)^[ \t]*resource[ \t]+"(?:aws_(?:apprunner_service|elastic_beanstalk_environment|lambda_function)'
     r"|aws_lightsail_container_service_deployment_version|azurerm_container_(?:app|group)|cloudflare_workers?_script"
     r"|digitalocean_app|fastly_service_compute|google_(?:app_engine_\w{8}_app_version|cloud_run(?:_v2)?_service)"
@@ -26,29 +26,29 @@ _WAITING_SERVICE = compile_lazily(
     r'|^[ \t]*source[ \t]*=[ \t]*"(?:terraform-aws-modules/lambda/aws|GoogleCloudPlatform/cloud-run/google)["/]'
 )
 _TASKS = frozenset({"azurerm_container_app_job", "google_cloud_run_v2_job", "kubernetes_cron_job_v1"})
-_TYPE = compile_lazily(r'(?m)^[ \t]*(?:provisioner|resource)[ \t]+"?([\w-]+)')
-_SUPPORTS_TASKS = compile_lazily(
+_TYPE = re.compile(r'(?m)^[ \t]*(?:provisioner|resource)[ \t]+"?([\w-]+)')
+_SUPPORTS_TASKS = re.compile(
     r"azurerm_(?:container_registry|key_vault_secret|resource_group|role_(?:assignment|definition)|user_assigned_identity)"
     r"|google_(?:artifact_registry|cloud_scheduler|iam|logging|monitoring|pubsub|secret_manager)_\w+"
     r"|google_(?:\w+_iam_(?:binding|custom_role|member|policy)|project_service(?:_identity)?|service_account(?:_key)?)"
     r"|kubernetes_(?:(?:cluster_)?role(?:_binding)?|namespace|secret|service_account)(?:_v1)?"
 )
-_SKIPS_WAITING = compile_lazily(r"(?m)^[ \t]*wait(?:_for_rollout)?[ \t]*=(?![ \t]*true)[ \t]*(\w*)")
-BLOCK_START = compile_lazily(r"(?m)^(?=(?:data|locals|module|output|resource|variable)\b)")
-_REMOTE_SOURCE = compile_lazily(r'(?m)^[ \t]*source[ \t]*=[ \t]*"(?!\.)(?:app\.terraform\.io)?([^"\n]{0,300})')
-_SERVICE_NAME = compile_lazily(r"\b(?:app|application|ecs|fargate|service)(?![a-z]|-account|_(?!app|fargate|service))")
-_IMAGE_INPUT = compile_lazily(r"(?m)^[ \t]*(?:container_|docker_)?image(?:_tag|_uri)?[ \t]*=")
-_WEB_APP = compile_lazily(r'resource "azurerm_(?:linux|windows)_web_app(?:_slot)?"')
-_WEB_APP_IMAGE = compile_lazily(r'(?m)^[ \t]{0,80}(docker_image_name)[ \t]{0,80}=[ \t]{0,80}"?([^"\n]{1,300})')
-_IGNORED_STACK = compile_lazily(
+_SKIPS_WAITING = re.compile(r"(?m)^[ \t]*wait(?:_for_rollout)?[ \t]*=(?![ \t]*true)[ \t]*(\w*)")
+BLOCK_START = re.compile(r"(?m)^(?=(?:data|locals|module|output|resource|variable)\b)")
+_REMOTE_SOURCE = re.compile(r'(?m)^[ \t]*source[ \t]*=[ \t]*"(?!\.)(?:app\.terraform\.io)?([^"\n]{0,300})')
+_SERVICE_NAME = re.compile(r"\b(?:app|application|ecs|fargate|service)(?![a-z]|-account|_(?!app|fargate|service))")
+_IMAGE_INPUT = re.compile(r"(?m)^[ \t]*(?:container_|docker_)?image(?:_tag|_uri)?[ \t]*=")
+_WEB_APP = re.compile(r'resource "azurerm_(?:linux|windows)_web_app(?:_slot)?"')
+_WEB_APP_IMAGE = re.compile(r'(?m)^[ \t]{0,80}(docker_image_name)[ \t]{0,80}=[ \t]{0,80}"?([^"\n]{1,300})')
+_IGNORED_STACK = re.compile(
     r"ignore_changes\s{0,40}=[^=}]{0,500}(?:application_stack|site_config)(?:\[0\]|\.0)?[\s,\]]"
 )
-_BUILD_OUTPUT = compile_lazily(r"(?:^|[/.])(?:build|dist|generated|out|target)(?:/|$)")
-_PACKAGE = compile_lazily(
+_BUILD_OUTPUT = re.compile(r"(?:^|[/.])(?:build|dist|generated|out|target)(?:/|$)")
+_PACKAGE = re.compile(
     r"(?m)^[ \t]*(?:(?:local|s3)_existing_package|source_archive_object|source_code_hash|storage_source|zip_deploy_file)"
     r"[ \t]*[={]"
 )
-_IGNORED_PACKAGE = compile_lazily(
+_IGNORED_PACKAGE = re.compile(
     r"ignore_changes\s{0,40}=\s{0,40}(?:all|\[[^=}]{0,500}(?:build_config|filename|package|s3_key|source_|zip_deploy))"
     r"|ignore_source_code_hash\s{0,40}=\s{0,40}true"
 )

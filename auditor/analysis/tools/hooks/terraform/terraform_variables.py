@@ -18,19 +18,18 @@ from auditor.model.facts.actions import ImageSetting
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.references import mask_references, split_words
-from auditor.readers.text.regex import compile_lazily
 
 MAX_MODULE_FILES = 100
 _OPTIONS = frozenset({"-chdir", "-var", "-var-file", "-out", "-target", "-replace", "-lock-timeout", "-parallelism"})
-_ASSIGNMENT = compile_lazily(r'(?m)^[ \t]*([A-Za-z_][\w-]*)[ \t]*=[ \t]*"?([^"\n]*)')
-_DECLARATION = compile_lazily(r'(?m)^[ \t]*variable[ \t]+"?([\w-]+)')
+_ASSIGNMENT = re.compile(r'(?m)^[ \t]*([A-Za-z_][\w-]*)[ \t]*=[ \t]*"?([^"\n]*)')
+_DECLARATION = re.compile(r'(?m)^[ \t]*variable[ \t]+"?([\w-]+)')
 # Names of variables -> the name of the same setting in a chart. Images of virtual machines do not count.
 _NAMES = {
-    compile_lazily(r"(?:.*_)?(?:image|docker|container)_(?:digest|sha256)|digest"): "digest",
-    compile_lazily(r"(?:.*_)?(?:image|docker|container)_(?:tag|version|sha)"): "tag",
-    compile_lazily(r"(?:.*_)?image(?:_(?:id|uri|url|ref|reference|name))?"): "image",
+    re.compile(r"(?:.*_)?(?:image|docker|container)_(?:digest|sha256)|digest"): "digest",
+    re.compile(r"(?:.*_)?(?:image|docker|container)_(?:tag|version|sha)"): "tag",
+    re.compile(r"(?:.*_)?image(?:_(?:id|uri|url|ref|reference|name))?"): "image",
 }
-_MACHINE = compile_lazily(r"(?:^|_)(?:ami|vm|os|machine|boot|disk|node|instance|source)_")
+_MACHINE = re.compile(r"(?:^|_)(?:ami|vm|os|machine|boot|disk|node|instance|source)_")
 
 
 class _Value(NamedTuple):

@@ -1,5 +1,6 @@
 """Select the jobs of gocdnext that do not change production, but whose OIDC token a production role accepts."""
 
+import re
 from collections.abc import Mapping
 from fnmatch import fnmatchcase
 
@@ -8,9 +9,8 @@ from auditor.collect.resolve.services.production_jobs import SelectedJob
 from auditor.model.facts.federation import FederationTrust
 from auditor.model.facts.pipelines import Job
 from auditor.model.ids import local_name
-from auditor.readers.text.regex import compile_lazily
 
-_PIPELINE = compile_lazily(r":pipeline:([^:]+)")
+_PIPELINE = re.compile(r":pipeline:([^:]+)")
 _HINT = "In the trust policy, compare `sub` with an exact value."
 
 

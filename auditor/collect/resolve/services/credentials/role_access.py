@@ -1,6 +1,7 @@
 """Find the other ways to the cloud role of a production job: jobs that can request its token, jobs that apply its trust
 policy, and roles that administer its account or change its workloads."""
 
+import re
 from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
 from functools import cached_property
@@ -24,12 +25,11 @@ from auditor.collect.resolve.services.triggers import ON_PUSH
 from auditor.model.facts import pipelines
 from auditor.model.facts.federation import RoleInstallation
 from auditor.model.ids import container_of, id_prefix, local_name, repository_of
-from auditor.readers.text.regex import compile_lazily
 
 MAX_ADMINISTRATORS = 20
 """Roles that are evaluated for one service."""
-_ACCOUNT = compile_lazily(r"(?<=:iam::)\d{12}|(?<=@)[\w-]+(?=\.iam\.gserviceaccount\.com)")
-_VARIABLE = compile_lazily(r"\$\{\{.*?\}\}|\$\{?\w+\}?")
+_ACCOUNT = re.compile(r"(?<=:iam::)\d{12}|(?<=@)[\w-]+(?=\.iam\.gserviceaccount\.com)")
+_VARIABLE = re.compile(r"\$\{\{.*?\}\}|\$\{?\w+\}?")
 _HINT = "Write the account into the trust policy, and remove the permission or accept only protected branches."
 
 

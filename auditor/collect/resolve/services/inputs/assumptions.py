@@ -1,6 +1,7 @@
 """State what is assumed about the steps of production jobs, and of the jobs that build for them."""
 
 import json
+import re
 from collections.abc import Iterator, Sequence
 
 from auditor.analysis.steps.commands.launchers import list_started_words
@@ -15,13 +16,12 @@ from auditor.model.facts.actions import UnknownCommand
 from auditor.model.question import Answer, Assumption
 from auditor.readers.shell.runners import RUNNERS
 from auditor.readers.shell.simple import SHELLS
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import and_more, clip, inflect, join_quoted, plural
 
 MAX_NAMES = 10
-_ACTION = compile_lazily(r"([\w-]+/[\w./-]+)@[^\s:]+")
-_PROGRAM = compile_lazily(r"[\w./][\w./-]{0,199}")
-_SUBCOMMAND = compile_lazily(r"\w[\w:-]{0,39}")
+_ACTION = re.compile(r"([\w-]+/[\w./-]+)@[^\s:]+")
+_PROGRAM = re.compile(r"[\w./][\w./-]{0,199}")
+_SUBCOMMAND = re.compile(r"\w[\w:-]{0,39}")
 _HAVE_SUBCOMMANDS = frozenset({*RUNNERS, "bundle", "cargo", "go", "uv"})
 
 

@@ -1,5 +1,6 @@
 """The writers of what a repository provides: its branches and tags, the artifacts of its runs, and its releases."""
 
+import re
 from collections.abc import Iterator
 
 from auditor.analysis.people.permissions import Fix
@@ -7,9 +8,8 @@ from auditor.collect.resolve.services.audit import doubt
 from auditor.collect.resolve.services.inputs import third_parties
 from auditor.collect.resolve.services.inputs.writes import Use, Write, ask_about_input, by_any_writer, describe, name_of
 from auditor.collect.resolve.services.repository import Repository
-from auditor.readers.text.regex import compile_lazily
 
-_VERSION = compile_lazily(r"v?\d[\w.+-]*")
+_VERSION = re.compile(r"v?\d[\w.+-]*")
 
 
 def list_ref_writers(use: Use) -> Iterator[Write]:

@@ -1,6 +1,7 @@
 """The people who can run a job on the self-hosted runner of a production job. They get its access, and can leave code
 for later jobs."""
 
+import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from msgspec.structs import replace
@@ -15,7 +16,6 @@ from auditor.collect.resolve.services.settings import RUNNERS
 from auditor.model.facts.settings import Runner, RunnerGroup
 from auditor.model.ids import id_prefix
 from auditor.model.question import Answer, Topic
-from auditor.readers.text.regex import compile_lazily
 
 _ListWrites = Callable[[Iterable[Use]], Iterator[Write]]
 _GROUP = "group:"
@@ -24,9 +24,9 @@ _FIX = (
     '("Selected workflows").'
 )
 _BY_FORK = "open{s} a pull request whose workflow selects a self-hosted runner"
-_PROVIDER = compile_lazily(r"(blacksmith|buildjet|depot|namespace(?=-profile)|ubicloud|warp)(?:-|$)")
+_PROVIDER = re.compile(r"(blacksmith|buildjet|depot|namespace(?=-profile)|ubicloud|warp)(?:-|$)")
 """Labels of services that start a new machine for each job."""
-_COMMIT = compile_lazily(r"[0-9a-f]{40}")
+_COMMIT = re.compile(r"[0-9a-f]{40}")
 
 
 def list_runner_users(use: Use, list_writes: _ListWrites) -> Iterator[Write]:

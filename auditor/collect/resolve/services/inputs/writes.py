@@ -1,5 +1,6 @@
 """An input of a job, and a way to change it."""
 
+import re
 from collections.abc import Iterable, Iterator
 
 from msgspec import Struct, field
@@ -18,18 +19,17 @@ from auditor.model.facts.services import PathActor
 from auditor.model.ids import repository_of
 from auditor.model.question import Answer, Topic
 from auditor.readers.text.images import split
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import clip
 
 _LONGEST_IMAGE = 200
 """Characters of an image in a message. Registries and expressions make the names longer than others."""
-_DERIVED_TAG = compile_lazily(r":[^:/${]*\{\{[a-z_]+\}\}[^:/]*$")
+_DERIVED_TAG = re.compile(r":[^:/${]*\{\{[a-z_]+\}\}[^:/]*$")
 """A tag such as `{{version}}`, which stands for the tags that a tool derives, and may not be in the files."""
-_VERSION = compile_lazily(r"@[^@:]*$|\?.*")
+_VERSION = re.compile(r"@[^@:]*$|\?.*")
 """The ref of an action, or the query of an address."""
-_STEP_OUTPUT = compile_lazily(r"\$\{\{ ?steps\.[\w-]+\.outputs\.([\w-]+) ?\}\}")
+_STEP_OUTPUT = re.compile(r"\$\{\{ ?steps\.[\w-]+\.outputs\.([\w-]+) ?\}\}")
 """An output in the name of an input. The ID of a question does not depend on the name of its step."""
-_ONLY_TAG = compile_lazily(r"v?\d[\w.+-]*")
+_ONLY_TAG = re.compile(r"v?\d[\w.+-]*")
 _DIRECT = frozenset(
     {
         "commit",

@@ -1,12 +1,12 @@
 """Determine the refs for which the triggers of a workflow start a job. An environment compares them with its patterns."""
 
+import re
 from collections.abc import Collection, Iterable, Iterator
 
 from msgspec.structs import replace
 
 from auditor.collect.resolve.services.refs import ANY_REF, ANY_TAG, intersect
 from auditor.model.facts.pipelines import Job, Pipeline, Start
-from auditor.readers.text.regex import compile_lazily
 from auditor.words import join_words
 
 PULL_REQUEST = "branch refs/pull/1/merge"
@@ -18,7 +18,7 @@ _EVENT_REFS = {
     **dict.fromkeys(("workflow_call", "workflow_dispatch"), ANY_REF),
     "merge_group": _QUEUE,
 }
-_REPETITION = compile_lazily(r"(?:\[[^\[\]]*\]|.)[+?].*")
+_REPETITION = re.compile(r"(?:\[[^\[\]]*\]|.)[+?].*")
 """The end of a filter, from the first syntax that the patterns of environments lack."""
 
 

@@ -1,5 +1,6 @@
 """Determine which approval gates a deployment passed, and which gates of Git it did not."""
 
+import re
 from datetime import datetime
 
 from msgspec import Struct
@@ -16,9 +17,8 @@ from auditor.model.facts.deployments import GateBypass
 from auditor.model.record import Remark
 from auditor.readers.git.history import FETCH_HISTORY
 from auditor.readers.http.errors import RequestError
-from auditor.readers.text.regex import compile_lazily
 
-_PULL_REQUEST = compile_lazily(r"https?://[^/]+/([\w.-]+/[\w.-]+)/pull/\d+")
+_PULL_REQUEST = re.compile(r"https?://[^/]+/([\w.-]+/[\w.-]+)/pull/\d+")
 _CHECK_HINT = "Check the timeline of the pull request, and record the result as a waiver."
 
 

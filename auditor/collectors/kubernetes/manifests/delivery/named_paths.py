@@ -1,5 +1,6 @@
 """Searches a repository for paths with which a pipeline, a script or another tool may apply a kustomization."""
 
+import re
 from collections.abc import Iterable, Iterator
 from fnmatch import fnmatchcase
 from os.path import normpath
@@ -10,23 +11,22 @@ from auditor.analysis.kubernetes.names import KUSTOMIZATIONS
 from auditor.discovery.base import MAX_FILE
 from auditor.readers.folders import is_below, parents_of, walk
 from auditor.readers.text import files
-from auditor.readers.text.regex import compile_lazily
 
 _DOCUMENTS = frozenset({".md", ".rst", ".adoc", ".txt", ".png", ".jpg", ".jpeg", ".gif", ".svg", ".pdf", ".ico"})
-_EXPRESSION = compile_lazily(
+_EXPRESSION = re.compile(
     r"\$\{\{[^{}\n]{0,200}\}\}|\{\{[^{}\n]{0,200}\}\}|\$\{[^{}\n]{0,200}\}|\$\([^()\n]{0,200}\)|\$\w+"
 )
-_WORD = compile_lazily(r"[\w.*/-]+")
-_APPLIES = compile_lazily(r"\b(?:kubectl|oc)\b.{0,200}\b(?:apply|create|replace)\b")
+_WORD = re.compile(r"[\w.*/-]+")
+_APPLIES = re.compile(r"\b(?:kubectl|oc)\b.{0,200}\b(?:apply|create|replace)\b")
 _CLIENTS = (b"kubectl", b"oc ", b"oc\\\n")
 """A file with such a command contains one of these texts. Add a new client here and in `_find_paths`."""
 _SETTINGS = frozenset({".yaml", ".yml", ".tf", ".tfvars", ".toml", ".env", ""})
 _TOOLS = (b"ustomiz", b"kubectl", b"argocd", b"argoproj", b"flux", b"overlay")
 """Texts in other files that can deploy a kustomization, such as scripts."""
-_OPENSHIFT_CLIENT = compile_lazily(rb"oc (?<!\woc )")
-_RECURSIVE = compile_lazily(r"\s(?:-Rf?|--recursive(?:=true)?)(?!\S)")
-_DRY_RUN = compile_lazily(r"--dry-run(?!=none)[^|]*$")
-_SELECTION = compile_lazily(r"""\b(?:ex|in)clude["']?:[ \t]*(?:'[^'\n]*'|"[^"\n]*"|[>|]-?\n.*|\S+)""")
+_OPENSHIFT_CLIENT = re.compile(rb"oc (?<!\woc )")
+_RECURSIVE = re.compile(r"\s(?:-Rf?|--recursive(?:=true)?)(?!\S)")
+_DRY_RUN = re.compile(r"--dry-run(?!=none)[^|]*$")
+_SELECTION = re.compile(r"""\b(?:ex|in)clude["']?:[ \t]*(?:'[^'\n]*'|"[^"\n]*"|[>|]-?\n.*|\S+)""")
 """Matches the globs with which an Application selects files."""
 _MAX_LINE = 1_000
 

@@ -18,9 +18,8 @@ from auditor.collectors.kubernetes.manifests.delivery.named_paths import NamedPa
 from auditor.collectors.kubernetes.manifests.kustomize.building import Build, kustomization_of
 from auditor.discovery.references import find_unreferenced
 from auditor.readers.folders import is_below, parents_of, search_once
-from auditor.readers.text.regex import compile_lazily
 
-_COMMENTED_PATH = compile_lazily(rb"""^[ \t]*#[ \t#-]*path:[ \t]*["']?([\w./-]+)""", re.MULTILINE)
+_COMMENTED_PATH = re.compile(rb"""^[ \t]*#[ \t#-]*path:[ \t]*["']?([\w./-]+)""", re.MULTILINE)
 
 
 def find_commented_folders(data: bytes, repository: Path) -> set[Path]:

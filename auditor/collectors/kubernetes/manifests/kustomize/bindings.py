@@ -1,5 +1,6 @@
 """Writes the new names and namespaces of service accounts and roles into the bindings of the same build."""
 
+import re
 from collections.abc import Iterator
 from contextlib import suppress
 from functools import cached_property
@@ -15,11 +16,10 @@ from auditor.collectors.kubernetes.read_objects import read_objects
 from auditor.collectors.kubernetes.resources import RBAC
 from auditor.readers.text import files
 from auditor.readers.text.node_builder import build_node
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 _KINDS = ("ServiceAccount", "Role", "ClusterRole")
-_DEFINITION = compile_lazily(rb"kind[\"']?: *[\"']?(?:ServiceAccount|Role|ClusterRole)\b")
+_DEFINITION = re.compile(rb"kind[\"']?: *[\"']?(?:ServiceAccount|Role|ClusterRole)\b")
 
 
 class Bindings:

@@ -17,27 +17,26 @@ from auditor.collectors.kubernetes.policy_kinds import CONTROLLER_GROUPS
 from auditor.evidence.context import CollectContext
 from auditor.readers.folders import walk
 from auditor.readers.text import files as text_files
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 
 INFLATED = "HelmChartInflationGenerator"
 """Kind of object that stands for an entry of `helmCharts`."""
-SUGGESTS_POLICIES = compile_lazily(r"(?i)kyverno|polic|sigstore|cosign|connaisseur|admission|gatekeeper")
+SUGGESTS_POLICIES = re.compile(r"(?i)kyverno|polic|sigstore|cosign|connaisseur|admission|gatekeeper")
 """Matches names and addresses of remote sources that may contain policies for images."""
 _ADMISSION = frozenset(ADMISSION_KINDS)
-_SETTINGS_GENERATOR = compile_lazily(r"(?i)\w*secrets?(?:generator|from\w+)?|configmapgenerator")
+_SETTINGS_GENERATOR = re.compile(r"(?i)\w*secrets?(?:generator|from\w+)?|configmapgenerator")
 """Matches kinds of generators that create only Secrets or ConfigMaps."""
 _DECRYPTING = frozenset({"ksops", "kustomizesops", "sops"})
 """Kinds of generators that decrypt files with objects of any kind."""
-_ENCRYPTED_KIND = compile_lazily(rb"^kind:[ \t\"']*ENC\[.*$", re.MULTILINE)
-_SPEC = compile_lazily(rb"^(?:spec|items|webhooks|rules|subjects):", re.MULTILINE)
-_DECIDING = compile_lazily(
+_ENCRYPTED_KIND = re.compile(rb"^kind:[ \t\"']*ENC\[.*$", re.MULTILINE)
+_SPEC = re.compile(rb"^(?:spec|items|webhooks|rules|subjects):", re.MULTILINE)
+_DECIDING = re.compile(
     "|".join([*(re.escape(f"{group}/") for group in sorted(CONTROLLER_GROUPS)), r"kind\W+\w+AdmissionPolicy"])
 )
 """Matches a text that contains an admission policy."""
-_DEPLOYING = compile_lazily(r"kind\W+(?:Application|HelmRelease|Kustomization)")
+_DEPLOYING = re.compile(r"kind\W+(?:Application|HelmRelease|Kustomization)")
 """Matches a file of a chart that installs further content."""
-_DEPENDENCIES = compile_lazily(r"^dependencies:\s*[-#\[]", re.MULTILINE)
+_DEPENDENCIES = re.compile(r"^dependencies:\s*[-#\[]", re.MULTILINE)
 
 
 def owner_of(path: Path, context: CollectContext) -> str:

@@ -6,10 +6,9 @@ import msgspec
 from msgspec import Struct
 
 from auditor.readers.text.images import split
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, text_of
 
-_LITERAL = compile_lazily(r"[A-Za-z0-9./:@_-]+")
+_LITERAL = re.compile(r"[A-Za-z0-9./:@_-]+")
 _REST = r"(?::[a-zA-Z0-9_.{}-]*)?(?:@[a-zA-Z0-9]+(?:[.+_-][a-zA-Z0-9]+)*:[a-zA-Z0-9_.{}-]*)?"
 _CONTAINERS = frozenset({"containers", "initContainers"})
 

@@ -1,5 +1,6 @@
 """Reads a kustomization: the files that it lists, and its changes to objects."""
 
+import re
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
@@ -18,14 +19,13 @@ from auditor.evidence.context import CollectContext
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import is_inside
 from auditor.readers.text.kustomization_keys import TOP_LEVEL_KEYS
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node
 from auditor.words import clip
 
 CUSTOM_SCHEMA = Change("the kustomization defines a schema", 0, frozenset(), feature=SCHEMA)
 HARMLESS = frozenset({"namespace", "commonLabels", "commonAnnotations", SCHEMA})
 """Features that do not change the settings of an admission controller."""
-_PUBLISHER = compile_lazily(r"(?:github|githubusercontent|gitlab)\.com[/:]([^/]+)/")
+_PUBLISHER = re.compile(r"(?:github|githubusercontent|gitlab)\.com[/:]([^/]+)/")
 
 
 class Kustomization(Struct):

@@ -1,5 +1,6 @@
 """Copies a value into the fields of an object, as `replacements` in a kustomization does."""
 
+import re
 from collections.abc import Callable
 
 from msgspec import Struct
@@ -8,11 +9,10 @@ from msgspec.structs import replace
 from auditor.collectors.kubernetes.manifests.evaluated_fields import split_field_path
 from auditor.collectors.kubernetes.manifests.kustomize.patches import UnknownResult
 from auditor.readers.text import scalars
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.yaml import Node, text_of
 
-_LITERAL = compile_lazily(r"[\w-]+")
-_INDEX = compile_lazily(r"-?[0-9]{1,9}")
+_LITERAL = re.compile(r"[\w-]+")
+_INDEX = re.compile(r"-?[0-9]{1,9}")
 
 
 class Source(Struct):

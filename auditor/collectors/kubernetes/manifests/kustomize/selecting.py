@@ -9,17 +9,16 @@ from auditor.analysis.kubernetes.objects import Object
 from auditor.collectors.kubernetes.manifests.kustomize.history import History
 from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.collectors.kubernetes.patterns.regexps import globs
-from auditor.readers.text.regex import compile_lazily
 from auditor.readers.text.text_cache import cache_by_arguments
 from auditor.readers.text.yaml import Node, text_of
 
-_ANY_CHARACTER = compile_lazily(r"(?<!\\)\.(?![*+?{])")
-_WILDCARDS = compile_lazily(r"(?:[\w|-]|\\?\.[*+]?){1,200}")
+_ANY_CHARACTER = re.compile(r"(?<!\\)\.(?![*+?{])")
+_WILDCARDS = re.compile(r"(?:[\w|-]|\\?\.[*+]?){1,200}")
 """Matches expressions that consist of words, alternatives, `.`, `.*` and `.+`."""
 _MAX_WILDCARDS, _MAX_NAME = 2, 253
 _SELECTORS = {"labelSelector": "labels", "annotationSelector": "annotations"}
-_COMMA = compile_lazily(r",(?![^()]*\))")
-_REQUIREMENT = compile_lazily(r"(!?)\s*([\w./-]+)(?:\s*(==?|!=)\s*([\w.-]*)|\s+(in|notin)\s*\(([^()]*)\))?")
+_COMMA = re.compile(r",(?![^()]*\))")
+_REQUIREMENT = re.compile(r"(!?)\s*([\w./-]+)(?:\s*(==?|!=)\s*([\w.-]*)|\s+(in|notin)\s*\(([^()]*)\))?")
 
 
 class Target(Struct, frozen=True):
