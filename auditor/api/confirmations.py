@@ -26,8 +26,8 @@ from auditor.model.record import group_by
 from auditor.model.report import ConfirmationLine, Report, needs_unconfigured_source
 from auditor.policy.confirmations import Confirmations
 from auditor.policy.waivers import SOON, find_fault
+from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.redact import remove_secrets
-from auditor.readers.text.yaml import decode
 from auditor.reports.common import unapplied
 from auditor.reports.common.words import one_line
 from auditor.words import shorten_list
@@ -297,7 +297,7 @@ class _Session:
         """Write the accepted entries. Raises AuditorError if the file has changed, for example during the prompts."""
         outcome, data = self._edit(self._accepted)
         if write and self._accepted:
-            config.load_text(outcome.path, decode(data))
+            config.load_text(outcome.path, decode_text(data).text)
             self._file.write(data)
         return outcome._replace(notes=notes)
 

@@ -1,6 +1,5 @@
 """Read and write evidence files, reports and the findings of other tools."""
 
-import codecs
 import sys
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -16,13 +15,12 @@ from auditor.model.control import SEVERITIES
 from auditor.model.evidence import Evidence
 from auditor.model.report import ImportedRun, Report
 from auditor.readers.text import files
+from auditor.readers.text.encoding import as_utf8
 
 MAX_DOCUMENT = 2 * 1024**3
 """Maximum size in bytes. The evidence of 10,000 services has about 850 MB."""
 MAX_IMPORT = 100 * 1024 * 1024
 """Maximum size of a SARIF file in bytes."""
-_CHUNK = 1024 * 1024
-_ENCODING_HINT = "Save it as UTF-8. To write a report without the shell, use `--format json=FILE`."
 
 
 def read_evidence(path: str | Path) -> Evidence:
@@ -102,8 +100,8 @@ def _check_verdicts(report: Report) -> None:
 
 
 def read_document(path: Path, limit: int = MAX_DOCUMENT) -> bytes:
-    """Return the content of a file, or of stdin for `-`, with at most `limit` bytes. Raises EvidenceError without the
-    name of the file."""
+    """Return the content of a file, or of stdin for `-`, as UTF-8. Raises EvidenceError without the name of the file,
+    also for more than `limit` bytes."""
     if str(path) == "-":
         data = sys.stdin.buffer.read(limit + 1)
         if len(data) > limit:
@@ -113,26 +111,10 @@ def read_document(path: Path, limit: int = MAX_DOCUMENT) -> bytes:
             data = files.read(path, limit=limit)
         except files.Unreadable as error:
             raise EvidenceError(error.reason, error.hint or "Check the path.") from None
-    _check_json(data)
-    return data
-
-
-def _check_json(data: bytes) -> None:
-    """Raise EvidenceError for a JSON document that is incomplete or was saved in another encoding."""
-    if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE, b"{\0", b"\0{")):
-        raise EvidenceError("the file is saved as UTF-16, not as UTF-8", _ENCODING_HINT)
-    if not data.startswith(b"{"):
-        return
-    if not data[-1024:].rstrip().endswith(b"}"):
+    data = as_utf8(data)
+    if data.startswith(b"{") and not data[-1024:].rstrip().endswith(b"}"):
         raise EvidenceError("the file is incomplete: its end is missing", "Download or create it again.")
-    decoder = codecs.getincrementaldecoder("utf-8")()
-    try:
-        for start in range(0, 0 if data.isascii() else len(data), _CHUNK):
-            decoder.decode(data[start : start + _CHUNK])
-    except UnicodeDecodeError:
-        raise EvidenceError(
-            "the file is saved in another encoding than UTF-8, such as Latin-1", _ENCODING_HINT
-        ) from None
+    return data
 
 
 _TYPICAL_KEYS = {"report": {"results", "prerequisites"}, "evidence": {"containers", "readable"}}

@@ -54,7 +54,7 @@ from auditor.model.record import group_by
 from auditor.model.report import Report, Result, WaiverLine
 from auditor.policy.library import aliases
 from auditor.policy.waivers import SOUND, find_fault, names_accounts
-from auditor.readers.text.yaml import decode
+from auditor.readers.text.encoding import decode_text
 from auditor.reports.common.baseline import mark_existing
 from auditor.reports.common.problems import Problem, list_problems
 from auditor.reports.common.words import one_line
@@ -303,7 +303,7 @@ def _accepts_unseen_items(earlier: WaiverLine, new_waivers: Sequence[WaiverSpec]
 
 def _read_last_waivers(path: Path, content: bytes, count: int) -> list[WaiverSpec]:
     """Return the last waivers in the new content of `auditor.yaml` as an audit will read them, without locations."""
-    waivers = config.load_text(path, decode(content)).resolved.waivers
+    waivers = config.load_text(path, decode_text(content).text).resolved.waivers
     return [replace(waiver, at=None) for waiver in waivers[-count:]]
 
 

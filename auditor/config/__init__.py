@@ -66,7 +66,8 @@ from auditor.model.previous_run import PreviousRun
 from auditor.model.record import ORGANIZATION, Record
 from auditor.readers.text import files, redact
 from auditor.readers.text.decode import Mismatch, decode_node
-from auditor.readers.text.yaml import Node, decode, parse, split_lines
+from auditor.readers.text.encoding import decode_text
+from auditor.readers.text.yaml import Node, parse, split_lines
 
 __all__ = [
     "NAME",
@@ -225,7 +226,7 @@ def load(path: Path, *, alone: bool = False) -> Configuration:
     """
     with baseline.located_errors(path, "Check the path."):
         data = files.read(path, limit=_MAX_FILE_SIZE)
-        return _create_configuration(path, data, _parse_document(path, data), alone=alone)
+        return _create_configuration(path, data, _parse_document(path, decode_text(data).text), alone=alone)
 
 
 def list_rule_files(configuration: Configuration) -> Iterator[Path]:
@@ -247,9 +248,9 @@ def load_text(path: Path, text: str) -> Configuration:
         return _create_configuration(path, text.encode(), _parse_document(path, text), alone=True)
 
 
-def _parse_document(path: Path, content: bytes | str) -> Node:
+def _parse_document(path: Path, text: str) -> Node:
     """Return the only YAML document of a configuration."""
-    documents = parse(content)
+    documents = parse(text)
     if not documents or documents[0].is_null:
         raise ConfigurationError(
             f"{path}:1: the file is empty", "Delete it, and run `auditor init` to create a new one."
@@ -436,7 +437,7 @@ def _decode_and_check(document: Node) -> _Root:
 
 def _describe_file(path: Path, data: bytes, scope: CommonScope) -> Source:
     """Return `auditor.yaml` as a source of the report: its hash, and its numbered lines without secrets."""
-    lines = split_lines(redact_configuration(decode(data), scope))
+    lines = split_lines(redact_configuration(decode_text(data).text, scope))
     return Source(
         uri=path.name,
         kind="configuration",
@@ -474,7 +475,7 @@ def _locate_settings(scope: _Scope, data: bytes, document: Node, file_id: str) -
     # The keys below `leavers` are the names of people.
     places = {key: at for key, at in _locate_scope_keys(document, file_id) if not key.startswith("leavers.")}
     has_empty_images = "production.images" in places and not scope.production.images
-    if has_empty_images and _EMPTY_IMAGES.search(decode(data)):
+    if has_empty_images and _EMPTY_IMAGES.search(decode_text(data).text):
         places[UNEDITED_IMAGES] = places["production.images"]
     places.update(locate_services(document, file_id))
     return places

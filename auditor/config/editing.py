@@ -1,6 +1,5 @@
 """Add or replace entries of a list in a YAML file, and keep its comments, layout, line endings and encoding."""
 
-import codecs
 import contextlib
 import json
 import re
@@ -13,14 +12,9 @@ from typing import Any, NamedTuple
 import yaml
 
 from auditor.errors import ConfigurationError
+from auditor.readers.text.encoding import decode_text
 
 _FastLoader = getattr(yaml, "CBaseLoader", yaml.BaseLoader)
-_ENCODINGS = {
-    codecs.BOM_UTF8: "utf-8",
-    codecs.BOM_UTF16_LE: "utf-16-le",
-    codecs.BOM_UTF16_BE: "utf-16-be",
-    b"": "utf-8",
-}
 
 
 def extend_list(path: Path, data: bytes, key: str, entries: str, replaced: Collection[int] = ()) -> bytes:
@@ -125,11 +119,6 @@ def replace_members(path: Path, data: bytes, key: str, inner: str, members: Mapp
     )
 
 
-def split_encoding(data: bytes) -> tuple[bytes, str]:
-    """Return the byte order mark of a file, and the encoding of the rest."""
-    return next(pair for pair in _ENCODINGS.items() if data.startswith(pair[0]))
-
-
 def load_values(text: str) -> Any:
     """Return the content of a YAML text as texts, lists and mappings. Raises YAMLError."""
     return yaml.load(text, _FastLoader)  # noqa: S506 - this loader creates no other objects
@@ -162,8 +151,8 @@ class _Document:
     """A YAML file with the position of one top-level list. It is parsed once, and `render` applies all changes."""
 
     def __init__(self, data: bytes, key: str) -> None:
-        self._mark, self._encoding = split_encoding(data)
-        self._text, self._key = data.removeprefix(self._mark).decode(self._encoding), key
+        self._text, self._encoding = decode_text(data)
+        self._key = key
         self._newline = "\r\n" if "\r\n" in self._text else "\n"
         loader = _TokenLoader(self._text)
         self._root: Any = loader.get_single_node()
@@ -186,7 +175,13 @@ class _Document:
         text = "".join(pieces) + self._text[position:]
         if load_values(text) != expected:
             raise ValueError("the edit changes other values")
-        return self._mark + text.encode(self._encoding)
+        try:
+            return text.encode(self._encoding)
+        except UnicodeEncodeError as error:
+            raise ConfigurationError(
+                f"cannot add `{text[error.start]}` to `{self._key}`: the encoding of the file lacks this character",
+                "Save the file as UTF-8, and run the command again.",
+            ) from None
 
     def append(self, entries: str, removed: Collection[int]) -> None:
         """Add entries at the end of the list, and remove those at these indexes. Comments in a block list stay."""

@@ -8,8 +8,9 @@ from typing import Any
 
 import yaml
 
-from auditor.config.editing import load_values, split_encoding
+from auditor.config.editing import load_values
 from auditor.errors import ConfigurationError
+from auditor.readers.text.encoding import decode_text
 
 KEYS = ("waivers", "confirmations")
 
@@ -20,9 +21,7 @@ def keep_lists(path: Path, old: bytes, new: str) -> tuple[str, list[str]]:
 
     Raises ConfigurationError unless the lists keep their values.
     """
-    mark, encoding = split_encoding(old)
-    text = old.removeprefix(mark).decode(encoding, "surrogateescape" if encoding == "utf-8" else "replace")
-    text = re.sub(r"\r\n?", "\n", text)
+    text = re.sub(r"\r\n?", "\n", decode_text(old).text)
     values, blocks = _load_mapping(text), dict(_find_blocks(text))
     if values is None and not re.search(rf"^[^#\n]*\b(?:{'|'.join(KEYS)})[\"' ]*:", text, re.MULTILINE):
         return new, []

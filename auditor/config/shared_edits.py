@@ -17,6 +17,7 @@ from auditor.config.baseline import quote, render_extent
 from auditor.config.shared_entries import APPROVAL_KEYS, FORMS
 from auditor.model.configuration import ConfirmationSpec, WaivedFinding, WaiverSpec
 from auditor.model.record import group_by
+from auditor.readers.text.encoding import decode_text
 
 _WAIVERS = "waivers"
 _WIDTH = 200
@@ -97,9 +98,8 @@ class _Positions:
 
     def __init__(self, data: bytes, key: str) -> None:
         self.all: list[tuple[int, int | None]] = []
-        mark, encoding = editing.split_encoding(data)
         with contextlib.suppress(yaml.YAMLError, ValueError):  # the edit then reports the layout
-            values = editing.load_values(data.removeprefix(mark).decode(encoding)) or {}
+            values = editing.load_values(decode_text(data).text) or {}
             for index, entry in enumerate(values.get(key) or ()):
                 if (
                     isinstance(entry, dict)

@@ -13,7 +13,8 @@ from auditor.evidence.placeholders import Placeholder, find_placeholders
 from auditor.model.place import At, Source
 from auditor.readers import deflate
 from auditor.readers.text import memo, redact
-from auditor.readers.text.yaml import TextError, decode, split_lines
+from auditor.readers.text.encoding import decode_text
+from auditor.readers.text.yaml import split_lines
 
 CONTEXT = 2
 """Number of lines that an excerpt contains before and after each line that a fact refers to."""
@@ -96,7 +97,7 @@ class SourceLedger(Struct):
     def hide(self, identity: str, known: redact.KnownValues) -> None:
         """Remove these secrets from the quoted lines of a file too."""
         if identity in self._secrets:
-            text = _decode(_unpack(self._texts[identity]))
+            text = decode_text(_unpack(self._texts[identity])).text
             self._hidden.setdefault(identity, set()).update(text[start:end] for start, end in known.find(text))
 
     def merge(self, other: SourceLedger) -> None:
@@ -143,11 +144,7 @@ class SourceLedger(Struct):
             if not quoted or data is None:
                 yield identity, source
                 continue
-            try:
-                text = decode(data)
-            except TextError:
-                yield identity, source
-                continue
+            text = decode_text(data).text
             if identity in self._secrets:
                 spans = _prepare(data).spans if self._secrets[identity] else []
             else:
@@ -172,7 +169,7 @@ def _prepare(data: bytes, *, is_plain: bool = False) -> _Content:
     """Compress a file and search it for secrets, once for all of its readers."""
 
     def search() -> _Content:
-        text = _decode(data)
+        text = decode_text(data).text
         spans = redact.find_secrets(text)
         return _Content(_PLAIN + data if is_plain else deflate.compress(data), spans, _lines_of(text, spans))
 
@@ -189,13 +186,6 @@ def _unpack(packed: bytes) -> bytes:
 def _lines_of(text: str, secrets: Iterable[tuple[int, int]]) -> set[str]:
     """Return the lines of the secrets in a text."""
     return {line.strip() for start, end in secrets for line in text[start:end].splitlines()}
-
-
-def _decode(data: bytes) -> str:
-    try:
-        return decode(data)
-    except TextError:
-        return data.decode(errors="replace")
 
 
 def _split(text: str, source: Source) -> list[str]:

@@ -3,7 +3,6 @@
 Only findings are read: no passed or suppressed results, and none that a tool marks as fixed.
 """
 
-import codecs
 import re
 from collections.abc import Iterator, Sequence
 from pathlib import Path
@@ -134,7 +133,6 @@ class _VersionHeader(Struct):
 def parse(data: bytes, root: Path) -> list[ImportedRun]:
     """Return the findings in a SARIF file, one entry for each run of a tool. Locations below `root` become relative.
     Raises EvidenceError without the name of the file."""
-    data = data.removeprefix(codecs.BOM_UTF8)
     try:
         version = msgspec.json.decode(data, type=_VersionHeader).version
         if version != VERSION:

@@ -181,11 +181,6 @@ CONFIGURATIONS: list[tuple[str, Callable[[Path], Any], str]] = [
         text(BOMB),
         "auditor.yaml:6:20: invalid YAML: more than 400000 values after its aliases are expanded",
     ),
-    (
-        "Latin-1",
-        lambda path: path.write_bytes("organization: caf\xe9\n".encode("latin-1")),
-        "auditor.yaml:1:18: invalid YAML: not UTF-8",
-    ),
     ("200 MB", lambda path: (path.touch(), huge(path)), "auditor.yaml: larger than 1024 KiB"),
     ("a pipe", os.mkfifo, "auditor.yaml: not a regular file"),
     ("a device", lambda path: path.symlink_to("/dev/zero"), "auditor.yaml: not a regular file"),

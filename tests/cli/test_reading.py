@@ -1,4 +1,4 @@
-"""Documents that were damaged after they were written."""
+"""Documents that were converted or damaged after they were written."""
 
 import pytest
 
@@ -8,19 +8,16 @@ from auditor.errors import EvidenceError
 TEXT = '{"organization": "Müller"}\n'
 
 
-@pytest.mark.parametrize(
-    ("data", "cause"),
-    [
-        (TEXT.encode("utf-16"), "saved as UTF-16"),
-        (TEXT.encode("utf-16-le"), "saved as UTF-16"),
-        (TEXT.encode("latin-1"), "another encoding than UTF-8"),
-        (TEXT.encode()[:-3], "its end is missing"),
-    ],
-    ids=["UTF-16", "UTF-16 without a mark", "Latin-1", "truncated"],
-)
-def test_message_names_the_cause(tmp_path, data, cause):
-    (tmp_path / "report.json").write_bytes(data)
-    with pytest.raises(EvidenceError, match=cause) as caught:
+@pytest.mark.parametrize("encoding", ["utf-16", "utf-8-sig", "cp1252"])
+def test_a_document_that_powershell_saved_is_read(tmp_path, encoding):
+    (tmp_path / "report.json").write_text(TEXT, encoding)
+    assert read_document(tmp_path / "report.json") == TEXT.encode()
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-16"])
+def test_a_truncated_document_is_named_as_such(tmp_path, encoding):
+    (tmp_path / "report.json").write_text(TEXT[:-3], encoding)
+    with pytest.raises(EvidenceError, match="its end is missing") as caught:
         read_document(tmp_path / "report.json")
     assert caught.value.hint
 

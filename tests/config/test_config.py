@@ -106,7 +106,6 @@ def test_builders_with_and_without_rules(tmp_path):
         ("scope: {signers: [{name: x}]}\n", "auditor.yaml:1: the signer `x` is incomplete", ""),
         ("organization: x\norganization: y\n", "auditor.yaml:2: duplicate key `organization`", ""),
         ("a: [1\n", "auditor.yaml:2:1: ", ""),
-        ("a: \xff".encode("latin-1"), "auditor.yaml:1:4: invalid YAML: not UTF-8", ""),
         ("", "auditor.yaml:1: the file is empty", "auditor init"),
         (
             "organization: x\n---\norganization: y\n",

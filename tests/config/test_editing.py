@@ -33,6 +33,13 @@ def test_layout_line_endings_and_encoding_stay(before, after):
             assert extend(old) == new
 
 
+def test_a_code_page_stays_unless_it_lacks_a_new_character():
+    data = "# Zoë\nw:\n".encode("cp1252")
+    assert extend_list(Path("auditor.yaml"), data, "w", "- n: é\n").decode("cp1252") == "# Zoë\nw:\n  - n: é\n"
+    with pytest.raises(ConfigurationError, match="cannot add `Ł` to `w`"):
+        extend_list(Path("auditor.yaml"), data, "w", "- n: Ł\n")
+
+
 def test_comments_of_a_replaced_entry_stay():
     assert extend(b"w:\n  # a\n  - o: 1 # b\n    p: 2\n  - q: 1\n", [0]) == b"w:\n  # a\n  # b\n  - q: 1\n  - n: 1\n"
     assert extend(b"w: [{o: 1}, {q: 1}]", [0]) == b'w: [{q: 1}, {"n": 1}]'

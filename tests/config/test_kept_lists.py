@@ -35,9 +35,13 @@ def test_lists_keep_their_comments(old, kept):
         assert keep(old.replace("\n", newline).encode(encoding)) == HEAD + HINT * (HINT not in kept) + kept
 
 
+def test_lists_in_a_code_page_keep_their_letters():
+    assert keep("waivers:\n- a: Zoë\n".encode("cp1252")).endswith("- a: Zoë\n")
+
+
 @pytest.mark.parametrize(
     "old",
-    [b"a: &x b\nwaivers:\n- c: *x\n", b"waivers:\n- a: [\n", b"waivers:\n- a: Zo\xeb\n", b'{"waivers": [{"a": 1}]'],
+    [b"a: &x b\nwaivers:\n- c: *x\n", b"waivers:\n- a: [\n", b'{"waivers": [{"a": 1}]'],
 )
 def test_lists_that_cannot_be_copied_are_not_dropped(old):
     with pytest.raises(ConfigurationError, match="was not changed"):

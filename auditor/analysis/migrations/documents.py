@@ -12,8 +12,8 @@ from auditor.model.facts.migrations import MigrationContract
 from auditor.readers.folders import is_in_dependencies
 from auditor.readers.git.placeholders import mark_search
 from auditor.readers.text import memo
+from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.files import Unreadable
-from auditor.readers.text.yaml import TextError, decode
 
 _ASIDE = re.compile(r"<!--.*?(?:-->|\Z)", re.DOTALL)
 
@@ -42,12 +42,8 @@ def read_contracts(reader: RepositoryReader, paths: list[str]) -> Iterator[tuple
             source = reader.context.mention(reader.place.root / path, status=error.reason).source
             reason = describe_read_error(identity, error.reason)
             yield Gap(kind="migration_contract", path=identity, reason=reason, source=source, hint=HINT_READABLE)
-        except TextError as error:
-            source = reader.context.mention(reader.place.root / path).source
-            reason = describe_read_error(identity, error.message)
-            yield Gap(kind="migration_contract", path=identity, reason=reason, source=source, line=error.line)
 
 
 def _search_once(data: bytes) -> tuple[list[str], int]:
     """Search a document once for both sides of a comparison."""
-    return memo.remember(("migration policies", data), lambda: documented_policies(decode(data)), lambda _: 0)
+    return memo.remember(("migration policies", data), lambda: documented_policies(decode_text(data).text), lambda _: 0)

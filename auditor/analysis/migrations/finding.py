@@ -6,7 +6,6 @@ from collections.abc import Callable, Iterable
 
 from auditor.analysis.migrations import code_markers
 from auditor.analysis.migrations.declared import Declarations
-from auditor.analysis.migrations.encoding import as_utf8
 from auditor.analysis.migrations.migration_files import Home, MigrationFiles, Tool
 from auditor.analysis.migrations.presence import (
     HOMES,
@@ -18,6 +17,7 @@ from auditor.analysis.migrations.presence import (
     needs_search,
 )
 from auditor.analysis.migrations.settings import DIALECTS, Settings, is_settings_file
+from auditor.readers.text.encoding import as_utf8, decode_text
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.word_lists import WordLists
 
@@ -146,7 +146,7 @@ def is_changelog(data: bytes) -> bool:
 
 def is_formatted(data: bytes) -> bool:
     """Return whether a file is a Liquibase changelog in SQL."""
-    return _FORMATTED.match(as_utf8(data).removeprefix(b"\xef\xbb\xbf")) is not None
+    return _FORMATTED.match(as_utf8(data)) is not None
 
 
 def was_migration(path: str, data: bytes) -> bool:
@@ -233,7 +233,7 @@ def _add_builder_folder(
     texts = {}
     for path in filter(code_markers.may_use_builder, paths):
         try:
-            texts[path] = as_utf8(read(path)).decode(errors="replace")
+            texts[path] = decode_text(read(path)).text
         except Unreadable as error:
             migrations.unread[path] = error.reason
     if is_home(folder):

@@ -6,6 +6,7 @@ from collections.abc import Callable
 from auditor.analysis.migrations.migration_files import MigrationFiles
 from auditor.analysis.migrations.releases.releases import Release, Releases
 from auditor.analysis.migrations.steps import Folder
+from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.files import Unreadable
 
 _WORD = re.compile(r"\w+")
@@ -34,7 +35,7 @@ class UnparsedMigrations:
 
     def _text(self, file: str) -> str:
         try:
-            return self.read(file).decode("utf-8", "replace")
+            return decode_text(self.read(file)).text
         except Unreadable:
             return ""  # reported when the file is evaluated
 
@@ -83,9 +84,7 @@ class UnparsedMigrations:
             tree = self.releases.folder(release.tree, home)
             for path, blob in self.releases.walk_tree(tree) if tree else ():
                 if path in _DUMPS:
-                    tables |= {
-                        name.lower() for name in _TABLE.findall(self.releases.content(blob).decode("utf-8", "replace"))
-                    }
+                    tables |= {name.lower() for name in _TABLE.findall(decode_text(self.releases.content(blob)).text)}
         except Unreadable:
             return set()  # reported when the migrations of the release are read
         return tables

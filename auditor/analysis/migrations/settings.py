@@ -6,6 +6,7 @@ from collections.abc import Callable, Collection, Iterable
 from msgspec import Struct
 
 from auditor.analysis.migrations.python.django_apps import app_label
+from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.word_lists import WordLists
 
@@ -81,7 +82,7 @@ class Settings(Struct):
             folder, _, name = path.rpartition("/")
             if is_settings_file(name) and not set(aside).intersection(folder.split("/")):
                 try:
-                    self._take(folder, name, read(path)[:MAX_READ].decode("utf-8", "replace"))
+                    self._take(folder, name, decode_text(read(path)).text[:MAX_READ])
                 except Unreadable as error:
                     if name in {"sqitch.plan", "alembic.ini"}:
                         self.unread[path] = error.reason

@@ -1,7 +1,6 @@
 """The file with readings next to `auditor.yaml`. It brings them to a store that the reader cannot write, such as an
 artifact of the nightly workflow. Each line is one reading as JSON."""
 
-import codecs
 import os
 import re
 from collections.abc import Iterator, Mapping, Sequence
@@ -17,6 +16,7 @@ from auditor.evidence.chunks import hash_content
 from auditor.model.readings import READING_VERSION, Imported, Reading
 from auditor.model.run import READINGS_FILE
 from auditor.readers.text import redact
+from auditor.readers.text.encoding import as_utf8
 from auditor.readers.text.times import seconds_between
 from auditor.runs.register.identities import Identities
 from auditor.runs.register.imports import reduce_reading, select_own
@@ -90,7 +90,7 @@ def _read(path: Path) -> bytes:
 
 def _parse(path: Path, data: bytes) -> Iterator[Reading]:
     """Yield the readings of the file. Raises UsageError."""
-    for number, line in enumerate(data.removeprefix(codecs.BOM_UTF8).splitlines(), 1):
+    for number, line in enumerate(as_utf8(data).splitlines(), 1):
         try:
             reading = _decode(line) if line.strip() else None
         except (ValueError, RecursionError) as error:

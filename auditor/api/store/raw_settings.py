@@ -4,13 +4,14 @@ import os
 import re
 from pathlib import Path
 
+from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.yaml import TextError, parse
 from auditor.runs.store.objects import SCHEME
 
 
 def read_setting(data: bytes, *keys: str) -> str:
     """Return a value, or "" if there is none. Only the lines of its top-level key must be valid YAML."""
-    text = data.decode("utf-8-sig", "replace").replace("\r\n", "\n")
+    text = decode_text(data).text.replace("\r\n", "\n")
     block = re.search(rf"^{keys[0]}:.*(\n([ \t#].*)?$)*", text, re.MULTILINE)
     try:
         node = parse(block[0])[0] if block else None

@@ -12,6 +12,7 @@ from auditor.collect.starter.team import GITHUB, Image, Team
 from auditor.errors import UsageError
 from auditor.model.facts.pipelines import Start
 from auditor.model.record import group_by
+from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.files import Unreadable, read
 
 ISSUER = "https://token.actions.githubusercontent.com"
@@ -85,7 +86,7 @@ def _read_key(team: Team) -> tuple[Path | None, str]:
         data = read(path, root=path.resolve().parent, limit=64 * 1024)
     except Unreadable as error:
         raise UsageError(f"--public-key {answer}: {error.reason}", hint) from None
-    text = "\n".join(line.strip() for line in data.decode("utf-8-sig", "replace").strip().splitlines())
+    text = "\n".join(line.strip() for line in decode_text(data).text.strip().splitlines())
     if not re.fullmatch(_PEM, text):
         raise UsageError(f"--public-key {answer}: the file does not contain exactly one public key.", hint)
     return path, text

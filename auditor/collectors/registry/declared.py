@@ -17,6 +17,7 @@ from auditor.readers.oci import trusted_root
 from auditor.readers.oci.strict_json import InvalidContent
 from auditor.readers.oci.trust import TrustedSigners
 from auditor.readers.text import files, images
+from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.files import Unreadable
 from auditor.words import clip, sentence
 
@@ -43,7 +44,7 @@ def list_configured_images(config: Config, context: CollectContext) -> Iterator[
     path = next(iter(context.rule_paths.get("configuration", [])), None)
     lines: list[str] = []
     with contextlib.suppress(Unreadable):
-        lines = files.read(path).decode("utf-8", "replace").splitlines() if path is not None else []
+        lines = decode_text(files.read(path)).text.splitlines() if path is not None else []
     source = source_id(f"configuration:{path.name}") if path is not None else ""
     for text in config.images:
         line = next((number for number, content in enumerate(lines, 1) if text in content), 0)

@@ -11,6 +11,7 @@ import string
 from msgspec import Struct
 
 from auditor.collectors.repository.patterns import MAX_LENGTH, Pattern, PatternError, code_owners_pattern
+from auditor.readers.text.encoding import decode_text
 
 MAX_BYTES = 3 * 1024 * 1024
 """GitHub does not load a larger file ("must be under 3 MB")."""
@@ -75,7 +76,7 @@ class CodeOwners(Struct):
 def parse(data: bytes) -> CodeOwners:
     """Parse a file of at most MAX_BYTES. Errors become notes and never raise."""
     code_owners = CodeOwners()
-    if data[:2] in {b"\xff\xfe", b"\xfe\xff"} or b"\0" in data[:2]:
+    if decode_text(data).encoding == "utf_16" or b"\0" in data[:2]:
         code_owners.garbled.append(
             Note(1, 1, "The file is UTF-16. GitHub supports only UTF-8 and ignores all of its lines.")
         )

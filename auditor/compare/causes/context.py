@@ -17,6 +17,7 @@ from auditor.model.evidence import Evidence
 from auditor.model.ids import rsplit_id
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
+from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.redact import remove_secrets
 from auditor.readers.text.yaml import Node, TextError
 from auditor.words import shorten, shorten_list
@@ -153,7 +154,7 @@ class Audits(Struct, frozen=True, dict=True):
     def _parse(self, data: bytes) -> Node | None:
         """Return a version of `auditor.yaml` as the evidence would contain it, without secrets."""
         if data not in self._versions:
-            self._versions[data] = parse_settings(remove_secrets(data.decode("utf-8-sig", "replace")))
+            self._versions[data] = parse_settings(remove_secrets(decode_text(data).text))
         return self._versions[data]
 
     def setting_cause(

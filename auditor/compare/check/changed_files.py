@@ -7,6 +7,7 @@ from msgspec import Struct
 from auditor.readers.git.placeholders import mark_searches
 from auditor.readers.git.trees import Tree
 from auditor.readers.text import files
+from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.yaml import Node, TextError, parse
 
 
@@ -38,5 +39,5 @@ def read_keys(tree: Tree, path: str, keys: list[str]) -> list[Node | None] | Non
     """Return the values of top-level keys, None if the file cannot be read."""
     if (data := read_file(tree, path)) is not None:
         with suppress(TextError):
-            return [document.get(key) for document in parse(data) for key in keys]
+            return [document.get(key) for document in parse(decode_text(data).text) for key in keys]
     return None

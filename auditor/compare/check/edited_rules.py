@@ -20,6 +20,7 @@ from auditor.config import NAMES
 from auditor.model.comparison import SettingChange
 from auditor.model.report import Report
 from auditor.policy.library import Library
+from auditor.readers.text.encoding import decode_text
 from auditor.words import join_words
 
 
@@ -84,7 +85,7 @@ def _find_edited_replacements(
 
 
 def _read_module(file: Path) -> str:
-    return file.read_text("utf-8-sig", "replace") if file.is_file() else ""
+    return decode_text(file.read_bytes()).text if file.is_file() else ""
 
 
 def evaluate_edits(

@@ -6,6 +6,7 @@ from pathlib import Path
 from auditor.compare.edits import EditedFile, find_edits
 from auditor.model.report import Report
 from auditor.readers.text import files
+from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.files import Unreadable
 
 
@@ -48,6 +49,6 @@ def first_line(change: EditedFile | None) -> int:
 def _read_text(path: Path) -> str | None:
     """Return the text of a file, or None if it cannot be read."""
     try:
-        return files.read(path).decode("utf-8", "replace") if path.is_file() else None
+        return decode_text(files.read(path)).text if path.is_file() else None
     except Unreadable:
         return None

@@ -1,6 +1,5 @@
 """Find the edits of the file with readings, which can decide the tests of earlier changes in the register."""
 
-import codecs
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
@@ -10,6 +9,7 @@ from auditor.compare.check.evaluation import CheckedSides
 from auditor.config import Configuration
 from auditor.model.comparison import SettingChange
 from auditor.model.run import READINGS_FILE
+from auditor.readers.text.encoding import as_utf8
 from auditor.words import plural
 
 
@@ -32,5 +32,5 @@ def _read_lines(path: Path) -> set[bytes]:
     """Return the lines of a file, none if an audit would not import it."""
     with suppress(OSError):
         if path.is_file() and not path.is_symlink():
-            return set(path.read_bytes().removeprefix(codecs.BOM_UTF8).splitlines()) - {b""}
+            return set(as_utf8(path.read_bytes()).splitlines()) - {b""}
     return set()

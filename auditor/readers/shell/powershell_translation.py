@@ -50,7 +50,7 @@ def translate(
     translator = _Translator(environment, arguments, stops=is_step)
     translator.can_fail = re.search(r"(?i)\b(?:throw|exit [1-9]|write-error)", script.text) is not None
     try:
-        text = translator.block(read_tokens(re.sub(r"\r\n?", "\n", script.text.removeprefix("\ufeff")))) + "\n:"
+        text = translator.block(read_tokens(re.sub(r"\r\n?", "\n", script.text))) + "\n:"
         translator.handle_exit_code(_EXIT if is_step else "")
     except Unsupported, RecursionError:
         return None

@@ -4,6 +4,7 @@ from collections.abc import Callable
 
 from msgspec import Struct
 
+from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.yaml import split_lines
 
 Position = tuple[int, int]
@@ -24,7 +25,7 @@ class _Lines(Struct, frozen=True):
 def line_finder(data: bytes) -> Callable[[int, int], Callable[[int], Position]]:
     """Return a function for the scalars of a YAML file. It takes the line and column of a scalar, and returns a function
     that returns the position of each line of its text, counted from 0. It is exact only for literal blocks (`|`)."""
-    lines = split_lines(data.decode("utf-8", "replace"))
+    lines = split_lines(decode_text(data).text)
 
     def find_lines(line: int, column: int) -> Callable[[int], Position]:
         start = lines[line - 1][column - 1 :] if 0 < line <= len(lines) else ""

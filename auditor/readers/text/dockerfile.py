@@ -70,7 +70,7 @@ class Dockerfile(Struct, frozen=True):
 @cache_syntax_trees
 def parse_dockerfile(text: str) -> Dockerfile:
     """Return the content of a Dockerfile. An invalid instruction is no error."""
-    instructions = tuple(_read_instructions(text.removeprefix("\ufeff").replace("\r\n", "\n").split("\n")))
+    instructions = tuple(_read_instructions(text.replace("\r\n", "\n").split("\n")))
     starts = [index for index, each in enumerate(instructions) if each.name == "FROM"]
     stages = []
     for start, end in zip(starts, [*starts[1:], len(instructions)], strict=False):

@@ -9,6 +9,7 @@ from datetime import date, timedelta
 from typing import NamedTuple
 
 from auditor.model.configuration import LeaversFile
+from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.text_cache import cache_by_arguments
 from auditor.words import clip, plural
 
@@ -65,7 +66,10 @@ def read_leavers(data: bytes, file: LeaversFile) -> tuple[list[Row], list[Proble
     """Return the rows that were understood, and the problems of the others."""
     if data.startswith((b"PK\x03\x04", b"\xd0\xcf\x11\xe0")):
         return [], [(1, "the file is a workbook", "Save the sheet as CSV.")]
-    table = _find_table(_decode(data), file)
+    text = decode_text(data).text
+    if "\0" in text[:2]:
+        return [], [(1, "the file seems to be UTF-16 without a byte order mark", "Save it as CSV UTF-8.")]
+    table = _find_table(text, file)
     if table is None:
         hint = (
             "Name the columns `login` and `last day`, or set `name_column` and `date_column` in `scope.leavers_file`."
@@ -113,17 +117,6 @@ def _select_values(cells: Sequence[str], columns: dict[str, list[int]]) -> dict[
     if values["last"] or not all(map(str.isdigit, values["name"])):
         values["name"] = [name for name in values["name"] if not name.isdigit()]
     return values
-
-
-def _decode(data: bytes) -> str:
-    if data[:2] in {b"\xff\xfe", b"\xfe\xff"}:
-        return data.decode("utf-16", "replace")
-    if b"\0" in data[:4]:
-        return data.decode("utf-16-be" if data[0] == 0 else "utf-16-le", "replace")
-    try:
-        return data.decode("utf-8-sig")
-    except UnicodeDecodeError:
-        return data.decode("cp1252", "replace")
 
 
 def _find_table(

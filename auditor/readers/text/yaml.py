@@ -14,6 +14,7 @@ import yaml
 from yaml import AliasEvent, ScalarEvent
 
 from auditor.readers.text import memo, scalars, yaml_mistakes
+from auditor.readers.text.encoding import CODE_PAGES, decode_text
 from auditor.readers.text.json_escapes import replace_surrogates
 
 try:
@@ -35,8 +36,6 @@ _DOCUMENT_BOUNDARY = re.compile(r"[\n\r\x85\u2028\u2029](?:---|\.\.\.)")
 _ACTION = re.compile(rb"^[ \t]*(?:-[ \t]+)*(?:[^\s:#]+:[ \t]+)?\{(?:\{|%-? )", re.MULTILINE)
 """A template action at the beginning of a line or value."""
 _PREFIX = "tag:yaml.org,2002:"
-_UTF16 = {b"\xff\xfe", b"\xfe\xff"}
-"""The byte order marks of UTF-16."""
 _LINE_BREAK = re.compile("\r\n|[\n\r\x85\u2028\u2029]")
 _BOOLEANS = {"true": True, "yes": True, "on": True, "false": False, "no": False, "off": False}
 _END_EVENTS = frozenset({yaml.MappingEndEvent, yaml.SequenceEndEvent})
@@ -165,23 +164,28 @@ def _to_plain_data(node: Node, budget: list[int]) -> Any:
 
 
 def decode(data: bytes) -> str:
-    """Decode UTF-8, with or without a byte order mark, or UTF-16 with one. Raises TextError with the position of the
-    first invalid byte."""
-    encoding = "utf-16" if data[:2] in _UTF16 else "utf-8-sig" if data[:1] == b"\xef" else "utf-8"  # faster
-    try:
-        return data.decode(encoding)
-    except UnicodeDecodeError as error:
-        line, column = data.count(b"\n", 0, error.start) + 1, error.start - data.rfind(b"\n", 0, error.start)
-        raise EncodingError(
-            f"not UTF-8 (byte 0x{data[error.start]:02X}); save the file as UTF-8", line, column, limit=True
-        ) from None
+    """Decode a file of a product that supports only UTF-8, and UTF-16 with a byte order mark. Raises TextError."""
+    text, encoding = decode_text(data)
+    if encoding in CODE_PAGES:
+        raise describe_invalid_byte(data)
+    return text
 
 
 def decode_utf8(data: bytes) -> str:
-    """Decode a file of a product that supports only UTF-8. Raises TextError like `decode`, and for UTF-16."""
-    if data[:2] in _UTF16:
+    """Decode a file of a product that supports only UTF-8. Raises TextError."""
+    text, encoding = decode_text(data)
+    if encoding == "utf_16":
         raise EncodingError("the file is UTF-16, which is not supported here; save it as UTF-8", 1, 1, limit=True)
-    return decode(data)
+    if encoding in CODE_PAGES:
+        raise describe_invalid_byte(data)
+    return text
+
+
+def describe_invalid_byte(data: bytes) -> EncodingError:
+    """Return the error for a file that is not UTF-8, with the position of its first invalid byte."""
+    valid = re.split("[\udc80-\udcff]", data.decode(errors="surrogateescape"), maxsplit=1)[0].encode()
+    line, column = valid.count(b"\n") + 1, len(valid) - valid.rfind(b"\n")
+    return EncodingError(f"not UTF-8 (byte 0x{data[len(valid)]:02X}); save the file as UTF-8", line, column, limit=True)
 
 
 def split_lines(text: str) -> list[str]:

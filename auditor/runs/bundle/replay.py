@@ -21,7 +21,6 @@ environment variables of the user (`compare_replay`). It reads only this folder:
 4. Compare the facts and gaps (`replay_differences`). `replay_versions` lists what earlier versions did not read.
 """
 
-import hashlib
 import sys
 from collections.abc import Collection, Mapping
 from pathlib import Path
@@ -38,6 +37,7 @@ from auditor.collect.access.stored_approvals import restore_approvals, select_ap
 from auditor.collect.runner import EvidenceBuilder, create_tasks
 from auditor.config.renames import follow_renames
 from auditor.errors import AuditorError
+from auditor.evidence.chunks import hash_content
 from auditor.evidence.collected import WantedSettings
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
@@ -47,6 +47,7 @@ from auditor.model.facts.hosting import Change
 from auditor.model.gap import Gap
 from auditor.model.ids import join_id, repository_of
 from auditor.readers.http.response_store import ResponseStore
+from auditor.readers.text.encoding import CODE_PAGES, decode_text
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.redact import MARK
 from auditor.readers.text.yaml import parse
@@ -351,4 +352,6 @@ def _has_other_hash(path: Path, evidence: Evidence) -> bool:
     """Return whether `auditor.yaml` is not the file that the run used. This is unknown if a secret was removed from
     the stored copy."""
     data = path.read_bytes()
-    return MARK.encode() not in data and hashlib.sha256(data).hexdigest() != evidence.configuration.sha256
+    text = decode_text(data).text  # the copy is UTF-8, also if the original was not
+    originals = [data, *(text.encode(encoding, "replace") for encoding in ("utf_16", *CODE_PAGES))]
+    return MARK not in text and evidence.configuration.sha256 not in map(hash_content, originals)

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 
 from auditor.config import NAME, Configuration, redact_configuration
 from auditor.readers.text import files, redact
+from auditor.readers.text.encoding import UTF_8, decode_text
 from auditor.readers.text.files import Unreadable
 
 MAX_FILE_SIZE = 1024 * 1024
@@ -23,20 +24,27 @@ def configuration_files(configuration: Configuration) -> dict[str, str]:
         data = files.read(configuration.path, limit=MAX_FILE_SIZE)
         if hashlib.sha256(data).hexdigest() != configuration.resolved.sha256:
             return {}
-        saved = {NAME: redact_configuration(data.decode(), configuration.scope)}
-    except Unreadable, UnicodeDecodeError:
+        saved = {NAME: redact_configuration(_as_text(data), configuration.scope)}
+    except Unreadable:
         return {}
     hashes = {file.name: file.source.sha256 for file in configuration.tools if file.source is not None}
     for name in dict.fromkeys((*referenced_files(configuration), *hashes)):
         try:
-            text = files.read(configuration.root / name, root=configuration.root, limit=MAX_FILE_SIZE).decode()
-        except Unreadable, UnicodeDecodeError:
+            data = files.read(configuration.root / name, root=configuration.root, limit=MAX_FILE_SIZE)
+        except Unreadable:
             continue
-        if name in hashes and hashlib.sha256(text.encode()).hexdigest() == hashes[name]:
+        text = _as_text(data)
+        if name in hashes and hashlib.sha256(data).hexdigest() == hashes[name]:
             saved[name] = redact.remove_secrets(text)
         elif name not in {NAME, *hashes} and redact.remove_secrets(text) == text:
             saved[name] = text
     return saved
+
+
+def _as_text(data: bytes) -> str:
+    """Return the text of a file. UTF-8 keeps its byte order mark, so that the saved file has the same hash."""
+    text, encoding = decode_text(data)
+    return data.decode() if encoding in UTF_8 else text
 
 
 def referenced_files(configuration: Configuration) -> Iterator[str]:

@@ -16,7 +16,7 @@ PLAIN = "FROM --platform=arm64 r.io/a/b:1 AS build\nRUN make test\nFROM scratch\
         PLAIN.replace("r.io/", "r.io/\\\n"),
         "# syntax=docker/dockerfile:1\n# escape=`\n" + PLAIN.replace(" ", " `\n"),
         "# a comment\n# escape=`\n" + PLAIN.replace(" ", " \\\n"),
-        "\ufeff" + PLAIN.replace("FROM", "  from").replace("RUN", "run"),
+        PLAIN.replace("FROM", "  from").replace("RUN", "run"),
     ],
 )
 def test_spellings_of_one_dockerfile_are_equal(text):

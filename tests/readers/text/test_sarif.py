@@ -116,7 +116,7 @@ def test_invalid_files(data: bytes, problem: str) -> None:
     assert error.value.hint
 
 
-def test_byte_order_mark_and_long_texts() -> None:
-    """Some tools write a byte order mark. Long messages are cut off."""
-    data = b"\xef\xbb\xbf" + log(result(message={"text": "x" * 5_000}))
+def test_long_texts() -> None:
+    """Long messages are cut off."""
+    data = log(result(message={"text": "x" * 5_000}))
     assert len(sarif.parse(data, ROOT)[0].findings[0].message) == sarif.MAX_TEXT

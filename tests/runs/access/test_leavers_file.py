@@ -17,7 +17,7 @@ def read(data, **options):
 @pytest.mark.parametrize(
     "data",
     [
-        *(PLAIN.encode(encoding) for encoding in ("utf-8-sig", "utf-16", "utf-16-le")),
+        *(PLAIN.encode(encoding) for encoding in ("utf-8-sig", "utf-16")),
         *(PLAIN.replace(",", separator) for separator in (";", "\t", "|", " , ")),
         *(PLAIN.replace("\n", end) for end in ("\r\n", "\r", ",,\n,,\n")),
         *(

@@ -20,10 +20,11 @@ RULES_REQUEST = "GET /repos/my-org/pay/rules/branches/main?per_page=100"
 
 
 @functools.cache
-def collect_base(base="github"):
+def collect_base(base="github", encoding="utf-8"):
     """Return the evidence, report, configuration and responses of a base."""
     with tempfile.TemporaryDirectory() as folder:
         here = auditing.lay(auditing.FIXTURES / "base" / base, None, Path(folder) / "here")
+        (here / config.NAME).write_text((here / config.NAME).read_text(), encoding)
         configuration = config.load(here / config.NAME)
         answers = msgspec.structs.replace(answering.recorded(here) or ResponseStore(here / ".answers"), used={})
         result = collect(configuration, auditing.library(), as_of=auditing.AS_OF, answers=answers)
@@ -34,9 +35,9 @@ def collect_base(base="github"):
         return result, auditing.judge(result), configured.configuration_files(configuration), used
 
 
-def save_run(folder, change=lambda answers: None, base="github", **said):
+def save_run(folder, change=lambda answers: None, base="github", encoding="utf-8", **said):
     """Return a store with a run whose responses `change` manipulates. All hashes match."""
-    document, report, texts, used = collect_base(base)
+    document, report, texts, used = collect_base(base, encoding)
     answers = ResponseStore(Path("nowhere"), used=dict(used))
     change(answers)
     store = Store(str(folder / "runs"))

@@ -159,6 +159,10 @@ def test_runs_without_recorded_data_are_not_proven(said, reason, tmp_path):
     assert any(reason in text for text in result.details), result.details
 
 
+def test_a_configuration_in_utf16_is_proven(tmp_path):
+    assert compare(save_run(tmp_path, encoding="utf-16")).state == "proven"
+
+
 def test_changed_configuration_is_detected(tmp_path):
     texts = collect_base()[2]
     other = {**texts, config.NAME: texts[config.NAME].replace("release-bot", "mallory")}

@@ -31,6 +31,14 @@ def test_configuration_is_saved_without_secrets(here):
     assert result == {"auditor.yaml": expected, "keys/a.pub": "keys/a.pub", "root.json": "root.json"}
 
 
+@pytest.mark.parametrize("encoding", ["utf-16", "cp1252"])
+def test_files_from_powershell_are_saved_as_text(here, encoding):
+    (here / "audit.yaml").write_text(TEXT + "# Zoë\n", encoding)
+    (here / "keys/a.pub").write_text("key", encoding)
+    result = configured.configuration_files(config.load(here / "audit.yaml"))
+    assert (result["auditor.yaml"][-6:], result["keys/a.pub"]) == ("# Zoë\n", "key")
+
+
 def test_changed_configuration_is_not_saved(here):
     configuration = config.load(here / "audit.yaml")
     (here / "audit.yaml").write_text(TEXT + "# more\n")

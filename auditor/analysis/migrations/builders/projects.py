@@ -5,8 +5,8 @@ from collections.abc import Callable
 from contextlib import suppress
 
 from auditor.analysis.migrations.builders.frameworks import TABLE
-from auditor.analysis.migrations.encoding import as_utf8
 from auditor.analysis.migrations.settings import Project
+from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.files import Unreadable
 
 _FILES = {
@@ -31,7 +31,7 @@ def read_project(migration: str, files: list[str], read: Callable[[str], bytes])
     around = [root for path, root in roots.items() if path.endswith(endings[0]) and migration.startswith(root)]
     nearest, text = max(around, key=len, default=""), ""
     with suppress(Unreadable):
-        contents = [as_utf8(read(path)) for path, root in roots.items() if root == nearest]
-        text = _COMMENT.sub("", b"\n".join(contents).decode(errors="replace"))
+        contents = [decode_text(read(path)).text for path, root in roots.items() if root == nearest]
+        text = _COMMENT.sub("", "\n".join(contents))
     dialects = frozenset(name for name, pattern in TABLE.drivers.items() if re.search(pattern, text))
     return Project(dialects, int(match[1]) if (match := _LARAVEL.search(text)) else 0)

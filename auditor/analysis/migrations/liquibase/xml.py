@@ -5,7 +5,7 @@ from xml.parsers import expat
 
 from msgspec import Struct
 
-from auditor.analysis.migrations.encoding import as_utf8
+from auditor.readers.text.encoding import decode_text
 
 MAX_DEPTH = 64
 MAX_NODES = 200_000
@@ -79,10 +79,10 @@ class _Tree:
 def parse(data: bytes) -> Element:
     """Return the root element. Raises XmlError if the XML is invalid, empty or too large, or if it declares or refers
     to entities."""
-    text = as_utf8(data)
-    tree = _Tree(None if text is data else "utf-8")  # instead of the encoding that the file declares
+    is_utf16 = decode_text(data).encoding == "utf_16"  # then an encoding that the file declares is outdated
+    tree = _Tree("utf-16" if is_utf16 else None)
     try:
-        tree.parser.Parse(text, True)
+        tree.parser.Parse(data, True)
     except expat.ExpatError as error:
         raise XmlError(f"it is not valid XML: {expat.ErrorString(error.code)}", error.lineno) from None
     except (ValueError, LookupError) as error:

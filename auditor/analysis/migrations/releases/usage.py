@@ -6,7 +6,6 @@ from collections.abc import Iterable, Iterator
 from msgspec import Struct
 
 from auditor.analysis.migrations.comparing import Loss
-from auditor.analysis.migrations.encoding import as_utf8
 from auditor.analysis.migrations.finding import was_migration
 from auditor.analysis.migrations.releases.code_files import EXCLUDED_FOLDERS, code_in, is_code
 from auditor.analysis.migrations.releases.generated_columns import GeneratedColumn
@@ -21,6 +20,7 @@ from auditor.analysis.migrations.releases.model_declarations import (
 )
 from auditor.analysis.migrations.releases.releases import Release, Releases, TooLarge
 from auditor.analysis.migrations.steps import Step
+from auditor.readers.text.encoding import as_utf8, decode_text
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.text_cache import cache_by_arguments
 
@@ -137,8 +137,7 @@ class ReleaseCode(Struct):
             try:
                 for number, (path, blob) in enumerate(self._files(tree)):
                     if path.endswith(DECLARE) and number < MAX_FILES:
-                        data = as_utf8(self.releases.content(blob))
-                        models += self._find_models(path, data.decode("utf-8", "replace"))
+                        models += self._find_models(path, decode_text(self.releases.content(blob)).text)
             except Unreadable:
                 pass  # reported when the code is searched
             self._declared[tree] = models
@@ -155,7 +154,7 @@ class ReleaseCode(Struct):
         try:
             for path, blob in self.releases.walk_tree(self.releases.folder(tree, "")):
                 if path.rpartition("/")[2] in _ASKS and not EXCLUDED_FOLDERS.intersection(path.split("/")):
-                    text = self.releases.content(blob).decode("utf-8", "replace")
+                    text = decode_text(self.releases.content(blob)).text
                     if names.intersection(re.findall(r"""["'/:]([\w-]+)["':]""", text)):
                         return path
         except Unreadable:

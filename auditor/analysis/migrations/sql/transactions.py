@@ -9,6 +9,7 @@ from msgspec import Struct, convert
 
 from auditor.analysis.migrations.actions import Action
 from auditor.analysis.migrations.steps import Step
+from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.word_lists import load_table
 
 SCANS = {
@@ -44,7 +45,7 @@ def _has_transaction(step: Step) -> bool | None:
         statement_action.action.what == "CONCURRENTLY" for statement_action in step.statement_actions
     ):
         return False  # PostgreSQL rejects it in a transaction
-    text = step.document.data.decode(errors="replace")
+    text = decode_text(step.document.data).text
     rows = (row for row in _load_rows() if re.search(row.path, step.file, re.IGNORECASE))
     return next(row.transaction for row in rows if re.search(row.text, text, re.IGNORECASE | re.MULTILINE))
 

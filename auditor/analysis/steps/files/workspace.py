@@ -15,6 +15,7 @@ from auditor.model.place import At
 from auditor.readers.folders import walk_names
 from auditor.readers.shell.state import Script
 from auditor.readers.text.document import Document
+from auditor.readers.text.encoding import UTF_8, decode_text
 from auditor.readers.text.files import PRUNED, Unreadable
 from auditor.readers.text.recent_results import Memo
 from auditor.readers.text.unchanged_folder import ListedFile
@@ -221,8 +222,7 @@ class Workspace(Struct):
         """Return a file of a task runner, such as `package.json`, None if it does not exist. Raises Unreadable."""
         document = self.document(name)
         if document is not None and name not in self._task_files:
-            text = document.data.decode("utf-8", "replace")
-            self._task_files[name] = Script(text, _FileLines(document.source))
+            self._task_files[name] = Script(decode_text(document.data).text, _FileLines(document.source))
         return self._task_files.get(name)
 
     def script(self, name: str) -> Script | None:
@@ -257,14 +257,11 @@ class Workspace(Struct):
 def parse_script(document: Document, path: str) -> Script | None:
     """Return a shell script or Makefile, None for a file in another language. Raises Unreadable."""
     if path.endswith((".mk", "akefile")):
-        try:
-            document.data.decode()
-        except UnicodeDecodeError:
-            raise Unreadable(f"{path} is not UTF-8 text") from None
+        text, encoding = decode_text(document.data)
+        if encoding not in UTF_8:
+            raise Unreadable(f"{path} is not UTF-8 text")
+        return Script(text, _FileLines(document.source))
+    # The byte order mark of a script stays, because it turns off the line `#!` with its options.
     first = document.data[:200].split(b"\n", 1)[0]
-    if first.startswith(b"#!"):
-        is_shell = b"sh" in first or path.endswith((".mk", "akefile"))
-    else:
-        is_shell = path.endswith((".sh", ".bash", ".mk", "akefile"))
-    text = document.data.decode("utf-8", "replace")
-    return Script(text, _FileLines(document.source)) if is_shell else None
+    is_shell = b"sh" in first if first.startswith(b"#!") else path.endswith((".sh", ".bash"))
+    return Script(document.data.decode("utf-8", "replace"), _FileLines(document.source)) if is_shell else None

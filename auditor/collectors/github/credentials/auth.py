@@ -9,6 +9,7 @@ from auditor.errors import UsageError
 from auditor.readers.github_servers import find_recipient
 from auditor.readers.http.authentication import Recipient, read_secret
 from auditor.readers.text import files
+from auditor.readers.text.encoding import decode_text
 
 TOKENS = ("GITHUB_TOKEN", "GH_TOKEN")
 APP, KEY = "GITHUB_APP_ID", "GITHUB_APP_PRIVATE_KEY"
@@ -99,7 +100,7 @@ def _read_key(name: str) -> str:
     if "-----BEGIN" in value:
         return value.replace("\\n", "\n")
     try:
-        return files.read(Path(value).expanduser(), limit=_MAX_KEY).decode("ascii", "replace")
+        return decode_text(files.read(Path(value).expanduser(), limit=_MAX_KEY)).text
     except files.Unreadable as error:
         raise UsageError(
             f"{name} is neither a PEM key nor a readable file: {error.reason}.",

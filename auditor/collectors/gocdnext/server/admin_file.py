@@ -13,9 +13,9 @@ from auditor.collectors.gocdnext.server.api import ROOT, Responses
 from auditor.collectors.gocdnext.server.missing import Missing
 from auditor.collectors.gocdnext.server.records import Time
 from auditor.evidence.context import CollectContext
+from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.json_locations import ResponseDocument
-from auditor.readers.text.yaml import TextError, decode
 from auditor.words import sentence
 
 MAX_BYTES = 128 * 1024 * 1024
@@ -87,8 +87,8 @@ def read(path: Path, url: str, context: CollectContext) -> AdminSource:
             sentence(f"{name} could not be read: {error.reason}"), hint, context.mention(path).source
         ) from None
     try:
-        file = msgspec.json.decode(decode(document.data), type=AdminFile)
-    except (msgspec.MsgspecError, TextError, RecursionError) as error:
+        file = msgspec.json.decode(decode_text(document.data).text, type=AdminFile)
+    except (msgspec.MsgspecError, RecursionError) as error:
         reason = f"{name} is not a file of `auditor collect --admin-only`: {str(error)[:120]}."
         raise Missing(reason, COLLECT_AGAIN, document.source) from None
     if file.url.lower() != url.lower():

@@ -10,6 +10,7 @@ from auditor.model.configuration import SignerSpec
 from auditor.model.facts.organization import Signer
 from auditor.model.gap import Gap
 from auditor.model.record import ORGANIZATION, Fact
+from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.files import Unreadable
 from auditor.words import sentence
 
@@ -43,7 +44,7 @@ def _fingerprint(spec: SignerSpec, context: CollectContext) -> tuple[str | None,
         document = context.document(context.root / spec.public_key, limit=64 * 1024)
     except Unreadable as error:
         return None, sentence(f"{spec.public_key}: {error.reason}")
-    keys = read_keys(document.data.decode("utf-8", errors="replace"))
+    keys = read_keys(decode_text(document.data).text)
     if len(keys) != 1 or keys[0].state != "parsed":
         return (
             None,

@@ -266,7 +266,7 @@ def is_file_name(name: str) -> bool:
 
 def _join_lines(text: str, file: Script) -> Iterator[Line]:
     parts = list[str]()
-    for number, line in enumerate([*text.removeprefix("\ufeff").replace("\r\n", "\n").split("\n"), ""]):
+    for number, line in enumerate([*text.replace("\r\n", "\n").split("\n"), ""]):
         if len(line) > MAX_LINE_LENGTH:
             raise TooComplexError
         parts.append(line)

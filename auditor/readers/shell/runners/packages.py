@@ -41,7 +41,7 @@ class Package(Struct, frozen=True):
 def parse_package(folder: str, file: Script) -> Package | None:
     """Return a package, None if its file is invalid."""
     try:
-        settings = json.loads(file.text.removeprefix("\ufeff"))
+        settings = json.loads(file.text)
     except ValueError, RecursionError:
         return None
     return Package(folder, file, settings) if isinstance(settings, dict) else None

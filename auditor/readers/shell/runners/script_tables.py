@@ -143,7 +143,7 @@ def parse_settings(name: str, text: str) -> object:
 @cache_syntax_trees
 def _parse_json(text: str) -> object:
     try:
-        return json.loads(_TRAILING_COMMA.sub(r"\1", _COMMENT.sub(r"\1 ", text.removeprefix("\ufeff"))))
+        return json.loads(_TRAILING_COMMA.sub(r"\1", _COMMENT.sub(r"\1 ", text)))
     except ValueError, RecursionError:
         return None
 

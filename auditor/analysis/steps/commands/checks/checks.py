@@ -185,7 +185,7 @@ def _runs_unread_script(command: Command, context: JobContext) -> bool:
     if not any(map(is_for_infrastructure, context.secrets)):
         return False
     try:
-        json.loads((context.read_text("package.json", command.files) or "{}").removeprefix("\ufeff"))
+        json.loads(context.read_text("package.json", command.files) or "{}")
     except RecursionError, Unreadable, ValueError:
         return True
     return words[0] == "run"

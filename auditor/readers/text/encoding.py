@@ -1,0 +1,38 @@
+"""Turn the bytes of a file into text, as editors, Excel and PowerShell save it."""
+
+import math
+from typing import NamedTuple
+
+from charset_normalizer import from_bytes
+
+UTF_8 = ("utf_8", "utf_8_sig")
+CODE_PAGES = ("cp1252", "latin_1")
+"""The encodings of files that are not Unicode. Windows-1252 lacks five bytes, and Latin-1 accepts all."""
+
+
+class Decoded(NamedTuple):
+    """The text of a file, without its byte order mark."""
+
+    text: str
+    encoding: str
+    """`utf_16`, or one of `UTF_8` and `CODE_PAGES`. It also writes the byte order mark, if the file has one."""
+
+
+def decode_text(data: bytes) -> Decoded:
+    """Decode UTF-16 with a byte order mark, UTF-8, or otherwise a code page. Any bytes give a text."""
+    # A sample of one character turns the statistics off, which take valid UTF-8 such as `a: ✓` for Windows-1252.
+    match = from_bytes(
+        data,
+        cp_isolation=["utf_8", "utf_16", *CODE_PAGES],
+        steps=1,
+        chunk_size=1,
+        threshold=math.inf,
+        preemptive_behaviour=False,
+    )[0]
+    return Decoded(str(match), "utf_8_sig" if match.bom and match.encoding == "utf_8" else match.encoding)
+
+
+def as_utf8(data: bytes) -> bytes:
+    """Return the content of a file as UTF-8 without a byte order mark."""
+    text, encoding = decode_text(data)
+    return data if encoding == "utf_8" else text.encode()
