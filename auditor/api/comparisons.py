@@ -23,7 +23,7 @@ def compare_documents(old: Path, new: Path, store: str | None, runtime: Runtime)
     if str(old) == str(new) == "-":
         raise UsageError("OLD and NEW cannot both be stdin.", "Specify a file for one of them.")
     old_side = _read(old, store, runtime)
-    new_side = _read(new, store, runtime, old_side.report)
+    new_side = _read(new, store, runtime)
     changes = None
     if old_side.evidence is not None and new_side.evidence is not None:
         renamed = lookup.settings(store, runtime).renamed if old_side.stored or new_side.stored else {}
@@ -64,8 +64,8 @@ def _evaluate(side: _Side, runtime: Runtime) -> Report:
     return run_policies(side.evidence, load_recorded_policies(side.evidence, side.path), runtime)
 
 
-def _read(path: Path, store: str | None, runtime: Runtime, beside: Report | None = None) -> _Side:
-    """Read one argument. `beside` is the other report. Raises EvidenceError, or StoreError for a run."""
+def _read(path: Path, store: str | None, runtime: Runtime) -> _Side:
+    """Read one argument. Raises EvidenceError, or StoreError for a run."""
     if stored := lookup.find_run(path, store, runtime):
         return _Side(path, stored.report, stored.evidence, stored)
     with naming(path):
@@ -74,7 +74,7 @@ def _read(path: Path, store: str | None, runtime: Runtime, beside: Report | None
             keys = msgspec.json.decode(data, type=dict[str, msgspec.Raw]).keys()
             if {"containers", "readable"} <= keys:
                 return _Side(path, evidence=documents.decode(data))
-            return _Side(path, decode_report(data, beside))
+            return _Side(path, decode_report(data))
         except msgspec.DecodeError, RecursionError:
             raise EvidenceError(
                 "neither a JSON report nor an evidence file",

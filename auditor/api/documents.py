@@ -67,12 +67,11 @@ def naming(name: str | Path, hint: str = "") -> Iterator[None]:
         raise EvidenceError(f"{name}: {error}", error.hint or hint) from None
 
 
-def decode_report(data: bytes, beside: Report | None = None) -> Report:
-    """Decode a JSON report and check its verdicts. Raises EvidenceError without the name of the file. It shares equal
-    parts with the report `beside`."""
+def decode_report(data: bytes) -> Report:
+    """Decode a JSON report and check its verdicts. Raises EvidenceError without the name of the file."""
     import auditor.reports.json as json_format
 
-    document = json_format.decode(data, beside)
+    document = json_format.decode(data)
     _check_verdicts(document)
     return document
 

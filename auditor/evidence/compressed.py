@@ -1,15 +1,13 @@
 """Keep records by ID as compressed JSON, which takes a tenth of the memory of the objects."""
 
+import zlib
 from collections.abc import Iterator, Mapping
-from typing import Any, TypeVar
+from typing import Any
 
 import msgspec
 
 from auditor.model.place import Source
-from auditor.readers import deflate
 from auditor.readers.text.files import escape_undecodable
-
-R = TypeVar("R", bound=msgspec.Struct)
 
 BLOCK = 32 * 1024
 """Bytes of JSON in a block: what it costs to look one record up, at most, for what it saves."""
@@ -48,7 +46,7 @@ def _escape_strings(value: Any) -> Any:
     return value
 
 
-class PackedRecords(Mapping[str, R]):
+class PackedRecords[R: msgspec.Struct](Mapping[str, R]):
     """A compressed mapping of IDs to records of one type.
 
     Iteration is in ascending order of the IDs. Add related records one after the other, because they share a block.
@@ -119,7 +117,7 @@ class PackedRecords(Mapping[str, R]):
             self._room -= len(data) if has_room else 0
             is_plain = has_room or len(data) < SMALL_BLOCK
             # A copy lacks the spare capacity of the encoder, which is up to half of the size.
-            self._blocks.append(bytes(memoryview(data)) if is_plain else deflate.compress(data))
+            self._blocks.append(bytes(memoryview(data)) if is_plain else zlib.compress(data, zlib.Z_BEST_SPEED))
             self._filling, self._size = {}, 0
 
     def __reduce__(self) -> tuple[Any, ...]:
@@ -153,7 +151,7 @@ class PackedRecords(Mapping[str, R]):
     def _read_block(self, number: int) -> bytes:
         """Return a decompressed block, and keep it if `keep_open` allows this."""
         data = self._kept.get(number) or self._blocks[number]
-        if data[0] < _MAP and len(data := deflate.decompress(data)) <= self._room:
+        if data[0] < _MAP and len(data := zlib.decompress(data)) <= self._room:
             self._room -= len(data)
             self._kept[number] = data
         return data

@@ -1,6 +1,7 @@
 """The sources that collectors have read, with the lines that facts refer to."""
 
 import hashlib
+import zlib
 from array import array
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
@@ -11,7 +12,6 @@ from msgspec import Struct
 
 from auditor.evidence.placeholders import Placeholder, find_placeholders
 from auditor.model.place import At, Source
-from auditor.readers import deflate
 from auditor.readers.text import memo, redact
 from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.yaml import split_lines
@@ -63,7 +63,9 @@ class SourceLedger(Struct):
             return
         is_plain = len(self._texts) < _PLAIN_FILES and len(text) <= _PLAIN_BYTES
         packed, _, secrets = (
-            _Content(deflate.compress(text), [], set()) if source.kind == "live" else _prepare(text, is_plain=is_plain)
+            _Content(zlib.compress(text, zlib.Z_BEST_SPEED), [], set())
+            if source.kind == "live"
+            else _prepare(text, is_plain=is_plain)
         )
         if source.kind != "live" and self._texts.get(identity) != packed:
             self._secrets[identity] = secrets
@@ -171,7 +173,9 @@ def _prepare(data: bytes, *, is_plain: bool = False) -> _Content:
     def search() -> _Content:
         text = decode_text(data).text
         spans = redact.find_secrets(text)
-        return _Content(_PLAIN + data if is_plain else deflate.compress(data), spans, _lines_of(text, spans))
+        return _Content(
+            _PLAIN + data if is_plain else zlib.compress(data, zlib.Z_BEST_SPEED), spans, _lines_of(text, spans)
+        )
 
     def measure(content: _Content) -> int:
         return len(content.packed) + _SPAN_BYTES * len(content.spans) + sum(map(len, content.secrets))
@@ -180,7 +184,7 @@ def _prepare(data: bytes, *, is_plain: bool = False) -> _Content:
 
 
 def _unpack(packed: bytes) -> bytes:
-    return packed[1:] if packed.startswith(_PLAIN) else deflate.decompress(packed)
+    return packed[1:] if packed.startswith(_PLAIN) else zlib.decompress(packed)
 
 
 def _lines_of(text: str, secrets: Iterable[tuple[int, int]]) -> set[str]:

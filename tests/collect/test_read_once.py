@@ -146,7 +146,7 @@ def test_a_check_analyzes_workflows_again_only_if_the_change_affects_them(
     assert analyzed.total() == analyses
 
 
-def test_the_cache_keeps_the_oldest_and_the_newest_results_within_its_limit():
+def test_the_cache_keeps_the_newest_results_within_its_limit():
     def is_kept(number):
         return memo.remember(("test", number), lambda: False, lambda _: 10**6)
 
@@ -155,8 +155,8 @@ def test_the_cache_keeps_the_oldest_and_the_newest_results_within_its_limit():
             memo.remember(("test", number), lambda: True, lambda _: 1000)
         kept = [number for number in range(1000) if is_kept(number)]
     assert 50 < len(kept) < 100
-    assert (kept[0], kept[-1]) == (0, 999)
-    assert not is_kept(0)
+    assert kept[-1] == 999
+    assert not is_kept(999)
 
 
 def test_invalid_yaml_is_parsed_once_and_keeps_its_error(monkeypatch):
@@ -180,19 +180,11 @@ def test_a_template_does_not_change_the_shared_nodes():
     assert [document.text_at("b") for document in parsed] == ["2", "2"]
 
 
-def test_only_the_last_result_above_the_limit_is_kept():
+def test_a_result_above_the_limit_is_kept_for_one_use():
     with memo.share_caches(1000):
         for name, size in (("first", 2000), ("small", 10), ("last", 2000)):
             memo.keep((name,), name, size)
         assert [memo.take((name,)) for name in ("first", "small", "last", "last")] == [None, "small", "last", None]
-
-
-def test_parsed_yaml_does_not_displace_other_results():
-    with memo.share_caches(100_000):
-        for number in range(1000):
-            memo.keep(("yaml", number), True, 1000)
-            memo.keep(("secrets", number), True, 10)
-        assert all(memo.take(("secrets", number)) for number in range(1000))
 
 
 def test_readers_of_the_first_document_share_the_only_document():

@@ -7,7 +7,6 @@ import pytest
 
 from auditor.evidence.compressed import BLOCK, PIECE, PackedRecords, candidates, encode, has_same_record, list_different
 from auditor.model import Source
-from auditor.readers import deflate
 from auditor.readers.shell.expand import create_field
 
 
@@ -132,10 +131,3 @@ def test_an_argument_of_a_command_is_stored_as_text():
     assert encode([create_field("\udc80", 1)]) == encode(["\udc80"])
     with pytest.raises(TypeError):
         encode(object())
-
-
-def test_truncated_compressed_data_is_an_error():
-    data = deflate.compress(str(list(range(100))).encode())
-    for size in range(len(data)):
-        with pytest.raises(zlib.error):
-            deflate.decompress(data[:size])

@@ -278,7 +278,7 @@ IMPORTS = {
     "runs": "",
 }
 """Pattern for packages or modules -> the repositories that import them. The last matching pattern applies."""
-COMMON_LIBRARIES = {"auditor", "charset_normalizer", "click", "msgspec", "typing_extensions", "yaml"}
+COMMON_LIBRARIES = {"auditor", "cachetools", "charset_normalizer", "click", "msgspec", "typing_extensions", "yaml"}
 LIBRARIES = {"migrations": {"dulwich", "pgparse"}}
 
 

@@ -18,6 +18,7 @@ PIP = "pip==25.3"
 _NATIVE = "*-cp315-cp315-*manylinux*_x86_64.whl"  # only its Python files are used
 WHEELS = {
     "asn1crypto": "*-none-any.whl",
+    "cachetools": "*-none-any.whl",
     "charset-normalizer": "*-none-any.whl",
     "jinja2": "*-none-any.whl",
     "markupsafe": _NATIVE,

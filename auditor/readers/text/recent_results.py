@@ -9,6 +9,8 @@ from typing import Any, cast
 
 from msgspec import Struct
 
+from auditor.readers.text.text_cache import create_cache
+
 MAX_BYTES = 64 * 1024 * 1024
 """Approximate memory for the results. They are not in the cache of `memo.py`, from which they would displace files."""
 MAX_RESULTS = 64
@@ -25,21 +27,20 @@ class _Entry(Struct, frozen=True):
     size: int
 
 
-class Memo(Struct):
+class Memo:
     """The results of one owner. If it is full, those that were not used for the longest time are removed."""
 
-    limit: int = MAX_BYTES
-    _entries: dict[Hashable, list[_Entry]] = {}
-    _size: int = 0
+    def __init__(self, limit: int = MAX_BYTES) -> None:
+        self._cache, self._limit = create_cache(limit), limit
 
     def evaluate[T](self, key: Hashable, readers: Readers, compute: Callable[[Readers], tuple[T, int]]) -> T:
         """Return the result of `compute`, which also returns its size in bytes. Do not modify the result.
 
         It may depend only on `key`, and on the values that `compute` gets from the readers that it receives.
         """
-        for entry in self._entries.get(key, ()):
+        entries, _ = self._cache.get(key, ([], 0))
+        for entry in entries:
             if all(readers[reader](name) == value for (reader, name), value in entry.reads.items()):
-                self._entries[key] = self._entries.pop(key)
                 return cast("T", entry.result)
         reads = _Reads()
 
@@ -54,10 +55,9 @@ class Memo(Struct):
 
     def clear(self) -> None:
         """Remove all results."""
-        self._entries, self._size = {}, 0
+        self._cache.clear()
 
     def _add(self, key: Hashable, entry: _Entry) -> None:
-        entries = self._entries[key] = [entry, *self._entries.pop(key, ())]
-        self._size += entry.size - (entries.pop().size if len(entries) > MAX_RESULTS else 0)
-        while self._size > max(self.limit, entry.size):
-            self._size -= sum(each.size for each in self._entries.pop(next(iter(self._entries))))
+        earlier, _ = self._cache.get(key, ([], 0))
+        entries = [entry, *earlier][:MAX_RESULTS]
+        self._cache[key] = entries, min(sum(each.size for each in entries), self._limit)

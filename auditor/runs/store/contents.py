@@ -4,7 +4,6 @@ import zlib
 from collections.abc import Iterable, Iterator
 
 from auditor.evidence.chunks import hash_content
-from auditor.readers import deflate
 from auditor.runs.store.objects import Objects
 
 MISSING = "is missing"
@@ -39,7 +38,7 @@ class ContentWriter:
         """Add a content and return its hash. It is written by `flush` at the latest."""
         name = hash_content(data)
         if (location := content_path(self.month, name)) not in self._existing:
-            self._append(location, deflate.compress(data))
+            self._append(location, zlib.compress(data, zlib.Z_BEST_SPEED))
         return name
 
     def _append(self, location: str, compressed: bytes) -> None:

@@ -5,8 +5,7 @@ import json
 
 import pytest
 
-from auditor.readers.text import redact
-from auditor.readers.text.text_cache import clear_caches
+from auditor.readers.text import redact, text_cache
 
 SECRET = "Tr0ub4dorX9"
 WORKFLOW = """on: push
@@ -38,7 +37,7 @@ def test_runs_of_a_version_without_the_rule_are_listed(auditor, audit, monkeypat
         earlier.setattr(redact, "find_secrets", lambda _: [])
         audit("DB_PASS")
         audit("DB_PASS")
-    clear_caches()
+    text_cache.shared.clear()
     found = auditor("store", "secrets", "--store", "runs")
     assert (found.code, found.out) == (1, ".github/workflows/deploy.yml:7: 2 runs, 2 to 3\n")
     assert SECRET not in found.err
@@ -66,6 +65,6 @@ def test_lines_are_listed_in_the_order_of_the_file(auditor, tmp_path, monkeypatc
     with monkeypatch.context() as earlier:
         earlier.setattr(redact, "find_secrets", lambda _: [])
         auditor("audit", "app", "--store", "runs")
-    clear_caches()
+    text_cache.shared.clear()
     found = auditor("store", "secrets", "--store", "runs")
     assert found.out == ".github/workflows/deploy.yml:7: run 1\n.github/workflows/deploy.yml:12: run 1\n"

@@ -13,13 +13,9 @@ from auditor.readers.text.ref_patterns import compile_pattern
 from auditor.readers.text.text_cache import cache_by_arguments, cache_by_text
 
 
-@pytest.fixture(autouse=True)
-def small_limit(monkeypatch):
+def test_all_functions_share_the_limit(monkeypatch):
     monkeypatch.setattr(text_cache, "MAX_BYTES", 100_000)
-    text_cache.clear_caches()
-
-
-def test_all_functions_share_the_limit():
+    monkeypatch.setattr(text_cache, "shared", text_cache.create_cache(100_000))
     calls = []
     one = cache_by_text(calls.append)
     several = cache_by_arguments(lambda text, texts: calls.append(text))
@@ -34,17 +30,18 @@ def test_all_functions_share_the_limit():
 
 
 @pytest.mark.parametrize("function", [parse, redact.keys.classify, compile_pattern, shared_path, tree_pattern])
-def test_kept_memory_stays_near_the_limit(function):
+def test_the_counted_size_is_near_the_kept_memory(function):
     script = 'if [ "$TARGET" = s%d ]; then helm upgrade --install app ./chart --set "tag=${TAG}"; fi\n'
     function(script)
+    text_cache.shared.clear()
     tracemalloc.start()
     try:
-        for number in range(600):
+        for number in range(200):
             function(script % number * 5)
-        peak = tracemalloc.get_traced_memory()[1]
+        kept = tracemalloc.get_traced_memory()[0]
     finally:
         tracemalloc.stop()
-    assert peak < 2 * text_cache.MAX_BYTES
+    assert 0 < kept < 2 * text_cache.shared.currsize
 
 
 def test_a_result_does_not_contain_the_line_of_an_earlier_argument():

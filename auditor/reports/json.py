@@ -14,12 +14,12 @@ import msgspec
 from auditor.errors import EvidenceError
 from auditor.evidence.chunks import hash_pieces
 from auditor.model.control import PREREQUISITE_FAMILIES
+from auditor.model.earlier_messages import upgrade_report
 from auditor.model.record import ORGANIZATION
 from auditor.model.report import REPORT_VERSION, Report
 from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.problems import list_lines
 from auditor.reports.common.words import COMMAND
-from auditor.reports.json import sharing
 
 suffix = ".json"
 presentation = Presentation("original", previous_run=True)
@@ -112,19 +112,20 @@ def _replace_surrogates(value: Any) -> Any:
     return value
 
 
-def decode(data: bytes, beside: Report | None = None) -> Report:
+def decode(data: bytes) -> Report:
     """Read a report. Raises EvidenceError with the location for unknown fields, wrong types, invalid references and
-    wrong counts. To save memory, it shares equal parts with the report `beside`."""
+    wrong counts."""
     if len(data) > MAX_BYTES:
         raise EvidenceError(f"the report has {len(data):,} bytes, more than the limit of {MAX_BYTES:,}")
     _check_version(data)
     try:
-        report = sharing.decode(data, beside)
+        report = msgspec.json.decode(data, type=Report)
     except msgspec.ValidationError as error:
         raise EvidenceError(
             f"not a report of this version of `auditor`: {_with_path_first(str(error))}",
             "Use the version that wrote the report, or run the audit again.",
         ) from None
+    report = upgrade_report(msgspec.structs.replace(report, problems=[]))  # they are derived when it is written
     for failure in _inconsistencies(report):
         raise EvidenceError(f"the report is inconsistent: {failure}", "It may have been edited. Run the audit again.")
     return report
