@@ -120,12 +120,6 @@ _globs(pattern) := [pattern] if endswith(pattern, "*")
 
 _globs(pattern) := [concat("", [pattern, end]) | some end in ["", ":*", "@*"]] if not endswith(pattern, "*")
 
-# The start of a Kyverno policy for the images of a pattern in a namespace.  For custom controls.
-kyverno(name, coverage) := data.lib.examples.slots.fill(
-	data.lib.examples.admission.without_validations,
-	object.union(_scope(coverage), {"name": name}),
-)
-
 # The items of images that are admitted without a proof.  Without a rule, the item includes all others, so
 # a waiver for a weak rule does not accept that the rule is removed.  `escape` lists the unverified images.
 escape_items(near_misses, escape, proof) := items if {

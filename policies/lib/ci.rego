@@ -73,9 +73,6 @@ dependencies(waiting, first) := advice if {
 	advice := data.lib.job_order.advice(waiting, first)
 } else := _no_advice
 
-# The same for two jobs.  For custom controls.
-dependency(id, _, first_id, _) := dependencies({id}, {first_id})
-
 # The setting for only manual starts, as a part of a sentence.
 manual_setting(fact) := "`on: workflow_dispatch`" if {
 	is_github(fact)
@@ -91,13 +88,6 @@ environment(job, name) := text if {
 } else := sprintf("%v:\n  environment: %v", [job.name, name]) if {
 	is_gocdnext(job)
 } else := ""
-
-# An output with the digest of the image that the job builds.
-digest_output(job, build) := data.lib.workflow_images.digest_output(job, build) if {
-	is_github(job)
-} else := data.lib.gocdnext.digest_output(job, build) if {
-	is_gocdnext(job)
-} else := _no_advice
 
 # A secret that a job does not need.
 withhold_secret(id, job, secret) := concat(" ", [
@@ -154,33 +144,7 @@ watch_job(job, touch, rollout) := data.lib.workflow_rollbacks.watch_step(job, to
 	is_gocdnext(job)
 } else := ""
 
-# The name under which job `id` lists another job in `needs`.  For a job of GitHub Actions itself, undefined.
-needed_name(id, other_id, other) := data.lib.github_actions.needed_name(id, other_id) if is_github(other)
-
-needed_name(_, _, other) := other.name if not is_github(other)
-
 # Where a command can be added.
 unit(job) := "step" if is_github(job)
 
 unit(job) := "job" if not is_github(job)
-
-# Only manual starts.  For custom controls.
-manual_start(pipeline, start) := data.lib.github_actions.manual_start if {
-	is_github(pipeline)
-} else := data.lib.gocdnext.manual_start(start) if {
-	is_gocdnext(pipeline)
-} else := _no_advice
-
-# A check for pull requests: `lint`, `secrets`, `vulnerabilities`, `tests` or `build`.  For custom controls.
-check_job(kind, pipeline) := data.lib.github_actions.check_job(kind) if {
-	is_github(pipeline)
-} else := data.lib.gocdnext.check_job(kind, pipeline) if {
-	is_gocdnext(pipeline)
-} else := ""
-
-# How to sign the image of job `build`, whose output `output` is the digest.  For custom controls.
-signing_job(build, image, output) := data.lib.github_actions.signing_job(build, image, output) if {
-	is_github(build)
-} else := data.lib.gocdnext.signing_job(build, image, output) if {
-	is_gocdnext(build)
-} else := _no_advice

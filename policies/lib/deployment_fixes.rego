@@ -8,9 +8,6 @@ add(owner, name) := advice if {
 	advice := canary(owner, name)
 } else := data.lib.starter.roll_out
 
-# For custom controls.
-autoscaler := "If you have an autoscaler, make it target the Rollout, and set no `replicas` in the Rollout."
-
 # Undefined unless the team has Flagger.
 canary(owner, name) := {
 	"fix": concat("", [

@@ -52,13 +52,6 @@ _instead(touch, setting) := "Pass it to the Compose file in a variable, as in `i
 	data.lib.jobs.is_commit(touch)
 } else := "Set it in place of the tag."
 
-# For custom controls: the builds with base images last, because a deployment is less likely to use them.
-bases_last(builds) := [pushed |
-	some wanted in [false, true]
-	some pushed in builds
-	is_base(pushed.build.image) == wanted
-]
-
 is_base(name) := strings.any_suffix_match(sprintf("%v", [name]), _base_suffixes)
 
 _base_suffixes := ["/base", "_base", "-base", "/builder", "_builder", "-builder"]

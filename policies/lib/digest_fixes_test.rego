@@ -20,7 +20,6 @@ test_the_instruction_fits_the_tool if {
 
 test_kamal_cannot_deploy_a_digest if startswith(_deploy({"tool": "kamal"}, {}).fix, "Kamal deploys tags")
 
-test_a_base_image_is_last if {
-	[base, shop] := [{"build": {"image": name}} | some name in ["o/shop-base", "o/shop"]]
-	data.lib.digest_fixes.bases_last([base, shop]) == [shop, base]
+test_a_base_image_is_recognized_by_its_name if {
+	[name | some name in ["o/shop-base", "o/shop"]; data.lib.digest_fixes.is_base(name)] == ["o/shop-base"]
 }

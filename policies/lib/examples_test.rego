@@ -35,7 +35,7 @@ test_provenance_is_signed_like_the_image if {
 			"signs": [{"tool": "cosign", "key": key, "secret": "K", "format": "legacy"}],
 		}
 		doc := {"job": {"o/r#p/b": job}, "scope": {"production": {"repositories": []}}}
-		advice := data.lib.workflow_images.steps(job, "r/a", "provenance") with input as doc
+		advice := data.lib.general_fixes.proof(job, "provenance") with input as doc
 		contains(advice.example, text)
 	}
 }
@@ -52,8 +52,4 @@ test_a_pattern_of_namespaces_selects_all if {
 	doc := {"scope": {"signers": [], "builders": []}}
 	advice := _policy({"namespace": "prod-*"}) with input as doc
 	contains(advice.example, "namespaceSelector: {}")
-}
-
-test_custom_controls_get_the_start_of_a_policy if {
-	contains(data.lib.admission.kyverno("own", {"namespace": "prod", "pattern": "*"}), "{name: own-prod}")
 }

@@ -468,9 +468,6 @@ second_person(id, gate) := data.lib.commits.more_approvals(gate, 2) if {
 	"example": "",
 }
 
-# For custom controls.
-dependency(id, _, first_id) := data.lib.ci.dependencies({id}, {first_id})
-
 # If a called workflow contains the other job, this is the calling job.
 needed_name(id, other) := _siblings(id, other)[1]
 
@@ -560,30 +557,3 @@ run_check(waiting, main) := sprintf(
 _after_check(job) := sprintf("  %v:\n    needs: [%v]", [job_key(job.name), concat(", ", sort(needs))]) if {
 	needs := {"verify-main-green"} | {data.lib.fixes.name(id) | is_array(job.needs); some id in job.needs}
 }
-
-# The remaining rules are for custom controls.
-
-manual_start := {"fix": "Start the workflow only manually.", "example": "on: workflow_dispatch"}
-
-build_only(id) := skip_push(id, {"builds": [{"step": ""}]})
-
-commit_tag(publish) := sprintf("with:\n  tags: %v:${{ github.sha }}", [publish.image])
-
-digest_output(job) := data.lib.workflow_images.digest_output(job, {"step": ""})
-
-signing_job(build, image, _) := data.lib.workflow_images.steps(build, image, "sign")
-
-check_job(kind) := data.lib.workflow_checks.workflow("", {kind})
-
-request_workflow := check_job("tests")
-
-smoke_job(job, touch) := data.lib.workflow_rollbacks.smoke_steps(job, object.union(touch, {"tool": "helm"}))
-
-kubectl_smoke_job(job, touch) := data.lib.workflow_rollbacks.smoke_steps(
-	job,
-	object.union(touch, {"tool": "kubectl"}),
-)
-
-watch_job(job, touch, rollout) := data.lib.workflow_rollbacks.watch_step(job, touch, rollout)
-
-kubectl_watch_job(job, touch) := data.lib.workflow_rollbacks.kubectl_watch_step(job, touch)

@@ -106,11 +106,6 @@ approvers(gate) := sprintf("the groups %v", [data.lib.words.code(gate.groups)]) 
 	count(gate.groups) > 0
 } else := "its approver groups"
 
-# The job `first` is added to `needs`.  For custom controls.
-dependency(job, first) := data.lib.ci.dependencies({_job_id(job)}, {_job_id(first)})
-
-_job_id(job) := concat("/", [job.pipeline, job.name])
-
 # A start that is not written in `when` belongs to an entry of `materials`.
 manual_start(start) := {
 	"fix": "Allow only manual starts, and remove materials that set `on`.",
@@ -226,23 +221,6 @@ _after_check(job) := sprintf("  %v:\n    needs: [%v]", [job.name, concat(", ", s
 smoke_job(_, _) := data.lib.examples.placeholders.fill(data.lib.examples.gocdnext.smoke, {})
 
 watch_job(_, _, _) := data.lib.examples.placeholders.fill(data.lib.examples.gocdnext.watch, {})
-
-digest_output(job, _) := data.lib.general_fixes.digest_output(job)
-
-signing_job(_, _, _) := {
-	"fix": "Add this job in a stage between the scan and the promotion.",
-	"example": data.lib.examples.placeholders.fill(data.lib.examples.gocdnext.sign, {}),
-}
-
-attesting_jobs(_, _, _, predicate) := {
-	"fix": "Add these jobs in a stage between the signature and the promotion.",
-	"example": data.lib.examples.placeholders.fill(_attestations[predicate], {}),
-}
-
-_attestations := {
-	"provenance": data.lib.examples.gocdnext.provenance,
-	"sbom": data.lib.examples.gocdnext.sbom,
-}
 
 # The name of a pipeline's status check depends on a setting of the project. A required check that never
 # reports blocks every merge, so a name that has reported on the branch comes first.

@@ -45,12 +45,3 @@ test_a_job_cannot_wait_for_itself if {
 	advice := data.lib.job_order.advice({_id("deploy")}, {_id("deploy")}) with input as doc
 	startswith(advice.fix, "Move the steps that must run first from job `deploy` to a new job.")
 }
-
-test_the_names_for_custom_controls_give_the_same_advice if {
-	doc := _document([])
-	[deploy, migrate] := [doc.job[_id("deploy")], doc.job[_id("migrate")]]
-	advice := data.lib.job_order.advice({_id("deploy")}, {_id("migrate")}) with input as doc
-	data.lib.ci.dependency(_id("deploy"), deploy, _id("migrate"), migrate) == advice with input as doc
-	data.lib.gocdnext.dependency(deploy, migrate) == advice with input as doc
-	data.lib.github_actions.dependency(_id("deploy"), deploy, _id("migrate")) == advice with input as doc
-}

@@ -121,18 +121,6 @@ signs(job, build, name) if {
 	not other_image(sign.image, name)
 }
 
-# One of the jobs scans the image.  The other arguments are those of `scans`.  For custom controls.
-is_scanned(jobs, build, name) if {
-	some job in jobs
-	scans(job, build, name)
-}
-
-# One of the jobs signs the image.  For custom controls.
-is_signed(jobs, build, name) if {
-	some job in jobs
-	signs(job, build, name)
-}
-
 # One of the jobs, which are `earlier(publication)`, creates a proof.  Other arguments are those of `proving`.
 is_proven_before(publication, jobs, proof, build, name) if {
 	count(object.filter(jobs, proving(publication.pipeline, proof, build, name) - {publication.id})) > 0
@@ -299,12 +287,6 @@ _file_defects := {
 	"empty": "is empty",
 	"unwritten": "is not created by the pipeline, so it is the same for every build",
 }
-
-# For custom controls: how to fix a job that builds an image and does not output its digest.
-output_first(job) := sprintf("First, add the image digest to the outputs of job `%v` (%v).", [
-	job.name,
-	"`auditor explain digests.build_exports_digest`",
-])
 
 # How to sign an image (`sign`), or to attest its `sbom` or `provenance`.  For an image that no job of the
 # pipeline builds, the remediation of the control applies.

@@ -20,8 +20,8 @@ _job(build, name) := {
 _jobs := {concat(" ", image): _job(image[0], image[1]) | some image in _images}
 
 _agrees(build, name) if {
-	scanning := {id | some id, job in _jobs; data.lib.releases.is_scanned([job], build, name)}
-	signing := {id | some id, job in _jobs; data.lib.releases.is_signed([job], build, name)}
+	scanning := {id | some id, job in _jobs; data.lib.releases.scans(job, build, name)}
+	signing := {id | some id, job in _jobs; data.lib.releases.signs(job, build, name)}
 	attesting := {id | some id, job in _jobs; data.lib.releases.attests(job, build, name, "sbom")}
 	data.lib.releases.proving("p", "scan", build, name) == scanning
 	data.lib.releases.proving("p", "signature", build, name) == signing

@@ -185,9 +185,3 @@ charts(release) := {id | some id in release.rendered_as} if {
 _is_chart(id, chart) if id == chart
 
 _is_chart(id, chart) if startswith(id, concat("", [chart, " ("]))
-
-# A smoke test that asks another service than the deployed one.  For custom controls.
-asks_another(smoke) if {
-	is_string(smoke.elsewhere)
-	smoke.elsewhere != ""
-}

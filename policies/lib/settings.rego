@@ -103,11 +103,6 @@ _few_writers(id, approvals) := sprintf(" A merge then needs %v people with write
 	input.branch[id].writers <= approvals
 } else := ""
 
-# The first step of a custom fix without `needs`, if GitHub's plan has no rules for the repository.
-plan(repository) := "First, upgrade your GitHub plan: Free has no rules for private repositories. " if {
-	input.hosted_repository[repository].code_owners_enforced == false
-} else := ""
-
 # For a fix that mentions required reviewers only as a second choice.  Other fixes have `needs`.
 reviewers_plan := "In private repositories, required reviewers need GitHub Enterprise."
 

@@ -11,14 +11,14 @@ _provenance(fields, facts) := advice if {
 	job := object.union(_job, fields)
 	scope := {"production": {"repositories": []}, "builders": []}
 	doc := object.union({"job": {"o/r#p/b": job}, "scope": scope}, facts)
-	advice := data.lib.workflow_images.steps(job, "r/a", "provenance") with input as doc
+	advice := data.lib.general_fixes.proof(job, "provenance") with input as doc
 }
 
 test_enterprise_server_needs_a_key if {
 	facts := {"repository": {"o/r": {"remote": "git.example.com/o/r"}}}
 	advice := _provenance({}, facts)
 	contains(advice.fix, "generate-key-pair")
-	signing := data.lib.workflow_images.signing_job(_job, "r/a", "digest", set()) with input as facts
+	signing := data.lib.general_fixes.proof(_job, "sign") with input as facts
 	every example in [advice.example, signing.example] {
 		contains(example, "--key env://")
 		not contains(example, "id-token")

@@ -59,19 +59,3 @@ test_the_job_for_a_plain_chart_waits_in_step_2 if {
 	fix := data.controls.rollouts.smoke_and_rollback._test_fix(found, deployment) with input as doc
 	fix == data.lib.starter.roll_out.fix
 }
-
-test_names_for_custom_controls_return_general_examples if {
-	job := {"name": "b", "pipeline": "o/r#p"}
-	every example in [
-		data.lib.gocdnext.digest_output(job, {}).example, data.lib.gocdnext.signing_job(job, "a", "d").example,
-		data.lib.gocdnext.attesting_jobs(job, "a", "d", "sbom").example, data.lib.ci.digest_output(job, {}).example,
-		data.lib.ci.digest_output(object.union(job, {"product": "GitHub Actions"}), {}).example,
-		data.lib.workflow_images.downloaded_digest(job, {}).value,
-	] {
-		contains(example, "FILL_IN_")
-	}
-	contains(data.lib.releases.output_first(job), "job `b`")
-	contains(data.lib.deployment_fixes.autoscaler, "autoscaler")
-	data.lib.ci.needed_name("o/r#p/a", "o/r#p/b", job) == "b"
-	data.lib.ci.needed_name("o/r#p/a", "o/r#p/c/b", {"product": "GitHub Actions"}) == "c"
-}

@@ -86,42 +86,18 @@ test_a_ruleset_names_the_jobs_and_people_that_it_blocks if {
 	contains(advice.fix, "people with write access, not 1.")
 }
 
-_examples(product) := [starts.example, checks, signs.example] if {
-	job := _job({"product": product, "stages": [], "builds": [_build({"pushes": true})]})
-	doc := object.union(data.lib.github_sample_test.sound, {"repository": {}})
-	starts := data.lib.ci.manual_start(job, data.lib.sample_test.start("push", []))
-	checks := data.lib.ci.check_job("secrets", job) with input as doc
-	signs := data.lib.ci.signing_job(job, data.lib.sample_test.image, "digest") with input as doc
-}
-
-test_custom_controls_get_advice_for_each_ci_system if {
-	github := _examples("GitHub Actions")
-	github[0] == "on: workflow_dispatch"
-	contains(github[1], "on: pull_request")
-	contains(github[2], "cosign sign")
-	gocdnext := _examples("gocdnext")
-	contains(gocdnext[0], "event: [manual]")
-	contains(gocdnext[1], "stage: test")
-	contains(gocdnext[2], "action: sign")
-	_examples("other") == ["", "", ""]
-}
-
-test_custom_controls_get_fixes_for_workflows if {
+test_the_steps_after_a_deployment_name_its_release if {
 	job := _job({"builds": []})
-	touch := _touch({"name": "app"})
-	contains(data.lib.github_actions.build_only(_id).example, "push: ${{")
-	contains(data.lib.github_actions.commit_tag({"image": "r/app"}), "tags: r/app:${{ github.sha }}")
-	contains(data.lib.github_actions.digest_output(job).example, "digest: ${{ steps.push.outputs.digest }}")
-	contains(data.lib.github_actions.request_workflow, "check-tests:") with input as {"repository": {}}
-	contains(data.lib.github_actions.smoke_job(job, touch), "helm rollback app")
-	contains(data.lib.github_actions.kubectl_smoke_job(job, touch), "kubectl rollout undo deployment/app")
-	contains(data.lib.github_actions.watch_job(job, touch, "app"), "kubectl argo rollouts status app")
-	contains(data.lib.github_actions.kubectl_watch_job(job, touch), "kubectl rollout status deployment/app")
+	[helm, kubectl] := [_touch({"name": "app", "tool": tool}) | some tool in ["helm", "kubectl"]]
+	contains(data.lib.workflow_rollbacks.smoke_steps(job, helm), "helm rollback app")
+	contains(data.lib.workflow_rollbacks.smoke_steps(job, kubectl), "kubectl rollout undo deployment/app")
+	contains(data.lib.workflow_rollbacks.watch_step(job, helm, "app"), "kubectl argo rollouts status app")
+	contains(data.lib.workflow_rollbacks.kubectl_watch_step(job, helm), "kubectl rollout status deployment/app")
 }
 
-test_custom_controls_recognize_a_smoke_test_of_another_service if {
-	data.lib.rollouts.asks_another({"elsewhere": "another namespace"})
-	not data.lib.rollouts.asks_another({"elsewhere": ""})
+test_the_digest_is_an_output_of_the_step_that_pushes if {
+	advice := data.lib.general_fixes.digest_output(_job({"builds": []}))
+	contains(advice.example, "digest: ${{ steps.push.outputs.digest }}")
 }
 
 test_notification_for_a_calling_job if {
@@ -210,4 +186,15 @@ test_a_watch_without_a_namespace_installs_its_plugin if {
 	example := data.lib.workflow_rollbacks.watch_step({"name": "deploy"}, touch, "app")
 	contains(example, "sudo install kubectl-argo-rollouts")
 	contains(example, "status app --timeout")
+}
+
+test_a_job_in_a_called_workflow_is_needed_under_the_name_of_its_caller if {
+	data.lib.github_actions.needed_name("o/r#p/a", "o/r#p/c/b") == "c"
+}
+
+test_gocdnext_gets_examples_in_its_own_syntax if {
+	job := _job({"product": "gocdnext", "stages": [], "builds": [_build({"pushes": true})]})
+	contains(data.lib.gocdnext.manual_start(data.lib.sample_test.start("push", [])).example, "event: [manual]")
+	contains(data.lib.gocdnext.check_job("secrets", job), "stage: test")
+	contains(data.lib.general_fixes.proof(job, "sign").example, "action: sign") with input as {"repository": {}}
 }

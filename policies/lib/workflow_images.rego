@@ -33,15 +33,3 @@ is_local(job, image) if {
 	true in {touch.unread | some touch in job.touches}
 	regex.match(`^[a-z0-9._-]+$`, image)
 }
-
-# For custom controls.
-
-steps(job, _, purpose) := data.lib.general_fixes.proof(job, purpose)
-
-signing_job(build, _, _, _) := data.lib.general_fixes.proof(build, "sign")
-
-digest_output(job, _) := data.lib.general_fixes.digest_output(job)
-
-digest_of(_, _) := {"value": "FILL_IN_DIGEST", "first": "", "steps": ""}
-
-downloaded_digest(job, build) := digest_of(job, build)

@@ -28,8 +28,6 @@ key_attestor := `    - name: <attestor>
 
 key := concat("\n", [`  attestors:`, key_attestor])
 
-without_validations := concat("\n", [_image_policy, `metadata: {name: <name><suffix>}`, _pods, key])
-
 # Kyverno rejects each bundle if an attestor has several identities.
 keyless_attestor := `    - name: <attestor>
       cosign:<root>
