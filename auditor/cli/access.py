@@ -17,7 +17,7 @@ from auditor.reports.text import lines
 
 @click.command("access")
 @click.argument("name", default="")
-@common.with_globals("config", "color", "no_progress", "offline", "replay", "record", "as_of")
+@common.with_globals("config", "color", "no_progress", "offline", "replay", "record", "as_of", "engine")
 @common.option("--demo", is_flag=True, help="List the access in the example organization.")
 @options.report
 @options.store

@@ -12,7 +12,7 @@ from auditor.model.notification import Destination
 
 @click.command("check")
 @click.argument("path", required=False, type=click.Path(path_type=Path))
-@common.with_globals("color", "no_progress", "offline", "replay", "as_of", "engine")
+@common.with_globals("color", "no_progress", "offline", "replay", "record", "as_of", "engine")
 @common.option(
     "--base",
     metavar="REF",

@@ -44,17 +44,12 @@ def option[F: Callable[..., Any]](*names: str, **settings: Any) -> Callable[[F],
 
 
 def with_globals[F: Callable[..., Any]](*supported: str) -> Callable[[F], F]:
-    """Add the global options to a command. `setting` returns their values.
-
-    `supported` are the options that affect the command, besides -q and -v. The others are hidden and have no effect.
-    Those that other commands use to determine results are refused, so that users do not rely on them.
-    """
+    """Add -q, -v and the `supported` global options to a command. `setting` returns their values."""
 
     def decorate(command: F) -> F:
         for name, (names, settings) in reversed(_GLOBALS.items()):
-            acts = name in supported or name in _ALWAYS
-            added = {} if acts else {"hidden": True, "callback": _refuse if name in _CHANGE_RESULTS else save_setting}
-            command = option(*names, **({"callback": save_setting, "expose_value": False} | settings | added))(command)
+            if name in supported or name in _ALWAYS:
+                command = option(*names, callback=save_setting, expose_value=False, **settings)(command)
         return command
 
     return decorate
@@ -71,17 +66,8 @@ def save_setting(ctx: click.Context, param: click.Parameter, value: Any) -> Any:
     return value
 
 
-def _refuse(ctx: click.Context, param: click.Parameter, value: Any) -> None:
-    """Raise click.UsageError if the option is on the command line. In the environment, it is ignored, because it can be
-    meant for other commands."""
-    if param.name is not None and ctx.get_parameter_source(param.name) is click.core.ParameterSource.COMMANDLINE:
-        raise click.UsageError(f"`{ctx.command_path}` does not support {param.opts[-1]}. Remove the option.")
-
-
 _ALWAYS = frozenset({"quiet", "verbose"})
 """Options that affect every command."""
-_CHANGE_RESULTS = frozenset({"config", "as_of"})
-"""Options that change the results of other commands."""
 _GLOBALS: dict[str, tuple[tuple[str, ...], dict[str, Any]]] = {
     "config": (("-c", "--config"), {"type": click.Path(path_type=Path), "help": CONFIG_HELP}),
     "quiet": (("-q", "--quiet"), {"is_flag": True, "help": "Print only errors on stderr."}),

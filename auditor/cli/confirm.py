@@ -21,7 +21,7 @@ from auditor.words import capitalize, join_words, plural
 
 @click.command("confirm")
 @click.argument("arguments", metavar="[QUESTION]... [PATH]", nargs=-1)
-@common.with_globals("config", "no_progress", "offline", "replay", "record", "as_of", "engine")
+@common.with_globals("config", "color", "no_progress", "offline", "replay", "record", "as_of", "engine")
 @with_approval("confirmation", "What the two people have checked.")
 @click.option("--proposed", is_flag=True, help="Confirm what this audit has read for tokens that cannot read it.")
 @click.option("--yes", is_flag=True, help="Confirm without prompts. Needs QUESTION or --proposed.")

@@ -62,7 +62,7 @@ _EXAMPLES = {
     help="Summarize the requests to GitHub for a bug report, without names, content or tokens.",
 )
 @options.servers
-@common.with_globals("config", "offline", "replay", "record")
+@common.with_globals("config", "no_progress", "offline", "replay", "record")
 def command(*, report: bool) -> int:
     """Check the installation and the access to sources.
 

@@ -14,7 +14,7 @@ FILE = click.Path(path_type=Path, dir_okay=False, exists=True)
 
 @click.command("export")
 @click.argument("evidence", required=False, type=click.Path(path_type=Path, readable=False))
-@common.with_globals("config", "no_progress", "engine")
+@common.with_globals("config", "no_progress", "offline", "replay", "record", "engine")
 @common.option("--demo", is_flag=True, help="Export the example organization.")
 @options.store
 @options.servers

@@ -273,7 +273,7 @@ def _duration(option: str, written: str) -> int:
 
 
 @command.command("check")
-@common.with_globals("config")
+@common.with_globals("config", "offline")
 @options.store
 @common.option("--max-age", metavar="TIME", help="Maximum age of the latest run (default: its schedule, or 26h).")
 def check(store: str | None, max_age: str | None) -> int:

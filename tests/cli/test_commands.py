@@ -414,15 +414,15 @@ def test_swapped_documents_are_recognized(auditor, project):
         ("report", "x.json", "--as-of", "2026-01-01"),
         ("schema", "config", "-c", "a.yaml"),
         ("controls", "--as-of", "2026-01-01"),
+        ("verify", "x.zip", "--engine", "opa"),
     ],
 )
 def test_options_without_effect_are_refused(auditor, arguments):
-    """Commands refuse `--config` and `--as-of` if they do not use them, and do not list them in their help."""
+    """A command has only the global options that affect it."""
     got = auditor(*arguments)
     assert (got.code, got.out) == (2, "")
-    option = "--config" if "-c" in arguments else "--as-of"
-    assert f"`auditor {arguments[0]}` does not support {option}" in got.err
-    assert "--as-of" not in auditor(arguments[0], "--help").out
+    assert "No such option" in got.err
+    assert arguments[-2] in got.err
 
 
 def test_environment_can_contain_options_of_other_commands(auditor, monkeypatch):

@@ -70,7 +70,7 @@ class _Options(NamedTuple):
 
 
 @click.command("init")
-@common.with_globals("config", "offline", "replay")
+@common.with_globals("config", "no_progress", "offline", "replay", "record", "engine")
 @common.option("--force", is_flag=True, help="Replace an existing file, except for its waivers and confirmations.")
 @common.option(
     "--github",
