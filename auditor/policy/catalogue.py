@@ -4,7 +4,6 @@ import json as json_module
 import re
 import textwrap
 from collections.abc import Iterable, Mapping
-from typing import Any
 
 import msgspec
 
@@ -79,14 +78,8 @@ def text(controls: Iterable[Control], framework: str | None) -> str:
 
 def json(controls: Iterable[Control], _framework: str | None) -> str:
     """Return the controls as JSON, by their IDs."""
-    listed = {control.id: _with_aliases(control) for control in controls}
+    listed = {control.id: ListedControl(**msgspec.structs.asdict(control)) for control in controls}
     return json_module.dumps(msgspec.to_builtins(listed), indent=2, ensure_ascii=False) + "\n"
-
-
-def _with_aliases(control: Control) -> ListedControl:
-    """Return a control for JSON, also with the keys that earlier versions of METADATA had."""
-    fields: dict[str, Any] = msgspec.structs.asdict(control) | control.fact_types()
-    return ListedControl(**fields, population_how=control.subjects_description)
 
 
 def markdown(controls: Iterable[Control], framework: str | None) -> str:

@@ -72,18 +72,10 @@ def test_errors_name_the_key_and_its_line(keys, line, message):
     assert message in str(caught.value)
 
 
-def test_json_contains_both():
-    """Programs that read the earlier keys continue to work."""
+def test_json_contains_only_the_current_keys():
     shown = json.loads(catalogue.json([control(CURRENT)], None))["own.gated"]
     assert (shown["reads"], shown["looks_up"]) == (
         ["job.touches", "absent gate.required"],
         ["pipeline.name", "absent chart"],
     )
-    assert {key: shown[key] for key in ("population", "requires", "finds", "consults", "seeks", "population_how")} == {
-        "population": ["job"],
-        "requires": ["job.touches"],
-        "finds": ["gate.required"],
-        "consults": ["pipeline.name"],
-        "seeks": ["chart"],
-        "population_how": "production jobs",
-    }
+    assert not shown.keys() & {"population", "requires", "finds", "consults", "seeks", "population_how"}

@@ -54,5 +54,5 @@ def test_the_list_of_controls_has_only_control_ids_as_keys_and_matches_its_schem
     valid = jsonschema.Draft202012Validator(json.loads(schemas.text("controls")))
     valid.validate(listed)
     assert listed.keys() == controls.keys()
-    assert {control["schema_version"] for control in listed.values()} == {"1"}
+    assert {control["schema_version"] for control in listed.values()} == {"2"}
     assert not valid.is_valid({"duties.gate_quorum": listed["duties.gate_quorum"] | {"severity": "urgent"}})
