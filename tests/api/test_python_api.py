@@ -74,6 +74,12 @@ def test_the_page_names_each_function_and_option():
     assert all(getattr(api, name).__doc__ for name in api.__all__)
 
 
+def test_the_error_that_the_page_names_has_a_hint():
+    error = errors.StoreError("The store is full.", "Prune it.")
+    assert isinstance(error, errors.AuditorError)
+    assert (str(error), error.hint) == ("The store is full.", "Prune it.")
+
+
 def test_each_format_has_the_bytes_of_the_command(folder, tmp_path):
     assert run_guarded(cli, ["baseline", str(folder), "--offline"]) == 0
     (folder / GATE).write_text((folder / GATE).read_text().replace("manual", "push"))
