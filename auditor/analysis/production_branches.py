@@ -11,9 +11,10 @@ from auditor.analysis.scope.services import get_entry
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model.facts.hosting import Change
 from auditor.model.ids import repository_of_branch, split_branch_id
-from auditor.readers.git.checkout import find_branch, list_branches
+from auditor.readers.git.checkout import find_branch
 from auditor.readers.git.commits import Commits, Parents, to_object_id
 from auditor.readers.git.release_commits import find_release_base
+from auditor.readers.git.repository import open_references
 from auditor.readers.text.files import Unreadable
 
 COMMIT = re.compile(r"[0-9a-f]{40}")
@@ -122,7 +123,7 @@ class ProductionBranches:
 
     def _read_clone(self, place: RepositoryRoot) -> _Clone:
         root, scope = place.codeowners_root, self._context.scope
-        existing = list_branches(root)
+        existing = open_references(root).list_branches()
         default = place.default_branch or next((name for name in _USUAL_DEFAULTS if name in existing), "")
         further = [*scope.production.branches, get_entry(scope, place.name).branch, *self._deployed.get(place.name, ())]
         names = [default, *sorted(name for name in existing - {default} if matches_any(further, name))]

@@ -18,7 +18,7 @@ from msgspec import Struct
 from auditor.readers.git.repository import (
     find_common_folder,
     find_git_folder,
-    read_packed_refs,
+    open_references,
     read_settings,
     read_text,
 )
@@ -27,10 +27,9 @@ from auditor.readers.text.files import MAX_ENTRIES, PRUNED, Unreadable
 if TYPE_CHECKING:
     from dulwich.objects import Commit, ObjectID
 
-_HASH = re.compile(r"[0-9a-f]{40}")
 _SHORT = re.compile(r"[0-9a-f]{7,40}")
 _ANCESTOR = re.compile(r"(.+?)((?:~\d{1,6}|\^)+)")
-_MAX_CONFIG, _MAX_PACKED_REFS = 1024 * 1024, 8 * 1024 * 1024
+_MAX_SHALLOW = 8 * 1024 * 1024
 FILE, LINK, FOLDER, SUBMODULE = 0o100000, 0o120000, 0o040000, 0o160000
 
 
@@ -110,29 +109,14 @@ class Commits:
 
     def current_branch(self) -> str:
         """Return the branch of the work tree, "" for a detached HEAD. Raises Unreadable."""
-        head = read_text(self.git_folder / "HEAD", _MAX_CONFIG).strip()
-        return head.removeprefix("ref: refs/heads/") if head.startswith("ref:") else ""
+        return open_references(self.root).read_target("HEAD").removeprefix("refs/heads/")
 
     def _find_reference(self, name: str) -> str:
+        references = open_references(self.root)
         for prefix in ("", "refs/", "refs/tags/", "refs/heads/", "refs/remotes/", "refs/remotes/origin/"):
-            if commit := self._read_reference(prefix + name):
+            if commit := references.resolve(prefix + name):
                 return commit
         return ""
-
-    def _read_reference(self, ref: str, depth: int = 0) -> str:
-        if ".." in ref or ref.startswith("/") or not ref.isprintable() or depth > 5:
-            return ""
-        if not ref.startswith("refs/") and ref not in {"HEAD", "FETCH_HEAD", "ORIG_HEAD"}:
-            return ""
-        for folder in (self.git_folder, self.common_folder):
-            if (folder / ref).is_file():
-                text = read_text(folder / ref, _MAX_PACKED_REFS).partition("\n")[0].strip()
-                if text.startswith("ref:"):
-                    return self._read_reference(text.removeprefix("ref:").strip(), depth + 1)
-                value = text.partition("\t")[0]  # FETCH_HEAD contains more columns
-                return value if _HASH.fullmatch(value) else ""
-        packed = read_packed_refs(self.common_folder)
-        return next((commit for commit, name in packed if name == ref and _HASH.fullmatch(commit)), "")
 
     def _peel_tag(self, identity: str) -> str:
         from dulwich.objects import Commit, Tag
@@ -254,7 +238,7 @@ class Parents:
 
     def __init__(self, commits: Commits) -> None:
         self.object_store = commits._store  # noqa: SLF001
-        boundaries = read_text(commits.common_folder / "shallow", _MAX_PACKED_REFS).split() if commits.shallow else []
+        boundaries = read_text(commits.common_folder / "shallow", _MAX_SHALLOW).split() if commits.shallow else []
         self.shallows = {to_object_id(commit) for commit in boundaries}
 
     def parents_provider(self) -> Parents:

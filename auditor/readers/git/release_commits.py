@@ -27,7 +27,7 @@ def find_release_base(commits: Commits, commit: str) -> str:
         return ""
     versions = {
         match[0]
-        for tag in read_fetched_tags(commits.common_folder)
+        for tag in read_fetched_tags(commits.root)
         if (match := _VERSION.search(tag)) and commits.resolve(f"refs/tags/{tag}") == commit
     }
     files = commits.list_changed_files(parents[0], commit) if versions else []

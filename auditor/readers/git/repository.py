@@ -4,8 +4,8 @@ Programs and included files that the configuration names are ignored.
 """
 
 import re
-from collections.abc import Iterator
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from msgspec import Struct
 
@@ -14,9 +14,12 @@ from auditor.readers.text import files
 from auditor.readers.text.files import Unreadable, git_root
 from auditor.readers.text.text_cache import cache_by_text
 
+if TYPE_CHECKING:
+    from auditor.readers.git.references import References
+
 __all__ = ["GitInfo", "find_common_folder", "find_git_folder", "git_info", "git_root", "parse_config", "read_text"]
 
-_MAX_SMALL_FILE, _MAX_CONFIG, _MAX_PACKED_REFS = 4096, 1024 * 1024, 8 * 1024 * 1024
+_MAX_SMALL_FILE, _MAX_CONFIG = 4096, 1024 * 1024
 _SPACE = re.compile(r"[ \t\n]*")
 _SECTION = re.compile(r'\[([A-Za-z0-9.-]+)(?:[ \t]+"((?:[^"\\\n]|\\[^\n])*)")?\]')
 _KEY = re.compile(r"([A-Za-z][A-Za-z0-9-]*)[ \t]*(?:(=)|(?=\n|\Z))")
@@ -64,8 +67,7 @@ class GitInfo(Struct, frozen=True):
 def git_info(root: Path) -> GitInfo:
     """Return the remote and default branch of the work tree `root`, which `git_root` returned. Never raises."""
     try:
-        git_folder = find_git_folder(root)
-        shared_folder = find_common_folder(git_folder)
+        shared_folder = find_common_folder(find_git_folder(root))
     except Unreadable as error:
         return GitInfo(None, None, {"remote": error.reason, "default_branch": error.reason})
     reasons: dict[str, str] = {}
@@ -82,7 +84,7 @@ def git_info(root: Path) -> GitInfo:
     branch: str | None = None
     hint = ""
     try:
-        branch = _find_default_branch(git_folder, shared_folder, settings)
+        branch = _find_default_branch(open_references(root), settings)
     except Unreadable as error:
         reasons["default_branch"], hint = error.reason, error.hint
     return GitInfo(remote, branch, reasons, hint, has_unknown_alias(url))
@@ -117,11 +119,20 @@ def find_common_folder(git_folder: Path) -> Path:
     return git_folder / text
 
 
+def open_references(root: Path) -> References:
+    """Return the references of the work tree `root`. Raises Unreadable."""
+    from auditor.readers.git.references import References
+
+    git_folder = find_git_folder(root)
+    return References(find_common_folder(git_folder), git_folder)
+
+
 def parse_config(text: str) -> list[tuple[str, str, str]]:
     """Return (section, key, value) for each setting of a git configuration file, with sections such as `remote.origin`.
 
     Includes are ignored. Raises Unreadable with the line for invalid syntax (git-config, "Syntax"), as git does,
-    because all settings are uncertain then.
+    because all settings are uncertain then. dulwich's parser differs from git: it accepts some invalid lines, and loses
+    the line after a comment that follows a value and ends with a backslash.
     """
     return list(_parse_config(text))
 
@@ -200,56 +211,25 @@ def _find_url(settings: list[tuple[str, str, str]]) -> str:
     return url
 
 
-def _find_default_branch(git_folder: Path, shared_folder: Path, settings: list[tuple[str, str, str]]) -> str:
+def _find_default_branch(references: References, settings: list[tuple[str, str, str]]) -> str:
     """Return the branch that HEAD of the remote refers to, or "" if it is unknown.
 
     If the clone does not contain it: `main` or `master`, if exactly one of them exists; then `init.defaultBranch`; and
     without a remote, the current branch.
     """
-    remote_head = _read_symbolic_reference(shared_folder / "refs/remotes/origin/HEAD").removeprefix(
-        "refs/remotes/origin/"
-    )
+    remote_head = references.read_target("refs/remotes/origin/HEAD").removeprefix("refs/remotes/origin/")
     if remote_head:
         return remote_head
     if any(section == "extensions" and key == "refstorage" and value != "files" for section, key, value in settings):
         raise Unreadable(REFTABLE, REFTABLE_HINT)
     configured = [value for section, key, value in settings if section == "init" and key == "defaultbranch"][-1:]
-    branches = _find_branches(shared_folder, ["main", "master", *configured])
+    branches = references.list_branches()
     common_names = [name for name in ("main", "master") if name in branches]
     if len(common_names) == 1:
         return common_names[0]
     if configured and configured[0] in branches:
         return configured[0]
-    current = _read_symbolic_reference(git_folder / "HEAD").removeprefix("refs/heads/")
-    if remote_name(_find_url(settings)) or current not in _find_branches(shared_folder, [current]):
+    current = references.read_target("HEAD").removeprefix("refs/heads/")
+    if remote_name(_find_url(settings)) or current not in branches:
         return ""  # CI runners check out a single branch; and before the first commit, there is no branch
     return current
-
-
-def _read_symbolic_reference(path: Path) -> str:
-    """Return the target of a symbolic reference, or "" if the file is missing or not symbolic."""
-    if not path.is_symlink() and not path.exists():
-        return ""
-    text = read_text(path, _MAX_SMALL_FILE).strip()
-    name = text.removeprefix("ref:").strip()
-    return name if text.startswith("ref:") and name.isprintable() and " " not in name else ""
-
-
-def _find_branches(shared_folder: Path, names: list[str]) -> set[str]:
-    """Return those of the `names` that exist locally or at the remote, and all packed branches."""
-    prefixes = ("refs/remotes/origin/", "refs/heads/")
-    valid_names = [name for name in names if name.isprintable() and ".." not in name and not name.startswith("/")]
-    branches = {name for name in valid_names for prefix in prefixes if (shared_folder / prefix / name).is_file()}
-    for commit, ref in read_packed_refs(shared_folder):
-        name = ref.strip()
-        if not commit.startswith("#"):
-            branches |= {name.removeprefix(prefix) for prefix in prefixes if name.startswith(prefix)}
-    return branches
-
-
-def read_packed_refs(common: Path) -> Iterator[tuple[str, str]]:
-    """Yield (commit, reference) for each line of `packed-refs`, without validating them. Raises Unreadable."""
-    if (common / "packed-refs").is_file():
-        for line in read_text(common / "packed-refs", _MAX_PACKED_REFS).split("\n"):
-            commit, _, ref = line.partition(" ")
-            yield commit, ref

@@ -1,5 +1,6 @@
 """Git read from its files alone."""
 
+import os
 import subprocess
 from pathlib import Path
 
@@ -8,6 +9,7 @@ import pytest
 from auditor.readers.git.remotes import remote_name
 from auditor.readers.git.repository import git_info, git_root, parse_config
 from auditor.readers.git.tags import list_tags
+from auditor.readers.text.files import Unreadable
 
 
 @pytest.mark.parametrize(
@@ -179,3 +181,28 @@ def test_a_tag_is_a_line_up_to_the_line_feed(tmp_path):
     first, second = "1" * 40, "2" * 40
     (git / "packed-refs").write_text(f"{first} refs/tags/v1\n{second} refs/tags/x\u2028{second} refs/tags/v1\n")
     assert list_tags(tmp_path)[1] == {"v1": first, f"x\u2028{second} refs/tags/v1": second}
+
+
+@pytest.mark.parametrize(
+    ("name", "create"),
+    [
+        ("refs/tags/v1", os.mkfifo),
+        ("refs/tags/v1", lambda path: path.symlink_to("missing")),
+        ("refs/tags/v1", lambda path: path.write_bytes(b"1" * 5000)),
+        ("packed-refs", lambda path: path.write_bytes(b"\n" * 9_000_000)),
+    ],
+    ids=["pipe", "broken link", "large tag", "large list"],
+)
+def test_an_unreadable_tag_is_not_omitted(repository: Path, name: str, create) -> None:
+    create(repository / ".git" / name)
+    with pytest.raises(Unreadable):
+        list_tags(repository)
+
+
+def test_a_damaged_reference_does_not_hide_other_tags(repository: Path) -> None:
+    git(repository, "tag", "v1")
+    (repository / ".git/packed-refs").touch()
+    (repository / ".git/refs/tags/loop").write_text("ref: refs/tags/loop\n")
+    (repository / ".git/refs/tags/outside").write_text("ref: refs/../../outside\n")
+    (repository / "outside").write_text("1" * 40)
+    assert list(list_tags(repository)[1]) == ["v1"]

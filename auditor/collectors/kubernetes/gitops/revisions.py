@@ -14,7 +14,6 @@ from auditor.model.evidence import Assumed
 from auditor.model.facts.deliveries import UnreadRevision
 from auditor.model.question import with_values
 from auditor.readers.git.checkout import find_branch
-from auditor.readers.git.repository import find_common_folder, find_git_folder
 from auditor.readers.git.revisions import ANY_TAG, parse_revision
 from auditor.readers.text.files import Unreadable, git_root
 from auditor.readers.text.version_ranges import find_newest
@@ -120,7 +119,7 @@ def _find_newest_tag(repository: Path, version_range: str) -> str:
 
     with suppress(Unreadable):
         if (root := git_root(repository)) is not None:
-            return find_newest(read_fetched_tags(find_common_folder(find_git_folder(root))), version_range)
+            return find_newest(read_fetched_tags(root), version_range)
     return ""
 
 
