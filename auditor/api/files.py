@@ -6,6 +6,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from auditor.errors import AuditorError
+from auditor.readers.atomic_files import write_atomically
 
 _STREAMS = ("/dev/std", "/dev/fd/", "/proc/")
 """Paths of streams and devices, which cannot be replaced by a file."""
@@ -22,32 +23,22 @@ def write_file(
     it. The target of a symbolic link is replaced, not the link. Only the owner can read the file, because outputs
     contain what the token could read. `is_shared`: the file belongs in a repository, and gets the usual mode. `guard`: the
     context in which the file is replaced. Raises AuditorError."""
-    import tempfile
 
-    temporary: str | None = None
+    def publish(temporary: str, target: Path) -> None:
+        if is_shared:  # a temporary file is private
+            os.chmod(temporary, target.stat().st_mode & 0o7777 if target.exists() else 0o666 & ~_umask())
+        with guard or contextlib.nullcontext():
+            os.replace(temporary, target)
+
     try:
         if str(path.absolute()).startswith(_STREAMS) or (path.exists() and not path.is_file()):
             with path.open("wb") as file:
                 file.writelines(pieces)  # renaming a file over a device such as /dev/stdout would replace the device
             return
         path = path.resolve() if path.is_symlink() else path
-        folder = path.absolute().parent
-        descriptor, temporary = tempfile.mkstemp(prefix=f".{path.name}.", dir=folder)
-        with os.fdopen(descriptor, "wb") as file:
-            file.writelines(pieces)
-            file.flush()
-            os.fsync(file.fileno())
-        if is_shared:  # a temporary file is private
-            os.chmod(temporary, path.stat().st_mode & 0o7777 if path.exists() else 0o666 & ~_umask())
-        with guard or contextlib.nullcontext():
-            os.replace(temporary, path)
-        temporary = None
+        write_atomically(path, pieces, publish=publish)
     except OSError as error:
         raise AuditorError(f"{path}: cannot write the file: {error.strerror or error}") from None
-    finally:
-        if temporary is not None:
-            with contextlib.suppress(OSError):
-                os.unlink(temporary)
 
 
 def _umask() -> int:

@@ -8,7 +8,7 @@ import hashlib
 import sys
 from contextlib import suppress
 
-from auditor.readers.http.response_store import cache_folder, is_private, write_atomically
+from auditor.readers.http.response_store import cache_folder, is_private, write_cache_file
 
 _CHECKSUM_BYTES = 32
 
@@ -28,7 +28,7 @@ def save(name: str, data: bytes) -> None:
     with suppress(OSError, RuntimeError):
         cache_folder().mkdir(mode=0o700, parents=True, exist_ok=True)
         if is_private(cache_folder()):
-            write_atomically(cache_folder() / name, _checksum(data) + data)
+            write_cache_file(cache_folder() / name, _checksum(data) + data)
 
 
 def _checksum(data: bytes | memoryview) -> bytes:

@@ -8,6 +8,7 @@ from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
 from auditor.errors import UsageError
+from auditor.readers.atomic_files import write_atomically
 
 ROOT = Path(__file__).parents[3]
 _KEPT_FILES = 8
@@ -33,9 +34,7 @@ def cached(name: str, create: Callable[[], bytes], *, keep: str = "") -> bytes:
         return path.read_bytes()
     data = create()
     path.parent.mkdir(parents=True, exist_ok=True)
-    partial = path.with_name(f".{name}.{os.getpid()}")
-    partial.write_bytes(data)
-    partial.replace(path)
+    write_atomically(path, [data])
     if keep:
         with contextlib.suppress(FileNotFoundError):  # another build deletes the same files
             for old in sorted(path.parent.glob(keep), key=os.path.getmtime)[:-_KEPT_FILES]:

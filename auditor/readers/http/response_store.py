@@ -20,6 +20,7 @@ from typing import NamedTuple
 import msgspec
 from msgspec import Struct
 
+from auditor.readers.atomic_files import write_atomically
 from auditor.readers.http.outages import Outages
 
 KEPT_HEADERS = frozenset(
@@ -33,8 +34,6 @@ KEPT_HEADERS = frozenset(
         "x-github-enterprise-version",
     }
 )
-_CREATE_FLAGS = os.O_WRONLY | os.O_CREAT | os.O_EXCL
-"""Flags to create a file that must not exist yet."""
 
 
 class Response(NamedTuple):
@@ -180,8 +179,8 @@ class ResponseStore(Struct, frozen=True):
         with contextlib.suppress(OSError):
             body = self._body_path(entry.sha256)
             if not os.path.exists(body):
-                write_atomically(body, answer.body)
-            write_atomically(self._request_path(answer.request), msgspec.json.encode(entry))
+                write_cache_file(body, answer.body)
+            write_cache_file(self._request_path(answer.request), msgspec.json.encode(entry))
             if instead_of is not None and instead_of.sha256 != entry.sha256:
                 os.unlink(self._body_path(instead_of.sha256))
 
@@ -262,22 +261,10 @@ def _format_time(seconds: float) -> str:
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
 
 
-def write_atomically(path: Path | str, data: bytes) -> None:
+def write_cache_file(path: Path | str, data: bytes) -> None:
     """Write a file completely or not at all, because several runs can share a folder. Only the user can read it."""
-    temporary = f"{path}.{os.urandom(8).hex()}"
-    try:
-        descriptor = os.open(temporary, _CREATE_FLAGS, 0o600)
-    except FileNotFoundError:
-        Path(path).parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-        descriptor = os.open(temporary, _CREATE_FLAGS, 0o600)
-    try:
-        with os.fdopen(descriptor, "wb") as file:
-            file.write(data)
-        os.replace(temporary, path)
-    except OSError:
-        with contextlib.suppress(OSError):
-            os.unlink(temporary)
-        raise
+    Path(path).parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+    write_atomically(Path(path), [data], is_durable=False)
 
 
 def is_private(path: Path | str) -> bool:

@@ -15,7 +15,7 @@ from typing import Any
 
 import msgspec
 
-from auditor.readers.http.response_store import ResponseStore, is_private, write_atomically
+from auditor.readers.http.response_store import ResponseStore, is_private, write_cache_file
 from auditor.readers.oci.models import Attachment, AttachmentResult
 from auditor.readers.oci.trust import TrustedSigners
 
@@ -70,7 +70,7 @@ class VerificationCache:
         if self._folder:
             with contextlib.suppress(OSError, ValueError):  # a single surrogate such as `"\\ud800"` cannot be encoded
                 subject, data = _identify(attachment, digests), msgspec.json.encode(result)
-                write_atomically(self._path(subject), self._seal(subject, data) + data)
+                write_cache_file(self._path(subject), self._seal(subject, data) + data)
 
     def _path(self, subject: bytes) -> str:
         return f"{self._folder}/{hashlib.sha256(subject).hexdigest()}"

@@ -7,12 +7,12 @@ from pathlib import Path
 
 import msgspec
 
+from auditor.readers.atomic_files import TEMPORARY_PREFIX
+
 FILE = "auditor-store.json"
 NOTIFICATIONS = "notifications"
 CACHE = "cache"
 MAX_RECORD = 1024 * 1024
-TEMPORARY_PREFIX = ".new-"
-"""The prefix of temporary files. They remain if the process ends while it writes them."""
 _CONTENT_PATH = re.compile(
     rf"(?:contents/\d{{4}}-\d\d|register/contents)/[0-9a-f]{{2}}/[0-9a-f]{{62}}|(?:.*/)?{re.escape(TEMPORARY_PREFIX)}\w+"
     rf"|{NOTIFICATIONS}/[0-9a-f-]+\.sent|timestamps/\d{{8}}\.tsr|{CACHE}/[a-z0-9-]+\.bin"

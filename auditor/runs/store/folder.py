@@ -1,16 +1,13 @@
 """A run store in a folder."""
 
-# ruff: noqa: PTH112, PTH118, PTH120 - a run writes thousands of files, and `Path` is slower
-
 import contextlib
 import errno
 import os
-import tempfile
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from auditor.errors import StoreError, StoreFullError
-from auditor.readers.text.excluded_store import TEMPORARY_PREFIX
+from auditor.readers.atomic_files import TEMPORARY_PREFIX, write_atomically
 
 _NO_LINKS = frozenset({errno.EPERM, errno.ENOTSUP, errno.EOPNOTSUPP, errno.ENOSYS, errno.EMLINK, errno.EINVAL})
 
@@ -44,57 +41,24 @@ class Folder:
         """See Objects. The file is complete before a hard link gives it its name, and a link never replaces a file."""
         target = self.root / path
         try:
-            temporary = self._write_temporary(str(target), data)
-            try:
-                _sync(temporary)
-                os.link(temporary, target)
-                _sync(str(target.parent))
-            except FileExistsError:
-                return False
-            except OSError as error:
-                if error.errno not in _NO_LINKS:
-                    raise
-                return _write_in_place(target, data)
-            finally:
-                _delete([temporary])
+            target.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+            return _create_file(target, data)
         except OSError as error:
             raise self._store_error(error) from None
-        return True
 
     def create_all(self, objects: Iterable[tuple[str, bytes]]) -> None:
         """See Objects. Replacing a file is safe, because the same name always has the same content."""
-        targets: dict[str, str] = {}
         try:
             for path, data in objects:
-                target = os.path.join(self.root, path)
-                targets[self._write_temporary(target, data)] = target
-            for temporary in targets:
-                _sync(temporary)
-            for temporary, target in targets.items():
-                os.replace(temporary, target)
-            targets.clear()
+                target = self.root / path
+                target.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+                write_atomically(target, [data])
         except OSError as error:
             raise self._store_error(error) from None
-        finally:
-            _delete(targets)
 
     def replace(self, path: str, data: bytes) -> None:
         """Create or replace an object atomically."""
         self.create_all([(path, data)])
-
-    def _write_temporary(self, target: str, data: bytes) -> str:
-        """Write a file beside the target, under a name that `names` omits. Raises OSError."""
-        folder = os.path.dirname(target)
-        if not os.path.isdir(folder):
-            Path(folder).mkdir(mode=0o700, parents=True, exist_ok=True)
-        descriptor, temporary = tempfile.mkstemp(prefix=TEMPORARY_PREFIX, dir=folder)
-        try:
-            with os.fdopen(descriptor, "wb") as file:
-                file.write(data)
-        except OSError:
-            _delete([temporary])
-            raise
-        return temporary
 
     def names(self, folder: str) -> Iterator[str]:
         """See Objects."""
@@ -134,19 +98,27 @@ class Folder:
         )
 
 
-def _sync(path: str) -> None:
-    """Flush a file, or the entries of a folder, to the disk."""
-    descriptor = os.open(path, os.O_RDONLY)
+def _create_file(target: Path, data: bytes) -> bool:
+    """Write a new file, or return False if it exists. Raises OSError."""
+    try:
+        write_atomically(target, [data], publish=os.link)
+        _sync_folder(target.parent)
+    except FileExistsError:
+        return False
+    except OSError as error:
+        if error.errno not in _NO_LINKS:
+            raise
+        return _write_in_place(target, data)
+    return True
+
+
+def _sync_folder(folder: Path) -> None:
+    """Flush the entries of a folder to the disk."""
+    descriptor = os.open(folder, os.O_RDONLY)
     try:
         os.fsync(descriptor)
     finally:
         os.close(descriptor)
-
-
-def _delete(temporary: Iterable[str]) -> None:
-    for path in temporary:
-        with contextlib.suppress(OSError):
-            os.unlink(path)
 
 
 def _write_in_place(target: Path, data: bytes) -> bool:
@@ -161,6 +133,7 @@ def _write_in_place(target: Path, data: bytes) -> bool:
             file.flush()
             os.fsync(file.fileno())
     except OSError:
-        _delete([str(target)])
+        with contextlib.suppress(OSError):
+            target.unlink()
         raise
     return True

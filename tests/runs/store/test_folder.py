@@ -105,7 +105,7 @@ def test_missing_write_permission_is_reported_before_the_audit(store, monkeypatc
     def refuse(*_, **__):
         raise PermissionError(errno.EACCES, "Permission denied", str(store.objects.root))
 
-    monkeypatch.setattr("auditor.runs.store.folder.tempfile.mkstemp", refuse)
+    monkeypatch.setattr("tempfile.NamedTemporaryFile", refuse)
     with pytest.raises(StoreError, match="permission denied") as caught:
         store.claim("my-org")
     assert "read and write" in caught.value.hint
