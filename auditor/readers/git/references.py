@@ -44,9 +44,10 @@ class References(DiskRefsContainer):
 
     @override
     def read_loose_ref(self, name: Ref) -> bytes | None:
-        is_valid = name in _HEADS or (name.startswith(b"refs/") and check_ref_format(name))
-        path = Path(os.fsdecode(self.refpath(name)))
-        if not is_valid or not path.exists(follow_symlinks=False) or path.is_dir():
+        path = os.fsdecode(self.refpath(name))
+        if not os.path.lexists(path) or Path(path).is_dir():
+            return None
+        if name not in _HEADS and not (name.startswith(b"refs/") and check_ref_format(name)):
             return None
         content = files.read(path, limit=_MAX_LIST if name == b"FETCH_HEAD" else _MAX_REFERENCE)
         return content.partition(b"\t")[0].partition(b"\n")[0].strip()  # FETCH_HEAD has more columns and lines
