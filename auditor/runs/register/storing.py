@@ -9,7 +9,6 @@ this folder is pruned.
 
 import re
 import secrets
-import time
 from collections.abc import Callable, Iterable, Sequence
 from itertools import groupby
 from typing import Any
@@ -32,13 +31,12 @@ from auditor.model.readings import (
 from auditor.model.run import STORE_VERSION
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.times import now
-from auditor.runs.store import UPGRADE_HINT, VERIFY_HINT, Store
+from auditor.runs.store import UPGRADE_HINT, VERIFY_HINT, Store, retry_while_taken
 from auditor.runs.store.answers import keep_responses
 from auditor.runs.store.contents import REGISTER, ContentWriter
 
 READINGS = f"{REGISTER}/readings"
 _RECORD = re.compile(rf"{READINGS}/(\d{{8}})\.json")
-_MAX_ATTEMPTS = 100
 """How often a record is written again because another writer took its number."""
 
 
@@ -161,17 +159,15 @@ class ReadingWriter:
             left_out=left_out,
         )
         self._contents.flush()
-        objects = self._store.objects
-        for attempt in range(_MAX_ATTEMPTS):
-            record = replace(record, number=self._number + 1, previous=self._hash)
-            path, data = reading_path(record.number), _encode(record) + b"\n"
-            # if the response to the first request was lost, the repeated one finds the record that it created
-            if objects.create(path, data) or objects.read(path) == data:
-                self._number, self._hash = record.number, hash_content(data)
-                return record
-            time.sleep(min(attempt * 0.05, 1))
-            self._number, self._hash = self._find_last()  # another writer was faster
-        raise self._store.error(f"{path} could not be written", "Run the command again later.")
+        for attempt in retry_while_taken():
+            with attempt:
+                if attempt.retry_state.attempt_number > 1:  # another writer was faster
+                    self._number, self._hash = self._find_last()
+                record = replace(record, number=self._number + 1, previous=self._hash)
+                data = _encode(record) + b"\n"
+                self._store.create_record(reading_path(record.number), data)
+        self._number, self._hash = record.number, hash_content(data)
+        return record
 
     def _divide[T](self, items: Iterable[T], key: Callable[[T], str]) -> list[str]:
         """Store consecutive items with the same key as one content, and return the names of the contents."""

@@ -17,14 +17,14 @@ month, so that `pruning` can remove them without checking whether a run that is 
 import json
 import re
 import secrets
-import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from functools import partial
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import msgspec
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor import package_data
 from auditor.errors import StoreError
@@ -39,13 +39,32 @@ from auditor.readers.text.times import now
 from auditor.runs.store import answers, contents, objects, origin
 from auditor.runs.store.contents import CONTENTS as CONTENTS
 
+if TYPE_CHECKING:
+    import tenacity
+
 RUNS = "runs"
 PRUNED = "pruned"
 UPGRADE_HINT = "Use the version of `auditor` that wrote it, or a later one."
 VERIFY_HINT = "Run `auditor store verify` to find missing and changed files."
 _RECORD = re.compile(rf"{RUNS}/(\d{{8}})\.json")
 _MAX_ATTEMPTS = 100
-"""How often a run is written again because another writer took its number."""
+"""How often a record is written again because another writer took its number."""
+
+
+class _NumberTakenError(StoreError):
+    """Another writer has created a record with the same number."""
+
+
+def retry_while_taken() -> tenacity.Retrying:
+    """Return the attempts to call `Store.create_record`."""
+    import tenacity
+
+    return tenacity.Retrying(
+        retry=tenacity.retry_if_exception_type(_NumberTakenError),
+        stop=tenacity.stop_after_attempt(_MAX_ATTEMPTS),
+        wait=tenacity.wait_incrementing(start=0, increment=0.05, max=1),
+        reraise=True,
+    )
 
 
 class NewRun(Struct, frozen=True, kw_only=True):
@@ -221,43 +240,49 @@ class Store:
         proving_runs = sorted({change.approvals_from_run for change in changes if change.approvals_from_run})
         if writing.month in self.pruned_months():  # another writer pruned this month in the meantime
             return self.add(new, before_record)
-        for attempt in range(_MAX_ATTEMPTS):
-            run = Run(
-                number=last[0].number + 1 if last else 1,
-                previous=last[1] if last else "",
-                organization=self.organization,
-                as_of=report.as_of,
-                written_at=moment,
-                provenance=provenance,
-                every=new.every,
-                tool=report.tool,
-                build=new.build or package_data.build_hash(),
-                exit_code=report.exit_code,
-                regressions=report.regressions.run if report.regressions is not None else msgspec.UNSET,
-                summary=report.summary,
-                lost=new.lost,
-                changes=new.changes,
-                size=writing.size,
-                writer="" if new.written_at else secrets.token_hex(8),
-                month=writing.month,
-                evidence=documents[0],
-                report=documents[1],
-                policies=policies,
-                configuration=configuration,
-                causes=causes,
-                answers=responses,
-                left_out=left_out_count,
-                proving_runs=proving_runs or msgspec.UNSET,
-                processes=DeclaredProcesses.of_scope(report.scope),
-            )
-            before_record(run)
-            path, data = record_path(run.number), _encode_record(run)
-            # if the response to the first request was lost, the repeated one finds the record that it created
-            if self.objects.create(path, data) or self.objects.read(path) == data:
-                return run
-            time.sleep(min(attempt * 0.05, 1))
-            last = self._last_with_hash()  # another writer was faster
-        raise self.error(f"{path} could not be written", "Run the command again later.")
+        run = Run(
+            number=0,
+            previous="",
+            organization=self.organization,
+            as_of=report.as_of,
+            written_at=moment,
+            provenance=provenance,
+            every=new.every,
+            tool=report.tool,
+            build=new.build or package_data.build_hash(),
+            exit_code=report.exit_code,
+            regressions=report.regressions.run if report.regressions is not None else msgspec.UNSET,
+            summary=report.summary,
+            lost=new.lost,
+            changes=new.changes,
+            size=writing.size,
+            writer="" if new.written_at else secrets.token_hex(8),
+            month=writing.month,
+            evidence=documents[0],
+            report=documents[1],
+            policies=policies,
+            configuration=configuration,
+            causes=causes,
+            answers=responses,
+            left_out=left_out_count,
+            proving_runs=proving_runs or msgspec.UNSET,
+            processes=DeclaredProcesses.of_scope(report.scope),
+        )
+        for attempt in retry_while_taken():
+            with attempt:
+                if attempt.retry_state.attempt_number > 1:  # another writer was faster
+                    last = self._last_with_hash()
+                run = replace(run, number=last[0].number + 1 if last else 1, previous=last[1] if last else "")
+                before_record(run)
+                self.create_record(record_path(run.number), _encode_record(run))
+        return run
+
+    def create_record(self, path: str, data: bytes) -> None:
+        """Create a numbered record. Raises StoreError. If its number is taken, `retry_while_taken` tries again."""
+        # if the response to the first request was lost, the repeated one finds the record that it created
+        if not self.objects.create(path, data) and self.objects.read(path) != data:
+            error = self.error(f"{path} could not be written")
+            raise _NumberTakenError(str(error), "Run the command again later.")
 
     def _contents_month(self, moment: str) -> str:
         """Return the month for new contents. It is never a pruned month, even if the clock is wrong."""

@@ -13,6 +13,7 @@ from auditor.installation import extra_hint
 from auditor.runs.store import bucket_errors, credentials
 
 if TYPE_CHECKING:
+    import tenacity
     from obstore.store import ObjectStore
 
 
@@ -48,6 +49,7 @@ class Bucket:
                 f"Store {self.name}: buckets require the package obstore, which is not installed.", hint
             ) from None
         self._api = obstore
+        self._rejections = (obstore.exceptions.AlreadyExistsError, obstore.exceptions.PreconditionError)
         self._store = self._connect("/".join(folders))
 
     def _connect(self, prefix: str) -> ObjectStore:
@@ -88,22 +90,36 @@ class Bucket:
 
     def create(self, path: str, data: bytes) -> bool:
         """See Objects."""
-        conflict: Exception
-        for attempt in range(CONFLICT_ATTEMPTS):
-            try:
-                self._api.put(self._store, path, data, mode="create", use_multipart=False)
-                return True
-            except (self._api.exceptions.AlreadyExistsError, self._api.exceptions.PreconditionError) as error:
-                # a conflict with a simultaneous write does not mean that the object exists
-                if not bucket_errors.is_conflict(str(error)) or self._exists(path):
-                    return False
-                conflict = error
-            except (self._api.exceptions.BaseError, FileNotFoundError) as error:
-                if attempt >= ATTEMPTS - 1 or not bucket_errors.is_interrupted(str(error)):
-                    raise self._store_error(error, "write") from None
-                conflict = error
-            time.sleep(0.1 * 2**attempt)
-        raise self._store_error(conflict, "write")
+        import tenacity
+
+        retrying = tenacity.Retrying(
+            retry=self._should_retry,
+            stop=tenacity.stop_after_attempt(CONFLICT_ATTEMPTS),
+            wait=tenacity.wait_exponential(multiplier=0.1),
+            reraise=True,
+        )
+        try:
+            return retrying(self._create_once, path, data)
+        except (self._api.exceptions.BaseError, FileNotFoundError) as error:
+            raise self._store_error(error, "write") from None
+
+    def _create_once(self, path: str, data: bytes) -> bool:
+        try:
+            self._api.put(self._store, path, data, mode="create", use_multipart=False)
+        except self._rejections as error:
+            # a conflict with a simultaneous write does not mean that the object exists
+            if bucket_errors.is_conflict(str(error)) and not self._exists(path):
+                raise
+            return False
+        return True
+
+    def _should_retry(self, state: tenacity.RetryCallState) -> bool:
+        """Return whether a write had a conflict, or was interrupted in one of its first attempts."""
+        error = state.outcome.exception() if state.outcome else None
+        if isinstance(error, self._rejections):
+            return True
+        is_interrupted = isinstance(error, self._api.exceptions.BaseError) and bucket_errors.is_interrupted(str(error))
+        return is_interrupted and state.attempt_number < ATTEMPTS
 
     def replace(self, path: str, data: bytes) -> None:
         """Create or replace an object atomically."""
