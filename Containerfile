@@ -16,7 +16,7 @@ RUN python3 -m venv /uv && /uv/bin/pip install --no-cache-dir --quiet uv
 WORKDIR /src
 COPY . .
 # All extras except `helm`, which is a third-party build.  For a smaller image, use --build-arg EXTRAS=--extra=store
-ARG EXTRAS="--extra=dask --extra=keyless --extra=kubernetes --extra=store --extra=timestamp"
+ARG EXTRAS="--extra=dask --extra=keyless --extra=kubernetes --extra=store"
 # The commit is read from .git.  In a linked work tree, use --build-arg AUDITOR_BUILD_COMMIT=$(git rev-parse HEAD)
 ARG AUDITOR_BUILD_COMMIT=
 ENV UV_PROJECT_ENVIRONMENT=/opt/auditor UV_PYTHON_DOWNLOADS=never UV_LINK_MODE=copy

@@ -21,7 +21,7 @@ inputs:
     description: Token to write the comment, and to read GitHub settings if auditor.yaml contains the source github.
     default: ${{ github.token }}
   extras:
-    description: Extras to install besides those that the repository needs (dask, helm, keyless, kubernetes, store, timestamp, all).
+    description: Extras to install besides those that the repository needs (dask, helm, keyless, kubernetes, store, all).
     default: ""
   cache:
     description: Set to false to download the packages in each run.

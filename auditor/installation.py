@@ -17,7 +17,6 @@ EXTRAS = {
     "keyless": ("sigstore", "sigstore>=4.5"),
     "kubernetes": ("kubernetes", "kubernetes>=31"),
     "store": ("obstore", "obstore>=0.12"),
-    "timestamp": ("rfc3161_client", "rfc3161-client>=1.0.9"),
 }
 """The module and the requirement of each extra in pyproject.toml."""
 MARKER = "auditor-installation"

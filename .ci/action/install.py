@@ -21,14 +21,14 @@ from collections.abc import Iterator
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-EXTRAS = ("dask", "helm", "keyless", "kubernetes", "store", "timestamp")
+EXTRAS = ("dask", "helm", "keyless", "kubernetes", "store")
+EMPTY_EXTRAS = ("timestamp",)  # the manual of 1.3.0 lists it
 CONFIGURATIONS = ("auditor.yaml", "auditor.yml")
 BUCKET = r"\b(s3|gs|az)://"
 SETTINGS = {
     "helm": r"\b(helm|files)\b",  # `sources.github.files` reads the charts of other repositories
     "kubernetes": r"\b(context|in_cluster)\b",
     "store": BUCKET,
-    "timestamp": r"\btimestamp_url\b",
 }
 """Words in auditor.yaml that can require an extra. A needless extra costs only time."""
 
@@ -98,7 +98,7 @@ def needed_by_history(folder: Path) -> Iterator[str]:
 def select_extras() -> list[str]:
     """Return the extras of the input `extras`, and those that the repository can require."""
     requested = set(os.environ.get("EXTRAS", "").replace(",", " ").split())
-    if not requested <= {*EXTRAS, "all"}:
+    if not requested <= {*EXTRAS, *EMPTY_EXTRAS, "all"}:
         print(f"::error title=auditor::The input extras can contain {', '.join(EXTRAS)} and all.")
         sys.exit(2)
     folder = Path(os.environ.get("CHECKED") or ".").resolve()
@@ -109,7 +109,7 @@ def select_extras() -> list[str]:
             needed.update(needed_by_history(top))
         except (OSError, subprocess.CalledProcessError):
             needed.update(SETTINGS)
-        needed -= {"store", "timestamp"}  # a check stores no run
+        needed.discard("store")  # a check stores no run
     elif re.match(BUCKET, os.environ.get("AUDITOR_STORE", "")):
         needed.add("store")
     if configuration := os.environ.get("AUDITOR_CONFIG"):

@@ -1,4 +1,4 @@
-"""Split DER data (ITU-T X.690) into its values, without an optional package."""
+"""Split DER data (ITU-T X.690) into its values, without a native package."""
 
 from collections.abc import Iterator
 

@@ -19,8 +19,6 @@ from tests import real
 from tests.browser import stamps
 from tests.runs.bundle.stamping import folder  # noqa: F401 - a fixture
 
-pytest.importorskip("rfc3161_client")
-
 STEP = 1 if os.environ.get("AUDITOR_ALL_MANIPULATIONS") else 11
 """Distance between the bytes that are changed."""
 

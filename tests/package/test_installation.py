@@ -20,7 +20,7 @@ ONLY_THE_PACKAGE = "`uv pip install --python /env/python 'obstore>=0.12'`"
 
 @pytest.fixture
 def install(tmp_path, monkeypatch):
-    """Simulate an environment with these files, this `direct_url.json`, the extra `timestamp`, and without pip."""
+    """Simulate an environment with these files, this `direct_url.json`, the extra `keyless`, and without pip."""
 
     def create(files, origin=None):
         prefix = tmp_path / "home/venvs/auditor"
@@ -28,7 +28,7 @@ def install(tmp_path, monkeypatch):
         for name, text in files.items():
             (prefix / name).write_text(text)
         monkeypatch.setattr(installation, "sys", SimpleNamespace(prefix=str(prefix), executable="/env/python"))
-        monkeypatch.setattr(installation, "find_spec", lambda name: sys if name == "rfc3161_client" else None)
+        monkeypatch.setattr(installation, "find_spec", lambda name: sys if name == "sigstore" else None)
         found = SimpleNamespace(read_text=lambda _: origin and json.dumps(origin))
         monkeypatch.setattr(metadata, "distribution", lambda _: found)
 
@@ -40,6 +40,7 @@ def test_the_extras_are_those_of_the_package():
     declared = {
         name: needs for name, needs in project["optional-dependencies"].items() if name not in {"all", "dev", "test"}
     }
+    assert declared.pop("timestamp") == []
     assert {name: [requirement] for name, (_, requirement) in installation.EXTRAS.items()} == declared
 
 
@@ -51,8 +52,8 @@ def test_the_extras_are_those_of_the_package():
         ({"pipx_metadata.json": "{}"}, None, "`pipx inject auditor 'obstore>=0.12'`"),
         ({"../CACHEDIR.TAG": ""}, None, "`--with 'obstore>=0.12'` after `uvx`"),
         ({installation.MARKER: "action\n"}, None, "add `store` to the input `extras`"),
-        ({installation.MARKER: "image\n"}, None, "`--build-arg EXTRAS='--extra=store --extra=timestamp'`"),
-        (RECEIPT, {"url": "file:///"}, "`uv tool install 'auditor[store,timestamp] @ file:///'`"),
+        ({installation.MARKER: "image\n"}, None, "`--build-arg EXTRAS='--extra=keyless --extra=store'`"),
+        (RECEIPT, {"url": "file:///"}, "`uv tool install 'auditor[keyless,store] @ file:///'`"),
         (RECEIPT, {"url": "file:///", "dir_info": {"editable": True}}, "`uv tool install --editable 'auditor["),
         (RECEIPT, {"url": "ssh://git@example.com/a", **COMMIT}, "] @ git+ssh://git@example.com/a@1a2b'`"),
         (RECEIPT, {"url": "https://me:secret@example.com/a", **COMMIT}, ONLY_THE_PACKAGE),

@@ -9,7 +9,7 @@ PACKAGES = {
     package["name"]: package for package in tomllib.loads((ROOT / "uv.lock").read_text(encoding="utf-8"))["package"]
 }
 
-EXTRAS = ("helm", "keyless", "store", "timestamp")
+EXTRAS = ("helm", "keyless", "store")
 
 
 def test_notice_is_complete() -> None:

@@ -56,7 +56,6 @@ def test_public_evidence_keeps_every_value():
 @pytest.mark.slow
 def test_the_keyless_signature_and_the_timestamps_of_a_stored_bundle_are_proven(auditor):
     pytest.importorskip("sigstore")
-    pytest.importorskip("rfc3161_client")
     from tests.runs.bundle.sigstore import IDENTITY, ISSUER
 
     signer = ("--identity", IDENTITY, "--issuer", ISSUER, "--sigstore", "sigstore.json")

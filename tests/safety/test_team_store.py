@@ -119,7 +119,6 @@ def test_only_the_job_uploads_to_the_bucket(team, bucket):
 
 
 def test_timestamp_authority_gets_no_credential_and_only_the_job_notifies(team, start_host):
-    pytest.importorskip("rfc3161_client")
     webhook, authority = start_host(200), start_host()
     team.keep_runs(f", timestamp_url: '{authority.url}'")
     (team.home / ".netrc").write_text("default login bo password invented\n")

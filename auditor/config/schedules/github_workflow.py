@@ -102,7 +102,7 @@ def text(setup: Setup) -> str:
     html, report = "${{ steps.auditor.outputs.report }}", "${{ steps.auditor.outputs.json }}"
     if setup.wheel:
         formats = '--format text --format "html=$RUNNER_TEMP/report.html" --format "json=$RUNNER_TEMP/report.json"'
-        steps = setup.wheel_steps("audit", formats, "[store,timestamp]")
+        steps = setup.wheel_steps("audit", formats, "[store]")
         steps += "\n" + token.replace("token:", "GITHUB_TOKEN:", 1)
         condition, html, report = (
             "always() && steps.auditor.outcome != 'skipped'",

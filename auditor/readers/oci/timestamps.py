@@ -1,6 +1,9 @@
 """Verify timestamps (RFC 3161), which prove that a signature existed at a certain time.
 
 They are needed for transparency logs whose entries contain no time.
+
+`rfc3161-client` is not strict enough here: it accepts signatures with MD5 or SHA-1, without signed attributes, or for
+another content type, and does not expose these fields. It also rejects an authority whose chain has no self-signed root.
 """
 
 import hashlib

@@ -1,17 +1,15 @@
-"""RFC 3161 timestamps, which prove that a file existed at a certain time. This requires the extra `timestamp`.
+"""RFC 3161 timestamps, which prove that a file existed at a certain time.
 
 They can also be verified with `openssl ts -verify -data signature.json -in timestamp.tsr -CAfile ROOT.pem`.
 """
 
 import hashlib
 from datetime import datetime
-from types import ModuleType
 from typing import Any
 
 from msgspec import Struct
 
 from auditor.errors import BundleError
-from auditor.installation import extra_hint
 from auditor.model.run import Run
 from auditor.readers.text.times import format_time
 from auditor.runs.bundle.archive import InvalidBundle
@@ -34,14 +32,6 @@ class Timestamp(Struct, frozen=True):
     """The timestamp as the library returns it."""
 
 
-def _library() -> ModuleType:
-    try:
-        import rfc3161_client
-    except ImportError:
-        raise BundleError("Timestamps require the extra `timestamp`.", extra_hint("timestamp")) from None
-    return rfc3161_client
-
-
 def stamp_run(store: Store, run: Run, address: str) -> None:
     """Request a timestamp for the record of a run, and store it. Raises BundleError and StoreError."""
     record = store.objects.read(record_path(run.number)) or b""
@@ -57,14 +47,15 @@ def stamp_run(store: Store, run: Run, address: str) -> None:
 
 def request_timestamp(data: bytes, address: str, setting: str = "--timestamp-url") -> bytes:
     """Request a timestamp for this data from an authority. Raises BundleError, which names `setting`."""
+    from rfc3161_client import HashAlgorithm, TimestampRequestBuilder, decode_timestamp_response
+
     from auditor.readers.http.errors import TransportError
     from auditor.readers.http.transport import post
 
-    library = _library()
     request = (
-        library.TimestampRequestBuilder()
+        TimestampRequestBuilder()
         .data(data)
-        .hash_algorithm(library.HashAlgorithm.SHA256)
+        .hash_algorithm(HashAlgorithm.SHA256)
         .nonce(nonce=True)
         .cert_request(cert_request=True)
         .build()
@@ -79,7 +70,7 @@ def request_timestamp(data: bytes, address: str, setting: str = "--timestamp-url
             "Check that this is the URL of a timestamp authority.",
         )
     try:
-        decoded = library.decode_timestamp_response(sort_certificates(response.body))
+        decoded = decode_timestamp_response(sort_certificates(response.body))
         if decoded.tst_info.nonce != request.nonce:
             raise BundleError(
                 f"{setting}: the response from the timestamp authority does not match the request",
@@ -101,10 +92,11 @@ class Timestamps:
         return x509.load_pem_x509_certificates(authorities)
 
     def read(self, stamp: bytes) -> Timestamp:
-        """Return what a timestamp states. Raises ValueError and BundleError."""
+        """Return what a timestamp states. Raises ValueError."""
         from cryptography import x509
+        from rfc3161_client import decode_timestamp_response
 
-        decoded = _library().decode_timestamp_response(stamp)
+        decoded = decode_timestamp_response(stamp)
         imprint = decoded.tst_info.message_imprint
         signers = {(signer.issuer, signer.serial_number) for signer in decoded.signed_data.signer_infos}
         certificates = [x509.load_der_x509_certificate(certificate) for certificate in decoded.signed_data.certificates]
@@ -119,10 +111,11 @@ class Timestamps:
 
     def find_problem(self, stamp: Timestamp, data: bytes, roots: list[Any]) -> str | None:
         """Return why none of these authorities signed the timestamp, or None if one did."""
-        library = _library()
+        from rfc3161_client import VerificationError, VerifierBuilder
+
         try:
-            library.VerifierBuilder(roots=roots).build().verify_message(stamp.decoded, data)
-        except library.VerificationError as error:
+            VerifierBuilder(roots=roots).build().verify_message(stamp.decoded, data)
+        except VerificationError as error:
             return str(error)
         return None
 

@@ -1,8 +1,8 @@
 """The RFC 3161 timestamps of run records, such as `timestamps/00000042.tsr`.
 
 Each record contains the hash of the previous one, so a timestamp also proves that all earlier runs existed at its time.
-This module reads what a timestamp states, and needs no optional package. `auditor/runs/bundle/timestamp.py` requests
-timestamps and verifies their signatures.
+This module reads what a timestamp states, also in `verify.html`, which cannot load `rfc3161-client`.
+`auditor/runs/bundle/timestamp.py` requests timestamps and verifies their signatures.
 """
 
 import hashlib

@@ -57,10 +57,11 @@ def select(tmp_path, monkeypatch):
         (({}, {}), {"GITHUB_BASE_REF": "not-fetched"}, ["helm", "kubernetes"]),
         (({}, {}), {"GITHUB_BASE_REF": "", "QUEUE_BASE": "refs/heads/not-fetched"}, ["helm", "kubernetes"]),
         (({}, STORE), {}, []),
-        (({}, STORE), {"COMMAND": "audit"}, ["store", "timestamp"]),
+        (({}, STORE), {"COMMAND": "audit"}, ["store"]),
         (({}, {}), {"COMMAND": "audit", "AUDITOR_STORE": "gs://runs"}, ["store"]),
         (({}, {"auditor.yaml": "sources: {github: {files: true}}"}), {"COMMAND": "audit"}, ["helm"]),
         (({}, {}), {"EXTRAS": "store, keyless"}, ["keyless", "store"]),
+        (({}, {}), {"EXTRAS": "timestamp"}, []),
         (({}, {}), {"EXTRAS": "all"}, list(installation.EXTRAS)),
     ],
 )

@@ -28,8 +28,6 @@ pytestmark = pytest.mark.usefixtures("any_audit_saves")
 
 # ruff: noqa: F811
 
-pytest.importorskip("rfc3161_client")
-
 
 @pytest.fixture
 def authority(folder):
