@@ -278,8 +278,8 @@ IMPORTS = {
     "runs": "",
 }
 """Pattern for packages or modules -> the repositories that import them. The last matching pattern applies."""
-COMMON_LIBRARIES = {"auditor", "click", "msgspec", "typing_extensions", "yaml"}
-LIBRARIES = {"migrations": {"dulwich", "pgparse"}}
+COMMON_LIBRARIES = {"auditor", "click", "dulwich", "msgspec", "typing_extensions", "yaml"}
+LIBRARIES = {"migrations": {"pgparse"}}
 
 
 @pytest.mark.parametrize("kind", REPOSITORIES)
