@@ -25,6 +25,7 @@ SOURCES = (
     "readers/http/errors.py",
     "readers/http/outages.py",
     "readers/http/response_store.py",
+    "readers/atomic_files.py",
     "readers/der.py",
     "readers/git/remotes.py",
     "readers/git/ssh_aliases.py",
