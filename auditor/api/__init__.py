@@ -9,8 +9,23 @@ docs/reference/python.md is the manual. Only the names in `__all__` are stable. 
 command loads only the code that it needs.
 """
 
-import importlib
-from typing import TYPE_CHECKING
+lazy from auditor import api
+lazy from auditor.analysis.questions import list_questions
+lazy from auditor.analysis.readiness import readiness_of
+lazy from auditor.api.access import list_access, render_access
+lazy from auditor.api.audits import audit
+lazy from auditor.api.checks import check
+lazy from auditor.api.collection import collect
+lazy from auditor.api.confirmations import confirm
+lazy from auditor.api.documents import read_evidence, read_report, write_evidence
+lazy from auditor.api.evaluation import evaluate
+lazy from auditor.api.exports import Bundle, Signing, export
+lazy from auditor.api.rendering import render
+lazy from auditor.api.runtime import Runtime
+lazy from auditor.model import Evidence, Report
+lazy from auditor.model.access import AccessList
+lazy from auditor.model.question import Question
+lazy from auditor.model.readiness import Readiness
 
 __all__ = [
     "AccessList",
@@ -36,49 +51,3 @@ __all__ = [
     "render_access",
     "write_evidence",
 ]
-
-if TYPE_CHECKING:
-    from auditor.analysis.questions import list_questions
-    from auditor.analysis.readiness import readiness_of
-    from auditor.api.access import list_access, render_access
-    from auditor.api.audits import audit
-    from auditor.api.checks import check
-    from auditor.api.collection import collect
-    from auditor.api.confirmations import confirm
-    from auditor.api.documents import read_evidence, read_report, write_evidence
-    from auditor.api.evaluation import evaluate
-    from auditor.api.exports import Bundle, Signing, export
-    from auditor.api.rendering import render
-    from auditor.api.runtime import Runtime
-    from auditor.model import Evidence, Report
-    from auditor.model.access import AccessList
-    from auditor.model.question import Question
-    from auditor.model.readiness import Readiness
-else:
-    _MODULES = {
-        ".access": ("list_access", "render_access"),
-        ".audits": ("audit",),
-        ".checks": ("check",),
-        ".collection": ("collect",),
-        ".confirmations": ("confirm",),
-        ".documents": ("read_evidence", "read_report", "write_evidence"),
-        ".evaluation": ("evaluate",),
-        ".exports": ("Bundle", "Signing", "export"),
-        ".rendering": ("render",),
-        ".runtime": ("Runtime",),
-        "auditor.analysis.questions": ("list_questions",),
-        "auditor.analysis.readiness": ("readiness_of",),
-        "auditor.model.readiness": ("Readiness",),
-        "auditor.model.question": ("Question",),
-        "auditor.model": ("Evidence", "Report"),
-        "auditor.model.access": ("AccessList",),
-    }
-
-    def __getattr__(name: str) -> object:
-        for module, names in _MODULES.items():
-            if name in names:
-                return getattr(importlib.import_module(module, __name__), name)
-        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-
-    def __dir__() -> list[str]:
-        return list(__all__)

@@ -185,9 +185,7 @@ def _add_cluster_deliveries(request: _Request, collection: _Collection) -> None:
 
 def _connect_sources(request: _Request, collection: _Collection, find_permitted: FindPermitted) -> None:
     """Connect the facts of different sources, read the registries, and count the people who can change production."""
-    collection.context = steps.connect_sources(
-        collection.plan, collection.context, collection.gathered, request.reader.workers, find_permitted
-    )
+    collection.context = steps.connect_sources(collection.plan, collection.context, collection.gathered, find_permitted)
 
 
 def _add_access_facts(collection: _Collection, stored_runs: Callable[[], StoredRuns | None]) -> None:
@@ -222,9 +220,7 @@ def _remove_replaced_assumptions(collection: _Collection) -> None:
 def _build_evidence(request: _Request, collection: _Collection) -> Evidence:
     """Return the evidence document with the collected facts, gaps and assumptions."""
     plan, context = collection.plan, collection.context
-    evidence = document.build(
-        plan.configuration, plan.selected, context, collection.gathered, collection.assumed, request.reader.workers
-    )
+    evidence = document.build(plan.configuration, plan.selected, context, collection.gathered, collection.assumed)
     context.ledger.clear()  # cycles refer to the context, so only the garbage collector would free it
     return plan.complete(evidence)
 
@@ -238,7 +234,7 @@ def _create_context(request: _Request, plan: Plan, redirected: Mapping[str, str]
     # The aspect `design` stands for the evidence in files.
     file_sources = [(task.collector, task.options) for task in tasks if "design" in task.aspects]
     reads_only_servers = bool(tasks) and not file_sources
-    checkouts = [] if reads_only_servers else find_repositories(root, organization, file_sources, workers)
+    checkouts = [] if reads_only_servers else find_repositories(root, organization, file_sources)
     root_repository = repository_at(root, root, organization, named=False)
     *checkouts, root_repository = renames.rename_checkouts([*checkouts, root_repository], redirected)
 

@@ -25,7 +25,6 @@ from auditor.model.place import source_id
 from auditor.model.record import ORGANIZATION
 from auditor.readers.git.checkout import find_checkout
 from auditor.words import sentence
-from auditor.workers import Workers
 
 
 def build(
@@ -34,16 +33,15 @@ def build(
     context: CollectContext,
     gathered: EvidenceBuilder,
     assumed: Sequence[Assumed],
-    workers: Workers,
 ) -> Evidence:
     """Return the evidence. `assumed`: what was assumed before the collectors ran. Raises ConfigurationError."""
     configuration = msgspec.structs.replace(configuration, scope=context.scope)
-    gathered.add_sources(context.ledger, workers, len(context.places))
+    gathered.add_sources(context.ledger)
     gaps = [
         *_gaps_of_named_repositories(gathered.facts, gathered.gaps, tasks, context),
         *_scope_gaps(configuration, assumed),
     ]
-    return _document(configuration, tasks, context, gathered, gaps, [*assumed, *gathered.assumed], workers)
+    return _document(configuration, tasks, context, gathered, gaps, [*assumed, *gathered.assumed])
 
 
 def _document(
@@ -53,7 +51,6 @@ def _document(
     gathered: EvidenceBuilder,
     gaps: list[Gap],
     assumed: Sequence[Assumed],
-    workers: Workers,
 ) -> Evidence:
     facts, sources = gathered.facts, gathered.sources
     # Outside of a container, the gaps of a cluster that could not be read would affect all other clusters.
@@ -84,7 +81,7 @@ def _document(
         lines = sources[identity].lines if identity in sources and source.kind == "file" else source.lines
         sources.discard(identity)
         sources.add(identity, msgspec.structs.replace(source, read_at=context.as_of, lines=lines))
-    unread_files.add_checkouts(gathered.unread, context, repository_folders(context), workers)
+    unread_files.add_checkouts(gathered.unread, context, repository_folders(context))
     has_reviews = any(facts[kind] for kind in REVIEW_KINDS)
     has_services = facts["service"] or (configuration.scope.services and any(gap.kind == "service" for gap in gaps))
     derived = [kind for kind in DERIVED_KINDS if has_services or facts[kind]]

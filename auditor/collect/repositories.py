@@ -1,7 +1,7 @@
 """Find the repositories in the configured folders. A file belongs to the innermost repository that contains it."""
 
 import os
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -12,11 +12,10 @@ from auditor.evidence.context import RepositoryRoot
 from auditor.model.ids import SEPARATORS, is_within
 from auditor.model.record import ORGANIZATION
 from auditor.readers.git.repository import GitInfo, git_info, git_root
-from auditor.workers import Workers
 
 
 def find_repositories(
-    root: Path, organization: str, configured: Iterable[tuple[Collector, Any]], workers: Workers | None = None
+    root: Path, organization: str, configured: Iterable[tuple[Collector, Any]]
 ) -> list[RepositoryRoot]:
     """Return the repositories that the collectors read, or the configuration's folder if there are none.
 
@@ -31,11 +30,8 @@ def find_repositories(
         folders[root.absolute()] = True
     places: dict[str, RepositoryRoot] = {}
     read = cache(git_info)  # many folders lie in one work tree
-
-    def identify(part: Sequence[Path]) -> list[RepositoryRoot]:
-        return [repository_at(root, folder, organization, named=folders[folder], read=read) for folder in part]
-
-    for place in (workers or Workers(1)).divide(identify, sorted(folders), len(folders)):
+    for folder, named in sorted(folders.items()):
+        place = repository_at(root, folder, organization, named=named, read=read)
         other = places.get(place.name)
         if other is not None:
             raise ConfigurationError(

@@ -42,7 +42,6 @@ from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.decode import Mismatch, decode_node, did_you_mean
 from auditor.readers.text.files import Unreadable
 from auditor.words import sentence
-from auditor.workers import Workers
 
 PLAIN_BYTES = 512 * 1024
 """Bytes of JSON for each type of record that `compress_late` leaves uncompressed."""
@@ -391,19 +390,9 @@ class EvidenceBuilder(Struct):
         """Remove the gaps for which a function returns true."""
         self.gaps = [gap for gap in self.gaps if not is_settled(gap)]
 
-    def add_sources(self, ledger: SourceLedger, workers: Workers | None = None, repositories: int = 0) -> None:
-        """Add the recorded sources, with the lines that facts refer to. `repositories`: the size of the audit."""
-        new = sorted(identity for identity in ledger.sources if identity not in self.sources)
-        self.merge_sources(ledger.excerpts(ledger.sources.keys() - new))
-
-        def pack(identities: Sequence[str]) -> list[PackedRecords[Source]]:
-            part = self.sources.separate(len(identities) / len(new))
-            for identity, source in ledger.excerpts(identities):
-                part.add(identity, source)
-            return [part]
-
-        for part in (workers or Workers(1)).divide(pack, new, min(repositories, ledger.count_texts())):
-            self.sources.join(part)
+    def add_sources(self, ledger: SourceLedger) -> None:
+        """Add the recorded sources, with the lines that facts refer to."""
+        self.merge_sources(ledger.excerpts())
 
     def merge_sources(self, sources: Iterable[tuple[str, Source]]) -> None:
         """Add sources by ID. An existing one gets the additional lines."""

@@ -41,14 +41,12 @@ from auditor.model.facts.pipelines import Job
 from auditor.model.facts.services import DERIVED_KINDS, SERVICE_SOURCES
 from auditor.model.gap import Gap
 from auditor.model.ids import prefixes, repository_of
-from auditor.workers import Workers
 
 
 def connect_sources(
     plan: Plan,
     context: CollectContext,
     gathered: EvidenceBuilder,
-    workers: Workers,
     find_permitted: outages.FindPermitted,
 ) -> CollectContext:
     """Connect the facts of all sources, and return the context with the images in production."""
@@ -80,7 +78,7 @@ def connect_sources(
 
     # Count the people who can change production, and compare the result with `services` in auditor.yaml.
     entry_problems = _verify_entries(plan, context, gathered)
-    _resolve_services(context, gathered, hosting, workers, entry_problems)
+    _resolve_services(context, gathered, hosting, entry_problems)
     _explain_entries(context, gathered)
     _check_non_production_entries(context, gathered)
 
@@ -457,7 +455,6 @@ def _resolve_services(
     context: CollectContext,
     gathered: EvidenceBuilder,
     hosting: resolve.Hosting,
-    workers: Workers,
     entry_problems: Sequence[Gap | Assumed],
 ) -> None:
     """Add a fact `service` for each repository that reaches production, with the people that a change needs."""
@@ -476,7 +473,7 @@ def _resolve_services(
         return
 
     audit = _describe_audit(context, gathered, hosting)
-    gathered.replace_facts(resolve.resolve_services(audit, workers))
+    gathered.replace_facts(resolve.resolve_services(audit))
     if has_records:
         from auditor.collect.resolve.services.records import mark_outside_changes
 

@@ -1,7 +1,7 @@
 """List files that affect production, but that no collector reads: pipelines of other CI systems, and files of other
 deployment tools."""
 
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping
 from pathlib import Path
 from types import MappingProxyType
 
@@ -14,7 +14,6 @@ from auditor.model.evidence import Unsupported
 from auditor.model.facts.pipelines import Job
 from auditor.model.ids import repository_of
 from auditor.model.place import Source, source_id
-from auditor.workers import Workers
 
 _PLATFORMS = {
     "Fly.io": {"fly", "flyctl"},
@@ -92,22 +91,13 @@ class UnreadFiles(Struct):
         ]
 
 
-def add_checkouts(
-    unread_files: UnreadFiles, context: CollectContext, folders: dict[Path, str], workers: Workers
-) -> None:
+def add_checkouts(unread_files: UnreadFiles, context: CollectContext, folders: dict[Path, str]) -> None:
     """Add the files of all checked out repositories. `folders`: their roots, with the prefix of their files."""
     if unread_files.checkouts.issuperset(folders.values()):
         return
-
-    def find(checkouts: Sequence[tuple[Path, str, bool]]) -> list[UnreadFiles]:
-        found = UnreadFiles()
-        for root, prefix, is_outermost in checkouts:
-            found.add_checkout(root, prefix, is_outermost, context.products)
-        return [found]
-
     missing = [checkout for checkout in list_checkouts(context, folders) if checkout[1] not in unread_files.checkouts]
-    for part in workers.divide(find, missing, len(missing)):
-        unread_files.merge(part)
+    for root, prefix, is_outermost in missing:
+        unread_files.add_checkout(root, prefix, is_outermost, context.products)
 
 
 def list_checkouts(context: CollectContext, folders: dict[Path, str]) -> list[tuple[Path, str, bool]]:

@@ -72,12 +72,6 @@ class PackedRecords[R: msgspec.Struct](Mapping[str, R]):
         the records that are added later."""
         self._room = size
 
-    def separate(self, share: float) -> PackedRecords[R]:
-        """Return an empty mapping to `join` later. It keeps this share of the size in `keep_open` decompressed."""
-        part = PackedRecords(self._kind)
-        part.keep_open(int(self._room * share))
-        return part
-
     def add(self, identity: str, record: R) -> None:
         """Add a record. Its ID must be new."""
         self.add_json(identity, encode(record))

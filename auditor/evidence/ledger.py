@@ -129,14 +129,10 @@ class SourceLedger(Struct):
         """Remove all sources to free their memory."""
         self.sources, self._texts, self._quoted_lines, self.readings = {}, {}, {}, {}
 
-    def count_texts(self) -> int:
-        """Return the number of sources whose text is available."""
-        return len(self._texts)
-
-    def excerpts(self, identities: Iterable[str] | None = None) -> Iterator[tuple[str, Source]]:
-        """Yield these sources (default: all) by ID, with their quoted lines and the lines around them. Secrets are
+    def excerpts(self) -> Iterator[tuple[str, Source]]:
+        """Yield the sources by ID, with their quoted lines and the lines around them. Secrets are
         redacted."""
-        for identity in sorted(self.sources if identities is None else identities):
+        for identity in sorted(self.sources):
             source, quoted, packed = self.sources[identity], self._quoted_lines.get(identity), self._texts.get(identity)
             if source.kind == "rendered":
                 source = msgspec.structs.replace(

@@ -103,7 +103,6 @@ def evaluate(
         evidence = omit_empty_fields(evidence)
     parameters = resolve(library.controls, evidence.configuration.controls.parameters)
     workers = workers or Workers()
-    overview = workers.start(partial(overview_of, evidence), len(evidence.containers))  # before the engine's threads
     loaded.start(engine)  # the engine starts during these imports
     from auditor.policy.build_report import build_report
     from auditor.policy.discarded.other_namespaces import controls_of_production
@@ -129,7 +128,7 @@ def evaluate(
         jobs=jobs,
         progress=progress,
     )
-    finish = partial(build_report, evidence, library, run, parameters, loaded.identity(engine), overview())
+    finish = partial(build_report, evidence, library, run, parameters, loaded.identity(engine), overview_of(evidence))
     report, confirmations, table = finish()
     if run.needs_table:
         from auditor.analysis.questions.missing_marks import join_questions

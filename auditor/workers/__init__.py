@@ -5,11 +5,6 @@
 
 Both kinds are a `concurrent.futures.Executor`. Tasks can run more than once, and must not contain credentials.
 
-`Workers.start` and `Workers.divide` use copies of the main process instead, for work on the whole evidence.
-
-Sending the evidence would take longer than this work. A copy is made only on Linux, and while no other thread runs. If
-a copy fails, the main process does its work.
-
 Reading and evaluating are divided by repository. The main process combines the parts in a fixed order, so the number of
 processes changes no byte of the evidence or the report.
 """
@@ -28,8 +23,6 @@ if TYPE_CHECKING:
 
 TASKS_PER_JOB = 3
 """Unfinished tasks for each process, so that it does not wait for the next one."""
-REPOSITORIES_PER_FORK = 100
-"""Fewest repositories for each process. With fewer, a copy of the main process costs more time than it saves."""
 
 
 class Pool(Protocol):
@@ -96,56 +89,6 @@ class Workers:
 
         pool = self._open_pool(jobs)
         return run_in_order(pool, function, shared, items, TASKS_PER_JOB * pool.jobs)
-
-    def start[B](self, function: Callable[[], B], repositories: int, niceness: int = 5) -> Callable[[], B]:
-        """Start `function` in a copy of this process, and return a function that waits for its value.
-
-        `function` must have no effects and use no connections, because it can also run later in this process.
-        `repositories`: the size of the audit. By default, the copy has a lower priority than the work of this process.
-        """
-        if self._count_processes(repositories) == 1:
-            return function
-        from auditor.workers.forks import Fork
-
-        return Fork(function, niceness).result
-
-    def divide[A, B](
-        self, function: Callable[[Sequence[A]], list[B]], items: Sequence[A], repositories: int
-    ) -> list[B]:
-        """Call `function` for consecutive parts of the items, as in `start`. Return its values in one list."""
-        parts = [partial(function, part) for part in self._split(items, repositories)]
-        others = [self.start(part, repositories, niceness=0) for part in parts[1:]]
-        results: list[Callable[[], list[B]]] = [*parts[:1], *others]
-        return [value for result in results for value in result()]
-
-    def divide_twice[A, S, B](
-        self,
-        first: Callable[[Sequence[A]], S],
-        combine: Callable[[list[S]], S],
-        second: Callable[[Sequence[A], S], list[B]],
-        items: Sequence[A],
-    ) -> list[B]:
-        """Like `divide` for two steps, with one item for each repository. `second` receives its part, and the combined
-        values of `first` for all parts. Both steps of a part run in the same process, unless it fails between them."""
-        own, *others = self._split(items, len(items)) or [items]
-        if not others:
-            return second(own, combine([first(own)]))
-        from auditor.workers.forks import Fork
-
-        copies = [Fork(partial(first, part), second=partial(second, part)) for part in others]
-        combined = combine([first(own), *(copy.result() for copy in copies)])
-        results = [copy.resume(combined) for copy in copies]
-        return second(own, combined) + [value for result in results for value in result()]
-
-    def _split[A](self, items: Sequence[A], repositories: int) -> list[Sequence[A]]:
-        size = max(1, -(-len(items) // self._count_processes(repositories)))
-        return [items[start : start + size] for start in range(0, len(items), size)]
-
-    def _count_processes(self, repositories: int) -> int:
-        """Return the number of copies plus this process."""
-        if self.scheduler or is_tracking_opened_files():  # the client of a scheduler has threads
-            return 1
-        return self.jobs_for(repositories, REPOSITORIES_PER_FORK)
 
     def _open_pool(self, jobs: int = 0) -> Pool:
         if self._pool is None and self.scheduler:

@@ -56,11 +56,6 @@ class Accounts:
         only_in = {person: min(own) for person, own in systems.items() if len(own) == 1}
         return People(self._holders, only_in, frozenset(self._undeclared))
 
-    def add_people(self, people: People) -> None:
-        """Add the accounts of the groups that another process has created."""
-        self._holders.update({key: own for key, own in people.holders.items() if own or key not in self._holders})
-        self._undeclared |= people.undeclared
-
     def find_key_holders(self, title: str, added_by: str) -> frozenset[str]:
         """Return the people who list a deploy key, or else the person who added it."""
         login = added_by.lower()

@@ -1,7 +1,7 @@
 """Count the people for each service, and convert the results to facts."""
 
 import logging
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 
 from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
@@ -21,14 +21,13 @@ from auditor.collect.resolve.services.outages import ServiceOutages, remove_unre
 from auditor.collect.resolve.services.paths import PathFinder
 from auditor.collect.resolve.services.plans.effects import Effects
 from auditor.collect.resolve.services.service_paths import WORKFLOWS, ServicePaths
-from auditor.model.facts.access import AccountGroup, ServiceAccess
+from auditor.model.facts.access import ServiceAccess
 from auditor.model.facts.services import DeclaredBypass, ProductionPath, Service
 from auditor.model.gap import Gap
 from auditor.model.ids import join_id
 from auditor.model.place import At
 from auditor.model.question import Topic
 from auditor.model.record import Fact
-from auditor.workers import Workers
 
 _TOO_MANY = doubt(
     f"The service has more than {MAX_QUESTIONS} open questions, and the others are not listed.",
@@ -47,43 +46,28 @@ _Item = tuple[str, Fact] | Gap
 log = logging.getLogger("auditor")
 
 
-def resolve_services(audit: Audit, workers: Workers | None = None) -> Iterator[_Item]:
+def resolve_services(audit: Audit) -> Iterator[_Item]:
     """Yield a fact for each repository that changes production, and a gap for each one that may do so. Without
     GitHub, no other evidence could prove that a service passes, so the gaps do not affect the exit code."""
-    for item in bases.with_jobs(_count_services(audit, workers or Workers(1)), audit.facts["job"]):
+    for item in bases.with_jobs(_count_services(audit), audit.facts["job"]):
         yield replace(item, unconfigured=True) if isinstance(item, Gap) and not audit.hosting.hosted else item
 
 
-def _count_services(audit: Audit, workers: Workers) -> Iterator[_Item]:
-    finder, names = PathFinder(audit), audit.repositories_in_scope()
-    found: dict[str, ServicePaths] = {}
-
-    def find(part: Sequence[str]) -> People:
-        found.update((name, finder.find(name)) for name in part if name not in found)
-        return finder.accounts.people()
-
-    def combine(parts: list[People]) -> People:
-        for people in parts:
-            finder.accounts.add_people(people)
-        return finder.accounts.people()  # it is complete only after all groups were created
-
-    def count(part: Sequence[str], people: People) -> list[_Item]:
-        find(part)  # again only if another process has failed
-        access, effects, outages = AccessFacts(audit, people), Effects(audit), ServiceOutages(audit)
-        services = (_count_service(audit, people, found.pop(name), access, effects, outages) for name in part)
-        items = [item for service in services for item in service]
-        return [*items, *access.groups.items()]
-
-    groups, holders, unknown = dict[str, AccountGroup](), dict[str, ServiceAccess](), set[str]()
-    for item in workers.divide_twice(find, combine, count, names):
-        if isinstance(item, Gap):
-            unknown.update([item.path] if item.kind == "service" else ())
-        elif isinstance(item[1], ServiceAccess):
-            holders[item[0]] = item[1]
-        elif isinstance(item[1], AccountGroup) and groups.setdefault(item[0], item[1]) is not item[1]:
-            continue  # another process has created the same group
-        yield item
-    yield from AccountFacts(audit, finder.accounts, holders, groups, unknown).list_facts()
+def _count_services(audit: Audit) -> Iterator[_Item]:
+    finder = PathFinder(audit)
+    found = {name: finder.find(name) for name in audit.repositories_in_scope()}
+    people = finder.accounts.people()  # it is complete only after all groups were created
+    access, effects, outages = AccessFacts(audit, people), Effects(audit), ServiceOutages(audit)
+    items = [
+        item
+        for name in list(found)
+        for item in _count_service(audit, people, found.pop(name), access, effects, outages)
+    ]
+    holders = {item[0]: item[1] for item in items if isinstance(item, tuple) and isinstance(item[1], ServiceAccess)}
+    unknown = {item.path for item in items if isinstance(item, Gap) and item.kind == "service"}
+    yield from items
+    yield from access.groups.items()
+    yield from AccountFacts(audit, finder.accounts, holders, access.groups, unknown).list_facts()
     for gap in audit.gaps_outside_repositories("job"):
         yield from _copy_gaps((gap,), "service", gap.path)
 
