@@ -62,6 +62,12 @@ def shorten_lines(lines: Sequence[str], most: int = 5, *, total: int = 0) -> lis
     return [*lines[:most], *more_lines(max(total, len(lines)) - most)]
 
 
+def find_common_prefix(texts: Sequence[str]) -> str:
+    """Return the longest text with which all texts begin."""
+    first, last = min(texts, default=""), max(texts, default="")  # all other texts sort between these two
+    return first[: next((index for index, (a, b) in enumerate(zip(first, last, strict=False)) if a != b), len(first))]
+
+
 def shorten(text: str, limit: int, *, keep_space: bool = False) -> str:
     """Return at most `limit` characters, with an ellipsis if the text is longer. `keep_space` allows white space before
     the ellipsis."""

@@ -9,7 +9,6 @@ docs/reference/python.md is the manual. Only the names in `__all__` are stable. 
 command loads only the code that it needs.
 """
 
-lazy from auditor import api
 lazy from auditor.analysis.questions import list_questions
 lazy from auditor.analysis.readiness import readiness_of
 lazy from auditor.api.access import list_access, render_access

@@ -14,6 +14,7 @@ from auditor.reports import access as formats
 from auditor.reports import check_format
 from auditor.reports.access import listing
 from auditor.words import clip, join_quoted
+lazy from auditor.reports.access.pseudonyms import replace_names
 
 
 def audit_for_access(runtime: Runtime) -> Report:
@@ -64,8 +65,6 @@ def finish_access(report: Report, access: AccessList, *, pseudonyms: bool) -> Ac
         access = replace(access, lists_leavers=False)
     if not pseudonyms:
         return listing.add_questions(access, report)
-    from auditor.reports.access.pseudonyms import replace_names
-
     return replace_names(access, report)
 
 

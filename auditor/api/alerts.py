@@ -3,7 +3,7 @@
 import contextlib
 import os
 from pathlib import Path
-from typing import TYPE_CHECKING, Self
+from typing import Self
 
 from auditor import config
 from auditor.api.runtime import Runtime
@@ -11,14 +11,20 @@ from auditor.errors import AuditorError, StoreError, Terminated
 from auditor.model.record import ORGANIZATION
 from auditor.readers.ci_environment import find_provenance
 from auditor.readers.text.times import now
-
-if TYPE_CHECKING:
-    from auditor.api.notify.delivery import Delivery
-    from auditor.api.store.first_run import FirstRun
-    from auditor.api.store.runs import Runs
-    from auditor.model.evidence import Evidence
-    from auditor.model.report import Report
-    from auditor.model.run import Run
+lazy from auditor.api import notify
+lazy from auditor.api.notify import delivery
+lazy from auditor.api.notify.access import find_access_events
+lazy from auditor.api.notify.delivery import Delivery
+lazy from auditor.api.notify.events import find_events, read_earlier_runs
+lazy from auditor.api.notify.summary import AuditEvent, announce, summarize
+lazy from auditor.api.store.first_run import FirstRun, describe_first_run
+lazy from auditor.api.store.raw_settings import read_setting, read_store_place
+lazy from auditor.api.store.runs import Runs
+lazy from auditor.model.evidence import Evidence
+lazy from auditor.model.report import Report
+lazy from auditor.model.run import Run
+lazy from auditor.runs.store import Store
+lazy from auditor.runs.store.origin import Audited, decide_official
 
 
 class Alerts:
@@ -45,8 +51,6 @@ class Alerts:
     def prepare(self, report: Report, evidence: Evidence, configuration: config.Configuration, run: Run | None) -> None:
         """Create the notification for a run that is about to be saved, and keep it in the store, so that no kill can
         lose it. `run` is None if it could not be saved. An error is left to `release`, so that the run is still saved."""
-        from auditor.api.notify.delivery import Delivery
-
         assert self.runs is not None
         delivery = Delivery(self.runs.store, self._runtime)
         try:
@@ -68,17 +72,11 @@ class Alerts:
         assert self.runs is not None
         self._first = None
         if run is not None and run.number == 1:
-            from auditor.api.store.first_run import describe_first_run
-
             self._first = describe_first_run(
                 self.runs.store, settings, is_official=self.runs.provenance.official is True
             )
         if not delivery.is_wanted:
             return
-        from auditor.api.notify.access import find_access_events
-        from auditor.api.notify.events import find_events, read_earlier_runs
-        from auditor.api.notify.summary import AuditEvent, summarize
-
         first = self._first
         events = [AuditEvent("new store", "first run in a new run store", first.text, first.hint)] if first else []
         if run is not None:
@@ -97,10 +95,6 @@ class Alerts:
 
     def _send_failure(self, error: BaseException) -> None:
         """Send the error before the store is accessed: the store may be the cause, and a scheduler waits only briefly."""
-        from auditor.api import notify
-        from auditor.api.notify import delivery
-        from auditor.api.notify.summary import AuditEvent, announce
-
         if not notify.is_configured() or not self._may_notify():
             return
         organization, place = self._read_settings()
@@ -112,8 +106,6 @@ class Alerts:
         sent = delivery.send(notification, self._runtime)
         if self.runs is None and (not place or isinstance(error, StoreError) or self._runtime.offline):
             return
-        from auditor.runs.store import Store
-
         with contextlib.suppress(StoreError):
             store = self.runs.store if self.runs is not None else Store(place)
             if store.organization.lower() == organization.lower():
@@ -123,8 +115,6 @@ class Alerts:
 
     def _may_notify(self) -> bool:
         """Return whether this audit may save its run. Before its store is open, this requires an official run."""
-        from auditor.runs.store.origin import Audited, decide_official
-
         if self.runs is not None:
             return self.runs.objection is None
         path = self._find_config()
@@ -141,8 +131,6 @@ class Alerts:
 
     def _read_settings(self) -> tuple[str, str]:
         """Return the organization and the location of the store, even if auditor.yaml has an error elsewhere."""
-        from auditor.api.store.raw_settings import read_setting, read_store_place
-
         if self.runs is not None:
             return self.runs.store.organization, self.runs.settings.place
         with contextlib.suppress(AuditorError, OSError):

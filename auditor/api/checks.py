@@ -5,7 +5,6 @@ import tempfile
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
@@ -30,9 +29,7 @@ from auditor.readers.git.partial_clone import require_read_files
 from auditor.readers.git.trees import remove_contents
 from auditor.readers.text import memo
 from auditor.readers.text.files import Unreadable, git_root
-
-if TYPE_CHECKING:
-    from auditor.collect.baseline_evidence import BaselineEvidence
+lazy from auditor.collect.baseline_evidence import BaselineEvidence
 
 
 def check(
@@ -74,8 +71,6 @@ def check(
 def check_since(folder: Path, commit: str, evidence: Evidence, as_of: str, runtime: Runtime) -> Report | None:
     """Return the check of the current files against an earlier commit, in which `evidence` of any age replaces the
     servers. Returns None if it is not possible, as in a clone without this commit."""
-    from auditor.collect.baseline_evidence import BaselineEvidence
-
     top = git_root(folder.resolve())
     if top is None or not commit or runtime.demo:
         return None
@@ -138,8 +133,6 @@ def _find_repository(folder: Path) -> Path:
 
 def _read_earlier_evidence(path: Path, as_of: str, max_age: int) -> BaselineEvidence:
     """Return the evidence that replaces the servers. Raises EvidenceError."""
-    from auditor.collect.baseline_evidence import BaselineEvidence
-
     hint = "Create it with `auditor collect -o FILE` and this version of `auditor`."
     with naming(path, hint):
         data = read_document(path)

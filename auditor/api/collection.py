@@ -3,7 +3,6 @@
 import contextlib
 from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from auditor import collect as collecting
 from auditor.api.projects import Project, load_project
@@ -14,11 +13,12 @@ from auditor.config import Configuration
 from auditor.errors import UsageError
 from auditor.model.evidence import Assumed, Evidence
 from auditor.readers.text import memo
-
-if TYPE_CHECKING:
-    from auditor.collect.access.snapshots import StoredRuns
-    from auditor.collect.github_responses import RunCache
-    from auditor.model.facts.hosting import Change
+lazy from auditor.api.reviews import open_stored_runs
+lazy from auditor.api.store.approvals import find_stored_changes
+lazy from auditor.api.store.permissions import find_last_reads
+lazy from auditor.collect.access.snapshots import StoredRuns
+lazy from auditor.collect.github_responses import RunCache, kept
+lazy from auditor.model.facts.hosting import Change
 
 
 def collect(
@@ -55,23 +55,17 @@ def collect_project(
     """
 
     def open_runs() -> StoredRuns:
-        from auditor.api.reviews import open_stored_runs
-
         return open_stored_runs(project.configuration, runtime, store, local=not use_store)
 
     def has_store() -> bool:
         return use_store and not runtime.is_replay and bool(store or project.configuration.store)
 
     def find_changes(wanted: Mapping[str, Change]) -> Mapping[str, Change]:
-        from auditor.api.store.approvals import find_stored_changes
-
         return find_stored_changes(wanted, project.configuration, runtime.time(), store) if has_store() else {}
 
     def find_permitted(uris: Collection[str]) -> Mapping[str, str]:
         if not has_store():
             return {}
-        from auditor.api.store.permissions import find_last_reads
-
         return find_last_reads(uris, project.configuration, runtime, store)
 
     def read(configuration: Configuration, assumed: Sequence[Assumed]) -> Evidence:
@@ -115,6 +109,4 @@ def _keeping_responses(
     answers = runtime.responses
     if cache is None or not answers.own or all(task.name != "github" for task in create_tasks(configuration)):
         return contextlib.nullcontext()
-    from auditor.collect.github_responses import kept
-
     return kept(cache, answers)

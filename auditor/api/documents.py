@@ -16,6 +16,11 @@ from auditor.model.evidence import Evidence
 from auditor.model.report import ImportedRun, Report
 from auditor.readers.text import files
 from auditor.readers.text.encoding import as_utf8
+lazy import auditor.reports.json as json_format
+lazy from auditor.analysis.readiness import matches_results
+lazy from auditor.policy import verdict
+lazy from auditor.policy.baseline import exit_code
+lazy from auditor.readers import sarif
 
 MAX_DOCUMENT = 2 * 1024**3
 """Maximum size in bytes. The evidence of 10,000 services has about 850 MB."""
@@ -51,8 +56,6 @@ def read_imports(paths: Sequence[str | Path], folder: Path) -> list[ImportedRun]
     """Return the findings in SARIF files. Locations in `folder` become relative. Raises EvidenceError."""
     runs: list[ImportedRun] = []
     for path in dict.fromkeys(map(Path, paths)):
-        from auditor.readers import sarif
-
         with naming(f"--import {path}"):
             runs += sarif.parse(read_document(path, limit=MAX_IMPORT), folder)
     return runs
@@ -69,8 +72,6 @@ def naming(name: str | Path, hint: str = "") -> Iterator[None]:
 
 def decode_report(data: bytes) -> Report:
     """Decode a JSON report and check its verdicts. Raises EvidenceError without the name of the file."""
-    import auditor.reports.json as json_format
-
     document = json_format.decode(data)
     _check_verdicts(document)
     return document
@@ -78,10 +79,6 @@ def decode_report(data: bytes) -> Report:
 
 def _check_verdicts(report: Report) -> None:
     """Raise EvidenceError if the exit code or the prerequisites do not match the results."""
-    from auditor.analysis.readiness import matches_results
-    from auditor.policy import verdict
-    from auditor.policy.baseline import exit_code
-
     hint = "The file was edited or damaged. Create the report again."
     expected = verdict.prerequisites(report.results, report.controls)
     titles = {

@@ -6,6 +6,7 @@ import os
 from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
+lazy import fcntl
 
 from auditor.api.files import write_file
 from auditor.config import NAME, Configuration
@@ -76,8 +77,6 @@ def _lock_folder(folder: Path) -> Iterator[None]:
     replacement, and a lock file would remain after a kill."""
     with contextlib.ExitStack() as stack:
         with contextlib.suppress(ImportError, OSError):
-            import fcntl
-
             descriptor = os.open(folder, os.O_RDONLY)
             stack.callback(os.close, descriptor)
             fcntl.flock(descriptor, fcntl.LOCK_EX)

@@ -2,7 +2,6 @@
 
 from collections.abc import Callable
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
@@ -17,9 +16,7 @@ from auditor.model.report import Report
 from auditor.policy import evaluation
 from auditor.policy.evaluation import LoadedPolicies
 from auditor.policy.library import Library
-
-if TYPE_CHECKING:
-    from auditor.policy.confirmations import Confirmations
+lazy from auditor.policy.confirmations import Confirmations
 
 
 def evaluate(

@@ -20,6 +20,8 @@ from auditor.policy import library as policies
 from auditor.policy import selection
 from auditor.policy.library import Library
 from auditor.readers.text.files import git_root
+lazy from auditor.collect.clusters.options import add_sources, list_assumptions
+lazy from auditor.policy.check import check
 
 
 class Project(Struct, frozen=True):
@@ -46,8 +48,6 @@ def with_servers(project: Project, runtime: Runtime) -> Project:
     """Return the project with the clusters and registries that the runtime names. Raises UsageError."""
     if not (runtime.contexts or runtime.registries):
         return project
-    from auditor.collect.clusters.options import add_sources, list_assumptions
-
     configuration = add_sources(project.configuration, runtime.contexts, runtime.registries)
     return replace(project, configuration=configuration, assumed=[*project.assumed, *list_assumptions(configuration)])
 
@@ -126,8 +126,6 @@ def load_policies(folders: Sequence[Path]) -> Library:
     """Load the built-in policies and those in the folders. The latter are also checked."""
     library = policies.load(folders)
     if folders:
-        from auditor.policy.check import check
-
         check(library)
     return library
 

@@ -7,6 +7,8 @@ from auditor.api.runtime import Runtime
 from auditor.errors import UsageError
 from auditor.model.notification import DESTINATIONS, Destination
 from auditor.model.report import Report
+lazy from auditor.api import publish as publishing
+lazy from auditor.reports.common.changes import without_previous_run
 
 
 def check(destinations: Sequence[Destination], runtime: Runtime) -> None:
@@ -23,9 +25,6 @@ def publish(report: Report, destinations: Sequence[Destination], code: int, fold
     """Publish the report of a folder, and report the outcome. A failure does not change the exit code."""
     if not destinations:
         return
-    from auditor.api import publish as publishing
-    from auditor.reports.common.changes import without_previous_run
-
     selected = [destination for destination in DESTINATIONS if destination in destinations]
     for sent in publishing.publish(without_previous_run(report), selected, code, folder):
         if sent.done:

@@ -6,6 +6,8 @@ import itertools
 import click
 
 from auditor.version import full_version
+lazy from auditor.cli.execution import open_standard_streams, run_guarded
+lazy from auditor.readers.text.decode import did_you_mean
 
 TUTORIAL_COMMANDS = {
     "init": "Create auditor.yaml or a scheduled job.",
@@ -61,8 +63,6 @@ class _Lazy(click.Group):
     ) -> tuple[str | None, click.Command | None, list[str]]:
         """Return the command. For an unknown one, the error contains a suggestion."""
         if args and args[0] not in COMMANDS and not args[0].startswith("-"):
-            from auditor.readers.text.decode import did_you_mean
-
             hint = did_you_mean(args[0], COMMANDS)
             ctx.fail(f"There is no command `{args[0]}`." + (f" {hint}" if hint else ""))
         return super().resolve_command(ctx, args)
@@ -91,7 +91,5 @@ def cli() -> None:
 
 def run(arguments: list[str]) -> int:
     """Run the command line and return the exit code."""
-    from auditor.cli.execution import open_standard_streams, run_guarded
-
     open_standard_streams()
     return run_guarded(cli, arguments)

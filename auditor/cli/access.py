@@ -13,6 +13,8 @@ from auditor.errors import UsageError
 from auditor.model.access import AccessList
 from auditor.reports.access import FORMATS, render, text, wording
 from auditor.reports.text import lines
+lazy from auditor.api.reviews import start_review
+lazy from auditor.api.store.access_changes import AccessPeriod
 
 
 @click.command("access")
@@ -74,8 +76,6 @@ def command(
         report = audit_for_access(runtime) if document is None else lookup.find_report(document, store, runtime)
         access = select_access(report, name)
     else:
-        from auditor.api.store.access_changes import AccessPeriod
-
         period = AccessPeriod(since, document, store, runtime)
         report, access = period.report, period.add_changes(select_access(period.report, name))
     _write(finish_access(report, access, pseudonyms=pseudonyms), targets)
@@ -83,8 +83,6 @@ def command(
 
 
 def _start_review(store: str | None, run: str) -> int:
-    from auditor.api.reviews import start_review
-
     path = start_review(common.open_runtime(), store=store, run=run)
     common.print_note(f"Wrote {path}. Enter the decisions and the date, then merge the file with a pull request.")
     return 0

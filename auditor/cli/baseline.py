@@ -7,6 +7,7 @@ import click
 from auditor.api.baselines import add_problem, write_baseline
 from auditor.cli import common, options, terminal
 from auditor.errors import UsageError
+lazy from auditor.api.baseline_upgrade import upgrade_baseline
 
 
 @click.command("baseline")
@@ -62,8 +63,6 @@ def command(
     if problems:
         lines = add_problem(path, problems[0], runtime, probe=probe)
     elif upgrade:
-        from auditor.api.baseline_upgrade import upgrade_baseline
-
         lines = upgrade_baseline(path, runtime, commits, probe=probe)
     else:
         write_baseline(path, runtime, update=update, probe=probe)

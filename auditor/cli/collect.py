@@ -16,6 +16,8 @@ from auditor.evidence.views import evidence_for_origin
 from auditor.model.evidence import KINDS, Evidence
 from auditor.readers.text.decode import did_you_mean
 from auditor.words import plural
+lazy from auditor.api.admin_files import collect_admin_file
+lazy from auditor.runs.anonymize import anonymize as published
 
 
 @click.command("collect")
@@ -71,8 +73,6 @@ def command(
             )
     evidence = api.collect(path, common.open_runtime(demo=demo), sources=source, probe=probe)
     if public:
-        from auditor.runs.anonymize import anonymize as published
-
         evidence = published(evidence)
     data = _facts(evidence, kind) if kind else documents.pieces(evidence)
     if file is None or str(file) == "-":
@@ -85,8 +85,6 @@ def command(
 
 
 def _write_admin_file(folder: Path | None, file: Path | None, sources: tuple[str, ...]) -> None:
-    from auditor.api.admin_files import collect_admin_file
-
     source, data = collect_admin_file(folder, sources, common.open_runtime())
     if file is None or str(file) == "-":
         common.print_document([data])

@@ -6,16 +6,17 @@ import os
 import sys
 from collections.abc import Callable, Iterable
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Literal, Self, TextIO
+from typing import Any, Literal, Self, TextIO
 
 import click
+lazy import msgspec
 
 from auditor.cli.progress import open_display
 from auditor.errors import AuditorError
-
-if TYPE_CHECKING:
-    from auditor.api.runtime import Runtime
-
+lazy from auditor.api.runtime import Runtime
+lazy from auditor.readers.text.files import watch_reading
+lazy from auditor.readers.text.redact import remove_secrets
+lazy from auditor.reports.common.words import escape_controls
 
 CONFIG_HELP = "Configuration file (default: auditor.yaml)."
 
@@ -114,8 +115,6 @@ def setting(name: str) -> Any:
 
 def open_runtime(**options: Any) -> Runtime:
     """Return the runtime of this command, with its global options and these further ones. It ends with the command."""
-    from auditor.api.runtime import Runtime
-
     context = click.get_current_context()
     progress = context.meta["auditor.progress"] = context.with_resource(Progress())
     names = ("config", "as_of", "offline", "replay", "record", "engine", "jobs", "dask", "contexts", "registries")
@@ -146,8 +145,6 @@ def printed_lines() -> list[str]:
 def print_json(value: object, order: Literal["sorted"] | None = None) -> None:
     """Print a value as indented JSON. `order` is the order of its keys; by default, they are in the order of their
     declaration."""
-    import msgspec
-
     print_document([msgspec.json.format(msgspec.json.encode(value, order=order), indent=2), b"\n"])
 
 
@@ -193,8 +190,6 @@ class Progress(logging.Handler):
             _print_line(_escape(record.getMessage()))
 
     def __enter__(self) -> Self:
-        from auditor.readers.text.files import watch_reading
-
         if self._display is not None:
             self._resources.enter_context(watch_reading(self._display.show_file))
         _NOTES.addHandler(self)
@@ -239,9 +234,6 @@ def print_error(message: str, *hints: str) -> None:
 
 def _escape(message: str) -> str:
     """Return the message on one line, without secrets, control characters and commands for CI systems."""
-    from auditor.readers.text.redact import remove_secrets
-    from auditor.reports.common.words import escape_controls
-
     message = remove_secrets(message)
     return escape_controls(
         "".join(character if character.isprintable() else " " if character.isspace() else "�" for character in message)

@@ -38,6 +38,8 @@ from auditor.readers.text.yaml import parse
 from auditor.reports.common.words import escape_controls
 from auditor.version import full_version
 from auditor.words import inflect, plural
+lazy from auditor.analysis.tools.explanation import check_examples
+lazy from auditor.cli.bug_report import print_report
 
 _SIGNS = {"ok": "✓", "note": "·", "problem": "✕"}
 _URGENT = "!"
@@ -71,8 +73,6 @@ def command(*, report: bool) -> int:
     The exit code is 2 if an audit cannot run or cannot read a configured source.
     """
     if report:
-        from auditor.cli.bug_report import print_report
-
         return print_report(_describe_installation(), _send_github_requests)
     lines = sorted(_checks(common.open_runtime()), key=lambda line: line[0] != _URGENT)
     for mark, text in lines:
@@ -127,8 +127,6 @@ def _tools(configuration: config.Configuration) -> Iterator[tuple[str, str]]:
     """Check the descriptions under `tools`, and their examples. Raises ConfigurationError."""
     if not configuration.tools:
         return
-    from auditor.analysis.tools.explanation import check_examples
-
     count, messages = check_examples(configuration.tools, configuration.root)
     for message in messages:
         yield "✕", redact.remove_secrets(f"{message}\n  Correct the description or the example.")

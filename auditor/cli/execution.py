@@ -7,11 +7,13 @@ import signal
 import sys
 import threading
 from collections.abc import Sequence
+lazy import traceback
 
 import click
 
 from auditor.cli.common import print_error, silence
 from auditor.errors import AuditorError, Terminated
+lazy from auditor.readers.text.redact import remove_secrets
 
 
 def run_guarded(cli: click.Command, arguments: Sequence[str]) -> int:
@@ -92,10 +94,6 @@ def _report_internal_error(error: Exception) -> int:
 def _fail(error: BaseException) -> int:
     """Return the exit code of an error, and print its traceback with -vv."""
     if int(os.environ.get("_AUDITOR_VERBOSE", "0")) > 1:
-        import traceback
-
-        from auditor.readers.text.redact import remove_secrets
-
         sys.stderr.write(remove_secrets("".join(traceback.format_exception(error))))
     return 2
 

@@ -14,6 +14,12 @@ from auditor.model.report import Report
 from auditor.reports import check_format, formats
 from auditor.reports.common.presentations import Presenter
 from auditor.reports.common.shared import summary_line
+lazy from auditor.analysis.saved_commands import format_explain
+lazy from auditor.cli import terminal
+lazy from auditor.reports import text
+lazy from auditor.reports.common.change_answer import describe_in_one_line
+lazy from auditor.reports.text.fitting import count_rows
+lazy from auditor.reports.text.summary import COLUMNS
 
 
 class Target(Struct, frozen=True):
@@ -93,19 +99,11 @@ def _verdict(report: Report) -> str:
     """Return the result on one line, for a run that prints no report."""
     if report.comparison is None or not report.comparison.decides:
         return summary_line(report)
-    from auditor.reports.common.change_answer import describe_in_one_line
-
     return describe_in_one_line(report, report.comparison)
 
 
 def _print_text(presenter: Presenter, everything: bool, later_notes: list[str], later_rows: int) -> None:
     """Print the text report on the terminal. The first screen leaves room for the messages on stderr."""
-    from auditor.analysis.saved_commands import format_explain
-    from auditor.cli import terminal
-    from auditor.reports import text
-    from auditor.reports.text.fitting import count_rows
-    from auditor.reports.text.summary import COLUMNS
-
     if setting("quiet"):
         later_notes, later_rows = [], 0
     used_rows = later_rows + sum(count_rows(line, COLUMNS) for line in [*printed_lines(), *later_notes])

@@ -13,6 +13,8 @@ from auditor.policy import catalogue
 from auditor.policy.check import errors_and_advice
 from auditor.policy.library import Library, load
 from auditor.words import plural
+lazy from auditor.policy import testing
+lazy from auditor.policy.scaffold import scaffold, scaffold_built_in
 
 
 @click.group("policy")
@@ -54,8 +56,6 @@ def test(coverage: bool) -> int:
 
     Tests are rules with the prefix `test_` in files named *_test.rego. The exit code is 1 if a test fails.
     """
-    from auditor.policy import testing
-
     folders = policy_folders(common.open_runtime())
     library = load(folders)
     skip = library.ours if set(library.modules) - library.ours else frozenset()
@@ -100,8 +100,6 @@ def new(control: str, folder: Path, built_in: bool) -> int:
 
     CONTROL is the new ID in the form FAMILY.NAME, such as team.image_versions.
     """
-    from auditor.policy.scaffold import scaffold, scaffold_built_in
-
     if built_in:
         for path in scaffold_built_in(control):
             common.print_note(f"Wrote {os.path.relpath(path)}.")

@@ -98,8 +98,6 @@ def _describe_register(store: Store) -> str:
 
 def _run_as_json(run: Run, origin: RunOrigin, pruned: set[str]) -> dict[str, Any]:
     """Return a run for JSON output."""
-    from auditor.reports.common import shared
-
     verdict = VERDICTS[shared.select_verdict(run.exit_code, run.summary)]
     return {
         "number": run.number,

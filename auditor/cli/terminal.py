@@ -6,16 +6,16 @@ import shlex
 import sys
 from collections.abc import Iterable, Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
+lazy from rich.console import Console
 
 from auditor.cli import common
-
-if TYPE_CHECKING:
-    from rich.console import Console
-
-    from auditor.reports.text.lines import Line, PlainOutput
+lazy from auditor.readers.ci_environment import find_temporary_folder
+lazy from auditor.reports.common.words import encoding_for, replace_unencodable
+lazy from auditor.reports.text import lines
+lazy from auditor.reports.text.lines import Line, PlainOutput
 
 _PIPE_WIDTH = 100
 _FORCING_VARIABLES = ("FORCE_COLOR", "TTY_COMPATIBLE")
@@ -29,8 +29,6 @@ def console() -> Iterator[Console | PlainOutput]:
 
     If the reader closes the pipe early, like `head`, this is no error.
     """
-    from auditor.reports.text.lines import PlainOutput
-
     color, terminal = common.setting("color"), sys.stdout.isatty()
     may_have_styles = terminal or color == "always" or any(name in os.environ for name in _FORCING_VARIABLES)
     try:
@@ -41,15 +39,11 @@ def console() -> Iterator[Console | PlainOutput]:
 
 def print_lines(content: Iterable[Line]) -> None:
     """Print lines with the width of the console."""
-    from auditor.reports.text import lines
-
     with console() as output:
         lines.show(content, output, lines.width_of(output))
 
 
 def _create_console(color: str, terminal: bool) -> Console:
-    from rich.console import Console
-
     class Pipe(Console):
         def on_broken_pipe(self) -> None:  # by default, rich ends the process
             raise BrokenPipeError
@@ -68,8 +62,6 @@ def _create_console(color: str, terminal: bool) -> Console:
 
 def encode_for_stdout(text: str) -> str:
     """Return the text with replacements for characters that the encoding of stdout does not support."""
-    from auditor.reports.common.words import encoding_for, replace_unencodable
-
     return replace_unencodable(text, encoding_for(sys.stdout.encoding or "utf-8"))
 
 
@@ -114,8 +106,6 @@ def explain_command() -> str:
 
 def _ends_with_job(path: Path) -> bool:
     """Return whether a file is deleted after this job, so that people cannot read it."""
-    from auditor.readers.ci_environment import find_temporary_folder
-
     folder = find_temporary_folder()
     return folder is not None and path.is_relative_to(folder)
 

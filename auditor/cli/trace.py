@@ -30,6 +30,7 @@ from auditor.runs.trace import (
 )
 from auditor.runs.trace.components import find_component
 from auditor.words import more_lines, plural
+lazy from auditor.runs.trace.html import render
 
 MOST_SUGGESTIONS = 10
 """Maximum number of suggestions for an ambiguous name."""
@@ -97,8 +98,6 @@ def command(
 def _show(page: Page, html: Path | None) -> int:
     """Print the page, or write it to an HTML file."""
     if html is not None:
-        from auditor.runs.trace.html import render
-
         write_file(html, [render(page).encode()])
         common.print_note(f"Wrote {html}.")
         return 0

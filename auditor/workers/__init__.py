@@ -9,12 +9,10 @@ Reading and evaluating are divided by repository. The main process combines the 
 processes changes no byte of the evidence or the report.
 """
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import AbstractContextManager
-from functools import partial
 from typing import TYPE_CHECKING, Any, Protocol, Self
 
-from auditor.readers.text.files import is_tracking_opened_files
 from auditor.workers.limits import usable_jobs
 
 if TYPE_CHECKING:

@@ -10,6 +10,7 @@ from auditor.model.access import AccessRecord
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.report import Report
 from auditor.words import plural, shorten_list
+lazy from auditor.runs.access.reading import read_timeline, select_runs
 
 EARLIER_RUNS = 30
 """Number of earlier runs that are read if the previous run lacks evidence."""
@@ -45,8 +46,6 @@ def _find_newly_alone(runs: Runs, report: Report, number: int) -> dict[str, set[
     before = runs.store.report_without_results(runs.last).access or AccessRecord()
     if _list_alone(before) == _list_alone(record):
         return {}
-    from auditor.runs.access.reading import read_timeline, select_runs
-
     count = EARLIER_RUNS if _lacks_evidence(before, record) else 1
     earlier = select_runs(runs.store.runs()[: number - 1], "", report.as_of)[-count:]
     if not earlier or earlier[-1].number != number - 1:

@@ -10,6 +10,7 @@ from auditor.readers.http.authentication import ANONYMOUS
 from auditor.readers.http.client import Client, Server
 from auditor.readers.http.errors import RequestError
 from auditor.readers.http.response_store import StoredResponse
+lazy from auditor.readers.http.transport import HttpTransport
 
 TIMEOUT = 30.0
 """Seconds for the complete request."""
@@ -50,8 +51,6 @@ def _hint(status: int) -> str:
 def _send_in_time(server: Server, path: str, body: Any) -> StoredResponse:
     """Send the request in a thread, and abandon it after `TIMEOUT` seconds. Neither the DNS lookup nor a response that
     arrives byte by byte has a time limit of its own."""
-    from auditor.readers.http.transport import HttpTransport
-
     client = Client(server, ANONYMOUS, None, lambda: HttpTransport(server.url, ANONYMOUS))
     outcome: queue.SimpleQueue[StoredResponse | Exception] = queue.SimpleQueue()
 

@@ -23,6 +23,7 @@ from auditor.model.evidence import Evidence, ProductionFacts
 from auditor.model.report import Report
 from auditor.readers import cache_files
 from auditor.readers.http.response_store import cache_folder
+lazy from auditor.api.projects import omits_files
 
 MAX_AGE = 15 * 60
 """Seconds after the start of an audit for which its report is used."""
@@ -86,8 +87,6 @@ class Keeper:
 
 def start_keeping(path: str | Path | None, runtime: Runtime, *, probe: bool) -> Keeper | None:
     """Return the keeper for an audit of a folder (default: the current one). None if `explain` cannot use its report."""
-    from auditor.api.projects import omits_files
-
     folder = current_folder() if path is None else Path(path).absolute()
     forget_audit(folder, runtime, probe=probe)
     is_home = omits_files(folder, runtime)

@@ -12,6 +12,7 @@ from auditor.model.configuration import REGISTER, WaiverSpec
 from auditor.model.register import Register, Row
 from auditor.model.report import Report, Result
 from auditor.reports.common.words import one_line
+lazy from auditor.api.register.changes import read_changes
 
 
 class Event(NamedTuple):
@@ -44,8 +45,6 @@ def find_events(
     StoreError."""
     if not names:
         return []
-    from auditor.api.register.changes import read_changes
-
     register = read_changes(
         runtime,
         store,

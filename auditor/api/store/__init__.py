@@ -1,16 +1,15 @@
 """The run store of an audit. Its code is imported only if there is a store."""
 
-from typing import TYPE_CHECKING
-
 from auditor.api.alerts import Alerts
 from auditor.api.projects import Project
 from auditor.api.runtime import Runtime
 from auditor.api.store.default_place import note_default_register
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
-
-if TYPE_CHECKING:
-    from auditor.collect.github_responses import RunCache
+lazy from auditor.api.store.history import StoredHistory
+lazy from auditor.api.store.lookup import has_place
+lazy from auditor.api.store.runs import open_for_run
+lazy from auditor.collect.github_responses import RunCache
 
 
 class History:
@@ -48,10 +47,6 @@ def open_history(project: Project, runtime: Runtime, alerts: Alerts, *, place: s
     """Open the store in `place`, or the one in auditor.yaml. Raises StoreError and UsageError."""
     if not place and project.configuration.store is None:
         return History(project, runtime, is_expected=save and not runtime.demo)
-    from auditor.api.store.history import StoredHistory
-    from auditor.api.store.lookup import has_place
-    from auditor.api.store.runs import open_for_run
-
     runs = alerts.runs = open_for_run(project.configuration, runtime, place, save=save)
     if runs is None:  # `store` has no place, or the run is not saved
         return History(project, runtime, is_expected=save and not place and not has_place(project.configuration))

@@ -17,6 +17,8 @@ from auditor.model.run import READINGS_FILE, Run
 from auditor.runs.store.cache import HeldCache, StoreCache
 from auditor.runs.store.contents import REGISTER
 from auditor.runs.store.objects import BUCKETS
+lazy from auditor.api.register.copies import copy_default_register
+lazy from auditor.api.register.updates import update_after_audit
 
 
 class StoredHistory(History):
@@ -41,8 +43,6 @@ class StoredHistory(History):
         if runs.objection is None and self.cache is not None:
             self.cache.release()
         if runs.objection is None and has_default_store(configuration.root):
-            from auditor.api.register.copies import copy_default_register
-
             copy_default_register(configuration.root, runs.store, runs.store.organization, runs.runtime)
 
     def add(self, report: Report, evidence: Evidence, *, with_register: bool) -> Report:
@@ -93,8 +93,6 @@ class StoredHistory(History):
             or (configuration.root / READINGS_FILE).exists()
             or self._may_have_register()
         ):
-            from auditor.api.register.updates import update_after_audit
-
             update_after_audit(self._runs.store, configuration, self._runtime)
 
     def _may_have_register(self) -> bool:

@@ -4,7 +4,6 @@ import os
 import re
 from datetime import date
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -22,11 +21,12 @@ from auditor.readers.text.times import seconds_between
 from auditor.runs.store import Store
 from auditor.runs.store.objects import BUCKETS, SCHEME, open_objects
 from auditor.runs.store.origin import select_official
-
-if TYPE_CHECKING:
-    from auditor.model.register import RegisterSettings
-    from auditor.runs.assessment.period import Period
-    from auditor.runs.history import Names
+lazy from auditor.api.projects import load_policies, policy_folders
+lazy from auditor.model.register import RegisterSettings
+lazy from auditor.policy.library import aliases
+lazy from auditor.runs import register
+lazy from auditor.runs.assessment.period import Period
+lazy from auditor.runs.history import Names
 
 RUN_NAMES = "a number, `latest`, `previous`, or a date such as 2026-12-24"
 """How to refer to a run, for error messages."""
@@ -73,8 +73,6 @@ def settings(store_option: str | None, runtime: Runtime, folder: Path | None = N
 
 def register_settings(runtime: Runtime) -> RegisterSettings:
     """Return the settings of the register of changes from auditor.yaml, or the defaults if there is none."""
-    from auditor.runs import register
-
     path = runtime.find_config()
     return register.register_settings(config.load(path) if path is not None else None)
 
@@ -82,10 +80,6 @@ def register_settings(runtime: Runtime) -> RegisterSettings:
 def names(store_settings: StoreSettings, runtime: Runtime) -> Names:
     """Return the former names in the run store: of repositories and other resources from auditor.yaml, and of controls
     from the policies."""
-    from auditor.api.projects import load_policies, policy_folders
-    from auditor.policy.library import aliases
-    from auditor.runs.history import Names
-
     return Names(store_settings.renamed, lambda: aliases(load_policies(policy_folders(runtime)).controls))
 
 
@@ -202,8 +196,6 @@ def clock_problem(latest: Run, now: str) -> str:
 
 def parse_period(text: str | None) -> Period:
     """Parse an audit period. Raises UsageError."""
-    from auditor.runs.assessment.period import Period
-
     try:
         period = Period.parse(text or "")
     except ValueError:

@@ -3,7 +3,6 @@
 from collections import Counter
 from collections.abc import Callable, Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import msgspec
 from msgspec import Struct
@@ -32,10 +31,16 @@ from auditor.runs.store.objects import BUCKETS
 from auditor.runs.store.origin import Objection, decide_official
 from auditor.runs.store.previous_run import find_previous_run
 from auditor.runs.store.pruning import prune
-
-if TYPE_CHECKING:
-    from auditor.api.store.starting_point import CompareWith
-    from auditor.compare import Sides
+lazy from auditor.api.checks import check_since
+lazy from auditor.api.store.starting_point import CompareWith, add_regressions
+lazy from auditor.compare import Changes, Sides, compare
+lazy from auditor.compare.removed_results import LOSSES, count_losses
+lazy from auditor.policy.former_subjects import current_ids
+lazy from auditor.reports.common.regressions import describe_starting_point
+lazy from auditor.runs.bundle.timestamp import stamp_run
+lazy from auditor.runs.history import Names, past, register
+lazy from auditor.runs.outbox import Outbox
+lazy from auditor.runs.register import register_settings
 
 
 class Runs(Struct, frozen=True):
@@ -94,8 +99,6 @@ class Runs(Struct, frozen=True):
             report, followed = self._with_regressions(report, evidence, library, compare_with)
         if self.last is None:
             return report, None
-        from auditor.runs.history import Names, past
-
         names = Names(self.settings.renamed, lambda: aliases(library.controls))
         try:
             _, comparison = compare_with(self.last)
@@ -112,8 +115,6 @@ class Runs(Struct, frozen=True):
     ) -> tuple[Report, Run | None]:
         """Return the report in which only regressions count, and the latest run that it follows. If the earlier runs
         cannot be read, each problem counts."""
-        from auditor.api.store.starting_point import add_regressions
-        from auditor.reports.common.regressions import describe_starting_point
 
         def evaluate_again(run: Run) -> Report:
             earlier = msgspec.structs.replace(self.store.evidence(run), scope=evidence.scope)
@@ -133,9 +134,6 @@ class Runs(Struct, frozen=True):
     def with_register(self, report: Report, configuration: Configuration) -> Report:
         """Return the report with the months of the register of changes, if the store has one. If it cannot be read,
         report a warning and return the report without it."""
-        from auditor.runs.history import register
-        from auditor.runs.register import register_settings
-
         try:
             return register.add_to_report(report, self.store, register_settings(configuration))
         except StoreError as error:
@@ -146,9 +144,6 @@ class Runs(Struct, frozen=True):
         self, previous: Run, report: Report, evidence: Evidence, library: Library
     ) -> tuple[Sides, Comparison]:
         """Return the comparison with an earlier run, and its sides."""
-        from auditor.compare import Changes, Sides, compare
-        from auditor.policy.former_subjects import current_ids
-
         old_evidence, old = self.store.evidence(previous), self.store.report(previous, report)
         renamed = {**self.settings.renamed, **(evidence.configuration.redirected or {}), **current_ids(evidence)}
         changes, policies = Changes(old_evidence, evidence, renamed), (self.store.policies(previous), library.modules)
@@ -162,8 +157,6 @@ class Runs(Struct, frozen=True):
         return sides, msgspec.structs.replace(compare(sides), whole=True, decides=False)
 
     def _check_commits(self, old: Report, servers: Evidence, as_of: str) -> Report | None:
-        from auditor.api.checks import check_since
-
         if self.root is None or old.checkout is None:
             return None
         return check_since(self.root, old.checkout.revision, servers, as_of, self.runtime)
@@ -202,8 +195,6 @@ class Runs(Struct, frozen=True):
         try:
             gone = prune(self.store, parse_duration(self.settings.keep))
             if gone:
-                from auditor.runs.outbox import Outbox
-
                 Outbox(self.store).prune(max(old.number for old in self.store.runs() if old.month <= gone[-1].month))
         except StoreError as error:
             self.runtime.warn(f"This run was saved, but older runs were not pruned: {error}", error.hint)
@@ -217,8 +208,6 @@ class Runs(Struct, frozen=True):
         if self.settings.timestamp_url and self.runtime.offline:
             self.runtime.note(f"Run {run.number} has no timestamp, because of --offline.")
         elif self.settings.timestamp_url:
-            from auditor.runs.bundle.timestamp import stamp_run
-
             try:
                 stamp_run(self.store, run, self.settings.timestamp_url)
             except (BundleError, StoreError) as error:
@@ -226,8 +215,6 @@ class Runs(Struct, frozen=True):
 
     def _count_lost_results(self, report: Report) -> int:
         """Return the number of results of the previous run that are unknown or missing in this run."""
-        from auditor.compare.removed_results import LOSSES, count_losses
-
         differences = report.comparison.differences if report.comparison is not None else []
         differences = [difference for difference in differences if difference.upgrade != "only"]
         if self.last is None or not any(difference.change in LOSSES for difference in differences):

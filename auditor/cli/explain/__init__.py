@@ -37,6 +37,14 @@ from auditor.reports.common.baseline import mark_existing
 from auditor.reports.common.words import KNOWN, STATUS_NAMES, one_line
 from auditor.reports.text.summary import command_for
 from auditor.words import more_lines, plural
+lazy from auditor.api.waivers import WAIVER_DAYS, render_waivers
+lazy from auditor.cli.explain.lists import print_edits, print_settings
+lazy from auditor.cli.explain.production_reasons import explain_production
+lazy from auditor.cli.explain.release_guide import read_guide
+lazy from auditor.cli.explain.script import print_explanation
+lazy from auditor.policy import catalogue
+lazy from auditor.policy.library import aliases
+lazy from auditor.policy.texts.ci_examples import select_examples
 
 MOST_SUGGESTIONS = 10
 """Maximum number of suggestions."""
@@ -121,32 +129,24 @@ def command(
     if script is not None and (control or document or demo or waiver or settings or edits):
         raise UsageError("--command cannot be combined with other arguments.", "Write the whole command in quotes.")
     if script is not None:
-        from auditor.cli.explain.script import print_explanation
-
         return print_explanation(script, common.open_runtime())
     _check_list_options(edits=edits, settings=settings, has_target=bool(control), has_more=bool(subject or waiver))
     prerequisite = parse_prerequisite(control) if edits and control else 0
     if not (control or settings or edits):
         raise click.UsageError("Missing argument 'SERVICE|NUMBER|QUESTION|CONTROL|FILE:LINE'.")
     if control == "release-workflow":
-        from auditor.cli.explain.release_guide import read_guide
-
         common.print_document([terminal.encode_for_stdout(read_guide(subject)).encode()])
         return 0
     if document is not None and demo:
         raise UsageError("--report and --demo cannot be combined.", "Remove one of the options.")
     runtime, location = common.open_runtime(demo=demo, controls=controls), _parse_location(control)
     if edits or settings:
-        from auditor.cli.explain.lists import print_edits, print_settings
-
         if edits:
             print_edits(find_audit("", document, store, runtime).report, prerequisite)
         else:
             print_settings(*find_settings(document, store, runtime))
         return 0
     if control == "production":
-        from auditor.cli.explain.production_reasons import explain_production
-
         explain_production(find_production(document, store, runtime), subject)
         return 0
     audit: Audit | None = None
@@ -230,8 +230,6 @@ def _may_name_service(name: str, runtime: Runtime, *, is_local: bool) -> bool:
     family, dot, _ = name.partition(".")
     if not dot:
         return True
-    from auditor.policy.library import aliases
-
     controls = load_controls(runtime if is_local else None)
     return not any(identity.startswith(f"{family}.") for identity in (*controls, *aliases(controls)))
 
@@ -269,9 +267,6 @@ def _list_services(document: Path | None, store: str | None, runtime: Runtime) -
 
 def _explain_control(control: str, runtime: Runtime) -> str:
     """Return the explanation of a control, with examples for the CI systems of the current folder."""
-    from auditor.policy import catalogue
-    from auditor.policy.texts.ci_examples import select_examples
-
     controls = load_controls(runtime)
     selected = controls[resolve_id(control, controls)]
     ci_systems = [name for folder, name in _CI_FOLDERS.items() if Path(folder).is_dir()]
@@ -366,8 +361,6 @@ def _match_sources(report: Report, path: str, root: Path) -> set[str]:
 def _print_waivers(report: Report, results: list[Result]) -> int:
     """Print an entry for `waivers` in auditor.yaml for each failed resource. The placeholders count as missing, so that
     the waiver has no effect before it is completed."""
-    from auditor.api.waivers import WAIVER_DAYS, render_waivers
-
     failed = [result for result in results if result.status in {"fail", KNOWN}]
     if not failed:
         result = results[0]

@@ -17,6 +17,11 @@ from auditor.model.report import Report
 from auditor.model.run import SavedAs
 from auditor.readers.text.decode import did_you_mean
 from auditor.words import plural
+lazy from auditor.api.collection import collect_project
+lazy from auditor.api.evaluation import run_policies
+lazy from auditor.api.projects import load_policies, load_project, policy_folders
+lazy from auditor.api.store import lookup
+lazy from auditor.policy.library import aliases
 
 # The functions import the collectors, the engine and the run store themselves, because a recent audit needs none of them.
 
@@ -57,8 +62,6 @@ def find_production(document: Path | None, store: str | None, runtime: Runtime) 
     """Return the jobs and deliveries of a run, of the recent audit, or of the sources. Raises UsageError for a report,
     which contains no jobs."""
     if document is not None:
-        from auditor.api.store import lookup
-
         if (run := lookup.find_run(document, store, runtime)) is None:
             raise UsageError(
                 f"{document}: a report does not contain the jobs.", "Remove --report, or use it with a run."
@@ -66,9 +69,6 @@ def find_production(document: Path | None, store: str | None, runtime: Runtime) 
         return ProductionFacts.of(run.evidence)
     if (audit := _reuse_audit(runtime)) and audit.production:
         return audit.production
-    from auditor.api.collection import collect_project
-    from auditor.api.projects import load_project
-
     return ProductionFacts.of(collect_project(load_project(None, runtime), runtime, probe=False))
 
 
@@ -86,10 +86,6 @@ def _reuse_audit(runtime: Runtime) -> Audit | None:
 
 def _run_audit(control: str, runtime: Runtime) -> tuple[Audit, Evidence]:
     """Return a new audit and its evidence. If the control does not exist, this is an error before the audit starts."""
-    from auditor.api.collection import collect_project
-    from auditor.api.evaluation import run_policies
-    from auditor.api.projects import load_project
-
     project = load_project(None, runtime)
     control = resolve_id(control, project.library.controls) if control else ""
     probe = click.get_current_context().params["probe"]
@@ -102,8 +98,6 @@ def _run_audit(control: str, runtime: Runtime) -> tuple[Audit, Evidence]:
 
 def _read_report(document: Path, store: str | None, control: str, runtime: Runtime) -> Audit:
     """Return a saved report."""
-    from auditor.api.store import lookup
-
     report = lookup.find_report(document, store, runtime)
     if control and control not in report.controls:
         control = resolve_id(control, load_controls(None))
@@ -118,15 +112,11 @@ def _read_report(document: Path, store: str | None, control: str, runtime: Runti
 
 def load_controls(runtime: Runtime | None) -> Mapping[str, Control]:
     """Return the built-in controls. With a runtime, also return those that auditor.yaml adds."""
-    from auditor.api.projects import load_policies, policy_folders
-
     return load_policies(policy_folders(runtime) if runtime else []).controls
 
 
 def resolve_id(control: str, controls: Mapping[str, Control]) -> str:
     """Return the ID of a control. Former IDs are accepted. Raises UsageError."""
-    from auditor.policy.library import aliases
-
     identity = aliases(controls).get(control, control)
     if identity not in controls:
         hint = did_you_mean(control, controls) or "To list the controls, run `auditor controls`."

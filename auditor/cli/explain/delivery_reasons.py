@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from auditor.model.evidence import ProductionFacts
 from auditor.model.facts.deliveries import Delivery
 from auditor.words import sentence
+lazy from auditor.analysis.kubernetes.applied.rules import RULES
 
 _LABELS = {"production": "Production delivery", "other": "Not a production delivery", "undecided": "Open question"}
 _PARTS = {"values": "name of a values file", "location": "folder of the object", "file": "name of its file"}
@@ -18,8 +19,6 @@ def describe_deliveries(evidence: ProductionFacts, name: str) -> Iterator[tuple[
 
 
 def _describe(identity: str, evidence: ProductionFacts) -> Iterator[str]:
-    from auditor.analysis.kubernetes.applied.rules import RULES
-
     delivery = evidence.delivery[identity]
     rule, uri = RULES.get(delivery.rule), evidence.uris.get(delivery.at.source)
     details = [f"row `{delivery.rule}`"]

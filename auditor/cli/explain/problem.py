@@ -18,6 +18,7 @@ from auditor.reports.text.fitting import height
 from auditor.reports.text.fixes import Section, Topic
 from auditor.reports.text.lines import EMPTY, Line, unbroken
 from auditor.words import join_words, plural
+lazy from auditor.cli.explain.production_reasons import describe_jobs
 
 ROWS = 80
 """Two screens with the 40 rows of an audit's first screen."""
@@ -57,8 +58,6 @@ def describe_production(production: ProductionFacts | None, results: Sequence[Re
     jobs = (next((name for name in prefixes(each.subject) if name in production.job), "") for each in results)
     if not (identities := list(filter(None, dict.fromkeys(jobs)))):
         return []
-    from auditor.cli.explain.production_reasons import describe_jobs  # its rules take long to import
-
     return describe_jobs(production, identities)
 
 

@@ -4,7 +4,7 @@ import os
 import textwrap
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from auditor.cli import common, terminal
 from auditor.cli.init import dialog
@@ -13,10 +13,10 @@ from auditor.model.record import group_by
 from auditor.readers.text.redact import remove_secrets
 from auditor.reports.common.words import escape_controls, one_line
 from auditor.words import join_words, plural, shorten
-
-if TYPE_CHECKING:
-    from auditor.collect.starter.step import Edit, Step, Value
-    from auditor.model.report import Report
+lazy from auditor.api.starter import create_files, plan_starter
+lazy from auditor.collect.starter.step import Edit, Step, Value
+lazy from auditor.model.report import Report
+lazy from auditor.reports.text.starter_remainder import list_remaining
 
 VALUES = {
     "prometheus": ("URL", "With --starter 2: address of Prometheus in the cluster."),
@@ -88,8 +88,6 @@ class _Answers:
 
 def run(number: int, chosen: Mapping[str, Any], *, has_dialog: bool, stdout: bool) -> None:
     """Write or print the files of a step, and print its edits. Raises AuditorError."""
-    from auditor.api.starter import create_files, plan_starter
-
     answers = _Answers(chosen, has_dialog=has_dialog)
     step, report = plan_starter(number, common.open_runtime(), answers.ask)
     answers.check_complete()
@@ -176,8 +174,6 @@ def _instruct(edit: Edit) -> str:
 
 def _format_remaining(report: Report) -> Iterator[str]:
     """Yield the fixes that five ✓ need, and that the starter does not cover."""
-    from auditor.reports.text.starter_remainder import list_remaining
-
     fixes = list_remaining(report)
     heading = "The starter does not cover these findings. Five ✓ can depend on them. Fix them in a later pull request:"
     yield from _format_list(heading, fixes)

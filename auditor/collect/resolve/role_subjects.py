@@ -2,7 +2,6 @@
 
 import re
 from collections.abc import Collection, Iterator, Mapping
-from os.path import commonprefix
 from typing import Any
 
 from msgspec import UNSET
@@ -26,6 +25,7 @@ from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.record import Fact
+from auditor.words import find_common_prefix
 
 MAX_SUBJECTS = 8
 _WILDCARD = re.compile(r"[*\[+]|.\?")
@@ -116,7 +116,7 @@ def _join_tags(patterns: list[str]) -> str:
     included = [each for each in patterns if not each.startswith("!")]
     if len(included) == 1 and not _WILDCARD.search(included[0]):
         return included[0]
-    return commonprefix([_WILDCARD.split(each)[0] for each in included]) + "*"  # noqa: RUF071 - no paths
+    return find_common_prefix([_WILDCARD.split(each)[0] for each in included]) + "*"
 
 
 def _find_rejected(

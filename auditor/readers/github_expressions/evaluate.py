@@ -1,7 +1,6 @@
 """Evaluate an expression for all values that its contexts can have."""
 
 import math
-import os.path
 from collections.abc import Callable, Iterable
 from itertools import product
 
@@ -35,6 +34,7 @@ from auditor.readers.github_expressions.values import (
     known,
     to_text,
 )
+from auditor.words import find_common_prefix
 
 ReadContext = Callable[[tuple[str, ...]], Values]
 """Returns the possible values of a context or its member, such as `("github", "event_name")`. Names are as written.
@@ -288,5 +288,5 @@ def _limit_combinations(arguments: list[tuple[Value, ...]]) -> list[tuple[Value,
     while math.prod(map(len, arguments)) > MAX_OPTIONS:
         largest = max(range(len(arguments)), key=lambda index: len(arguments[index]))
         texts = [get_known_text(to_text(option)) for option in arguments[largest]]
-        arguments[largest] = (Prefix(os.path.commonprefix(texts)),)  # noqa: RUF071 (these are not paths)
+        arguments[largest] = (Prefix(find_common_prefix(texts)),)
     return arguments

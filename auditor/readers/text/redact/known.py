@@ -2,9 +2,9 @@
 
 from bisect import bisect, insort
 from collections.abc import Iterable, Iterator
-from os.path import commonprefix
 
 from auditor.readers.text.redact.values import SHORTEST_DISTINCTIVE, Span, is_distinctive
+from auditor.words import find_common_prefix
 
 _FEW = 50
 """Up to this number of values, one search for each of them is faster than a lookup for each position."""
@@ -51,7 +51,7 @@ class KnownValues:
             values = self._by_beginning[rest[:SHORTEST_DISTINCTIVE]]
             index = bisect(values, rest)
             neighbors = values[max(0, index - 1) : index + 1]
-            length = max(len(commonprefix([rest, value])) for value in neighbors)  # noqa: RUF071 (these are no paths)
+            length = max(len(find_common_prefix([rest, value])) for value in neighbors)
             if rest[length : length + 1].isalnum() or not is_distinctive(rest[:length]):
                 length = next((shorter for shorter in range(length, 0, -1) if rest[:shorter] in self._values), 0)
             if length and rest[:length] not in self._public:
