@@ -5,7 +5,6 @@ In one module, the same rule has a plain name. Linking renames rules, omits unus
 comparisons. docs/contributing/engine.md describes the tests that prove that it changes nothing else.
 """
 
-import contextlib
 import functools
 import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
@@ -63,7 +62,9 @@ class Linker:
             self._sources.clear()  # another module could add to a built-in rule
         self._numbers = {package: number for number, package in enumerate(self._sources)}
         self._statements = functools.cache(self._split)
-        self._renamed = dict[str, _Renamed]()
+        self._rules = dict[str, Rule]()
+        """The rule behind each name that `name` has returned."""
+        self._renamed = functools.cache(self._rename)
         self._resolved = functools.cache(self._resolve)
         self._linked = functools.lru_cache(KEPT_MODULES)(self._link)
 
@@ -82,7 +83,9 @@ class Linker:
         """Return the name of a rule in linked modules. Most are numbers, because regorus copies and compares a name at
         each use."""
         short = rule if rule in _OUTPUTS else f"r{list(self._statements(package)).index(rule)}"
-        return f"{short}__{self._numbers[package]}"
+        name = f"{short}__{self._numbers[package]}"
+        self._rules[name] = package, rule
+        return name
 
     def module(self, rules: Iterable[Rule]) -> str:
         """Return a module with these rules and all that they use. Raises NotLinkable."""
@@ -110,7 +113,7 @@ class Linker:
             texts = self._find_used(product([f"controls.{each}" for each in controls if self.contains(each)], _OUTPUTS))
             references = self.name_indexes()
             order = TopologicalSorter(
-                {name: [each for each in self._renamed[name][1] if each != name] for name in texts}
+                {name: [each for each in self._renamed(name)[1] if each != name] for name in texts}
             )
             return [references[name] for name in order.static_order() if name in references]
         except NotLinkable, CycleError:  # a variable with the name of a rule can look like a cycle
@@ -119,17 +122,12 @@ class Linker:
     def _find_used(self, rules: Iterable[Rule]) -> dict[str, str]:
         """Return the text of these rules and all that they use, by their new names. Raises NotLinkable."""
         pending = [self.name(*rule) for rule in rules]
-        packages = list(self._sources)
         texts: dict[str, str] = {}
         while pending:
             name = pending.pop()
             if name in texts:
                 continue
-            if name not in self._renamed:
-                self._renamed.update(self._rename_package(packages[int(name.rpartition("__")[2])]))
-                if name not in self._renamed:
-                    raise NotLinkable
-            texts[name], used = self._renamed[name]
+            texts[name], used = self._renamed(name)
             pending += used
         return texts
 
@@ -156,18 +154,13 @@ class Linker:
                     raise NotLinkable
         return rules
 
-    def _rename_package(self, package: str) -> dict[str, _Renamed]:
-        """Return the result of `_rename` for each rule of a package that can be linked, by its new name."""
-        renamed = {}
-        for name in self._statements(package):
-            with contextlib.suppress(NotLinkable):
-                renamed[self.name(package, name)] = self._rename(package, name)
-        return renamed
-
-    def _rename(self, package: str, name: str) -> _Renamed:
+    def _rename(self, linked_name: str) -> _Renamed:
         """Return the text of a rule without comments and with new names, and the rules to which it refers. A variable
         with the name of a rule is also renamed, so that it still hides this rule."""
+        package, name = self._rules[linked_name]
         rules = self._statements(package)
+        if name not in rules:
+            raise NotLinkable
         parts = _TOKEN.split(rules[name])
         replacements = {}
         for token in dict.fromkeys(parts[1::2]):

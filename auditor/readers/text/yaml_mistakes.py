@@ -27,7 +27,7 @@ _ODD_START = re.compile(
 _TEMPLATE = re.compile(r"""^(?:[^'"#]|"[^"]*"|'[^']*')*?(\{\{)""")
 _BRACKETS = re.compile(r"""[^\s\[\]{},:'"#]{1,99}(\[)[^\s\[\]{},:'"#]{0,99}\]""")
 _INVISIBLE_CHARACTER = re.compile(f"[{_INVISIBLE}]")
-_FORBIDDEN = re.compile("[^\t\n\r\x20-\x7e\x85\xa0-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
+_FORBIDDEN = re.compile("[\0-\x08\x0b\x0c\x0e-\x1f\x7f-\x84\x86-\x9f\ud800-\udfff\ufffe\uffff]")
 
 
 def describe_character(symbol: str) -> str:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from auditor.api.notify import summary
+from auditor.api import alerts
 from auditor.errors import Terminated
 from auditor.runs.store import Store
 from auditor.runs.store.folder import Folder
@@ -56,7 +56,7 @@ def test_regression_is_sent_by_the_next_run_at_the_latest(regressed, monkeypatch
 
 
 def test_error_in_the_notification_does_not_prevent_the_run(regressed, monkeypatch):
-    monkeypatch.setattr(summary, "summarize", lambda *_: 1 / 0)
+    monkeypatch.setattr(alerts, "summarize", lambda *_: 1 / 0)
     (message,) = regressed.next_run()
     assert message["text"] == "my-org: the audit ended with an error after it saved run 2"
     assert len(Store(str(regressed.store)).runs()) == 2
