@@ -5,7 +5,6 @@ import functools
 import shutil
 from collections.abc import Container, Iterable, Mapping
 from pathlib import Path
-from types import MappingProxyType
 from typing import Any
 
 import msgspec
@@ -89,7 +88,7 @@ def data(evidence: Evidence, folders: tuple[Path, ...] = ()) -> bytes:
     return msgspec.json.encode({"parameters": parameters}, order="sorted")
 
 
-def demo(otherwise: Mapping[str, Any] = MappingProxyType({})) -> Evidence:
+def demo(otherwise: Mapping[str, Any] = frozendict()) -> Evidence:
     """The evidence of the packaged organisation, as `auditor audit --demo` collects it. `otherwise`: what servers
     answer in place of what was recorded."""
     with api.Runtime(demo=True) as runtime:

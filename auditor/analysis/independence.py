@@ -13,7 +13,7 @@ from auditor.model.readings import Contributor, Review
 from auditor.words import join_words
 
 Objection = Literal["", "program", "contributor", "no access"]
-Independence = Literal["independent", "no approval", "requester", "unknown"]
+type Independence = Literal["independent", "no approval", "requester", "unknown"]
 """`requester`: only the person who requested an agent's change approved it. `unknown`: this is not ruled out."""
 AGENTS_SINCE = (1, 1, 0)
 """The first version that evaluates agents, and applies `scope.people` to approvals on GitHub in an audit."""

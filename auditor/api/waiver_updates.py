@@ -33,7 +33,7 @@ from auditor.reports.common.unapplied import is_expiring
 from auditor.reports.common.words import one_line
 from auditor.words import plural, shorten_lines
 
-_CoveredResults = Mapping[int, Sequence[Result]]
+type _CoveredResults = Mapping[int, Sequence[Result]]
 """Index of each waiver that covers results -> these results."""
 
 

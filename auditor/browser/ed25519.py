@@ -16,7 +16,7 @@ _D = -121665 * pow(121666, -1, _PRIME) % _PRIME
 _BASE = b"\x58" + b"\x66" * 31
 _DOMAIN = b"SigEd25519 no Ed25519 collisions\1\0"
 _NEUTRAL = (0, 1)
-_Point = tuple[int, int]
+type _Point = tuple[int, int]
 
 
 def is_prehashed_signature(key: bytes, signature: bytes, data: bytes) -> bool:

@@ -19,7 +19,7 @@ from auditor.readers.http.errors import RETRY_HINT
 from auditor.readers.http.outages import Outages
 from auditor.readers.text.redact import remove_secrets
 
-FindPermitted = Callable[[Collection[str]], Mapping[str, str]]
+type FindPermitted = Callable[[Collection[str]], Mapping[str, str]]
 """Receives the URIs of refused requests. Returns those that earlier runs with this token have read, with the time."""
 
 

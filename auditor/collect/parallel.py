@@ -33,7 +33,7 @@ COLLECTING = threading.Lock()
 
 log = logging.getLogger("auditor")
 
-_Output = tuple[EvidenceBuilder, SourceLedger]
+type _Output = tuple[EvidenceBuilder, SourceLedger]
 
 
 class _Part(Struct, frozen=True):

@@ -62,7 +62,7 @@ _HAS_RULES = "its branch rules protect auditor.yaml"
 _OMITTED = "it may change production with the targets in `scope`"
 _CHANGES_JOBS = "this entry changes which jobs count, for example the variants of a matrix"
 
-_PlatformFiles = Sequence[tuple[str, list[str]]]
+type _PlatformFiles = Sequence[tuple[str, list[str]]]
 """The name of each hosting platform that has files in a repository, with the paths of these files."""
 
 

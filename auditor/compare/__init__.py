@@ -61,7 +61,7 @@ from auditor.model.report import Report, Result, lacks_gate_settings, needs_unco
 
 __all__ = ["Changes", "Sides", "compare", "exit_code", "match_results"]
 
-_DroppedControls = Mapping[tuple[str, Aspect], str]
+type _DroppedControls = Mapping[tuple[str, Aspect], str]
 """Each control and aspect that only the older report evaluates -> the reason."""
 
 

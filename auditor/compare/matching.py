@@ -29,7 +29,7 @@ from auditor.model.ids import rename_in_message, resource_id
 from auditor.model.report import Report, Result
 from auditor.policy.finding_changes import changed_findings
 
-Results = dict[Key, Result]
+type Results = dict[Key, Result]
 _Texts = tuple[tuple[str, ...], ...]
 
 

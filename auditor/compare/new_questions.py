@@ -22,7 +22,7 @@ _NAME = re.compile(r"(?<!\S)[^\s@]*@\S+|[\w-]+(?:\.[\w-]+)*")
 """Matches a name. A reference such as `acme/deploy@main` is one name, so that no job has it."""
 _MOST_DESCRIBED = 2
 
-_Subject = tuple[str, str, str]
+type _Subject = tuple[str, str, str]
 """The ID of a question, what is known about one of its occurrences, and a service that depends on it, if any."""
 
 

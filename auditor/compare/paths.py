@@ -16,7 +16,7 @@ from auditor.model.record import group_by
 from auditor.model.report import Report
 from auditor.reports.common import services
 
-_Jobs = dict[tuple[str, object], list[tuple[int, ProductionPath]]]
+type _Jobs = dict[tuple[str, object], list[tuple[int, ProductionPath]]]
 """Job and actor -> their paths with the indexes."""
 _WRITERS = (UNSET, "machine")
 

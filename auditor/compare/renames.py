@@ -19,7 +19,7 @@ EXPLANATIONS = frozenset({"at", "basis", "production_reason", "skipped_deploymen
 _IGNORED_FIELDS = frozenset({"at", "origin", "name"})
 """Fields that do not identify a fact."""
 
-Leaves = Counter[tuple[str, str]]
+type Leaves = Counter[tuple[str, str]]
 
 
 def is_explanation(path: str, key: str) -> bool:

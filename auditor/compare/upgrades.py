@@ -13,7 +13,7 @@ from auditor.model.control import PEOPLE_CONTROL, Key
 from auditor.model.report import Result
 from auditor.words import shorten_list
 
-_Results = Mapping[Key, Result]
+type _Results = Mapping[Key, Result]
 
 
 def list_numbers(services: Sequence[ServiceChange], audits: Audits) -> list[Case]:

@@ -49,7 +49,7 @@ _COUNT_KEY = b'"population":{"count":'
 _COUNT = re.compile(re.escape(_COUNT_KEY) + rb"(\d+)")
 _Raw = msgspec.Raw
 _Records = dict[str, _Raw]
-Read = Callable[[Iterable[str]], Iterable[bytes]]
+type Read = Callable[[Iterable[str]], Iterable[bytes]]
 """Returns contents by their hashes, in the same order."""
 
 

@@ -16,9 +16,9 @@ from auditor.policy.processes import ServiceProcesses
 from auditor.policy.run_shards import run_shards
 from auditor.policy.shards import Shards, origin_for, reads_clusters
 
-Results = dict[tuple[str, Aspect], tuple[list[SubjectResult], int]]
+type Results = dict[tuple[str, Aspect], tuple[list[SubjectResult], int]]
 """Control ID and aspect -> the results, and the number of evaluated resources."""
-_Groups = dict[tuple[str, str, bool], list[tuple[Control, Aspect]]]
+type _Groups = dict[tuple[str, str, bool], list[tuple[Control, Aspect]]]
 """Container type, origin, and whether `follows` is missing -> the controls that share their documents."""
 
 

@@ -20,7 +20,7 @@ from auditor.policy.fold import EvidenceIndex
 ORIGIN_OF: dict[Aspect, str] = {"design": "file", "implementation": "live", "operation": "history"}
 
 Facts = dict[str, msgspec.Raw | Fact]
-Ids = dict[str, list[str]]
+type Ids = dict[str, list[str]]
 """Fact type -> IDs."""
 
 

@@ -4,7 +4,7 @@ from typing import Literal
 
 from auditor.model.control import Status
 
-StatusChange = Literal["newly failing", "newly unknown", "accepted", "fixed", "waived", "now known"]
+type StatusChange = Literal["newly failing", "newly unknown", "accepted", "fixed", "waived", "now known"]
 Outcome = Status | Literal["confirmed"]
 """A status, or `confirmed` for an unknown result that rests only on confirmed questions."""
 

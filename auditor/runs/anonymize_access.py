@@ -12,7 +12,7 @@ from auditor.model.record import Fact
 from auditor.runs.anonymize_services import anonymize_sentence
 
 ACCESS_KINDS = ("access_account", "account_group", "service_access")
-_Replace = Callable[[str], str]
+type _Replace = Callable[[str], str]
 
 
 def anonymize_access(

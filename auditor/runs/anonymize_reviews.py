@@ -12,7 +12,7 @@ OMITTED = "The details are omitted from the public document."
 NAMED_RESOURCE = re.compile(r"(organization/(?:leaver|access-removal/[^/`\n]+)/)([^`\n]+)")
 """The ID of a leaver or a removal, which ends with a name."""
 _ACCOUNT = re.compile(r"(?<=`).*(?=` (?:can still change|is still invited to) )")
-_Replace = Callable[[str], str]
+type _Replace = Callable[[str], str]
 
 
 def anonymize_review(

@@ -19,7 +19,7 @@ MAX_ENVIRONMENTS = 20
 MAX_BASES = 30
 SKIPPING = frozenset({"Warn", "Info", "Debug"})
 """Values of `missingFileHandler` with which helmfile skips missing files."""
-ReadFile = Callable[[str], Document]
+type ReadFile = Callable[[str], Document]
 """Returns a file by its path from the folder of the helmfile. Raises Unreadable."""
 
 

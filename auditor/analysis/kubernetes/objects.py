@@ -25,7 +25,7 @@ WORKLOADS = frozenset({"Pod", "Deployment", "StatefulSet", "DaemonSet", "Replica
 """Usual kinds of objects that are Pods or create Pods. `Object.runs_pods` also recognizes other kinds."""
 VALUES = "Values"
 """Stands for the kind of values of Connaisseur's chart, which have none."""
-CorrectSpelling = Callable[[str, str, Node], tuple[str, str]]
+type CorrectSpelling = Callable[[str, str, Node], tuple[str, str]]
 """Takes `apiVersion`, `kind` and the object, and returns `apiVersion` and `kind` as they should be."""
 RESUME = "Resume the reconciliation, or add the running cluster with `sources.kubernetes.context`."
 LIST_IT = "Add the file to a kustomization or folder that is applied to each cluster that needs it, or remove the file."

@@ -28,7 +28,7 @@ from auditor.model.facts.services import FileEdit
 from auditor.model.setting_change import GithubSetting
 from auditor.words import plural
 
-Remedy = tuple[Edit, ...]
+type Remedy = tuple[Edit, ...]
 """Edits that belong together."""
 MOST_SECOND_ACCOUNTS = 3
 """With more second accounts in a group, requiring more approvals is a shorter fix than removing each of them."""

@@ -40,7 +40,7 @@ _NO_DEPLOYMENT = Doubt(
     Topic(id=NO_DEPLOYMENT, can_confirm=False, answers=(_DECLARE,)),
     "The results do not cover who can change production, because no job was found that deploys there.",
 )
-_Indexes = Mapping[str, list[int]]
+type _Indexes = Mapping[str, list[int]]
 """Service or job -> indexes of its results."""
 
 

@@ -16,7 +16,7 @@ from auditor.model.question import READ_CLUSTER, Answer, AnswerType, Topic
 from auditor.model.record import group_by
 from auditor.model.report import Reason, Report, Result
 
-_Cause = tuple[str, int, str]
+type _Cause = tuple[str, int, str]
 """Source or container, line and reason."""
 
 

@@ -20,7 +20,7 @@ from auditor.model.report import Report, Result
 _MARKS: dict[str, Mark] = {"unread": "unknown", "unavailable": "partial", **{mark: mark for mark in MARKS}}
 """State of a requirement without results -> mark."""
 _NAMED_SETTINGS = 3
-_Counts = Callable[[int], bool]
+type _Counts = Callable[[int], bool]
 
 
 class _Cause(NamedTuple):

@@ -22,7 +22,7 @@ class Requirement(NamedTuple):
     next_step: str = ""
 
 
-Requirements = dict[Part, list[Requirement]]
+type Requirements = dict[Part, list[Requirement]]
 _ADD_MANIFESTS = "Add the repository or the cluster that has {} to `sources` in auditor.yaml."
 _FIRST_POLICY = "If you have none, run `auditor explain release-workflow admission-policy`."
 _RUN_ONCE = JOBS | {"Pod"}

@@ -11,7 +11,7 @@ from auditor.model.place import At
 from auditor.model.record import group_by
 from auditor.readers.text.images import split
 
-IsOwn = Callable[[str, str], bool]
+type IsOwn = Callable[[str, str], bool]
 """Returns whether an image is first-party for a repository."""
 
 

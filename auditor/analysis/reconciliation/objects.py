@@ -11,9 +11,9 @@ from auditor.model.place import At
 from auditor.readers.text.images import split
 from auditor.readers.text.yaml import Node
 
-IsOwn = Callable[[str], bool]
+type IsOwn = Callable[[str], bool]
 """Returns whether an image is first-party."""
-Locate = Callable[[Node], At]
+type Locate = Callable[[Node], At]
 
 
 def name_kind(node: Node) -> str:

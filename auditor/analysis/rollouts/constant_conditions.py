@@ -19,7 +19,7 @@ _HAS_NO_RESULT = re.compile(
     rf"len\(result\)(?:<1|==0|<=0)|0==len\(result\)|is(?:NaN|Nil|Inf)\({_VALUE}\)|{_VALUE}==nil"
 )
 """Conditions that only check whether there is a result."""
-Range = tuple[float, float]
+type Range = tuple[float, float]
 ANY_NUMBER: Range = (-math.inf, math.inf)
 _VALUE_IF_EQUAL = {"==": True, "<=": True, ">=": True, "!=": False, "<": False, ">": False}
 

@@ -11,7 +11,7 @@ from auditor.model.facts.kubernetes import Autoscaler, PodSettings
 from auditor.model.place import At
 from auditor.readers.text.yaml import Node
 
-Locate = Callable[[Node], At]
+type Locate = Callable[[Node], At]
 _INTERNAL_PORT = re.compile(r"metrics|prom|health|probe|debug|pprof")
 """The names of ports on which a workload serves no users."""
 

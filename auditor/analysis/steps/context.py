@@ -69,7 +69,7 @@ _VARIABLE = re.compile(r"\$(?:\{([A-Za-z_][A-Za-z0-9_]*)(?:(?:#[\w.-]+)?\})?|([A
 _NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_]*")
 _OUTPUT_OF_JOB = re.compile(r"\$\{\{ jobs\.(?:[^\s{}]*/)?")
 _STEP_OF_ACTION = re.compile(r"\bsteps\.(?:[\w -]{1,100}/){1,10}(?=[\w-]+\.)")
-CheckKind = Literal["build", "lint", "secrets", "tests", "vulnerabilities"]
+type CheckKind = Literal["build", "lint", "secrets", "tests", "vulnerabilities"]
 TagKind = Literal["release", "candidate", "commit", "pull_request", "moving", "other"]
 
 

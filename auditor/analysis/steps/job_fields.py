@@ -36,7 +36,7 @@ ACTIONS = (
     "releases",
     "uploads",
 )
-Publication = Literal["release", "preview", "stage"]
+type Publication = Literal["release", "preview", "stage"]
 """What an image of a job can be: a release, a preview or test image, or a build for another environment."""
 _get_lists = attrgetter(*ACTIONS)
 _FOLDER = re.compile(r"[\w.-]+(?:/[\w.-]+)+/?")

@@ -21,7 +21,7 @@ from auditor.readers.shell.state import Command
 _VERSION = re.compile(r"[-_]?v?\d[\d.]*$")
 RELEASE_TRACKS = frozenset({"alpha", "beta"})
 _WITHOUT_CHANGE = frozenset({"check", "none", "observe", "scan"})
-Waiting = Literal["", "deployment", "unknown"]
+type Waiting = Literal["", "deployment", "unknown"]
 WAITING: dict[bool | None, Waiting] = {True: "deployment", False: "", None: "unknown"}
 """Whether the condition `waits` holds -> the value of `Touch.waits`."""
 

@@ -21,7 +21,7 @@ from auditor.readers.text.text_cache import cache_by_arguments, cache_by_text
 from auditor.readers.text.word_lists import WordLists
 
 Stage = Literal["production", "other"]
-Purpose = Literal["deployment", "deployment_tool", "migration", "publication", "push", "release", "upload"]
+type Purpose = Literal["deployment", "deployment_tool", "migration", "publication", "push", "release", "upload"]
 
 _LISTS = WordLists(__file__, "purposes.yaml")
 _DEPLOYMENT = _LISTS.words("deployment")

@@ -32,7 +32,7 @@ from auditor.model.place import At
 from auditor.model.report import Finding, Report
 from auditor.policy.baseline import is_worse, measure_like, record_findings, with_extent, without_fixed_messages
 
-Entries = Mapping[Key, Known]
+type Entries = Mapping[Key, Known]
 """Entries by their control, aspect and resource."""
 
 

@@ -15,7 +15,7 @@ from auditor.model.run import Provenance, Run
 from auditor.runs.store import Store
 from auditor.runs.store.origin import is_same_reader, select_official
 
-CompareWith = Callable[[Run], tuple[Sides, Comparison]]
+type CompareWith = Callable[[Run], tuple[Sides, Comparison]]
 
 
 class Predecessor(Struct, frozen=True):

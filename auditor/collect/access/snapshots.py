@@ -15,7 +15,7 @@ from auditor.model.facts.reviews import HeldAccount
 from auditor.model.record import Remark
 from auditor.words import join_quoted, shorten_list
 
-Held = dict[str, list[tuple[str, Grant]]]
+type Held = dict[str, list[tuple[str, Grant]]]
 """ID of an account -> its permissions, each with its service."""
 
 

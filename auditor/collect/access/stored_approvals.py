@@ -9,7 +9,7 @@ from auditor.model.accounts import AccountIndex
 from auditor.model.configuration import Scope
 from auditor.model.facts.hosting import Approval, Change
 
-FindChanges = Callable[[Mapping[str, Change]], Mapping[str, Change]]
+type FindChanges = Callable[[Mapping[str, Change]], Mapping[str, Change]]
 """Receives changes by their IDs. Returns them as stored runs have read them, each with `approvals_from_run`."""
 
 

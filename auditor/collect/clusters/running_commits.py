@@ -17,7 +17,7 @@ from auditor.model.ids import is_within, join_id
 from auditor.model.question import Answer, Topic
 from auditor.model.record import ORGANIZATION, group_by
 
-_Build = tuple[ImageAttestation, str, CommitLocation]
+type _Build = tuple[ImageAttestation, str, CommitLocation]
 """Provenance, its commit, and where this commit is."""
 _HIDING_PROVENANCE = frozenset({"image_attestation", "image_attestation.verified"})
 

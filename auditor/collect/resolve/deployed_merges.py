@@ -20,7 +20,7 @@ _WEBSITES = frozenset({"cloudflare-pages", "gh-pages", "github-pages", "netlify"
 _VERBS = ("deploy", "migrate")
 _MAX_CHAIN = 3
 
-_Neighbors = Callable[[str], list[Pipeline]]
+type _Neighbors = Callable[[str], list[Pipeline]]
 """Returns the pipelines of a repository."""
 
 

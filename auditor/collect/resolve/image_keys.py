@@ -13,7 +13,7 @@ from auditor.model.facts.actions import HOSTS, Publish, Touch
 from auditor.model.facts.pipelines import Job
 from auditor.readers.text.images import split
 
-_Key = tuple[str, Literal["secret", "role"], str]
+type _Key = tuple[str, Literal["secret", "role"], str]
 """The job that publishes an image, and the type and name of its credential."""
 
 

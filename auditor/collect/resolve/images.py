@@ -22,7 +22,7 @@ from auditor.readers.text.images import split
 from auditor.readers.text.references import split_words
 from auditor.words import sentence
 
-Texts = Callable[[], Iterable[tuple[str, str, str | None]]]
+type Texts = Callable[[], Iterable[tuple[str, str, str | None]]]
 """Returns the pipelines of unsupported products as (source, name, text). The text is None if it is unreadable."""
 _SETS = re.compile(r"\b(?:kustomize\s+edit|kubectl(?:[ =][\w./-]{1,80}){0,6})\s+set\s+image\s+([^\n;&]+)")
 _CONTINUED = re.compile(r"\\\r?\n\s*")

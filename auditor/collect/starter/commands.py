@@ -23,7 +23,7 @@ _REFERENCE = (
 )
 _WAITING = r"(?<!\S)--(?:wait|wait-for-jobs|atomic|rollback-on-failure)(?:=\S+)?(?: |$)"
 
-Digest = Callable[[str], str]
+type Digest = Callable[[str], str]
 """Returns the text that stands for the digest of an image, from the last part of its name."""
 
 

@@ -108,7 +108,7 @@ class Value(NamedTuple):
         return text
 
 
-Ask = Callable[[Value], str]
+type Ask = Callable[[Value], str]
 """Returns a value from the options, or from the user. Without a terminal, a missing value is ""."""
 
 PROMETHEUS = Value(

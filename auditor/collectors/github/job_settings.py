@@ -30,7 +30,7 @@ MAX_OPEN_ENVIRONMENTS = 10
 """Environments that no job needs, and whose secrets are listed."""
 _RUNNERS = "Self-hosted runners: read (of the organization)"
 _PAGE_SIZES = {"secrets": 100, "variables": 30}
-_Request = tuple[str, str, Callable[[], Fact]]
+type _Request = tuple[str, str, Callable[[], Fact]]
 """The type and ID of a fact, and the function that reads it."""
 
 

@@ -15,7 +15,7 @@ from auditor.model.evidence import Assumed
 from auditor.model.question import with_values
 from auditor.readers.http.errors import RequestError
 
-_Repositories = dict[str, dict[str, Any]]
+type _Repositories = dict[str, dict[str, Any]]
 
 
 def list_with_all(

@@ -20,7 +20,7 @@ from auditor.evidence.other_side import CollectorRun
 from auditor.readers.text import files, memo
 from auditor.readers.text.recent_results import Memo
 
-Analyze = Callable[[Mapping[str, AnalyzedWorkflow], Memo | None], Analysis]
+type Analyze = Callable[[Mapping[str, AnalyzedWorkflow], Memo | None], Analysis]
 """Analyzes the workflows of a folder, except the given ones. Both sides can share the cache of scripts."""
 _COLLECTIONS = (list, dict, set)
 

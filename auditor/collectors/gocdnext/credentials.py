@@ -19,7 +19,7 @@ from auditor.words import clip
 _ARGUMENT_INPUTS = frozenset({"command", "args", "extra-args", "extra_args", "extra-vars", "build-args"})
 _URL = re.compile(r"[a-zA-Z][a-zA-Z0-9+.-]*://\S*")
 _NAME_CHARACTERS = frozenset(string.ascii_letters + string.digits + "_")
-Authentication = Literal["none", "secret", "identity", "kubeconfig", "token", "in_cluster"]
+type Authentication = Literal["none", "secret", "identity", "kubeconfig", "token", "in_cluster"]
 
 
 def find_authentication(

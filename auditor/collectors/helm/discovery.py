@@ -84,7 +84,7 @@ from auditor.readers.text.yaml import Node, TextError
 from auditor.words import and_more
 
 _UNREACHED = "none, because no applied file refers to the chart; it is evaluated only if a job deploys it"
-_Entry = dict[str, object]
+type _Entry = dict[str, object]
 """An entry of `sources.helm.charts`."""
 
 

@@ -14,7 +14,7 @@ from auditor.readers.text.version_ranges import satisfies
 
 SCHEME = "file://"
 IGNORE_FILE = ".helmignore"
-LoadedCharts = dict[Path, ChartFiles | Unreadable]
+type LoadedCharts = dict[Path, ChartFiles | Unreadable]
 
 
 def add_local_dependencies(chart: ChartFiles, repository: Path) -> dict[str, str]:

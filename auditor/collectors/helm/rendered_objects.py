@@ -23,9 +23,9 @@ from auditor.readers.text.yaml import Node
 if TYPE_CHECKING:
     from auditor.analysis.rollouts.promotions import Promotion
 
-Locate = Callable[[str, int], At]
+type Locate = Callable[[str, int], At]
 """Returns the location of a line in a file of the chart."""
-Located = tuple[ManifestObject, Callable[[Node], At]]
+type Located = tuple[ManifestObject, Callable[[Node], At]]
 """An object, and the function that returns the location of its nodes in the template."""
 WORKLOADS = frozenset(
     {"Pod", "Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController", "Rollout", "Canary"}

@@ -30,7 +30,7 @@ _IGNORED_FIELDS = frozenset({"template", "replicas", "selector"})
 """Fields of a rollout that do not describe its steps. Unknown replicas have their own gap."""
 _CONDITIONS = frozenset({"successCondition", "failureCondition"})
 """The texts that decide whether an analysis can fail."""
-Rendering = tuple[RenderResult, Request, str]
+type Rendering = tuple[RenderResult, Request, str]
 
 
 def render_with_untraced(spec: ChartSpec, prepared: PreparedChart, context: CollectContext) -> Rendering:

@@ -30,7 +30,7 @@ from auditor.model.facts.kubernetes import NearMiss
 from auditor.model.place import At
 from auditor.readers.text.images import shorten_digests
 
-States = tuple[int, ...]
+type States = tuple[int, ...]
 FORMS: tuple[Form, Form] = ("tag", "digest")
 MAX_NEAR_MISSES = 5
 ANYWHERE = NamespaceView("*", glob=True)

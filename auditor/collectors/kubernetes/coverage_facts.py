@@ -33,7 +33,7 @@ from auditor.readers.text.images import DEFAULT_REGISTRY
 from auditor.words import join_quoted, sentence
 
 NO_IMAGES = "No production images are configured, and the manifests contain none."
-_Images = Mapping[str, Collection[str]]
+type _Images = Mapping[str, Collection[str]]
 """Namespace -> names or patterns of images."""
 
 

@@ -27,7 +27,7 @@ from auditor.readers.text.document import Document
 from auditor.readers.text.kustomization_keys import may_render_charts
 from auditor.readers.text.yaml import Node, TextError, is_template
 
-TemplateOutput = Literal["policies", "deliveries", "workloads"]
+type TemplateOutput = Literal["policies", "deliveries", "workloads"]
 """What a template of a chart creates. Deliveries are objects through which Argo CD or Flux deploys others."""
 
 API_GROUP_MARKS = (b"argoproj.io/", b"flagger.app/", *(f"{group}/".encode() for group in POLICY_GROUPS))

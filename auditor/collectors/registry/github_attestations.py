@@ -20,7 +20,7 @@ from auditor.readers.oci.verification import BUNDLE
 from auditor.readers.oci.verification_cache import VerificationCache
 
 Item = tuple[str, Fact] | Gap
-_Predicate = Literal["sbom", "provenance"]
+type _Predicate = Literal["sbom", "provenance"]
 PREDICATES: tuple[_Predicate, ...] = ("sbom", "provenance")
 
 

@@ -10,7 +10,7 @@ from typing import Literal
 from auditor.readers.git.missing import NOT_IN_SPARSE_CHECKOUT, omitted_files
 from auditor.readers.text.files import Unreadable, list_folder
 
-Standing = Literal["in force", "shadowed", "misplaced"]
+type Standing = Literal["in force", "shadowed", "misplaced"]
 
 PATHS = (".github/CODEOWNERS", "CODEOWNERS", "docs/CODEOWNERS")
 """The paths that GitHub supports, in this order. They are case-sensitive."""

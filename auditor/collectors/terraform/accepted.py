@@ -23,7 +23,7 @@ class Condition(NamedTuple):
     is_negated: bool = False
 
 
-Alternatives = list[list[Condition]]
+type Alternatives = list[list[Condition]]
 
 
 def list_alternatives(formula: Formula) -> Alternatives:

@@ -20,7 +20,7 @@ COMPOSED = ("sub", "workflow_ref")
 """Claims whose values contain other claims."""
 _REPOSITORY, _REF = ("repository", "repository_id"), ("ref", "environment")
 _OWNER = ("repository_owner", "repository_owner_id")
-_Claims = dict[str, str]
+type _Claims = dict[str, str]
 _WITH_IDS = re.compile(r"^repo:[^:]+(?=:(?:environment:|ref:|pull_request$|\*$))")
 _WILDCARD = re.compile(r"[*?[]|\$\{[^}]*:")
 

@@ -27,7 +27,7 @@ from auditor.readers.text.cel import CelError, Term, parse
 from auditor.words import clip
 
 Mapping = dict[str, Term]
-Locate = Callable[[int], At]
+type Locate = Callable[[int], At]
 Text = tuple[tuple[str, bool], ...]
 """(constant, False) or (claim, True) for each part of a text."""
 MAX_CASES, MAX_STEPS = 32, 5000

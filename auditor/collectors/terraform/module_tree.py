@@ -33,7 +33,7 @@ _GRANTING = re.compile(
 )
 _CLUSTER_ARGUMENTS = frozenset({"access_entries", "aws_auth_roles", "map_roles"})
 _SPECIAL = re.compile(r"[^\w-]+")
-ReadFolder = Callable[[Path], Folder | None]
+type ReadFolder = Callable[[Path], Folder | None]
 
 
 class ModuleTree:

@@ -14,7 +14,7 @@ from auditor.collectors.terraform.modules import Folder, is_automatic, order_of_
 from auditor.readers.text.hcl.tree import Expr
 
 _TEMPLATE = re.compile(r"(?:^|[-_.])(?:example|sample|template)s?\.")
-_Values = dict[str, Expr]
+type _Values = dict[str, Expr]
 
 
 def list_variants(folder: Folder) -> list[tuple[str, Folder]]:

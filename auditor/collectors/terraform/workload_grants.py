@@ -23,7 +23,7 @@ _AKS_SCOPE = re.compile(
 )
 _MODULE = re.compile(r"\$\{module\.([\w-]+)\.cluster_(?:name|id)\}")
 _UNKNOWN = "${...}"
-_Found = Iterator[tuple[Any, WorkloadGrant]]
+type _Found = Iterator[tuple[Any, WorkloadGrant]]
 
 
 class WorkloadGrants:

@@ -27,7 +27,7 @@ from auditor.readers.text import files
 
 _WORKFLOWS = ".github/workflows"
 NO_RULES = Configuration(None, Path(), Scope(), Resolved())
-LoadedConfiguration = tuple[Configuration, list[Assumed]]
+type LoadedConfiguration = tuple[Configuration, list[Assumed]]
 """A configuration, and the assumptions that replace missing settings."""
 
 

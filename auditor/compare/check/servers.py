@@ -22,7 +22,7 @@ from auditor.readers.github_servers import PUBLIC_API, find_recipient
 from auditor.readers.http.address import find_origin
 from auditor.words import join_words
 
-_Options = dict[str, Any]
+type _Options = dict[str, Any]
 _GITHUB = "sources.github.api_url"
 _ADDRESSES = {"github": ("api_url",), "gocdnext": ("url", "admin_url"), "kubernetes": ("context", "in_cluster")}
 """Source -> its keys that name a server. The check reads only the files of gocdnext."""

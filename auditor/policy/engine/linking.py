@@ -38,7 +38,7 @@ _TYPE_RANGES = {"is_string": ('""', "[]"), "is_array": ("[]", "set()")}
 
 Rule = tuple[str, str]
 """Package and name."""
-_Renamed = tuple[str, list[str]]
+type _Renamed = tuple[str, list[str]]
 """The text of a rule in linked modules, and the names of the rules to which it refers there."""
 
 

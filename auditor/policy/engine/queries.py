@@ -15,7 +15,7 @@ _CONTROL = re.compile(r"[A-Za-z_][A-Za-z0-9_]*(\.[A-Za-z_][A-Za-z0-9_]*)*", re.A
 _PACKAGE = re.compile(r"\npackage[ \t]+([A-Za-z0-9_.]+)")  # a line break is found much faster than `^`
 CONTROLS_PER_QUERY = 100  # one query evaluates shared rules only once, but long queries are slow in the embedded engine
 
-Query = Callable[[str], Outcome]
+type Query = Callable[[str], Outcome]
 
 
 class ControlQueries:

@@ -14,7 +14,7 @@ BATCH_DOCUMENTS = 32
 BATCH_BYTES = 1024 * 1024
 """Limits of a task. Dask needs milliseconds for each task, and a running task cannot be canceled."""
 
-_Named = tuple[str, bytes]
+type _Named = tuple[str, bytes]
 _loading = threading.Lock()
 
 

@@ -28,7 +28,7 @@ from auditor.policy.metadata.annotations import package_of
 
 __all__ = ["EvidencePaths", "known_names", "lint", "review_ascii"]
 
-Ours = Collection[str] | Callable[[str], bool] | None
+type Ours = Collection[str] | Callable[[str], bool] | None
 _UNEXPECTED_TREE = (RecursionError, LookupError, TypeError, ValueError, AttributeError)
 _UNREADABLE = "the file contains syntax that this check cannot parse. Use simpler syntax"
 

@@ -9,7 +9,7 @@ from auditor.policy.lint.tree import Module, Rule, literal_part, split
 from auditor.words import join_quoted
 
 EXPORTED = frozenset({"subjects", "failures"})
-EvidencePaths = Callable[[tuple[str, ...]], str]
+type EvidencePaths = Callable[[tuple[str, ...]], str]
 
 
 def is_control(module: Module) -> bool:

@@ -31,7 +31,7 @@ class Token:
     column: int
 
 
-_Problem = tuple[Token, str, str]
+type _Problem = tuple[Token, str, str]
 """A token, the rule that it violates, and a message."""
 
 

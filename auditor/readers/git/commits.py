@@ -52,7 +52,7 @@ class ChangedFile(Struct, frozen=True):
 
 Files = dict[str, Entry]
 """Path -> entry."""
-TreeItem = tuple[bytes, int, bytes]
+type TreeItem = tuple[bytes, int, bytes]
 """The name or path, the mode and the hexadecimal ID of a file or folder."""
 
 

@@ -3,7 +3,7 @@
 import re
 from typing import Literal
 
-RevisionKind = Literal["commit", "tag", "range", "default branch", "branch", "pull request", "tag or branch"]
+type RevisionKind = Literal["commit", "tag", "range", "default branch", "branch", "pull request", "tag or branch"]
 ANY_TAG = "tag *"
 _COMMIT = re.compile(r"[0-9a-f]{7,64}")
 _VERSION = re.compile(r"(?:.*[-/])?v?\d+\.\d+\.\d+[\w.+-]*|v\d+(?:\.\d+)?")

@@ -36,7 +36,7 @@ from auditor.readers.github_expressions.values import (
 )
 from auditor.words import find_common_prefix
 
-ReadContext = Callable[[tuple[str, ...]], Values]
+type ReadContext = Callable[[tuple[str, ...]], Values]
 """Returns the possible values of a context or its member, such as `("github", "event_name")`. Names are as written.
 
 For `needs.*.result`, it is called with `("needs",)`. The result should be a dictionary in which `Values` contain the

@@ -50,7 +50,7 @@ _ANNOTATIONS = (
     "dev.sigstore.cosign/rfc3161timestamp",
 )
 """The annotations in which cosign 2 stores the signature, the certificate, the log entry and the timestamp."""
-_Kind = Literal["image_signature", "image_attestation"]
+type _Kind = Literal["image_signature", "image_attestation"]
 _KINDS: tuple[_Kind, _Kind] = ("image_signature", "image_attestation")
 _KINDS_BY_TYPE: dict[str, tuple[_Kind, ...]] = {
     SIMPLE_SIGNING: ("image_signature",),
@@ -59,7 +59,7 @@ _KINDS_BY_TYPE: dict[str, tuple[_Kind, ...]] = {
 }
 """Media type of an attachment -> the kinds of facts that it can contain."""
 _TAGS = ((".sig", SIMPLE_SIGNING), (".att", ENVELOPE))
-_Verify = Callable[[Attachment, list[str]], AttachmentResult]
+type _Verify = Callable[[Attachment, list[str]], AttachmentResult]
 """Verifies an attachment of the image with these digests."""
 
 

@@ -44,7 +44,7 @@ HINT = (
 )
 _WITHOUT_SIGNERS = Topic(id="", part_of=join_id(ORGANIZATION, "signer"), answers=(Answer(type="source", text=HINT),))
 """Joins the question about the signers that the policies of a cluster are compared with."""
-Locate = Callable[[Attachment], At]
+type Locate = Callable[[Attachment], At]
 """Returns the location of an attachment for reports."""
 
 

@@ -13,7 +13,7 @@ from auditor.readers.shell.tree import Piece, Word
 from auditor.readers.text.references import mask_references, split_words
 from auditor.readers.text.text_cache import cache_syntax_trees
 
-Substitute = Callable[[Piece], str]
+type Substitute = Callable[[Piece], str]
 _DEFAULTS = frozenset({":-", "-", ":=", "="})
 _KEY = re.compile(r"(?s)\[([^]]*)\](\+?)=(.*)")
 _ARGUMENTS = re.compile(r'"\$(?:@|\{@(?::([1-9]))?\})"')

@@ -16,7 +16,7 @@ MAX_BYTES = 64 * 1024 * 1024
 MAX_RESULTS = 64
 """Results for one key."""
 _ENTRY_BYTES, _READ_BYTES = 1000, 300
-Readers = Mapping[str, Callable[[str], Any]]
+type Readers = Mapping[str, Callable[[str], Any]]
 """Functions that return a file, a variable or another value by its name."""
 _Reads = dict[tuple[str, str], object]
 
@@ -31,7 +31,7 @@ class Memo:
     """The results of one owner. If it is full, those that were not used for the longest time are removed."""
 
     def __init__(self, limit: int = MAX_BYTES) -> None:
-        self._cache, self._limit = create_cache(limit), limit
+        self._cache, self.limit = create_cache(limit), limit
 
     def evaluate[T](self, key: Hashable, readers: Readers, compute: Callable[[Readers], tuple[T, int]]) -> T:
         """Return the result of `compute`, which also returns its size in bytes. Do not modify the result.
@@ -60,4 +60,4 @@ class Memo:
     def _add(self, key: Hashable, entry: _Entry) -> None:
         earlier, _ = self._cache.get(key, ([], 0))
         entries = [entry, *earlier][:MAX_RESULTS]
-        self._cache[key] = entries, min(sum(each.size for each in entries), self._limit)
+        self._cache[key] = entries, min(sum(each.size for each in entries), self.limit)

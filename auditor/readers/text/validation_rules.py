@@ -8,7 +8,7 @@ from auditor.readers.text.yaml import Node
 from auditor.words import clip
 
 Version = tuple[int, int]
-Violations = Iterator[tuple[str, Node]]
+type Violations = Iterator[tuple[str, Node]]
 """(message, invalid node)."""
 
 

@@ -10,7 +10,7 @@ _COMPARISON = re.compile(rf"(!=|>=|=>|<=|=<|~>|[=<>~^]|)\s*{_VERSION}(?=$|[\s,])
 _HYPHEN_RANGE = re.compile(r"(\S+)\s+-\s+(\S+)")
 _OPERATOR_SYNONYMS = {"=>": ">=", "=<": "<=", "~>": "~", "": "="}
 _WILDCARDS = frozenset({"x", "X", "*", None})
-Numbers = tuple[int, ...]
+type Numbers = tuple[int, ...]
 
 
 def satisfies(version: str, version_range: str) -> bool:

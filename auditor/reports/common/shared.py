@@ -47,7 +47,7 @@ _AT_OR_ABOVE = {
 }
 """Lowest severity that fails the run -> all severities that do."""
 
-Rank = tuple[bool, int, int, int, str, bool, str, str, str]
+type Rank = tuple[bool, int, int, int, str, bool, str, str, str]
 """The sort key of a result."""
 
 _SAFE_IN_URL = "/:?&=#%@+,;~.-_"

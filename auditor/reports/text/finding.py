@@ -28,7 +28,7 @@ from auditor.words import plural
 ROWS = 3
 """Maximum number of rows for the line that a finding points to. Lines around it have one row."""
 
-ShownExcerpts = set[tuple[str, int, int]]
+type ShownExcerpts = set[tuple[str, int, int]]
 """Excerpts that were already shown: source, first line, number of lines."""
 
 

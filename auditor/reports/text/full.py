@@ -32,7 +32,7 @@ from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
 from auditor.words import inflect, plural, shorten_list
 
 _MOST_LABELS = 10
-_Labels = dict[Key, list[str]]
+type _Labels = dict[Key, list[str]]
 """Result -> labels of its open questions."""
 
 

@@ -15,7 +15,7 @@ from auditor.model.access import AccessRecord
 from auditor.model.facts.access import MAX_UNREAD, AccessAccount, Grant, Permission, ServiceAccess
 from auditor.model.report import Report
 
-Ability = Permission | Literal["alone"]
+type Ability = Permission | Literal["alone"]
 ABILITIES: tuple[Ability, ...] = ("alone", *get_args(Permission))
 Identities = frozenset[str]
 """Accounts as `SYSTEM:NUMBER`, with a serial number that stays the same if a login changes."""

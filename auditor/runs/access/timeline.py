@@ -20,7 +20,7 @@ from auditor.words import sentence
 _UNOBSERVED = Observation()
 _MAX_EARLIER = 8
 """Number of earlier observations of one permission that are kept to prove that an account is new."""
-_Event = tuple[Literal["gained", "lost", "temporary", "unknown"], str, str, int]
+type _Event = tuple[Literal["gained", "lost", "temporary", "unknown"], str, str, int]
 
 
 class _Holders(Struct, frozen=True, kw_only=True):

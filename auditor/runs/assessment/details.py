@@ -94,7 +94,7 @@ def load_report(store: Store, run: Run) -> LoadedReport:
     return LoadedReport(store, run, with_current_mapping(store.report(run)))
 
 
-RequestedDetails = Iterable[tuple[Key, int, StoredResult]]
+type RequestedDetails = Iterable[tuple[Key, int, StoredResult]]
 """Results by their current keys, each with the index of a run and the result in that run."""
 
 

@@ -12,7 +12,7 @@ from auditor.reports.common.causes import changes_rules
 from auditor.runs.assessment.causes import StoredCauses
 from auditor.runs.assessment.spans import Span
 
-ExplainAbsence = Callable[[Span], End]
+type ExplainAbsence = Callable[[Span], End]
 """Returns why the runs of a span have no result for a resource."""
 
 

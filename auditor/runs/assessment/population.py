@@ -35,7 +35,7 @@ from auditor.runs.history.reading import Reader
 from auditor.runs.history.timeline import Timeline
 
 Details = Mapping[tuple[Key, int], Detail]
-InPeriod = Callable[[str], bool]
+type InPeriod = Callable[[str], bool]
 """Returns whether a time is in the period."""
 
 

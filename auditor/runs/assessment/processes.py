@@ -20,7 +20,7 @@ _APPROVERS: Mapping[Process, str] = {
     "gated": "each deployment by a pipeline needs an approval after the merge",
     "reviewed": "the review of the pull request is the approval for production",
 }
-_History = tuple[tuple[Process | None, str], ...]
+type _History = tuple[tuple[Process | None, str], ...]
 """Each process that was declared in the period, with the date of its first run. None stands for the default."""
 
 

@@ -50,7 +50,7 @@ from auditor.runs.assessment.services import describe_number, list_statements
 from auditor.words import capitalize
 
 Row = Sequence[str | int]
-_Cells = dict[str, str | int]
+type _Cells = dict[str, str | int]
 """Name of a column -> its cell."""
 
 _MAX_DEPLOYMENTS = 200

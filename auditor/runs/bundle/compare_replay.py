@@ -43,7 +43,7 @@ _REPLAY = "import sys; sys.path[:] = sys.argv[2:]; from auditor.runs.bundle.repl
 CHANGED = "a response changed during the audit"
 _HINT = "Ask the organization whether the evidence or the responses were changed after the audit."
 _OUTAGE_HINT = "A failed request leaves no response to compare. Rely on the runs before and after the outage."
-Replay = Callable[[Path], ReplayResult]
+type Replay = Callable[[Path], ReplayResult]
 
 
 def replay_in_subprocess(folder: Path) -> ReplayResult:

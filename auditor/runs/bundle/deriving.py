@@ -22,9 +22,9 @@ from auditor.runs.history import Names
 from auditor.runs.history.reading import controls_in, load_runs
 from auditor.runs.store import Store
 
-OnUnmatched = Callable[[ManagementResponse], None]
+type OnUnmatched = Callable[[ManagementResponse], None]
 """Receives each of management's responses that matches no deviation."""
-OnSummary = Callable[[Iterable[str]], None]
+type OnSummary = Callable[[Iterable[str]], None]
 """Receives the lines for the terminal."""
 
 

@@ -13,7 +13,7 @@ from itertools import dropwhile
 
 from auditor.runs.bundle import workbook
 
-Outcomes = dict[str, dict[str, str]]
+type Outcomes = dict[str, dict[str, str]]
 """Control or table -> resource -> outcome."""
 
 _RESULTS = {

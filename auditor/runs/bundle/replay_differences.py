@@ -47,7 +47,7 @@ WORDED_FIELDS = frozenset(
 """Fields with messages that each version can word differently. Only their presence is compared."""
 _EMPTY_TEXT, _EMPTY_LIST = '""', "[]"
 """Empty values in a `FactChange`, which contains JSON."""
-_GapsByKey = dict[tuple[str, str], Gap]
+type _GapsByKey = dict[tuple[str, str], Gap]
 """Gaps by their `kind` and `path`. The reason does not identify a gap, because each version can word it differently."""
 
 

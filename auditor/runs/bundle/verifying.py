@@ -84,7 +84,7 @@ CHECKS = (
 """Checks in their order. Each is a method of `_BundleChecks`. `messages` applies only to a bundle with runs of
 earlier releases, and `register` to one with a register."""
 Progress = Callable[[str], None]
-PagesHandler = Callable[[Mapping[str, bytes]], None]
+type PagesHandler = Callable[[Mapping[str, bytes]], None]
 
 
 class TrustAnchors(Struct, frozen=True, kw_only=True):

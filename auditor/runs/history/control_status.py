@@ -14,7 +14,7 @@ from auditor.model.history import State
 from auditor.runs.history.reading import SHOWN_STATUSES, RunEntry, show_status
 from auditor.runs.store import Store
 
-StateChanges = list[tuple[int, State]]
+type StateChanges = list[tuple[int, State]]
 """Changes of the state of a control: index of the run, and new state. Runs without contents are not counted."""
 
 

@@ -9,7 +9,7 @@ from auditor.model.report import WaiverLine
 from auditor.policy import waivers
 from auditor.runs.history.reading import Reader, RunEntry
 
-_Settings = dict[tuple[str, str], str]
+type _Settings = dict[tuple[str, str], str]
 """Type and name of a setting -> its value."""
 _MEMBERS = ("fail_on", "fail_for", "allow_unknown", "known", "waivers")
 

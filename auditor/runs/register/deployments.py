@@ -42,7 +42,7 @@ class Deployed(NamedTuple):
     unrecorded_system: str = ""
 
 
-_Objections = list[tuple[DeploymentApprover, str]]
+type _Objections = list[tuple[DeploymentApprover, str]]
 """Each approver, and why their approval does not count; "" if no reason is known."""
 
 

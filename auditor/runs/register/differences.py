@@ -18,7 +18,7 @@ from auditor.runs.register.accounts import AccountComparison
 from auditor.runs.register.words import join_names
 
 Part = Literal["request", "approvals", "checks"]
-TicketSearch = Callable[[ChangeRecord], dict[str, list[str]]]
+type TicketSearch = Callable[[ChangeRecord], dict[str, list[str]]]
 """Returns the tickets of a change, by the name of the text that contains them."""
 
 

@@ -5,7 +5,7 @@ from datetime import timedelta
 
 from auditor.readers.text.times import format_time, parse_time
 
-Interval = tuple[str, str]
+type Interval = tuple[str, str]
 DAY = 86400
 
 

@@ -19,7 +19,7 @@ UNAVAILABLE_HINT = (
     "Run the command without --evidence, or with --replay and the responses that were recorded with the evidence."
 )
 SBOM_HINT = "Add an SBOM from a trusted signer (`auditor explain attestations.running_images_attested`)."
-Component = tuple[str, str]
+type Component = tuple[str, str]
 """Name and version."""
 
 

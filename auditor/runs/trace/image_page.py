@@ -65,7 +65,7 @@ def trace_image(evidence: Evidence, identity: str, image: Image) -> Page:
     )
 
 
-_Attachment = ImageSignature | ImageAttestation
+type _Attachment = ImageSignature | ImageAttestation
 
 
 class _ImageTrace(Struct, frozen=True, dict=True):

@@ -7,7 +7,6 @@ import uuid
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
-from typing import TypeVar
 
 from tests.servers.gocdnext import definitions, views
 from tests.servers.gocdnext.accounts import SERVICE_ACCOUNT
@@ -15,8 +14,6 @@ from tests.servers.gocdnext.clock import format_time
 from tests.servers.gocdnext.faults import Faults
 from tests.servers.gocdnext.projects import Projects
 from tests.servers.gocdnext.state import Json, Project, Refused, Role, Run, User
-
-Item = TypeVar("Item")
 
 
 @dataclass
@@ -184,7 +181,9 @@ class Call:
     def _total(self, total: int) -> Json:
         return {} if self.faults.hide_totals else {"total": total}
 
-    def _page(self, key: str, items: Sequence[Item], view: Callable[[Item], Json], default: int, most: int) -> Json:
+    def _page[Item](
+        self, key: str, items: Sequence[Item], view: Callable[[Item], Json], default: int, most: int
+    ) -> Json:
         limit, offset = min(self._number("limit", default, 1), most), self._number("offset", 0, 0)
         shown = [view(item) for item in items[offset : offset + limit]]
         return {key: shown, "limit": limit, "offset": offset} | self._total(len(items))

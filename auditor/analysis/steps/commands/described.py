@@ -16,7 +16,7 @@ from auditor.analysis.tools.loading import Tool, load_hook
 from auditor.analysis.tools.matching import Call, find_tool, match_command
 from auditor.readers.shell.state import Command
 
-Interpret = Callable[[Command, JobContext], None]
+type Interpret = Callable[[Command, JobContext], None]
 _GROUP_OPTIONS = frozenset(
     {"--app", "--backend", "--config", "--cwd", "--namespace", "--stack", "-C", "-a", "-b", "-c", "-n", "-s"}
 )

@@ -48,7 +48,7 @@ STARTED_CF_TASK = "without `--wait`, `cf run-task` does not wait for the task"
 WITHOUT_EXIT_CODE = "without `--exit-code`, `heroku run` ignores the failure"
 STARTED_TASK = "`aws ecs run-task` does not wait for the task"
 
-FindScript = Callable[[str, list[Command], At], Script | None]
+type FindScript = Callable[[str, list[Command], At], Script | None]
 """Returns a script of the repository by its path in another shell, after the given commands of that shell."""
 
 

@@ -9,7 +9,7 @@ from auditor.model.facts.actions import Body
 from auditor.readers.text.text_cache import cache_by_text
 
 MAX_DEPTH = 6
-Read = Callable[[str], str | None]
+type Read = Callable[[str], str | None]
 """Returns the content of a file by its path, None if it is unknown."""
 
 _OPENING = re.compile(r"(?<![$\\{])\{(?!\{)")

@@ -22,7 +22,7 @@ _SCOUT = frozenset({"--format", "--output", "-o", "--platform"})
 _CDXGEN = frozenset({"-o", "--output", "-t", "--type", "--spec-version", "--project-name", *sbom_exclusions.CDXGEN})
 _READERS = _LISTS.words("readers")
 
-CreatedSboms = tuple[list[tuple[str, Sbom]], Sbom]
+type CreatedSboms = tuple[list[tuple[str, Sbom]], Sbom]
 """The files that a command writes with their SBOMs, and the SBOM that it prints."""
 
 

@@ -19,7 +19,7 @@ from auditor.readers.shell.state import SOMETIMES, Arm, Choice, Command
 
 LISTS = ("touches", "publishes", "uploads", "tag_creations")
 _get_lists = attrgetter(*LISTS)
-Added = Mapping[Command, Mapping[str, Sequence[int]]]
+type Added = Mapping[Command, Mapping[str, Sequence[int]]]
 """Command -> list of actions -> the indexes of the items that the command added."""
 NO_EFFECTS: Mapping[str, Sequence[int]] = dict.fromkeys(LISTS, ())
 _REASON = "a value that the files do not contain selects the branch of the script that runs"

@@ -20,7 +20,7 @@ from auditor.analysis.steps.scripts.traced_values import (
 from auditor.readers.text.word_lists import WordLists
 
 FILTERS = WordLists(__file__, "script_inputs.yaml").words("filters")
-LookUp = Callable[[str, Form], Traced]
+type LookUp = Callable[[str, Form], Traced]
 """Returns a value that a command reads from GitHub or Git, by the name of the command and the form of the value."""
 
 _SAFE_CLASS = r"(?:[\w./@:+=,-]|\\[-.+/dn]|\[:(?:alnum|alpha|digit|lower|upper|xdigit):\])+"

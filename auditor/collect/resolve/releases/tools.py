@@ -12,7 +12,7 @@ from auditor.model.facts.deliveries import name_sync_tool
 from auditor.model.facts.kubernetes import SyncedBy, Workload
 from auditor.model.ids import resource_id
 
-_Facts = Mapping[str, Mapping[str, Any]]
+type _Facts = Mapping[str, Mapping[str, Any]]
 
 
 def add_release_tools(facts: _Facts) -> Iterator[tuple[str, Chart | Workload]]:

@@ -21,7 +21,7 @@ from auditor.model.gap import Gap
 from auditor.model.ids import join_id
 from auditor.model.record import Fact
 
-_Item = tuple[str, Fact] | Gap
+type _Item = tuple[str, Fact] | Gap
 
 
 def find_basis(item: SelectedJob, changes: Sequence[Touch], scope: Scope, confirmed: Container[str]) -> Basis:

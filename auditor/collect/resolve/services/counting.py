@@ -41,7 +41,7 @@ _NO_PATH = doubt(
     topic=ask("paths", "none", can_confirm=False),
 )
 
-_Item = tuple[str, Fact] | Gap
+type _Item = tuple[str, Fact] | Gap
 
 log = logging.getLogger("auditor")
 

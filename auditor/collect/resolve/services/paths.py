@@ -48,7 +48,7 @@ if TYPE_CHECKING:
     from auditor.collect.resolve.services.gocdnext import GocdnextJobs
     from auditor.collect.resolve.services.workflows import WorkflowJobs
 
-_GatedJob = tuple[SelectedJob, tuple[Gate, ...]]
+type _GatedJob = tuple[SelectedJob, tuple[Gate, ...]]
 """A job, and the gates in another repository that follow it."""
 
 

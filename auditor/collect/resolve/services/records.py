@@ -38,7 +38,7 @@ _UNLISTED_HINT = (
 )
 _OTHER_REF_HINT = "Correct `branch` or `tags` in the entry, or change which branch the system deploys."
 _UNREAD_HINT = "Check out the repository, or set `files: true` in `sources.github`."
-_Record = tuple[str, RecordedDeployment]
+type _Record = tuple[str, RecordedDeployment]
 
 
 def mark_outside_changes(audit: Audit) -> Iterator[_Record]:

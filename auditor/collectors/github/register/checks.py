@@ -27,7 +27,7 @@ MAX_PAGES = 20
 """Limit for the check suites of a commit, and for the runs of a suite."""
 _STATUSES = "status { contexts { context state createdAt creator { __typename login } } }"
 """The latest commit status of each context. Unlike `statusCheckRollup`, this list has no pages."""
-_State = Literal["passed", "failed", "skipped", "pending"]
+type _State = Literal["passed", "failed", "skipped", "pending"]
 _STATES: dict[str, _State] = {
     "SUCCESS": "passed",
     "SKIPPED": "skipped",

@@ -34,7 +34,7 @@ class Users:
     """Why there may be more."""
 
 
-FindUsers = Callable[[str], Users]
+type FindUsers = Callable[[str], Users]
 
 
 @dataclass(frozen=True, slots=True)

@@ -16,7 +16,7 @@ from auditor.words import clip
 if TYPE_CHECKING:
     from auditor.readers.git.commits import Files
 
-ReadFile = Callable[[str], Document | None]
+type ReadFile = Callable[[str], Document | None]
 """Returns a file by its path in the repository, None if it does not exist. Raises Unreadable."""
 
 

@@ -12,7 +12,7 @@ from auditor.readers.text.located import Text
 
 MAX_LEVELS = 10
 
-FindWorkflow = Callable[[str], Workflow | None]
+type FindWorkflow = Callable[[str], Workflow | None]
 """Returns a workflow by its path in the repository, or by a reference such as `my-org/ci/FILE@v2`. Returns None or raises
 Unreadable if it cannot be read."""
 

@@ -26,7 +26,7 @@ _EVENT_FILTER = re.compile(r"""(?:\s(?:--event|-e)[ =]|\.event\s*==\s*)['"]?(?:p
 """Without it, a search for a branch also finds the pull requests of forks whose branch has this name."""
 _UNKNOWN_RUN = explain_input("run")
 _FORK_RUN = explain_input("fork-run")
-Jobs = Mapping[str, list["AnalyzedJob"]]
+type Jobs = Mapping[str, list["AnalyzedJob"]]
 
 
 def list_artifact_inputs(job: AnalyzedJob, run: Run, by_node: Jobs, graph: JobGraph, by_path: Jobs) -> Iterator[Input]:

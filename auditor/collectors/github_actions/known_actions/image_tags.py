@@ -54,7 +54,7 @@ _OPTIONAL_LATEST = re.compile(
 )
 _FORMAT_FIELD = re.compile(r"\{(\d)\}")
 
-Attributes = dict[str, str]
+type Attributes = dict[str, str]
 
 
 class Flavor(Struct):

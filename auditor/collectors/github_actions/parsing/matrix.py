@@ -16,9 +16,9 @@ MAX_LEGS = 256
 """How many jobs GitHub creates at most."""
 MAX_COMPARISONS = 200_000
 """How many combinations are compared with `include` and `exclude`. Larger matrices count as computed."""
-Leg = dict[str, Node]
+type Leg = dict[str, Node]
 """Key of the matrix in lower case -> value."""
-_Scalar = tuple[Type, str]
+type _Scalar = tuple[Type, str]
 
 
 class _ComputedMatrix(Exception):

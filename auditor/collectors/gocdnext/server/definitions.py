@@ -118,5 +118,5 @@ class Definition:
         return [job for job in self.order.jobs_before(name) if job.is_gate]
 
 
-Definitions = dict[str, Definition]
+type Definitions = dict[str, Definition]
 """Name of a pipeline -> its definition."""

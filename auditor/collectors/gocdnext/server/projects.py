@@ -23,7 +23,7 @@ from auditor.words import sentence
 
 MAX_WAIT = timedelta(days=7)
 """How long an approval gate waits by default. A run that is this much older than the audit period can deploy in it."""
-_Detail = tuple[records.ProjectDetail, ResponseDocument]
+type _Detail = tuple[records.ProjectDetail, ResponseDocument]
 
 
 class Server:

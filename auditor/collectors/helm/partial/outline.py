@@ -36,7 +36,7 @@ MAX_CHARTS = 100
 _WITHOUT_DIGEST = re.compile(r"[^@$]+|[^@]*(:(?![0-9a-f]{64})\w[\w.-]*)")
 """Matches an image that is completely known, or that ends with a known tag."""
 _SERVICES = frozenset({"Deployment", "StatefulSet", "DaemonSet"})
-_Key = tuple[str, str, int, int]
+type _Key = tuple[str, str, int, int]
 """Identifies an object: the aliases of its subcharts, its file, its line, and its number among those of this line."""
 
 

@@ -14,7 +14,7 @@ from auditor.readers.text.yaml import TextError, parse
 
 _KIND = re.compile(r"""["']?kind["']?: +["']?([A-Za-z0-9]+)["']?\s*(?:#.*)?""")
 _KEY = re.compile(r"""["']?\w+["']?:(?:\s|$)|- """)
-Lines = list[tuple[str, int]]
+type Lines = list[tuple[str, int]]
 """Texts, each with its line in the template."""
 
 

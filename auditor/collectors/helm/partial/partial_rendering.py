@@ -26,7 +26,7 @@ _CHANGES_MAPPING = re.compile(
     r"(?<![\w.$\"-])(?:set|unset|merge|mergeOverwrite|mustMerge\w*)\s(?!\s*(?:\(?dict\b|\((?:deepCopy|mustDeepCopy)\b))"
 )
 _CHECKSUM = re.compile(r"\|\s*sha256sum\b")
-Items = list[Text | Action]
+type Items = list[Text | Action]
 
 
 def _exact(function: Callable[..., Any]) -> Callable[..., Any]:

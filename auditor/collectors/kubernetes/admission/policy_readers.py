@@ -12,9 +12,9 @@ from auditor.collectors.kubernetes.admission.extent import Applicability
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule
 from auditor.collectors.kubernetes.policy_kind import PolicyKind
 
-ImagePolicyReaders = Mapping[PolicyKind, Callable[[Object, str], Iterable[Yielded]]]
+type ImagePolicyReaders = Mapping[PolicyKind, Callable[[Object, str], Iterable[Yielded]]]
 """Kind -> a function that takes an object and its ID, registers its rules and exemptions, and returns its facts."""
-WorkloadPolicyReaders = Mapping[PolicyKind, Callable[[Object, str], Iterable[AdmissionRule]]]
+type WorkloadPolicyReaders = Mapping[PolicyKind, Callable[[Object, str], Iterable[AdmissionRule]]]
 """Kind -> a function that takes an object and its ID, and returns the rules that reject workloads."""
 
 

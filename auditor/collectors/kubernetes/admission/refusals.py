@@ -16,7 +16,7 @@ _LISTS = ("kinds", "names", "namespaces", "operations")
 LONGEST_RULE_NAME = 63
 TIMEOUTS = range(1, 31)
 
-Said = Iterator[tuple[str, Node]]
+type Said = Iterator[tuple[str, Node]]
 
 
 def object_defects(obj: Object, release: Release | None = None) -> Said:

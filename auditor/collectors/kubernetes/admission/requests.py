@@ -7,7 +7,7 @@ from msgspec import Struct
 from auditor.model.place import At
 from auditor.readers.text.yaml import Node
 
-Place = Callable[[Node], At]
+type Place = Callable[[Node], At]
 
 
 OPERATIONS = ("CREATE", "UPDATE")

@@ -8,7 +8,7 @@ from stat import S_ISREG
 
 from auditor.readers.git.commits import FOLDER, Commits
 
-_Entry = tuple[int, bytes]
+type _Entry = tuple[int, bytes]
 """The mode and ID of a file or folder."""
 
 

@@ -31,7 +31,7 @@ from auditor.readers.text import files
 from auditor.readers.text.images import NotAnImage, parse, split
 from auditor.readers.text.yaml import Node
 
-_Found = tuple[Updater, Update]
+type _Found = tuple[Updater, Update]
 _PATTERN = re.compile(r"[*?\[]")
 
 

@@ -92,7 +92,7 @@ def reasons_from_status(
     return [Reason(remark.message, remark.at) for remark in remarks or ()]
 
 
-_Engine = tuple[bool, list[Remark | ManifestGap | None], Remark | ManifestGap | None]
+type _Engine = tuple[bool, list[Remark | ManifestGap | None], Remark | ManifestGap | None]
 """(whether the admission controller receives Pods, problems that prevent it from responding, problem that shows that it
 receives no requests)."""
 

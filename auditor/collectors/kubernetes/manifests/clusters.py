@@ -35,7 +35,7 @@ NOT_APPLIED = "neither Argo CD nor Flux applies {}, so it may never be applied"
 _APPLY = "Let Argo CD or Flux apply the template to each cluster that uses it, or remove it."
 _UNNAMED = frozenset({OWN, GENERATED})
 """These often only manage other clusters, so a namespace that is unknown does not make them production."""
-_Key = tuple[str, str, str, str]
+type _Key = tuple[str, str, str, str]
 
 
 class ProductionClusters:

@@ -39,7 +39,7 @@ _ANALYSIS = _fields(
 _PODS = ("template.spec.containers.image", "template.spec.initContainers.image")
 _WORKLOAD = _fields(*_PODS)
 
-Place = Literal["anywhere", "production"]
+type Place = Literal["anywhere", "production"]
 COMPARED_KINDS: dict[tuple[str, str], tuple[Place, Fields]] = {
     ("", "Namespace"): ("production", {"metadata": {"labels": None}}),
     **{

@@ -16,7 +16,7 @@ ANYONE = "group:?"
 _AGGREGATE = f"{RBAC}/aggregate-to-"
 _BUILD = "Add the built manifests to `sources.kubernetes.manifests`."
 _ADD_ROLE = "Add the role to `sources.kubernetes.manifests`, or add the cluster with `sources.kubernetes.context`."
-_Key = tuple[str, str, str]
+type _Key = tuple[str, str, str]
 """Kind, namespace and name of a role."""
 
 

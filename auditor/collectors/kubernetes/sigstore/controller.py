@@ -29,7 +29,7 @@ WEBHOOK = "policy.sigstore.dev"
 SETTINGS, HOME = "config-policy-controller", "cosign-system"
 DEFAULT_TIMEOUT = 25
 """Default timeout of the webhooks in seconds."""
-NoMatch = Literal["deny", "warn", "allow"]
+type NoMatch = Literal["deny", "warn", "allow"]
 _FLAG = re.compile(r"^--?webhook-name(?:=(.*))?$")
 
 

@@ -10,7 +10,7 @@ from auditor.collectors.terraform.published_modules.arguments import Arguments
 from auditor.collectors.terraform.values import Unknown, to_outline
 
 _GITHUB = "token.actions.githubusercontent.com"
-Conditions = dict[str, dict[str, list[Any]]] | Unknown
+type Conditions = dict[str, dict[str, list[Any]]] | Unknown
 """Operator -> key -> values."""
 
 

@@ -16,7 +16,7 @@ _BASE64 = re.compile(r"[A-Za-z0-9+/]++(?>\r?\n[ \t]*[A-Za-z0-9+/]++(?=[\r\n=]|\Z
 _BASE64_AS_A = bytes.maketrans(f"{string.ascii_lowercase}{string.digits}+/".encode(), b"a" * 38)
 _SHORTEST_BASE64 = b"a" * 40
 
-FindSecrets = Callable[[str], list[Span]]
+type FindSecrets = Callable[[str], list[Span]]
 
 
 def may_be_encoded(text: str) -> bool:

@@ -6,7 +6,7 @@ from typing import Literal
 from auditor.readers.text.text_cache import cache_by_text
 from auditor.readers.text.word_lists import WordLists
 
-Secrecy = Literal["certain", "possible", ""]
+type Secrecy = Literal["certain", "possible", ""]
 """`certain`: each literal value is a secret. `possible`: only a value that looks random is."""
 
 _LISTS = WordLists(__file__, "keys.yaml")

@@ -25,7 +25,7 @@ LONGEST_SENTENCE = 1_000
 UNLIMITED = 10**9
 """The limit for readers that have none."""
 
-RelatedFinding = tuple[Finding, int]
+type RelatedFinding = tuple[Finding, int]
 """A further finding, and the ID of its related location. The ID is 0 if a link to it is not possible."""
 
 

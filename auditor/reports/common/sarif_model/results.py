@@ -32,7 +32,7 @@ _SUPPRESSED = frozenset({"waived", KNOWN})
 MOST_LOCATIONS = 100
 """Maximum number of locations of a result that code scanning stores."""
 
-Physical = Callable[[Finding], sarif_om.PhysicalLocation | None]
+type Physical = Callable[[Finding], sarif_om.PhysicalLocation | None]
 """Returns the location of a finding, or None if it has no address."""
 
 

@@ -10,7 +10,7 @@ from auditor.words import plural
 
 _MAX_NAMED = 2
 """Maximum number of leavers that the cover names."""
-_Cells = Mapping[str, str | int | date]
+type _Cells = Mapping[str, str | int | date]
 """Heading -> cell of a row."""
 
 

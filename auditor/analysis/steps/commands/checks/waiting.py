@@ -11,7 +11,7 @@ from auditor.analysis.steps.options import Options
 from auditor.analysis.vocabulary.secrets import is_for_kubernetes
 from auditor.readers.shell.state import Command
 
-Waits = tuple[str, str, str]
+type Waits = tuple[str, str, str]
 """Type and name of the resource that a command waits for, and why the command cannot fail."""
 _HEALTHY = re.compile("Healthy")
 _MAY_HAVE_ACCESS = frozenset({"cluster", "credential", STEP_NAME})

@@ -16,7 +16,7 @@ from auditor.readers.text.images import split
 from auditor.words import clip
 
 RESTART_POLICY = re.compile(r"--restart[ =](?:always|unless-stopped)")
-RunTool = Callable[[Command, str, JobContext], bool]
+type RunTool = Callable[[Command, str, JobContext], bool]
 """Records a command in a container, given the name of the image or service whose entrypoint receives it. The name is ""
 if no entrypoint does. Returns False for an unknown tool."""
 

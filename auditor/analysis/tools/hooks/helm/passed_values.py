@@ -17,7 +17,7 @@ from auditor.readers.text.references import is_reference, list_references, mask_
 
 _WITH_DIGEST = SOUND | {"literal"}
 _NO_ORIGIN = Trace(kind="unknown")
-Describe = Callable[[str, str], str]
+type Describe = Callable[[str, str], str]
 """Returns what a key and its value with variables stand for."""
 
 

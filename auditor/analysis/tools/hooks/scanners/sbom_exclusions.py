@@ -12,7 +12,7 @@ from auditor.analysis.steps.options import Options
 from auditor.analysis.tools.hooks.scanners.scan_exclusions import TRIVY_SETTINGS, Settings, settings_file
 from auditor.words import clip
 
-Variable = Callable[[str], str]
+type Variable = Callable[[str], str]
 _SYFT = {"base": ("default-catalogers", "catalogers")}
 _FLAGS = {"base": ("--override-default-catalogers", "--catalogers")}
 CDXGEN = ("--exclude", "--exclude-regex", "--exclude-type", "--filter", "--only")

@@ -17,7 +17,7 @@ from auditor.model.facts.settings import Runner, RunnerGroup
 from auditor.model.ids import id_prefix
 from auditor.model.question import Answer, Topic
 
-_ListWrites = Callable[[Iterable[Use]], Iterator[Write]]
+type _ListWrites = Callable[[Iterable[Use]], Iterator[Write]]
 _GROUP = "group:"
 _FIX = (
     "Use a runner that GitHub hosts, or move the runner to a group that only this workflow on a protected branch can use "

@@ -21,7 +21,7 @@ from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
 
 _LISTS = WordLists(__file__, "third_parties.yaml")
-OwnerType = Literal["accounts", "publishers", "hosts", "buckets"]
+type OwnerType = Literal["accounts", "publishers", "hosts", "buckets"]
 _PLATFORMS = {"accounts": _LISTS.words("platform_accounts"), "publishers": _LISTS.words("platform_publishers")}
 _DEFAULTS = {
     "accounts": _LISTS.words("accounts"),

@@ -58,7 +58,7 @@ class Payload(Struct, frozen=True):
     """Further accepted values, with `*` for any text."""
 
 
-Demanded = Verification | Payload
+type Demanded = Verification | Payload
 
 
 class _Images(Struct, frozen=True):

@@ -16,7 +16,7 @@ from auditor.readers.text import files
 from auditor.readers.text.node_builder import merge_values
 from auditor.readers.text.yaml import TextError, parse
 
-_Glob = tuple[Patterns, int]
+type _Glob = tuple[Patterns, int]
 _SKIP = "+argocd:skip-file-rendering"
 _FALSE = frozenset({"", "false", "no", "off", "n"})
 

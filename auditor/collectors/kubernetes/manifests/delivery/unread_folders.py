@@ -31,7 +31,7 @@ _SUFFIXES = frozenset({".yaml", ".yml", ".json"})
 _MARKS = (*POLICY_MARKS, *DELIVERY_MARKS, *(engine.encode() for engine in ENGINES))
 _ADMISSION = frozenset(ADMISSION_KINDS)
 _UNUSED = NOT_LIVE | ARCHIVES
-_Contents = dict[Path, list[Object] | None]
+type _Contents = dict[Path, list[Object] | None]
 """File -> its objects, None if it may contain a policy but cannot be read."""
 
 

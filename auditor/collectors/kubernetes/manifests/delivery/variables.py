@@ -16,7 +16,7 @@ from auditor.readers.text.kustomization_keys import parse_kustomization_file
 from auditor.readers.text.yaml import TextError, parse
 
 _KINDS = (b"ConfigMap", b"Secret", b"configMapGenerator", b"secretGenerator")
-_Objects = dict[tuple[str, str], list[tuple[Path, Object]]]
+type _Objects = dict[tuple[str, str], list[tuple[Path, Object]]]
 """(Kind, name) -> the files with such an object."""
 
 

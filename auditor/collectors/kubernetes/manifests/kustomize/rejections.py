@@ -13,7 +13,7 @@ from auditor.collectors.kubernetes.manifests.kustomize.selecting import Target
 
 _NOT_READ = frozenset({"ConfigMap", "Secret", "CustomResourceDefinition"})
 """Kinds of objects that a build can contain although they were not read."""
-_Member = tuple[Object, Way]
+type _Member = tuple[Object, Way]
 
 
 def find_rejections(build: Build, objects: Mapping[Path, list[Object]]) -> Iterator[tuple[Path, ManifestGap]]:
