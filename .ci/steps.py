@@ -244,7 +244,8 @@ class Run:
         record = self.work / "records" / name
         options = {"PYTEST_ADDOPTS": shlex.quote(f"--record={record}")}
         code = subprocess.run(command, cwd=folder, env={**env, **options}, check=False).returncode
-        files = run("git", "ls-files", ":(glob)tests/**/test_*.py", cwd=folder).splitlines() if groups else []
+        collects_all = groups and not is_bare  # the command of README.md skips the files without quick tests
+        files = run("git", "ls-files", ":(glob)tests/**/test_*.py", cwd=folder).splitlines() if collects_all else []
         allowed = outcomes.SKIPS_OF_MACHINE
         allowed += () if env.get("AUDITOR_CORPUS") else outcomes.SKIPS_WITHOUT_CORPUS
         allowed += outcomes.SKIPS_WITHOUT_TOOLS if is_bare else ()

@@ -31,9 +31,10 @@ jobs:
         with: {fetch-depth: 0, persist-credentials: false}
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with: {init-shell: none, generate-run-shell: false}
-      - run: apt-get update -q && apt-get install -qy --no-install-recommends nodejs npm
-      - run: micromamba create -q -y -p /opt/python --override-channels -c conda-forge python=3.15
+      - run: apt-get update -q
+      - run: micromamba create -q -y -p /opt/python --override-channels -c conda-forge python=3.15 nodejs=26
       - run: echo /opt/python/bin >>"$GITHUB_PATH"
+      - run: echo GOTOOLCHAIN=go1.27.3 >>"$GITHUB_ENV" # the Go of the image downloads this release
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE" # its files belong to another user
       - uses: actions/cache@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
         with:

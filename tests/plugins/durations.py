@@ -14,10 +14,13 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 RECORDED = ROOT / "tests/durations.txt"
+MISCONFIGURATIONS = "tests/policies/test_traps.py"
 HEADER = "# Written by `make durations`: FILE SETUP_MS, then HASH:MS for each test, or HASH!MS if it is never quick.\n"
 
-QUICK_BUDGET = 60.0
+QUICK_BUDGET = 13.0
 """Seconds for the quick tests that are selected by duration. The misconfiguration for each control is in addition."""
+COLLECTION = 0.08
+"""Seconds in which two workers compile and collect a test file."""
 LONGEST_QUICK_SETUP = 2.0
 NEW_TESTS_BUDGET = 0.5
 """Seconds in each file for quick tests without a recorded duration."""
@@ -70,20 +73,26 @@ def render(files: Mapping[str, File]) -> str:
 def select_quick(files: Mapping[str, File], budget: float = QUICK_BUDGET) -> set[tuple[str, str]]:
     """Return the file and the hash of the recorded tests that fill the budget.
 
-    Cheap tests come first. Each further test of a file counts as more expensive, so that most files have a share.
+    Cheap tests come first. Each further test of a file counts as more expensive, so that many files have a share.
     """
     candidates = []
     for path, file in files.items():
         tests = sorted((seconds, name) for name, seconds in file.tests.items() if name not in file.never_quick)
         for position, (seconds, name) in enumerate(tests, 1):
-            candidates.append(((seconds + file.setup / len(tests)) * math.sqrt(position), position, path, name))
+            share = (file.setup + COLLECTION) / len(tests)
+            candidates.append((seconds * math.sqrt(position) + share, position, path, name))
     selected = set()
     for _, position, path, name in sorted(candidates):
-        budget -= files[path].tests[name] + (files[path].setup if position == 1 else 0)
+        budget -= files[path].tests[name] + (files[path].setup + COLLECTION if position == 1 else 0)
         if budget < 0:
             break
         selected.add((path, name))
     return selected
+
+
+def list_slow_files(files: Mapping[str, File]) -> set[str]:
+    """Return the recorded files without quick tests, which a quick run does not collect."""
+    return files.keys() - {path for path, _ in select_quick(files)} - {MISCONFIGURATIONS}
 
 
 def divide(files: Mapping[str, File], parts: Sequence[str]) -> dict[str, str]:

@@ -1,9 +1,11 @@
 """A pytest plugin that assigns each test to one group of `.ci/run`, and marks the tests that are not quick as `slow`."""
 
+import functools
 import math
 import zlib
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from pathlib import Path
 
 import pytest
 
@@ -47,6 +49,7 @@ def select_misconfigurations(items: Iterable[pytest.Item], files: Mapping[str, d
 def label(items: Sequence[pytest.Item], files: Mapping[str, durations.File]) -> Iterator[list[str]]:
     """Yield the labels of each test. They depend only on the recorded durations and on the file of the test."""
     quick = durations.select_quick(files)
+    slow_files = durations.list_slow_files(files)
     misconfigurations = select_misconfigurations(items, files)
     parts = durations.divide(files, CORE_PARTS)
     new_tests: Counter[str] = Counter()
@@ -56,7 +59,7 @@ def label(items: Sequence[pytest.Item], files: Mapping[str, durations.File]) -> 
         labels = ["formats"] if path in FORMATS else []
         group = find_program_group(item)
         item.stash[NEVER_QUICK] = bool(group or item.get_closest_marker("slow"))
-        if not item.stash[NEVER_QUICK]:
+        if not item.stash[NEVER_QUICK] and path not in slow_files:
             is_new = name not in file.tests
             new_tests[path] += is_new
             is_new_and_quick = is_new and new_tests[path] <= durations.count_new_quick_tests(file)
@@ -69,6 +72,18 @@ def label(items: Sequence[pytest.Item], files: Mapping[str, durations.File]) -> 
         else:
             labels.append("short")
         yield [group or "core", *labels]
+
+
+@functools.cache
+def _list_slow_paths() -> set[Path]:
+    return {
+        durations.ROOT / path for path in durations.list_slow_files(durations.parse(durations.RECORDED.read_text()))
+    }
+
+
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    """Skip the files without quick tests in a quick run, because collecting them takes longer than the run."""
+    return (config.option.markexpr == "not slow" and collection_path in _list_slow_paths()) or None
 
 
 @pytest.hookimpl(tryfirst=True)  # before `-m` selects

@@ -185,7 +185,8 @@ def test_quick_tests_fill_the_budget():
         "few": File({"short": 0.25, "long": 5, "marked": 0.001}, never_quick={"marked"}),
         "fixture": File({"short": 0.001}, setup=2),
     }
-    assert durations.select_quick(files, 1.5) == {("few", "short"), *(("many", f"{n:06}") for n in range(10))}
+    assert durations.select_quick(files, 1.7) == {("few", "short"), *(("many", f"{n:06}") for n in range(10))}
+    assert durations.list_slow_files(files | {"long": File({"test": 100})}) == {"long"}
 
 
 def test_durations_are_read_as_they_were_written():

@@ -1,7 +1,7 @@
 """Files as editors, Excel and PowerShell save them."""
 
 import pytest
-from hypothesis import example, given, settings
+from hypothesis import example, given
 from hypothesis import strategies as st
 
 from auditor.model.configuration import LeaversFile
@@ -10,8 +10,8 @@ from auditor.readers.text.leavers import read_leavers
 from tests import auditing
 
 
+@pytest.mark.slow  # Hypothesis first lists all characters
 @pytest.mark.parametrize("encoding", ["utf_8", "utf_8_sig", "utf_16"])
-@settings(derandomize=True)
 @given(st.text(st.characters(codec="utf-8", exclude_characters="\0\ufeff")))
 @example("a: ✓")
 @example("name: ½ €")
@@ -25,7 +25,6 @@ def test_windows_1252_is_read(text):
     assert decode_text(text.encode("cp1252")) == (text, "cp1252")
 
 
-@settings(derandomize=True)
 @given(st.sampled_from([b"", b"\xff\xfe", b"\xef\xbb\xbf"]), st.binary())
 def test_any_bytes_give_a_text_that_loses_nothing(mark, data):
     text, encoding = decode_text(mark + data)
