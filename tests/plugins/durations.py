@@ -73,14 +73,14 @@ def render(files: Mapping[str, File]) -> str:
 def select_quick(files: Mapping[str, File], budget: float = QUICK_BUDGET) -> set[tuple[str, str]]:
     """Return the file and the hash of the recorded tests that fill the budget.
 
-    Cheap tests come first. Each further test of a file counts as more expensive, so that many files have a share.
+    Cheap tests come first. The tests of a file share the time for its collection and its fixtures.
     """
     candidates = []
     for path, file in files.items():
         tests = sorted((seconds, name) for name, seconds in file.tests.items() if name not in file.never_quick)
         for position, (seconds, name) in enumerate(tests, 1):
             share = (file.setup + COLLECTION) / len(tests)
-            candidates.append((seconds * math.sqrt(position) + share, position, path, name))
+            candidates.append((seconds + share, position, path, name))
     selected = set()
     for _, position, path, name in sorted(candidates):
         budget -= files[path].tests[name] + (files[path].setup + COLLECTION if position == 1 else 0)

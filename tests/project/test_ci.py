@@ -179,14 +179,14 @@ def test_workers_start_with_the_files_that_have_long_tests(monkeypatch):
 
 
 def test_quick_tests_fill_the_budget():
-    """A file with many cheap tests leaves time for other files, and shared fixtures count."""
+    """The cheapest tests come first, and shared fixtures count."""
     files = {
         "many": File({f"{number:06}": 0.125 for number in range(100)}),
-        "few": File({"short": 0.25, "long": 5, "marked": 0.001}, never_quick={"marked"}),
+        "few": File({"short": 0.01, "long": 5, "marked": 0.001}, never_quick={"marked"}),
         "fixture": File({"short": 0.001}, setup=2),
     }
-    assert durations.select_quick(files, 1.7) == {("few", "short"), *(("many", f"{n:06}") for n in range(10))}
-    assert durations.list_slow_files(files | {"long": File({"test": 100})}) == {"long"}
+    assert durations.select_quick(files, 1.5) == {("few", "short"), *(("many", f"{n:06}") for n in range(10))}
+    assert durations.list_slow_files(files | {"long": File({"test": 100})}) == {"fixture", "long"}
 
 
 def test_durations_are_read_as_they_were_written():
