@@ -78,7 +78,7 @@ def test(coverage: bool) -> int:
 @command.command("docs")
 @common.with_globals("config")
 def docs() -> int:
-    """Print the list of controls as Markdown (docs/reference/controls.md)."""
+    """Print the list of controls as Markdown."""
     vocabulary = (package_data.data_folder("policies") / "VOCABULARY.md").read_text(encoding="utf-8")
     click.echo(catalogue.docs(_library().controls, vocabulary), nl=False)
     return 0

@@ -67,7 +67,7 @@ from auditor.model.record import ORGANIZATION, Record
 from auditor.readers.text import files, redact
 from auditor.readers.text.decode import Mismatch, decode_node
 from auditor.readers.text.encoding import decode_text
-from auditor.readers.text.yaml import Node, parse, split_lines
+from auditor.readers.text.yaml import Node, decode_own_file, parse, split_lines
 
 __all__ = [
     "NAME",
@@ -226,7 +226,7 @@ def load(path: Path, *, alone: bool = False) -> Configuration:
     """
     with baseline.located_errors(path, "Check the path."):
         data = files.read(path, limit=_MAX_FILE_SIZE)
-        return _create_configuration(path, data, _parse_document(path, decode_text(data).text), alone=alone)
+        return _create_configuration(path, data, _parse_document(path, decode_own_file(data)), alone=alone)
 
 
 def list_rule_files(configuration: Configuration) -> Iterator[Path]:

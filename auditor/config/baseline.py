@@ -16,8 +16,7 @@ from auditor.model.configuration import DeclaredWaiver, Known, KnownFailure
 from auditor.model.record import Record
 from auditor.readers.text import files
 from auditor.readers.text.decode import Mismatch, decode_node
-from auditor.readers.text.encoding import decode_text
-from auditor.readers.text.yaml import Node, TextError, parse
+from auditor.readers.text.yaml import Node, TextError, decode_own_file, parse
 
 NAME = "auditor-baseline.yaml"
 _HEAD = """\
@@ -78,7 +77,7 @@ def read(path: Path) -> Baseline:
 
 def decode(data: bytes) -> Baseline:
     """Return the content of a baseline. Raises TextError and Mismatch."""
-    documents = parse(decode_text(data).text)
+    documents = parse(decode_own_file(data))
     if len(documents) > 1:
         raise Mismatch("the baseline contains more than one YAML document", documents[1], "Keep only the first one.")
     if not documents or documents[0].is_null:

@@ -1,4 +1,7 @@
-"""Add or replace entries of a list in a YAML file, and keep its comments, layout, line endings and encoding."""
+"""Add or replace entries of a list in a YAML file, and keep its comments, layout, line endings and encoding.
+
+UTF-16 is written in the byte order of the machine.
+"""
 
 import contextlib
 import json

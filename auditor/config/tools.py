@@ -12,8 +12,7 @@ from auditor.config.baseline import located_errors
 from auditor.model.place import Source
 from auditor.readers.text import files, globs
 from auditor.readers.text.decode import Mismatch, did_you_mean
-from auditor.readers.text.encoding import decode_text
-from auditor.readers.text.yaml import Node, parse
+from auditor.readers.text.yaml import Node, decode_own_file, parse
 
 MAX_BYTES = 256 * 1024
 _EXAMPLE = 'Write a description such as `{programs: [./bin/ship], commands: {"*": deploy}}`.'
@@ -76,7 +75,7 @@ def _list_names(entry: Node, root: Path) -> Iterator[str]:
 def _read_file(name: str, path: Path, root: Path) -> ToolFile:
     with located_errors(path, "Correct the file, or remove it from `tools` in auditor.yaml."):
         data = files.read(root / name, root=root, limit=MAX_BYTES)
-        documents = [node for node in parse(decode_text(data).text) if not node.is_null]
+        documents = [node for node in parse(decode_own_file(data)) if not node.is_null]
         if not documents:
             raise Mismatch("the file is empty", Node(1, 1, "", "null"), _EXAMPLE)
         source = Source(uri=name, kind="file", sha256=hashlib.sha256(data).hexdigest(), size=len(data))

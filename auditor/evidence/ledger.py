@@ -139,10 +139,10 @@ class SourceLedger(Struct):
                     source, query=self._redact(identity, source.query, redact.find_secrets(source.query))
                 )
             data = _unpack(packed) if quoted and packed is not None else None
-            if not quoted or data is None:
+            # NUL characters, as in damaged UTF-16, would hide secrets from the search.
+            if not quoted or data is None or "\0" in (text := decode_text(data).text):
                 yield identity, source
                 continue
-            text = decode_text(data).text
             if identity in self._secrets:
                 spans = _prepare(data).spans if self._secrets[identity] else []
             else:

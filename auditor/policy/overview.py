@@ -1,5 +1,4 @@
-"""The parts of a report that depend only on the evidence, so that another process can derive them during the
-evaluation."""
+"""The parts of a report that depend only on the evidence."""
 
 from collections.abc import Mapping
 

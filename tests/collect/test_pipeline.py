@@ -170,7 +170,7 @@ def _create_services(folder, count):
 def test_memory_grows_by_about_the_size_of_the_evidence(tmp_path, monkeypatch):
     """Collecting, judging and writing the report of more services takes about as much memory for each as the bytes of
     its evidence. Facts as objects would take several times as much."""
-    monkeypatch.setattr("auditor.readers.text.memo._Cache.has_room", lambda *_: False)  # the cache has its own limit
+    monkeypatch.setattr("auditor.readers.text.memo._add_if_small", lambda *_: None)  # the cache has its own limit
     monkeypatch.setattr("auditor.collect.runner.PLAIN_JOBS", 512 * 1024)  # 30 services do not reach the default limit
 
     def cost(count):

@@ -21,5 +21,5 @@ def test_each_of_many_files_has_its_commit_behind_many_other_commits(tmp_path, m
     monkeypatch.setattr(blame, "Memo", lambda memo=blame.Memo: memo(10_000))
     with closing(blame.Blame(tmp_path)) as history:
         assert [history.find(file, bytes, b"old", b"new").title for file in files] == files
-        assert sum(len(entry.result) for (entry,) in history._trees._entries.values()) < 400
+        assert sum(len(entry.result) for (entry,), _ in history._trees._cache.values()) < 400
         assert len(history._values) < 80

@@ -93,7 +93,7 @@ def test_jobs_reaches_collecting_and_evaluating(auditor, monkeypatch):
     monkeypatch.setattr(Workers, "jobs_for", lambda workers, _, size: seen.add((workers.jobs, size)) or 1)
     auditor("audit", "--jobs=7", auditing.FIXTURES / "base/rollouts")
     assert {jobs for jobs, _ in seen} == {7}
-    assert len(seen) == 3, "collecting, evaluating, and copies of the main process"
+    assert len(seen) == 2, "collecting and evaluating"
 
 
 @pytest.mark.parametrize(

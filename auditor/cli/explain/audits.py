@@ -23,8 +23,6 @@ lazy from auditor.api.projects import load_policies, load_project, policy_folder
 lazy from auditor.api.store import lookup
 lazy from auditor.policy.library import aliases
 
-# The functions import the collectors, the engine and the run store themselves, because a recent audit needs none of them.
-
 
 class Audit(NamedTuple):
     """A new, recent or saved audit."""

@@ -15,7 +15,7 @@ class Decoded(NamedTuple):
 
     text: str
     encoding: str
-    """`utf_16`, or one of `UTF_8` and `CODE_PAGES`. It also writes the byte order mark, if the file has one."""
+    """`utf_16`, or one of `UTF_8` and `CODE_PAGES`. Encoding a text with this name restores the byte order mark."""
 
 
 def decode_text(data: bytes) -> Decoded:

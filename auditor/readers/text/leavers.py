@@ -9,8 +9,8 @@ from datetime import date, timedelta
 from typing import NamedTuple
 
 from auditor.model.configuration import LeaversFile
-from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.text_cache import cache_by_arguments
+from auditor.readers.text.yaml import TextError, decode_own_file
 from auditor.words import clip, plural
 
 MOST_TITLE_ROWS = 20
@@ -66,7 +66,10 @@ def read_leavers(data: bytes, file: LeaversFile) -> tuple[list[Row], list[Proble
     """Return the rows that were understood, and the problems of the others."""
     if data.startswith((b"PK\x03\x04", b"\xd0\xcf\x11\xe0")):
         return [], [(1, "the file is a workbook", "Save the sheet as CSV.")]
-    text = decode_text(data).text
+    try:
+        text = decode_own_file(data)
+    except TextError as error:
+        return [], [(error.line, "the file mixes two encodings", "Save it as CSV UTF-8.")]
     if "\0" in text[:2]:
         return [], [(1, "the file seems to be UTF-16 without a byte order mark", "Save it as CSV UTF-8.")]
     table = _find_table(text, file)

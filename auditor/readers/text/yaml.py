@@ -181,6 +181,15 @@ def decode_utf8(data: bytes) -> str:
     return text
 
 
+def decode_own_file(data: bytes) -> str:
+    """Decode a file that only `auditor` reads. Raises TextError if it mixes encodings, as after `Add-Content` in
+    PowerShell, because no encoding would then give the right letters."""
+    text, encoding = decode_text(data)
+    if encoding in CODE_PAGES and ("\0" in text or not data.decode(errors="ignore").isascii()):
+        raise describe_invalid_byte(data)
+    return text
+
+
 def describe_invalid_byte(data: bytes) -> EncodingError:
     """Return the error for a file that is not UTF-8, with the position of its first invalid byte."""
     valid = re.split("[\udc80-\udcff]", data.decode(errors="surrogateescape"), maxsplit=1)[0].encode()

@@ -4,6 +4,8 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
+from auditor import evidence
+from auditor.errors import ConfigurationError
 from auditor.model.configuration import LeaversFile
 from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.leavers import read_leavers
@@ -44,19 +46,46 @@ def test_a_configuration_from_windows_is_read(tmp_path, encoding):
     assert auditing.project(tmp_path).configuration.scope.production.environments == ["Prüfung"]
 
 
+@pytest.mark.parametrize("start", ["# Prüfung\n".encode(), "# a\n".encode("utf_8_sig"), "# a\n".encode("utf_16")])
+def test_a_file_that_mixes_encodings_is_refused(tmp_path, start):
+    """PowerShell 5 appends Windows-1252 to a file in any encoding."""
+    data = start + "# Zoë!\n".encode("cp1252")
+    (tmp_path / "auditor.yaml").write_bytes(data)
+    with pytest.raises(ConfigurationError, match=r"auditor\.yaml:\d:\d: invalid YAML: not UTF-8"):
+        auditing.project(tmp_path)
+    rows, [(_, cause, _)] = read_leavers(data, LeaversFile(path="leavers.csv"))
+    assert (rows, cause) == ([], "the file mixes two encodings")
+
+
+def collect_job(folder, command, name, data):
+    """Return the evidence of a job that runs a command beside one file."""
+    (folder / ".github/workflows").mkdir(parents=True)
+    steps = f"[{{uses: actions/checkout@v5}}, {{run: {command}}}]"
+    job = "runs-on: x, env: {KEY: '${{ secrets.PROD_KUBECONFIG }}'}"
+    (folder / ".github/workflows/ci.yml").write_text(f"on: push\njobs: {{a: {{{job}, steps: {steps}}}}}\n")
+    (folder / "auditor.yaml").write_text("organization: my-org\nsources: {github_actions: {}}\n")
+    (folder / name).write_bytes(data)
+    return auditing.collect(folder)
+
+
+@pytest.mark.parametrize("encoding", ["utf_8_sig", "cp1252"])
 @pytest.mark.parametrize(
     ("command", "name", "text"),
     [
-        ("make go", "Makefile", "go:\n\t%s\n"),
-        ("npm run go", "package.json", '{"scripts": {"go": "%s"}}'),
-        ("pwsh go.ps1", "go.ps1", "%s\n"),
+        ("make go", "Makefile", "go:\r\n\t%s\r\n# Zoë\r\n"),
+        ("npm run go", "package.json", '{"scripts": {"go": "%s"}, "author": "Zoë"}'),
+        ("pwsh go.ps1", "go.ps1", "%s\r\n# Zoë\r\n"),
     ],
 )
-def test_a_byte_order_mark_hides_no_deployment(tmp_path, command, name, text):
-    (tmp_path / ".github/workflows").mkdir(parents=True)
-    steps = f"[{{uses: actions/checkout@v5}}, {{run: {command}}}]"
-    (tmp_path / ".github/workflows/ci.yml").write_text(f"on: push\njobs: {{a: {{runs-on: x, steps: {steps}}}}}\n")
-    (tmp_path / "auditor.yaml").write_text("organization: my-org\nsources: {github_actions: {}}\n")
-    (tmp_path / name).write_text(text % "kubectl apply -n production -f web.yaml", "utf_8_sig", newline="\r\n")
-    [job] = auditing.collect(tmp_path).job.values()
+def test_an_encoding_hides_no_deployment(tmp_path, command, name, text, encoding):
+    data = (text % "kubectl apply -n production -f web.yaml").encode(encoding)
+    [job] = collect_job(tmp_path, command, name, data).job.values()
     assert [touch.tool for touch in job.touches] == ["kubectl"]
+
+
+@pytest.mark.parametrize(("start", "encoding"), [(b"", "utf-16"), (b"echo start\n", "utf-16-le")])
+@pytest.mark.parametrize(("command", "name"), [("bash go.sh", "go.sh"), ("make", "Makefile")])
+def test_a_script_with_utf16_is_a_gap_that_quotes_nothing(tmp_path, command, name, start, encoding):
+    found = collect_job(tmp_path, command, name, start + "export DB_PASSWORD=Zq8vK2mXw9Lp4Rt7Yb3N\n".encode(encoding))
+    assert any("UTF-16" in gap.reason for gap in found.gaps)
+    assert b"u0000" not in evidence.encode(found)

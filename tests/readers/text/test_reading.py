@@ -36,6 +36,11 @@ def test_a_file_of_lines_is_cut_at_line_feeds(tmp_path):
     }
 
 
+def test_damaged_utf16_is_not_quoted(tmp_path):
+    """With a NUL character after each letter, a password would not be recognized."""
+    assert quoted(tmp_path, "x.sql", "DB_PASSWORD=Tr0ub4dor-3xK\n".encode("utf-16") + b"\n", 1) == {}
+
+
 def test_sql_is_cut_as_servers_cut_it(tmp_path):
     """A lone carriage return ends a comment, and what follows is the next line."""
     assert quoted(tmp_path, "1.sql", b"-- tidy up\rDROP TABLE a;\r\n", 2) == {"1": "-- tidy up", "2": "DROP TABLE a;"}

@@ -15,7 +15,7 @@ from auditor.model.place import At
 from auditor.readers.folders import walk_names
 from auditor.readers.shell.state import Script
 from auditor.readers.text.document import Document
-from auditor.readers.text.encoding import UTF_8, decode_text
+from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.files import PRUNED, Unreadable
 from auditor.readers.text.recent_results import Memo
 from auditor.readers.text.unchanged_folder import ListedFile
@@ -28,6 +28,7 @@ _COMPOSE_FILE = re.compile(r"compose.*\.y.*ml$")
 
 MAX_SETTINGS = 512 * 1024
 MAX_SCRIPT = 256 * 1024
+_SAVE_AS_UTF_8 = "Save the file as UTF-8."
 MAX_LISTED = 2000
 MANIFESTS = _LISTS.words("dependency_files")
 
@@ -222,7 +223,7 @@ class Workspace(Struct):
         """Return a file of a task runner, such as `package.json`, None if it does not exist. Raises Unreadable."""
         document = self.document(name)
         if document is not None and name not in self._task_files:
-            self._task_files[name] = Script(decode_text(document.data).text, _FileLines(document.source))
+            self._task_files[name] = _create_script(decode_text(document.data).text, document, name)
         return self._task_files.get(name)
 
     def script(self, name: str) -> Script | None:
@@ -256,12 +257,22 @@ class Workspace(Struct):
 
 def parse_script(document: Document, path: str) -> Script | None:
     """Return a shell script or Makefile, None for a file in another language. Raises Unreadable."""
-    if path.endswith((".mk", "akefile")):
-        text, encoding = decode_text(document.data)
-        if encoding not in UTF_8:
-            raise Unreadable(f"{path} is not UTF-8 text")
-        return Script(text, _FileLines(document.source))
-    # The byte order mark of a script stays, because it turns off the line `#!` with its options.
+    text, encoding = decode_text(document.data)
     first = document.data[:200].split(b"\n", 1)[0]
+    is_makefile = path.endswith((".mk", "akefile"))
     is_shell = b"sh" in first if first.startswith(b"#!") else path.endswith((".sh", ".bash"))
-    return Script(document.data.decode("utf-8", "replace"), _FileLines(document.source)) if is_shell else None
+    if not (is_makefile or is_shell):
+        return None
+    if encoding == "utf_16":
+        raise Unreadable(f"{path} is UTF-16, which shells and `make` cannot run", _SAVE_AS_UTF_8)
+    # A shell keeps the byte order mark, which turns off the line `#!` with its options.
+    return _create_script(text if is_makefile else document.data.decode("utf-8", "replace"), document, path)
+
+
+def _create_script(text: str, document: Document, path: str) -> Script:
+    """Raises Unreadable for NUL characters. Messages quote commands, and these characters would hide their secrets from
+    the search."""
+    if "\0" in text:
+        line = text.count("\n", 0, text.index("\0")) + 1
+        raise Unreadable(f"{path}:{line} contains UTF-16 or binary data", _SAVE_AS_UTF_8)
+    return Script(text, _FileLines(document.source))

@@ -36,7 +36,6 @@ from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import UNHELD, Holding, ServicePaths
 from auditor.collect.resolve.services.triggers import ON_PUSH, describe_trigger
-from auditor.evidence.compressed import candidates
 from auditor.model import earlier_messages
 from auditor.model.facts import pipelines
 from auditor.model.facts.actions import ProductionImage
@@ -70,11 +69,6 @@ class PathFinder:
         self._unread_manifests = self._gitops.unread if self._has_gitops else {}
         self._machines = Machines(audit, self.accounts, self._handovers)
         self._outsiders = OutsiderCredentials(audit, self._handovers, self._machines)
-        # Copies of this process would each import the modules of a product again.
-        if any(candidates(audit.facts["pipeline"], "product", "gocdnext")):
-            _ = self._gocdnext
-        if any(candidates(audit.facts["pipeline"], "product", "GitHub Actions")):
-            _ = self._workflows
 
     @cached_property
     def _gitops(self) -> gitops.GitOps:
