@@ -1,6 +1,5 @@
 """Turn the bytes of a file into text, as editors, Excel and PowerShell save it."""
 
-import math
 from typing import NamedTuple
 
 from charset_normalizer import from_bytes
@@ -8,6 +7,7 @@ from charset_normalizer import from_bytes
 UTF_8 = ("utf_8", "utf_8_sig")
 CODE_PAGES = ("cp1252", "latin_1")
 """The encodings of files that are not Unicode. Windows-1252 lacks five bytes, and Latin-1 accepts all."""
+_ENCODINGS = ["utf_8", "utf_16", *CODE_PAGES]
 
 
 class Decoded(NamedTuple):
@@ -20,15 +20,8 @@ class Decoded(NamedTuple):
 
 def decode_text(data: bytes) -> Decoded:
     """Decode UTF-16 with a byte order mark, UTF-8, or otherwise a code page. Any bytes give a text."""
-    # A sample of one character turns the statistics off, which take valid UTF-8 such as `a: ✓` for Windows-1252.
-    match = from_bytes(
-        data,
-        cp_isolation=["utf_8", "utf_16", *CODE_PAGES],
-        steps=1,
-        chunk_size=1,
-        threshold=math.inf,
-        preemptive_behaviour=False,
-    )[0]
+    # An empty sample turns the statistics off, which take valid UTF-8 such as `a: ✓` for Windows-1252.
+    match = from_bytes(data, steps=1, chunk_size=0, cp_isolation=_ENCODINGS, preemptive_behaviour=False)[0]
     return Decoded(str(match), "utf_8_sig" if match.bom and match.encoding == "utf_8" else match.encoding)
 
 
