@@ -103,13 +103,13 @@ def test_process_wide_caches_have_a_limit_in_bytes():
 
 
 def is_lazy_load(graph, importer, imported):
-    """Return whether the `__init__.py` of a package imports one of its modules only inside functions."""
+    """Return whether the `__init__.py` of a package imports one of its modules only lazily or inside functions."""
     if not imported.startswith(f"{importer}."):
         return False
     tree = ast.parse((ROOT / importer.replace(".", "/") / "__init__.py").read_text(encoding="utf-8"))
-    functions = [node for node in ast.walk(tree) if isinstance(node, ast.FunctionDef)]
+    delayed = [node for node in ast.walk(tree) if isinstance(node, ast.FunctionDef) or getattr(node, "is_lazy", 0)]
     return all(
-        any(function.lineno <= detail["line_number"] <= function.end_lineno for function in functions)
+        any(node.lineno <= detail["line_number"] <= node.end_lineno for node in delayed)
         for detail in graph.get_import_details(importer=importer, imported=imported)
     )
 
