@@ -35,7 +35,7 @@ durations: ## record the durations by which tests are selected; TESTS=PATH limit
 	record=$$(mktemp -d) && $(BIN)/pytest -n auto --record=$$record --groups=core $(TESTS) \
 	  && $(BIN)/python -m tests.plugins.durations tests/durations.txt $$record && rm -r $$record
 
-coverage:  ## show which lines the short tests reach (takes four times as long)
+coverage:  ## show which lines the short tests reach
 	$(BIN)/coverage erase
 	$(BIN)/coverage run -m pytest -n auto --groups=short
 	@$(BIN)/coverage combine -q

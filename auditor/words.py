@@ -65,7 +65,10 @@ def shorten_lines(lines: Sequence[str], most: int = 5, *, total: int = 0) -> lis
 def find_common_prefix(texts: Sequence[str]) -> str:
     """Return the longest text with which all texts begin."""
     first, last = min(texts, default=""), max(texts, default="")  # all other texts sort between these two
-    return first[: next((index for index, (a, b) in enumerate(zip(first, last, strict=False)) if a != b), len(first))]
+    for index, character in enumerate(first):
+        if character != last[index]:
+            return first[:index]
+    return first
 
 
 def shorten(text: str, limit: int, *, keep_space: bool = False) -> str:

@@ -22,7 +22,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 EXTRAS = ("dask", "helm", "keyless", "kubernetes", "store")
-EMPTY_EXTRAS = ("timestamp",)  # the manual of 1.3.0 lists it
+EMPTY_EXTRAS = ("timestamp",)  # accepted, but it installs nothing
 CONFIGURATIONS = ("auditor.yaml", "auditor.yml")
 BUCKET = r"\b(s3|gs|az)://"
 SETTINGS = {

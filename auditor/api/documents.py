@@ -15,7 +15,7 @@ from auditor.model.control import SEVERITIES
 from auditor.model.evidence import Evidence
 from auditor.model.report import ImportedRun, Report
 from auditor.readers.text import files
-from auditor.readers.text.encoding import as_utf8
+from auditor.readers.text.encoding import as_utf8, mixes_encodings
 lazy import auditor.reports.json as json_format
 lazy from auditor.analysis.readiness import matches_results
 lazy from auditor.policy import verdict
@@ -107,6 +107,8 @@ def read_document(path: Path, limit: int = MAX_DOCUMENT) -> bytes:
             data = files.read(path, limit=limit)
         except files.Unreadable as error:
             raise EvidenceError(error.reason, error.hint or "Check the path.") from None
+    if data.startswith(b"{") and mixes_encodings(data):
+        raise EvidenceError("the file mixes two encodings", "Download or create it again.")
     data = as_utf8(data)
     if data.startswith(b"{") and not data[-1024:].rstrip().endswith(b"}"):
         raise EvidenceError("the file is incomplete: its end is missing", "Download or create it again.")

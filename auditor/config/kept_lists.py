@@ -10,7 +10,7 @@ import yaml
 
 from auditor.config.editing import load_values
 from auditor.errors import ConfigurationError
-from auditor.readers.text.encoding import decode_text
+from auditor.readers.text.encoding import decode_text, mixes_encodings
 
 KEYS = ("waivers", "confirmations")
 
@@ -21,6 +21,8 @@ def keep_lists(path: Path, old: bytes, new: str) -> tuple[str, list[str]]:
 
     Raises ConfigurationError unless the lists keep their values.
     """
+    if mixes_encodings(old):
+        raise ConfigurationError(f"{path}: the file mixes two encodings, so it was not changed", "Save it as UTF-8.")
     text = re.sub(r"\r\n?", "\n", decode_text(old).text)
     values, blocks = _load_mapping(text), dict(_find_blocks(text))
     if values is None and not re.search(rf"^[^#\n]*\b(?:{'|'.join(KEYS)})[\"' ]*:", text, re.MULTILINE):

@@ -14,6 +14,12 @@ def test_a_document_that_powershell_saved_is_read(tmp_path, encoding):
     assert read_document(tmp_path / "report.json") == TEXT.encode()
 
 
+def test_a_document_in_two_encodings_is_refused(tmp_path):
+    (tmp_path / "report.json").write_bytes(TEXT.encode().replace(b"ller", b"ll\xe9r"))
+    with pytest.raises(EvidenceError, match="mixes two encodings"):
+        read_document(tmp_path / "report.json")
+
+
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-16"])
 def test_a_truncated_document_is_named_as_such(tmp_path, encoding):
     (tmp_path / "report.json").write_text(TEXT[:-3], encoding)

@@ -35,6 +35,11 @@ def test_lists_keep_their_comments(old, kept):
         assert keep(old.replace("\n", newline).encode(encoding)) == HEAD + HINT * (HINT not in kept) + kept
 
 
+def test_lists_in_two_encodings_are_not_copied_with_wrong_letters():
+    with pytest.raises(ConfigurationError, match="mixes two encodings"):
+        keep("waivers:\n- a: Zoë\n".encode() + "# Müller\n".encode("cp1252"))
+
+
 def test_lists_in_a_code_page_keep_their_letters():
     assert keep("waivers:\n- a: Zoë\n".encode("cp1252")).endswith("- a: Zoë\n")
 

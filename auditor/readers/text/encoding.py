@@ -25,6 +25,13 @@ def decode_text(data: bytes) -> Decoded:
     return Decoded(str(match), "utf_8_sig" if match.bom and match.encoding == "utf_8" else match.encoding)
 
 
+def mixes_encodings(data: bytes) -> bool:
+    """Return whether a file has both Unicode and bytes of a code page, as after `Add-Content` in PowerShell 5. No
+    encoding then gives the right letters."""
+    text, encoding = decode_text(data)
+    return encoding in CODE_PAGES and ("\0" in text or not data.decode(errors="ignore").isascii())
+
+
 def as_utf8(data: bytes) -> bytes:
     """Return the content of a file as UTF-8 without a byte order mark."""
     text, encoding = decode_text(data)

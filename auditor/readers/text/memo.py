@@ -34,6 +34,7 @@ def keep(key: tuple[Hashable, ...], result: object, size: int) -> None:
     """Keep a result of `size` bytes for `take`. It can exceed the limit, because computing it again would need the same
     memory."""
     if (cache := _active.get()) is not None:
+        # A larger result counts as half of the limit, so that it does not displace all others.
         cache[key] = result, min(size, int(cache.maxsize) // 2)
 
 

@@ -14,7 +14,7 @@ import yaml
 from yaml import AliasEvent, ScalarEvent
 
 from auditor.readers.text import memo, scalars, yaml_mistakes
-from auditor.readers.text.encoding import CODE_PAGES, decode_text
+from auditor.readers.text.encoding import CODE_PAGES, decode_text, mixes_encodings
 from auditor.readers.text.json_escapes import replace_surrogates
 
 try:
@@ -182,12 +182,10 @@ def decode_utf8(data: bytes) -> str:
 
 
 def decode_own_file(data: bytes) -> str:
-    """Decode a file that only `auditor` reads. Raises TextError if it mixes encodings, as after `Add-Content` in
-    PowerShell, because no encoding would then give the right letters."""
-    text, encoding = decode_text(data)
-    if encoding in CODE_PAGES and ("\0" in text or not data.decode(errors="ignore").isascii()):
+    """Decode a file that only `auditor` reads. Raises TextError if it mixes encodings."""
+    if mixes_encodings(data):
         raise describe_invalid_byte(data)
-    return text
+    return decode_text(data).text
 
 
 def describe_invalid_byte(data: bytes) -> EncodingError:

@@ -28,6 +28,7 @@ _TEMPLATE = re.compile(r"""^(?:[^'"#]|"[^"]*"|'[^']*')*?(\{\{)""")
 _BRACKETS = re.compile(r"""[^\s\[\]{},:'"#]{1,99}(\[)[^\s\[\]{},:'"#]{0,99}\]""")
 _INVISIBLE_CHARACTER = re.compile(f"[{_INVISIBLE}]")
 _FORBIDDEN = re.compile("[\0-\x08\x0b\x0c\x0e-\x1f\x7f-\x84\x86-\x9f\ud800-\udfff\ufffe\uffff]")
+"""The characters that YAML forbids. A negated class of the permitted ones compiles much more slowly."""
 
 
 def describe_character(symbol: str) -> str:

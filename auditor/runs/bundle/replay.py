@@ -353,5 +353,6 @@ def _has_other_hash(path: Path, evidence: Evidence) -> bool:
     the stored copy."""
     data = path.read_bytes()
     text = decode_text(data).text  # the copy is UTF-8, also if the original was not
-    originals = [data, *(text.encode(encoding, "replace") for encoding in ("utf_16", *CODE_PAGES))]
+    originals = [data, *(text.encode(encoding, "replace") for encoding in CODE_PAGES)]
+    originals += [f"\ufeff{text}".encode(encoding) for encoding in ("utf_16_le", "utf_16_be")]
     return MARK not in text and evidence.configuration.sha256 not in map(hash_content, originals)

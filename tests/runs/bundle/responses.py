@@ -24,7 +24,8 @@ def collect_base(base="github", encoding="utf-8"):
     """Return the evidence, report, configuration and responses of a base."""
     with tempfile.TemporaryDirectory() as folder:
         here = auditing.lay(auditing.FIXTURES / "base" / base, None, Path(folder) / "here")
-        (here / config.NAME).write_text((here / config.NAME).read_text(), encoding)
+        mark = "\ufeff" if encoding.startswith("utf-16") else ""
+        (here / config.NAME).write_text(mark + (here / config.NAME).read_text(), encoding)
         configuration = config.load(here / config.NAME)
         answers = msgspec.structs.replace(answering.recorded(here) or ResponseStore(here / ".answers"), used={})
         result = collect(configuration, auditing.library(), as_of=auditing.AS_OF, answers=answers)

@@ -159,8 +159,9 @@ def test_runs_without_recorded_data_are_not_proven(said, reason, tmp_path):
     assert any(reason in text for text in result.details), result.details
 
 
-def test_a_configuration_in_utf16_is_proven(tmp_path):
-    assert compare(save_run(tmp_path, encoding="utf-16")).state == "proven"
+@pytest.mark.parametrize("encoding", ["utf-16-le", "utf-16-be"])
+def test_a_configuration_in_utf16_is_proven(tmp_path, encoding):
+    assert compare(save_run(tmp_path, encoding=encoding)).state == "proven"
 
 
 def test_changed_configuration_is_detected(tmp_path):
@@ -194,8 +195,9 @@ def test_replay_has_a_time_limit(tmp_path, monkeypatch):
 
 
 def test_crash_is_not_reported_as_a_timeout(tmp_path, monkeypatch):
+    store = save_run(tmp_path)  # the audit needs the real executable
     monkeypatch.setattr(compare_replay.sys, "executable", str(tmp_path / "missing"))
-    assert "cannot start the program" in compare(save_run(tmp_path)).details[0]
+    assert "cannot start the program" in compare(store).details[0]
 
 
 OUTSIDE = """\

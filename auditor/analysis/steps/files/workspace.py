@@ -270,8 +270,8 @@ def parse_script(document: Document, path: str) -> Script | None:
 
 
 def _create_script(text: str, document: Document, path: str) -> Script:
-    """Raises Unreadable for NUL characters. Messages quote commands, and these characters would hide their secrets from
-    the search."""
+    """Return the script of a file. Raises Unreadable for NUL characters, which would prevent the redaction of secrets
+    in messages that quote its commands."""
     if "\0" in text:
         line = text.count("\n", 0, text.index("\0")) + 1
         raise Unreadable(f"{path}:{line} contains UTF-16 or binary data", _SAVE_AS_UTF_8)

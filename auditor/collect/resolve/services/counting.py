@@ -60,7 +60,7 @@ def _count_services(audit: Audit) -> Iterator[_Item]:
     access, effects, outages = AccessFacts(audit, people), Effects(audit), ServiceOutages(audit)
     items = [
         item
-        for name in list(found)
+        for name in list(found)  # `pop` frees the paths of each counted service
         for item in _count_service(audit, people, found.pop(name), access, effects, outages)
     ]
     holders = {item[0]: item[1] for item in items if isinstance(item, tuple) and isinstance(item[1], ServiceAccess)}
