@@ -84,3 +84,9 @@ def clip(text: str, limit: int = MAX_QUOTED) -> str:
     part = text[:limit]
     is_open = len(text) > limit and part.rfind("${{") > part.rfind("}}")
     return part.rstrip(" .}") + " ... }}" if is_open else part
+
+
+def list_quoted(text: str) -> tuple[str, ...]:
+    """Return the code that a text quotes in backticks. With an unpaired backtick, return all that follows the first."""
+    parts = text.split("`")
+    return tuple(parts[1::2] if len(parts) % 2 else parts[1:])

@@ -2,7 +2,7 @@
 
 import functools
 from collections.abc import Mapping
-from typing import Any, Self
+from typing import Any, Literal, Self
 
 import msgspec
 
@@ -42,14 +42,16 @@ from auditor.model.record import Fact, Record
 SCHEMA_VERSION = "1"
 
 
-PRODUCTION_JOB = "production job "  # frozen
-"""Start of `Assumed.what` for a job that is assumed to change production, before its ID."""
-ASSUMED_DEPLOYMENT = "deployment in "  # frozen
-"""The same for a job in which an unknown step is assumed to deploy."""
-UNLISTED_JOBS = "unlisted jobs of "  # frozen
-"""Start of `Assumed.what` for the jobs that an entry of `services` does not list, before the repository."""
-DECLARED_EFFECT = "effect of "  # frozen
-"""Start of `Assumed.what` for a step whose effect a user has described, before its name."""
+PRODUCTION_JOB = "job.production"
+"""Code of the assumption that a job changes production. The subject of each code that starts with `job.` is a job."""
+ASSUMED_DEPLOYMENT = "job.deployment"
+"""Code of the assumption that an unknown step of a job deploys."""
+UNLISTED_JOBS = "service.unlisted-jobs"
+"""Code of the assumption about the jobs that an entry of `services` does not list. The subject is the repository."""
+DECLARED_EFFECT = "tool.effect"
+"""Code of the assumption that a step has the effect that a user has described. The subject is its name."""
+ASSUMED_SETTING = "setting.missing"
+"""Code of an assumed value for a key of `auditor.yaml`. The subject is the key, such as `scope.production.images`."""
 
 
 def declare_job(identity: str, key: str, *others: str) -> str:
@@ -62,16 +64,24 @@ def declare_job(identity: str, key: str, *others: str) -> str:
 class Assumed(Record, frozen=True, kw_only=True):
     """An assumption that `auditor` made because a setting is missing."""
 
+    code: str = ""
+    """Stable name of the assumption, such as `migrations.released-branch`."""
+    subject: str = ""
+    """What it is about, such as a job or a repository. With the code, it gives the ID of the question."""
+    values: tuple[str, ...] = ()
+    """The names and refs that `value` quotes. A confirmation lapses if they change."""
     what: str
-    """Setting or topic of the assumption. The ID of its question is derived from it, so it stays the same in all versions."""
+    """Setting or topic of the assumption, in words that can change in each version."""
     value: str
     """Assumed value."""
     line: str
-    """Line that sets the value in `auditor.yaml`."""
+    """Line that sets the value in `auditor.yaml`, or an instruction."""
+    line_type: Literal["declaration", "edit"] = "declaration"
+    """`declaration`: `line` ends with text for `auditor.yaml`; `edit`: it is only an instruction."""
     older: int = 0
     """Number of changes that are therefore not evaluated, because they were made before the audit period."""
     topic: Topic | msgspec.UnsetType = msgspec.UNSET
-    """Question that the assumption belongs to. Missing if `what` identifies it, and `value` has only names and numbers."""
+    """Question that the assumption belongs to. Missing if `code` and `subject` identify it."""
 
 
 class Unsupported(Record, frozen=True, kw_only=True):

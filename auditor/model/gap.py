@@ -5,7 +5,7 @@ from typing import Any, Literal
 from msgspec import UNSET, UnsetType
 
 from auditor.model.place import At
-from auditor.model.question import Topic
+from auditor.model.question import AnswerType, Topic
 from auditor.model.record import Record
 
 
@@ -17,13 +17,19 @@ class Gap(Record, frozen=True, kw_only=True):
     path: str
     """ID of the fact. If facts may be missing completely, the ID of their folder, repository or cluster."""
     reason: str
-    """Reason, as a sentence."""
+    """Reason, as a sentence. Its words can change in each version."""
+    code: str = ""
+    """Stable name of the reason, such as `helm.missing-dependency`."""
+    values: tuple[str, ...] = ()
+    """The names and refs that the reason quotes. A confirmation lapses if they or the code change."""
     source: str = ""
     """ID of the source. Empty if there is none."""
     line: int = 0
     """Line in the source. 0 if unknown."""
     hint: str = ""
     """What to do about it, as an instruction. Empty if there is nothing to do."""
+    hint_type: AnswerType | UnsetType = UNSET
+    """What the hint needs, as in an answer. If it is missing, a file needs an edit, and a server a permission."""
     origin: Literal["file", "live", "history", "any"] = "file"
     """Evidence that is incomplete: configuration files, live systems, past activity, or any of them."""
     unsupported: bool = False
@@ -53,9 +59,9 @@ class Gap(Record, frozen=True, kw_only=True):
     """Question that the gap belongs to. Missing if `kind` and `path` identify it."""
 
 
-def gap_at(at: At, kind: str, path: str, reason: str, **fields: Any) -> Gap:
+def gap_at(at: At, kind: str, path: str, reason: str, *, code: str = "", **fields: Any) -> Gap:
     """Return a gap with the source and line of a location."""
-    return Gap(kind=kind, path=path, reason=reason, source=at.source, line=at.line, **fields)
+    return Gap(kind=kind, path=path, reason=reason, code=code, source=at.source, line=at.line, **fields)
 
 
 JOB_QUESTIONS = frozenset({"job.touches", "job.touches.namespace", "job.touches.production"})
