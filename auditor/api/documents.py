@@ -6,13 +6,14 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import msgspec
-from msgspec.structs import replace
 
 from auditor import evidence as documents
 from auditor.api.files import write_file
 from auditor.errors import EvidenceError
+from auditor.evidence.upgrade import read_format
 from auditor.model.control import SEVERITIES
 from auditor.model.evidence import Evidence
+from auditor.model.formats import FORMAT
 from auditor.model.report import ImportedRun, Report
 from auditor.readers.text import files
 from auditor.readers.text.encoding import as_utf8, mixes_encodings
@@ -73,21 +74,15 @@ def naming(name: str | Path, hint: str = "") -> Iterator[None]:
 def decode_report(data: bytes) -> Report:
     """Decode a JSON report and check its verdicts. Raises EvidenceError without the name of the file."""
     document = json_format.decode(data)
-    _check_verdicts(document)
+    if read_format(data) == FORMAT:  # an upgraded report keeps the verdicts that the rules of its time gave
+        _check_verdicts(document)
     return document
 
 
 def _check_verdicts(report: Report) -> None:
     """Raise EvidenceError if the exit code or the prerequisites do not match the results."""
     hint = "The file was edited or damaged. Create the report again."
-    expected = verdict.prerequisites(report.results, report.controls)
-    titles = {
-        name: prerequisite.title for name, prerequisite in report.prerequisites.items()
-    }  # they differ in reports of older versions
-    if report.prerequisites != {
-        name: replace(prerequisite, title=titles.get(name, prerequisite.title))
-        for name, prerequisite in expected.items()
-    }:
+    if report.prerequisites != verdict.prerequisites(report.results, report.controls, report.no_production):
         raise EvidenceError("the report is inconsistent: `prerequisites` does not match its results", hint)
     if not matches_results(report):
         raise EvidenceError("the report is inconsistent: `readiness` does not match its results", hint)

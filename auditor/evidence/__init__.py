@@ -15,8 +15,8 @@ from auditor.errors import EvidenceError
 from auditor.evidence import compressed
 from auditor.evidence.compressed import PackedRecords
 from auditor.evidence.consistency import inconsistencies
-from auditor.model.earlier_messages import upgrade_fact
-from auditor.model.evidence import KINDS, SCHEMA_VERSION, Evidence, Facts
+from auditor.evidence.upgrade import upgrade_json
+from auditor.model.evidence import KINDS, Evidence, Facts
 from auditor.model.place import Source
 from auditor.model.record import Fact
 
@@ -97,13 +97,7 @@ def file_sha256(evidence: Evidence, content_hash: str) -> str:
 def decode(data: bytes) -> Evidence:
     """Return the evidence from its JSON. Raises EvidenceError with the reason and the position."""
     try:
-        version = msgspec.json.decode(data, type=_VersionHeader).schema_version
-        if version != SCHEMA_VERSION:
-            raise EvidenceError(
-                f"schema_version is {version or 'missing'}, but this version of `auditor` supports only {SCHEMA_VERSION}",
-                "Collect the evidence again with this version.",
-            )
-        evidence = _decode_records(data)
+        evidence = decode_records(upgrade_json(data))
         if not _is_canonical(evidence, data):  # not as we write it: a key may stand twice, or be left out
             _check_fact_types(json.loads(data, object_pairs_hook=_unique_keys))
     except RecursionError:
@@ -115,10 +109,6 @@ def decode(data: bytes) -> Evidence:
     for failure in inconsistencies(evidence, is_stored=True):
         raise EvidenceError(failure)
     return evidence
-
-
-class _VersionHeader(msgspec.Struct):
-    schema_version: Any = None
 
 
 _Records = dict[str, msgspec.Raw]
@@ -136,7 +126,7 @@ _Opened = msgspec.defstruct(
 """Evidence whose many records are not decoded yet."""
 
 
-def _decode_records(data: bytes) -> Evidence:
+def decode_records(data: bytes) -> Evidence:
     """Decode the document record by record. If a record is invalid, decode everything at once, so that the error
     contains its position."""
     opened = msgspec.json.decode(data, type=_Opened)
@@ -158,7 +148,7 @@ def _pack(kind: type[Any], records: _Records) -> PackedRecords[Any]:
     decoder = msgspec.json.Decoder(kind)
     packed = PackedRecords(kind)
     for identity, record in records.items():
-        packed.add(identity, upgrade_fact(decoder.decode(record)))
+        packed.add(identity, decoder.decode(record))
     return packed
 
 
@@ -184,8 +174,7 @@ def _unique_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
 
 
 def _check_fact_types(document: dict[str, Any]) -> None:
-    """Check that the document contains each fact type that was read, even without facts. Older versions read and
-    wrote fewer types."""
+    """Check that the document contains each fact type that was read, even without facts."""
     readable = document.get("readable") or []
     missing = next((kind for kind in KINDS if kind not in document and kind in readable), None)
     if missing:

@@ -19,7 +19,6 @@ import msgspec
 
 from auditor import evidence as documents
 from auditor.evidence.compressed import PackedRecords, encode
-from auditor.model.earlier_messages import upgrade_fact, upgrade_report
 from auditor.model.evidence import KINDS, Evidence, Facts
 from auditor.model.gap import Gap
 from auditor.model.ids import container_finder
@@ -31,7 +30,7 @@ from auditor.model.run import Tree
 HEAD = ("as_of", "checkout", "evidence_sha256", "period")
 """Fields that differ in each run. They are stored in its record."""
 _OPTIONAL = ("fail_for", "regressions", "saved_as")
-"""Fields that are not stored if they are empty, so that release 1.1.0 can list the run in its history."""
+"""Fields that are not stored if they are empty."""
 AS_OF = "as_of"
 SMALL = 4096
 """Fields with fewer bytes are stored together."""
@@ -171,8 +170,7 @@ def _read_times(as_of: str) -> tuple[bytes, bytes]:
 
 
 def join_evidence(tree: Tree, head: Mapping[str, Any], read: Read) -> Evidence:
-    """Return the evidence that `divide` stored. Raises msgspec.ValidationError if another version stored it in a
-    different format."""
+    """Return the evidence that `divide` stored in the current format. Raises msgspec.ValidationError."""
     fields, parts = _read_parts(tree, head, read)
     maps: dict[str, PackedRecords[Any]] = {name: PackedRecords(kind) for name, kind in documents.PACKED.items()}
     live: dict[str, PackedRecords[Any]] = {}
@@ -186,7 +184,7 @@ def join_evidence(tree: Tree, head: Mapping[str, Any], read: Read) -> Evidence:
             facts = maps[name] if kind == name else live.setdefault(kind, PackedRecords(KINDS[kind]))
             record_type: Any = documents.PACKED[kind]
             for identity, record in msgspec.json.decode(records, type=dict[str, record_type]).items():
-                facts.add(identity, upgrade_fact(record))
+                facts.add(identity, record)
     evidence = msgspec.json.decode(encode(fields | {"sources": {}, "gaps": []}), type=Evidence)
     return msgspec.structs.replace(evidence, gaps=_restore_order(tree, "gaps", gaps), live=Facts(**live), **maps)
 
@@ -197,9 +195,6 @@ def join_report(tree: Tree, head: Mapping[str, Any], read: Read, beside: Report 
     `beside` is a report that is already in memory. Both share equal results, because these need most of the memory.
     """
     fields, parts = _read_parts(tree, head, read)
-    if COUNTS in fields:
-        counts = iter(msgspec.json.decode(fields.pop(COUNTS), type=list[int]))
-        fields["controls"] = _Raw(_COUNT.sub(lambda _: b"%s%d" % (_COUNT_KEY, next(counts)), bytes(fields["controls"])))
     sources: dict[str, SourceLine] = {}
     gaps_by_part: list[list[msgspec.Raw]] = []
     encoded_results: list[bytes] = []
@@ -208,14 +203,12 @@ def join_report(tree: Tree, head: Mapping[str, Any], read: Read, beside: Report 
         gaps_by_part.append(msgspec.json.decode(part.get("gaps", b"[]"), type=list[msgspec.Raw]))
         encoded_results.append(bytes(part.get("results", b"[]")))
     encoded_gaps = [bytes(gap) for gap in _restore_order(tree, "gaps", gaps_by_part)]
-    numbers = {hash_gap(gap): number for number, gap in enumerate(encoded_gaps)}  # as stored: fields can be new
     shared = {result.key: result for result in beside.results if result.container in tree.pieces} if beside else {}
     results_by_part = []
-    for data in encoded_results:
-        numbered = _GAP_HASH.sub(lambda match: f'"gap":{numbers[match[1].decode()]}'.encode(), data)
-        results = msgspec.json.decode(numbered, type=list[Result])
+    for data in _number_gaps(encoded_results, encoded_gaps):
+        results = msgspec.json.decode(data, type=list[Result])
         results_by_part.append([same if (same := shared.get(result.key)) == result else result for result in results])
-    report = upgrade_report(msgspec.json.decode(encode(fields | {"sources": {}}), type=Report))
+    report = msgspec.json.decode(encode(fields | {"sources": {}}), type=Report)
     return msgspec.structs.replace(
         report,
         sources=dict(sorted(sources.items())),
@@ -224,12 +217,41 @@ def join_report(tree: Tree, head: Mapping[str, Any], read: Read, beside: Report 
     )
 
 
+def join_json(tree: Tree, head: Mapping[str, Any], read: Read) -> dict[str, Any]:
+    """Return a document of any format as plain JSON, as `divide` stored it. Raises msgspec.MsgspecError."""
+    fields, parts = _read_parts(tree, head, read)
+    document: dict[str, Any] = msgspec.json.decode(encode(fields | {"sources": {}}))
+    lists: dict[str, list[bytes]] = {name: [] for name in _LISTS}
+    for part in parts:
+        for name, by_part in lists.items():
+            by_part.append(bytes(part.pop(name, b"[]")))
+        for name, records in part.items():
+            side = document.setdefault("live", {}) if name.startswith("live.") else document
+            side.setdefault(name.removeprefix("live."), {}).update(msgspec.json.decode(records))
+    gaps = _restore_order(tree, "gaps", [msgspec.json.decode(each, type=list[_Raw]) for each in lists["gaps"]])
+    document["gaps"] = list(map(msgspec.json.decode, gaps))
+    if "results" in tree.order:
+        results = map(msgspec.json.decode, _number_gaps(lists["results"], gaps))
+        document["results"] = _restore_order(tree, "results", list(results))
+    return document | {"sources": dict(sorted(document["sources"].items()))}
+
+
+def _number_gaps(results: Iterable[bytes], gaps: Sequence[bytes | _Raw]) -> Iterator[bytes]:
+    """Yield encoded results with the numbers of their gaps instead of the hashes."""
+    numbers = {hash_gap(gap): number for number, gap in enumerate(gaps)}
+    for data in results:
+        yield _GAP_HASH.sub(lambda match: f'"gap":{numbers[match[1].decode()]}'.encode(), data)
+
+
 def _read_parts(tree: Tree, head: Mapping[str, Any], read: Read) -> tuple[dict[str, Any], Iterator[_Records]]:
     """Return the fields that belong to no container, and the parts with the time of the run."""
     contents = iter(read([*tree.members.values(), *tree.pieces.values()]))
     fields: dict[str, Any] = dict(head)
     for name, content in zip(tree.members, contents):  # noqa: B905 - the remaining contents are the parts
         fields |= {name: _Raw(content)} if name else msgspec.json.decode(content, type=_Records)
+    if COUNTS in fields:
+        counts = iter(msgspec.json.decode(fields.pop(COUNTS), type=list[int]))
+        fields["controls"] = _Raw(_COUNT.sub(lambda _: b"%s%d" % (_COUNT_KEY, next(counts)), bytes(fields["controls"])))
     read_at, placeholder = _read_times(head["as_of"])
     return fields, (msgspec.json.decode(content.replace(placeholder, read_at), type=_Records) for content in contents)
 

@@ -8,10 +8,10 @@ from msgspec import UNSET, Meta, UnsetType
 
 from auditor.model.assessment import Sample
 from auditor.model.configuration import CompanyControl, ManagementResponse
+from auditor.model.formats import FORMAT
 from auditor.model.record import Record
 from auditor.model.register import RegisterSettings
 
-BUNDLE_VERSION = "1"
 VERIFICATION_VERSION = "1"
 
 State = Literal["proven", "not proven", "not checked", "wrong"]
@@ -22,7 +22,7 @@ support the check."""
 class Manifest(Record, frozen=True, kw_only=True):
     """`manifest.json`: the contents of the bundle, with the hash of each file."""
 
-    format: str = BUNDLE_VERSION
+    format: str = FORMAT
     """Version of this format."""
     tool: dict[str, str]
     """`name` and `version` of the program that wrote the bundle."""

@@ -33,14 +33,12 @@ from auditor.model.facts import (
 from auditor.model.facts import ci_server as servers
 from auditor.model.facts import repository as repositories
 from auditor.model.facts.readiness import ServiceMark
+from auditor.model.formats import FIRST_RELEASE, FORMAT
 from auditor.model.gap import Gap
 from auditor.model.ids import local_name, repository_of
 from auditor.model.place import Source
 from auditor.model.question import Topic
 from auditor.model.record import Fact, Record
-
-SCHEMA_VERSION = "1"
-
 
 PRODUCTION_JOB = "job.production"
 """Code of the assumption that a job changes production. The subject of each code that starts with `job.` is a job."""
@@ -230,8 +228,10 @@ class Facts(Record, frozen=True, kw_only=True):
 class Evidence(Facts, frozen=True, kw_only=True):
     """Facts and gaps, with the configuration and the sources that they come from."""
 
-    schema_version: str = SCHEMA_VERSION
+    schema_version: str = FORMAT
     """Version of this format."""
+    release: str = FIRST_RELEASE
+    """First release of `auditor` that reads this format."""
     as_of: str
     """Time of the audit (RFC 3339)."""
     period: Period | None = None

@@ -8,8 +8,8 @@ from typing import Literal
 from msgspec import UNSET, UnsetType
 
 from auditor.model.control import Process
+from auditor.model.formats import FORMAT
 from auditor.model.record import Record
-from auditor.model.run import STORE_VERSION
 
 READING_VERSION = "1"
 
@@ -361,7 +361,7 @@ class StoredReading(Record, frozen=True, kw_only=True):
     """A reading for the register of changes. Its record is never changed or removed. Its lists are divided into
     contents, each named by its SHA-256, so that readings share what has not changed."""
 
-    format: str = STORE_VERSION
+    format: str = FORMAT
     """Version of the store format."""
     number: int
     """Number of the reading."""

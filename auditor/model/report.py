@@ -28,6 +28,7 @@ from auditor.model.control import (
 from auditor.model.evidence import AUDIT_KINDS, Assumed, Checkout, Period, Unsupported, World
 from auditor.model.facts.hosting import BYPASS_DAYS
 from auditor.model.facts.services import AcceptedBypass, Service
+from auditor.model.formats import FORMAT
 from auditor.model.framework import Framework
 from auditor.model.gap import Gap
 from auditor.model.history import Past
@@ -39,9 +40,6 @@ from auditor.model.record import Record
 from auditor.model.regressions import Regressions
 from auditor.model.run import SavedAs
 from auditor.model.setting_change import GithubSetting
-
-REPORT_VERSION = "1"
-
 
 NOT_OBSERVED = "not seen in a running cluster"
 """End of the description of an image that only files refer to."""
@@ -492,7 +490,7 @@ class ProblemLine(Record, frozen=True, kw_only=True):
 class Report(Record, frozen=True, kw_only=True):
     """The results of an audit."""
 
-    schema_version: str = REPORT_VERSION
+    schema_version: str = FORMAT
     """Version of this format."""
     tool: dict[str, str]
     """Name and version of the program."""

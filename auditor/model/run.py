@@ -6,6 +6,7 @@ from msgspec import UNSET, UnsetType
 
 from auditor.model.configuration import Scope
 from auditor.model.control import Process
+from auditor.model.formats import FIRST_RELEASE, FORMAT
 from auditor.model.record import Record
 from auditor.model.regressions import Completeness
 
@@ -13,7 +14,6 @@ READINGS_FILE = "auditor-readings.jsonl"
 """The file next to `auditor.yaml` from which an audit imports readings for the register of changes."""
 RUNS_ARTIFACT = "audit-runs"
 """The artifact in which the generated workflow keeps a run store that is no bucket."""
-STORE_VERSION = "1"
 SAVE_HINT = "To save a run, start the scheduled job, or run `auditor audit --store` with a new folder."
 
 Timing = Literal["on time", "late", "early", "not recorded"]
@@ -24,8 +24,10 @@ recorded`: an export created the run, such as from an evidence file."""
 class StoreFile(Record, frozen=True, kw_only=True):
     """The file that identifies a folder or bucket as a run store."""
 
-    format: str = STORE_VERSION
-    """Version of the store format."""
+    format: str = FORMAT
+    """Format in which the store was created. Each run has its own."""
+    release: str = FIRST_RELEASE
+    """First release of `auditor` that reads this format."""
     organization: str
     """Name of the organization."""
 
@@ -91,8 +93,8 @@ class DeclaredProcesses(Record, frozen=True, kw_only=True):
 class Run(Record, frozen=True, kw_only=True):
     """A run. Its record is never changed or removed."""
 
-    format: str = STORE_VERSION
-    """Version of the store format."""
+    format: str = FORMAT
+    """Format of the record and of its documents."""
     number: int
     """Number of the run."""
     previous: str

@@ -1,7 +1,7 @@
 """Compare the report with the baseline: find out which existing findings are fixed, unchanged or worse."""
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING
 
 from msgspec import UNSET
@@ -25,7 +25,6 @@ from auditor.policy.selection import matches_any
 if TYPE_CHECKING:
     from auditor.model.evidence import Evidence
     from auditor.policy.library import Library
-    from auditor.releases import Step
 
 
 def with_current_ids(
@@ -36,7 +35,7 @@ def with_current_ids(
     from auditor.policy.former_subjects import FormerSubjects
     from auditor.policy.library import aliases
 
-    names, former = aliases(library.controls), FormerSubjects(evidence, library.lacks, marks)
+    names, former = aliases(library.controls), FormerSubjects(evidence, marks)
     return [replace(former.update_finding(entry), control=names.get(entry.control, entry.control)) for entry in entries]
 
 
@@ -102,9 +101,9 @@ def _as_result(entry: Known) -> Result:
     return Result(control=control, aspect=aspect, subject=subject, container="", status="fail", findings=findings)
 
 
-def with_baseline(report: Report, baseline: Iterable[Known], lacks: Collection[Step] = ()) -> Report:
+def with_baseline(report: Report, baseline: Iterable[Known]) -> Report:
     """Return the report with the state of each existing finding. Existing findings that are not worse do not affect the
-    exit code. `lacks`: the steps to skip."""
+    exit code."""
     results = {entry.key: entry for entry in report.results}
     lines, worse, outages = [], {}, ReportOutages(report)
     entries: dict[Key, list[Known]] = {}
@@ -113,9 +112,9 @@ def with_baseline(report: Report, baseline: Iterable[Known], lacks: Collection[S
     for key, variants in entries.items():
         entry = _combine_entries(variants, results.get(key), report)
         current = results.get(key)
-        if current is not None and "stable_ids" not in lacks:
+        if current is not None:
             entry = _with_current_deliveries(entry, current, report)
-        state = _state(entry, current, report, lacks)
+        state = _state(entry, current, report)
         state = "open" if state == "mended" and outages.may_hide(entry.control, entry.subject) else state
         if state == "worse" and current and (excess := _find_excess(entry, current)):
             worse[key] = _with_excess(current, excess)
@@ -172,7 +171,7 @@ def _combine_entries(variants: list[Known], current: Result | None, report: Repo
     return replace(combined, items=UNSET, count=UNSET, amount=UNSET)  # those of one variant do not describe all
 
 
-def _state(entry: Known, current: Result | None, report: Report, lacks: Collection[Step]) -> State:
+def _state(entry: Known, current: Result | None, report: Report) -> State:
     """Return the state of an existing finding. `current` is the current result for its resource, None if there is
     none."""
     if current is None:
@@ -190,7 +189,7 @@ def _state(entry: Known, current: Result | None, report: Report, lacks: Collecti
         return "worse" if _find_excess(entry, current) else "known"
     previous = _as_result(entry)
     new, fixed = changed_findings(previous, current)
-    change = compare_failures(previous, current, new, fixed, compares_lists="longer_lists" not in lacks)
+    change = compare_failures(previous, current, new, fixed)
     return "worse" if change == "worse" else "known"
 
 

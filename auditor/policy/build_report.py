@@ -27,7 +27,7 @@ def build_report(
 ) -> tuple[Report, Confirmations, TableOfServices]:
     """Return the report of the results so far, with the waivers, confirmations, baseline and table of services."""
     evaluation = run.conclude()
-    missing = None if "missing_production" in library.lacks else missing_production.find(evidence)
+    missing = missing_production.find(evidence)
     if missing is not None:
         evaluation, missing = missing_production.without_guesses(evaluation, missing, library.rules)
     assemble_report = partial(
@@ -41,10 +41,10 @@ def build_report(
         overview=overview,
     )
     report, declared = assemble_report(evaluation), evidence.configuration.confirmations or []
-    table = TableOfServices(report, evidence, library.lacks)
+    table = TableOfServices(report, evidence)
     report = table.add_questions(report)
-    spell = FormerSubjects(evidence, library.lacks).spell_question if declared else list
-    confirmations = Confirmations(declared, report, spell, evidence, library.lacks)
+    spell = FormerSubjects(evidence).spell_question if declared else list
+    confirmations = Confirmations(declared, report, spell, evidence)
     if declared:
         evaluation = run.evaluate_confirmations(evaluation, confirmations.list_facts())
         report = table.add_questions(assemble_report(evaluation))
@@ -53,7 +53,7 @@ def build_report(
         from auditor.policy.baseline import with_baseline, with_current_ids
 
         known = with_current_ids(evidence.known, evidence, library, run.former_marks)
-        report = with_baseline(report, known, library.lacks)
+        report = with_baseline(report, known)
     variants = assemble.list_variant_results(evidence, evaluation, report)
     # Without production, some passes are discarded.
     otherwise_passed = assemble.list_otherwise_passed(evaluation) if missing is None else set()

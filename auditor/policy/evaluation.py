@@ -97,10 +97,6 @@ def evaluate(
                 workers=workers,
                 on_confirmations=on_confirmations,
             )
-    if "empty_fields" in library.lacks:
-        from auditor.evidence.empty_fields import omit_empty_fields
-
-        evidence = omit_empty_fields(evidence)
     parameters = resolve(library.controls, evidence.configuration.controls.parameters)
     workers = workers or Workers()
     loaded.start(engine)  # the engine starts during these imports
@@ -120,10 +116,7 @@ def evaluate(
         library.controls,
         policies,
         parameters,
-        in_production=()
-        if "other_namespaces" in library.lacks
-        else controls_of_production(library.controls.values(), library.rules),
-        lacks=library.lacks,
+        in_production=controls_of_production(library.controls.values(), library.rules),
         timeout=timeout,
         jobs=jobs,
         progress=progress,

@@ -52,15 +52,14 @@ def changed_findings(previous: Result | None, current: Result | None) -> tuple[l
 
 
 def compare_failures(
-    previous: Result, current: Result, new: list[int], fixed: list[str], *, compares_lists: bool = True
+    previous: Result, current: Result, new: list[int], fixed: list[str]
 ) -> Literal["worse", "fails otherwise"] | None:
     """Compare two failed results of a resource. Return `worse`, `fails otherwise` if it has different findings, or None
-    if nothing got worse. `new` and `fixed` come from `changed_findings`. `compares_lists`: whether a longer list of
-    names counts.
+    if nothing got worse. `new` and `fixed` come from `changed_findings`.
 
     Messages decide what is worse only if a result lacks the fields.
     """
-    change = _compare_messages(previous, current, new, fixed, compares_lists)
+    change = _compare_messages(previous, current, new, fixed)
     if not (has_fields(previous.findings) and has_fields(current.findings)):
         return change
     if find_worsening(previous, current):
@@ -69,7 +68,7 @@ def compare_failures(
 
 
 def _compare_messages(
-    previous: Result, current: Result, new: list[int], fixed: list[str], compares_lists: bool
+    previous: Result, current: Result, new: list[int], fixed: list[str]
 ) -> Literal["worse", "fails otherwise"] | None:
     """Compare two failed results by their messages.
 
@@ -90,7 +89,7 @@ def _compare_messages(
         return "worse"
     before_sizes = _measure_lists(fixed)
     now_sizes = _measure_lists([current.findings[number].message for number in new])
-    if compares_lists and any(size > before_sizes.get(name, size) for name, size in now_sizes.items()):
+    if any(size > before_sizes.get(name, size) for name, size in now_sizes.items()):
         return "worse"
     return None if all(any(words < fixed for fixed in fixed_messages) for words in new_messages) else "fails otherwise"
 

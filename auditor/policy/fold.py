@@ -1,7 +1,7 @@
 """Determine one status for each resource of a control, from the output of the policy and the gaps in the evidence.
 
 `auditor verify` evaluates stored runs with this module and their own policies, so a new rule needs a new key in
-METADATA, or a name in `releases.Step`.
+METADATA, or a new field of the evidence.
 
 1. A gap for a type in `subjects` is an unknown result itself.
 2. A gap for a type in `reads` affects the resource that contains it. A gap for a type in `looks_up`, or outside of all

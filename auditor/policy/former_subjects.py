@@ -5,9 +5,8 @@ in `store.renamed`. It can also name one variant of a resource (`model/ids.py`).
 """
 
 import re
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
@@ -34,9 +33,6 @@ from auditor.policy.fold import SubjectResult
 from auditor.policy.items.renamed_deliveries import follow_deliveries
 from auditor.policy.items.renamed_workflows import RenamedWorkflows
 from auditor.policy.waivers import matches_any
-
-if TYPE_CHECKING:
-    from auditor.releases import Step
 
 
 def current_ids(evidence: Evidence) -> dict[str, str]:
@@ -67,14 +63,8 @@ class FormerSubjects:
     """Translates the resources in waivers and baselines. `marks`: former -> current IDs of the facts of the table of
     services, which the evidence does not contain."""
 
-    def __init__(
-        self, evidence: Evidence, lacks: Collection[Step] = (), marks: Mapping[str, str] | None = None
-    ) -> None:
-        self._joins_variants = "variants" not in lacks
-        self._follows_organization = "acceptances" not in lacks
-        self._follows_deliveries = "stable_ids" not in lacks
-        self._ignores_case = "letter_case" not in lacks
-        self._renamed_workflows = None if "renamed_workflows" in lacks else RenamedWorkflows(evidence)
+    def __init__(self, evidence: Evidence, marks: Mapping[str, str] | None = None) -> None:
+        self._renamed_workflows = RenamedWorkflows(evidence)
         self._ids = {**current_ids(evidence), **(marks or {})}
         self._renames = _completed_renames(evidence)
         self._evidence = evidence
@@ -94,17 +84,12 @@ class FormerSubjects:
             for name in (resource_id(subject), *(self._with_label(subject) if has_label else ()))
             if name != subject and (name == waiver.subject if waiver.subject else matches_any(patterns, name))
         ]
-        return (
-            replace(waiver, subject="", subjects=[*patterns, *variants])
-            if variants and self._joins_variants
-            else waiver
-        )
+        return replace(waiver, subject="", subjects=[*patterns, *variants]) if variants else waiver
 
     def update_for_results(self, waiver: WaiverSpec, results: Sequence[SubjectResult]) -> WaiverSpec:
         """Return a waiver that also follows a renamed workflow or delivery. `results` are those of its control."""
         waiver = self.update_waiver(waiver, (result.subject for result in results))
-        waiver = self._with_current_deliveries(waiver, results) if self._follows_deliveries else waiver
-        return self._renamed_workflows.follow(waiver, results) if self._renamed_workflows else waiver
+        return self._renamed_workflows.follow(self._with_current_deliveries(waiver, results), results)
 
     def _with_current_deliveries(self, waiver: WaiverSpec, results: Sequence[SubjectResult]) -> WaiverSpec:
         if waiver.control != PEOPLE_CONTROL or not waiver.items or waiver.subject not in self._evidence.service:
@@ -147,7 +132,7 @@ class FormerSubjects:
         subject = self._current_id(entry.subject)
         renamed = self.rename(entry.subject)
         messages = [rename_in_message(self._rename_in_message(message), renamed, subject) for message in entry.findings]
-        return replace(entry, subject=resource_id(subject) if self._joins_variants else subject, findings=messages)
+        return replace(entry, subject=resource_id(subject), findings=messages)
 
     def rename(self, subject: str) -> str:
         """Return an ID with the current name of its repository, cluster or namespace."""
@@ -159,17 +144,16 @@ class FormerSubjects:
         the value of `organization`, which can have been set, removed or written in another letter case since."""
         container, name = split_id(identity)
         current = self._evidence.scope.organization
-        fold = str.lower if self._ignores_case else str
-        is_removed = current == ORGANIZATION and fold(container) in map(fold, self._owners)
-        is_moved = self._follows_organization and (container == ORGANIZATION or is_removed)
-        spellings = self._spellings if is_moved or fold(container) == fold(current) else []
+        is_removed = current == ORGANIZATION and container.lower() in map(str.lower, self._owners)
+        is_organization = container == ORGANIZATION or is_removed or container.lower() == current.lower()
+        spellings = self._spellings if is_organization else []
         return [identity, *(join_id(each, name) for each in spellings), self.rename(identity)]
 
     @cached_property
     def _spellings(self) -> list[str]:
-        """The forms of `organization` in IDs. Earlier evidence has it as written."""
+        """The forms of `organization` in IDs."""
         written = self._evidence.scope.organization
-        return [written, *[spell_organization(written, self._evidence.containers)] * self._ignores_case]
+        return [written, spell_organization(written, self._evidence.containers)]
 
     @cached_property
     def _owners(self) -> set[str]:

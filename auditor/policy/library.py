@@ -22,7 +22,7 @@ from auditor.readers.text import files
 from auditor.readers.text.yaml import TextError, decode
 
 if TYPE_CHECKING:
-    from auditor.releases import Release, Step
+    from auditor.releases import Release
 
 MAX_MODULES = 2_000
 MAX_MODULE_BYTES = 256 * 1024
@@ -43,11 +43,6 @@ class Library(Struct, frozen=True, dict=True):
     """Path -> test file, and the folder that must contain it. None for built-in tests."""
     release: Release | None = None
     """The release whose built-in policies a stored run has. None if there is none, or if they are not from a run."""
-
-    @property
-    def lacks(self) -> frozenset[Step]:
-        """Return the steps of the evaluation that the release of these policies did not have."""
-        return frozenset(self.release.lacks if self.release else ())
 
     @cached_property
     def tests(self) -> dict[str, str]:
@@ -98,14 +93,15 @@ def load(folders: Iterable[Path] = ()) -> Library:
 
 
 def load_stored(modules: Mapping[str, str], version: str = "") -> Library:
-    """Load the policies that were stored with an earlier run. `modules` maps their paths to source text, and `version`
+    """Load the policies that were stored with a run. `modules` maps their paths to source text, and `version`
     is that of the run. Raises PolicyError."""
     from auditor import releases
+    from auditor.evidence.upgrade.policies import upgrade_metadata
 
     controls: dict[str, Control] = {}
     for path, source in modules.items():
         if path.count("/") >= 2 and package_of(path, source)[0].startswith("controls."):
-            _add_control(control_of(path, source), built_in=True, controls=controls)
+            _add_control(control_of(path, upgrade_metadata(source)), built_in=True, controls=controls)
     return Library(dict(modules), _complete(controls, modules), frozenset(), {}, releases.recognize(modules, version))
 
 

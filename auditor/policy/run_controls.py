@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Mapping
 from datetime import date
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from msgspec import UNSET, Struct
 from msgspec.structs import replace
@@ -32,9 +32,6 @@ from auditor.policy.library import aliases
 from auditor.policy.processes import ServiceProcesses
 from auditor.policy.run_groups import Results, run_groups
 from auditor.policy.variant_results import combine_variants, list_variants
-
-if TYPE_CHECKING:
-    from auditor.releases import Step
 
 WAIVER_CONTROL = "audit.waivers_sound"
 DEFAULT_MAXIMUM_DAYS = 365
@@ -72,7 +69,7 @@ class ControlRun:
 
     The controls that read only evidence run at once. The others depend on their results, and run in `evaluate_table`,
     `conclude` and `evaluate_confirmations`. `in_production`: IDs of the controls that evaluate only workloads in
-    production namespaces. `lacks`: the steps to skip.
+    production namespaces.
     """
 
     def __init__(
@@ -83,12 +80,11 @@ class ControlRun:
         parameters: Mapping[str, Mapping[str, Any]],
         *,
         in_production: Collection[str] = (),
-        lacks: Collection[Step] = (),
         timeout: float = TIMEOUT,
         jobs: int = 0,
         progress: Callable[[str], None] = lambda _: None,
     ) -> None:
-        self._evidence, self._controls, self._parameters, self._lacks = evidence, controls, parameters, lacks
+        self._evidence, self._controls, self._parameters = evidence, controls, parameters
         self._processes = ServiceProcesses(evidence)
         self._run = partial(
             run_groups, processes=self._processes, policies=policies, timeout=timeout, jobs=jobs, progress=progress
@@ -180,7 +176,7 @@ class ControlRun:
             if identity in in_production:
                 rows[identity, aspect] = without_subjects(results, elsewhere), population
         for (identity, aspect), (results, population) in rows.items():
-            if identity == PEOPLE_CONTROL and "acceptances" not in self._lacks:
+            if identity == PEOPLE_CONTROL:
                 minimum = int(self._parameters[identity]["minimum"])
                 rows[identity, aspect] = [_with_paths(result, evidence, minimum) for result in results], population
 
@@ -207,9 +203,9 @@ class ControlRun:
 
     def conclude(self) -> Evaluation:
         """Return the results so far, with their waivers, and those of the controls that evaluate waivers."""
-        evidence, lacks = self._evidence, self._lacks
-        accounts, former = _list_change_accounts(evidence), FormerSubjects(evidence, lacks, self.former_marks)
-        waivers = _waiver_states(evidence, self._controls, self._rows, self._parameters, accounts, former, lacks)
+        evidence = self._evidence
+        accounts, former = _list_change_accounts(evidence), FormerSubjects(evidence, self.former_marks)
+        waivers = _waiver_states(evidence, self._controls, self._rows, self._parameters, accounts, former)
         with_waivers = _with_waivers(evidence, waivers, self._table_gaps)
         rows = self._rows | self._run(with_waivers, [pair for pair in self._chosen if pair[0].reads_waivers])
         charts = {resource_id(each) for each in evidence.chart if resource_id(each) != each}
@@ -217,7 +213,7 @@ class ControlRun:
         for control, aspect in self._chosen:
             results, population = rows[control.id, aspect]
             waived = _with_waivers_applied(control, results, waivers, accounts, former)
-            combined = waived if "variants" in lacks else combine_variants(waived)
+            combined = combine_variants(waived)
             if combined is not waived:
                 combined = [(number_items(control.id, result), waiver) for result, waiver in combined]
             variants = list_variants(waived, charts) if control.prerequisite else []
@@ -282,7 +278,6 @@ def _waiver_states(
     parameters: Mapping[str, Mapping[str, Any]],
     accounts: waive.Accounts,
     former: FormerSubjects,
-    lacks: Collection[Step],
 ) -> list[tuple[WaiverSpec, str, list[str]]]:
     """Return each waiver with its state and the resources that it covers."""
     as_of = date.fromisoformat(evidence.as_of[:10])
@@ -296,12 +291,12 @@ def _waiver_states(
         control_results = [result for results in aspects for result in results] if aspects or is_replaced else None
         subjects = [result.subject for result in control_results or ()]
         translated = former.update_for_results(waiver, control_results or ())
-        state = waive.state(translated, control_results, as_of, days, accounts, lacks=lacks)
-        is_unused = state in {"expired", "matches nothing", "not judged"} and "acceptances" not in lacks
+        state = waive.state(translated, control_results, as_of, days, accounts)
+        is_unused = state in {"expired", "matches nothing", "not judged"}
         if is_unused and is_for_register(translated, identity, subjects, evidence.containers):
             state = FOR_THE_REGISTER
         covered = waive.matching_subjects(translated, control_results or [], accounts)
-        states.append((waiver, state, covered if "variants" in lacks else sorted(set(map(resource_id, covered)))))
+        states.append((waiver, state, sorted(set(map(resource_id, covered)))))
     return states
 
 

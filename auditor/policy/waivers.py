@@ -3,24 +3,21 @@
 `model/configuration.py` defines the keys of a waiver, and `policy/run_controls.py` selects the waivers of a control.
 """
 
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import date, timedelta
 from fnmatch import fnmatchcase
-from typing import TYPE_CHECKING, Literal, NamedTuple
+from typing import Literal, NamedTuple
 
 from msgspec.structs import replace
 
 from auditor.analysis.extents import Excess, Extent, Measured, accepted_by, measure
-from auditor.model.approvals import EXAMPLE_VALUES, PENDING, PLACEHOLDERS, keep_letters, person
+from auditor.model.approvals import EXAMPLE_VALUES, PLACEHOLDERS, keep_letters, person
 from auditor.model.configuration import ConfirmationSpec, WaiverSpec
 from auditor.model.control import Control
 from auditor.model.facts.hosting import UNKNOWN_ACCOUNT
 from auditor.model.facts.services import OUTSIDER
 from auditor.policy.finding_changes import find_unaccepted
 from auditor.policy.fold import SubjectResult
-
-if TYPE_CHECKING:
-    from auditor.releases import Step
 
 
 class ChangeAccounts(NamedTuple):
@@ -88,17 +85,14 @@ def matching_subjects(waiver: WaiverSpec, rows: Iterable[SubjectResult], account
     return sorted({row.subject for row in rows if row.subject != "*" and matches(waiver, row.subject, accounts)})
 
 
-def find_fault(
-    entry: WaiverSpec | ConfirmationSpec, as_of: date, maximum_days: int, lacks: Collection[Step] = ()
-) -> Fault | None:
+def find_fault(entry: WaiverSpec | ConfirmationSpec, as_of: date, maximum_days: int) -> Fault | None:
     """Return why a waiver or a confirmation is invalid, whatever it covers. None if its names, reason and date are
-    valid. `lacks`: the steps to skip for an earlier release."""
+    valid."""
     requester, approver = person(entry.requested_by), person(entry.approved_by)
-    placeholders = PLACEHOLDERS - PENDING if "acceptances" in lacks else PLACEHOLDERS
-    if not entry.expires or {keep_letters(entry.reason), requester[0], approver[0]} & placeholders:
+    if not entry.expires or {keep_letters(entry.reason), requester[0], approver[0]} & PLACEHOLDERS:
         return "incomplete"
     values = {entry.reason.strip(), entry.requested_by.strip(), entry.approved_by.strip()}
-    if values & EXAMPLE_VALUES and "placeholders" not in lacks:
+    if values & EXAMPLE_VALUES:
         return "incomplete"
     if requester[0] == approver[0] and (requester[1] == approver[1] or "" in {requester[1], approver[1]}):
         return "approved by its requester"
@@ -121,12 +115,10 @@ def state(
     as_of: date,
     maximum_days: int,
     accounts: Accounts = NO_ACCOUNTS,
-    *,
-    lacks: Collection[Step] = (),
 ) -> str:
     """Return the state of a waiver, as in the fact `waiver`. `rows` are the results of its control, None if it was not
     evaluated."""
-    if fault := find_fault(waiver, as_of, maximum_days, lacks):
+    if fault := find_fault(waiver, as_of, maximum_days):
         return fault
     if not matching_subjects(waiver, rows or [], accounts):
         unsettled = rows is None or any(

@@ -7,63 +7,11 @@ import functools
 import hashlib
 from collections.abc import Mapping
 from pathlib import Path
-from typing import Literal
 
 import msgspec
 from msgspec import Struct
 
 FOLDER = Path(__file__).resolve().parent
-
-Step = Literal[
-    "acceptances",
-    "cluster_services",
-    "empty_fields",
-    "image_services",
-    "later_rules",
-    "letter_case",
-    "longer_lists",
-    "missing_production",
-    "ordinary_events",
-    "other_namespaces",
-    "placeholders",
-    "renamed_workflows",
-    "separate_images",
-    "stable_ids",
-    "variants",
-    "weakening_settings",
-]
-"""A step of the evaluation that is written in Python, and that changes statuses or exit codes for earlier evidence.
-
-- `acceptances`: the rules for waivers and confirmations that 1.0.0 did not have.
-  - A waiver for the number of people covers no path for outsiders that it does not name.
-  - A waiver for changes without a result is kept for the register, and is neither unused nor expired.
-  - A word such as `pending` is neither a name nor a reason.
-  - A confirmation still applies after `organization` was set or removed.
-  - A confirmation about an unread list is no fault with another token, and a duplicate is one.
-- `cluster_services`: an image that only a running cluster shows is a service, and trusted provenance names its repository.
-- `empty_fields`: policies see each known field of a fact, also if it is `false` or empty.
-- `image_services`: a service of the table is an image that runs in production, instead of a repository.
-- `later_rules`: the register does not expect the checks of a ruleset for a merge that was read before its creation.
-- `letter_case`: a confirmation applies whatever the letter case of `organization` in its ID is.
-- `longer_lists`: a finding is worse than its entry in the baseline if a list of names in its message has grown.
-- `missing_production`: results that pass only because `scope.production` matches no deployment are discarded.
-- `ordinary_events`: a deleted account and an edited title are no contradictions in the register.
-- `other_namespaces`: some controls evaluate only the workloads in production namespaces.
-- `placeholders`: a waiver is incomplete if it still has the example values that fixes show.
-- `renamed_workflows`: a waiver follows a renamed workflow that `services` lists.
-- `separate_images`: each image has its own name and marks in the table of services.
-  - An image that no audited repository builds is named after itself, also if its repository has no other service.
-  - A finding about one image, or about a third-party rollout, does not mark the services beside it.
-- `stable_ids`: what is accepted does not depend on other services.
-  - The ID of a `readiness` fact names the image of its service, also if the repository has no other service.
-  - An accepted path through Argo CD or Flux stays accepted if it is named after another delivery.
-- `variants`: the variants of a resource have one result.
-- `weakening_settings`: a setting that turns off or relaxes a decisive control of a prerequisite prevents its ✓.
-
-A new step needs no name if only a new key in METADATA or a new field of the evidence enables it. Otherwise, name it
-here, add it to `lacks` of all releases, and skip it if it is in `Library.lacks`. Steps that one release adds
-can share a name.
-"""
 
 
 class Release(Struct, frozen=True, kw_only=True, omit_defaults=True, forbid_unknown_fields=True):
@@ -75,8 +23,6 @@ class Release(Struct, frozen=True, kw_only=True, omit_defaults=True, forbid_unkn
     """The version that the release records, without the commit."""
     commit: str = ""
     """The whole commit of a release without a version of its own."""
-    lacks: list[Step] = []
-    """The steps that the release did not have. They are skipped when its runs are evaluated again."""
     policies: dict[str, str]
     """Path of each built-in policy -> SHA-256 of its text, as a run stores it."""
 

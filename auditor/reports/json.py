@@ -13,10 +13,10 @@ import msgspec
 
 from auditor.errors import EvidenceError
 from auditor.evidence.chunks import hash_pieces
+from auditor.evidence.upgrade import upgrade_json
 from auditor.model.control import PREREQUISITE_FAMILIES
-from auditor.model.earlier_messages import upgrade_report
 from auditor.model.record import ORGANIZATION
-from auditor.model.report import REPORT_VERSION, Report
+from auditor.model.report import Report
 from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.problems import list_lines
 from auditor.reports.common.words import COMMAND
@@ -117,7 +117,7 @@ def decode(data: bytes) -> Report:
     wrong counts."""
     if len(data) > MAX_BYTES:
         raise EvidenceError(f"the report has {len(data):,} bytes, more than the limit of {MAX_BYTES:,}")
-    _check_version(data)
+    data = _upgrade(data)
     try:
         report = msgspec.json.decode(data, type=Report)
     except msgspec.ValidationError as error:
@@ -125,30 +125,20 @@ def decode(data: bytes) -> Report:
             f"not a report of this version of `auditor`: {_with_path_first(str(error))}",
             "Use the version that wrote the report, or run the audit again.",
         ) from None
-    report = upgrade_report(msgspec.structs.replace(report, problems=[]))  # they are derived when it is written
+    report = msgspec.structs.replace(report, problems=[])  # they are derived when it is written
     for failure in _inconsistencies(report):
         raise EvidenceError(f"the report is inconsistent: {failure}", "It may have been edited. Run the audit again.")
     return report
 
 
-class _VersionHeader(msgspec.Struct):
-    schema_version: str = ""
-
-
-def _check_version(data: bytes) -> None:
-    """Raise EvidenceError if this is not a report, or a report of another version. Otherwise, the first unknown field
-    would cause a less helpful error."""
+def _upgrade(data: bytes) -> bytes:
+    """Return a report in the current format. Raises EvidenceError if it is no JSON object, or has a later format."""
     try:
-        version = msgspec.json.decode(data, type=_VersionHeader).schema_version
+        return upgrade_json(data)
     except msgspec.ValidationError as error:
         raise EvidenceError(f"not a report: {_with_path_first(str(error))}") from None
     except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
         raise EvidenceError(f"invalid JSON: {error}", _WRITE_HINT) from None
-    if version != REPORT_VERSION:
-        raise EvidenceError(
-            f"schema_version is {version or 'missing'}, but this version of `auditor` supports only {REPORT_VERSION}",
-            "Use the version of `auditor` that wrote the report." if version else _WRITE_HINT,
-        )
 
 
 def _with_path_first(message: str) -> str:

@@ -26,7 +26,7 @@ from auditor.analysis.readiness.controllers import Controllers
 from auditor.analysis.readiness.deliveries import Deliveries
 from auditor.analysis.readiness.footprint import Footprint
 from auditor.analysis.readiness.inventory import Inventory
-from auditor.analysis.readiness.owners import Owners, ServiceOwners
+from auditor.analysis.readiness.owners import ServiceOwners
 from auditor.analysis.readiness.questions import ask_for_code, ask_for_namespaces
 from auditor.analysis.readiness.requirements import Requirements, list_requirements, list_unrecorded
 from auditor.analysis.readiness.rows import Rows
@@ -45,20 +45,14 @@ from auditor.model.report import Report, Result
 
 if TYPE_CHECKING:
     from auditor.analysis.readiness.facts import TableFacts
-    from auditor.releases import Step
 
 
 class TableOfServices:
-    """The services of an audit. `lacks`: the steps that the release of its policies did not have."""
+    """The services of an audit."""
 
-    def __init__(self, report: Report, evidence: Evidence, lacks: Collection[Step] = ()) -> None:
+    def __init__(self, report: Report, evidence: Evidence) -> None:
         self._sources, self._evidence = report.sources, evidence
         self._has_table = any(control.essential for control in report.controls.values())
-        self._has_services = self._has_table and "image_services" not in lacks
-        self._needs_repository = "cluster_services" in lacks
-        self._counts_settings = "weakening_settings" not in lacks
-        self._names_images = "stable_ids" not in lacks
-        self._separates_images = "separate_images" not in lacks
 
     @cached_property
     def _inventory(self) -> Inventory:
@@ -66,32 +60,24 @@ class TableOfServices:
 
     @cached_property
     def _services(self) -> Services:
-        return Services(
-            self._inventory,
-            self._evidence,
-            needs_repository=self._needs_repository,
-            names_unbuilt=self._separates_images,
-        )
+        return Services(self._inventory, self._evidence)
 
     def add_questions(self, report: Report) -> Report:
         """Return the report with the questions about what the table lacks, so that a confirmation can name them."""
         controls = (each for each in report.controls.values() if each.prerequisite == PARTS["migrations_evaluated"])
-        needs_code = self._has_services and any(each.enforced and not each.excluded_by for each in controls)
+        needs_code = self._has_table and any(each.enforced and not each.excluded_by for each in controls)
         found = [*(ask_for_code(self._services) if needs_code else ()), *ask_for_namespaces(self._evidence.scope)]
         return replace(report, questions=[*report.questions, *found]) if found else report
 
     def add_table(
         self, report: Report, variants: Collection[Result] = (), otherwise_passed: Collection[Key] = ()
     ) -> Report:
-        """Return the report with its table. The policies of a release that names no essential parts give no table.
+        """Return the report with its table. Policies that name no essential parts give no table.
         `variants`: the results for the single variants of charts. `otherwise_passed`: the failed results that would pass
         without their findings."""
         if not self._has_table:
             return report
-        if self._has_services:
-            table = self._build_services(report, variants, otherwise_passed)
-        else:
-            table = self._build_repositories(report)
+        table = self._build_services(report, variants, otherwise_passed)
         controllers = Controllers(self._evidence, report.controls)
         table = table.with_cells(lambda cell: _name_assumptions(cell, report, controllers))
         assumed = [question for question in controllers.list_questions() if question not in report.questions]
@@ -104,21 +90,18 @@ class TableOfServices:
         footprints = self._services.footprints
         unread_code = {name for name, each in footprints.items() if each.unread_images}
         main_images = {name: each.own_images[0] for name, each in footprints.items() if each.own_images}
-        return TableFacts(
-            report, readiness_of(report), self._evidence, unread_code, main_images if self._names_images else {}
-        )
+        return TableFacts(report, readiness_of(report), self._evidence, unread_code, main_images)
 
     def _build_services(
         self, report: Report, variants: Collection[Result], otherwise_passed: Collection[Key]
     ) -> Readiness:
         services = self._services
-        owners = ServiceOwners(services, self._evidence, report.controls, separates_rollouts=self._separates_images)
+        owners = ServiceOwners(services, self._evidence, report.controls)
         shares = list(divide_by_values(report, variants, self._evidence.chart, services.footprints))
-        if self._separates_images:
-            divided = {share.index_of_whole for share in shares}
-            shares += SharedFindings(services, self._evidence, otherwise_passed).divide(report, owners.find, divided)
+        divided = {share.index_of_whole for share in shares}
+        shares += SharedFindings(services, self._evidence, otherwise_passed).divide(report, owners.find, divided)
         shared = Shares(report, shares)
-        weakening = list_weakening_settings(report.controls) if self._counts_settings else ()
+        weakening = list_weakening_settings(report.controls)
         rows = Rows(shared.report, Cells(shared.report, owners.is_beside_manifests, weakening), shared)
         is_confirmed = any(each.id == UNREAD_CODE and each.state == "confirmed" for each in report.questions)
 
@@ -135,14 +118,6 @@ class TableOfServices:
         ]
         table = _complete(rows.join(shown, services.of_repository | services.of_cluster), rows)
         return replace(table, services=shown, unlisted=list(list_unlisted(services, self._evidence)) or UNSET)
-
-    def _build_repositories(self, report: Report) -> Readiness:
-        """Return the table of a release in which each repository is one service."""
-        inventory, rows = self._inventory, Rows(report)
-        owners = Owners(inventory, self._evidence, report.controls, inventory.footprints)
-        return _complete(
-            rows.build(inventory.footprints, owners.find, lambda it: list_requirements(it, inventory)), rows
-        )
 
 
 def _describe_service(

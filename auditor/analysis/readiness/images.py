@@ -24,11 +24,10 @@ class ImageGroup(Struct, kw_only=True, eq=False):
 
 
 class Images:
-    """The repositories of each first-party image, and the services that the images form. Without `names_unbuilt`, the only
-    service of a repository always has its name, as in earlier releases."""
+    """The repositories of each first-party image, and the services that the images form."""
 
-    def __init__(self, inventory: Inventory, built_from: Mapping[str, set[str]], *, names_unbuilt: bool = True) -> None:
-        self._inventory, self._names_unbuilt = inventory, names_unbuilt
+    def __init__(self, inventory: Inventory, built_from: Mapping[str, set[str]]) -> None:
+        self._inventory = inventory
         self.built_from = built_from
         """Image -> the audited repositories that its trusted provenance names."""
         self.builders: dict[str, list[str]] = defaultdict(list)
@@ -80,7 +79,7 @@ class Images:
         is_own_code = not is_shared or repository.name in self._declaring.get(image, ())
         is_built = image in self.built or (is_own_code and self._inventory.may_build(repository))
         has_same_name = image.rpartition("/")[2].lower() == repository.name.rpartition("/")[2].lower()
-        return is_built or has_same_name or not self._names_unbuilt
+        return is_built or has_same_name
 
     def _join_companions(self) -> None:
         """Join the images of one workload. A sidecar of several services joins none of them, and is no service."""

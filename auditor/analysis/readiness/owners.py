@@ -109,21 +109,18 @@ class Owners:
 
 class ServiceOwners(Owners):
     """The owners in a table whose services are images. A result of a repository belongs to the services whose image,
-    workload or deployment it concerns, or else to all services of the repository. Without `separates_rollouts`, the
-    rollout of a third-party workload counts for the services beside it, as in earlier releases."""
+    workload or deployment it concerns, or else to all services of the repository."""
 
     def __init__(
         self,
         services: Services,
         evidence: Evidence,
         controls: Mapping[str, AskedControl | Control],
-        *,
-        separates_rollouts: bool = True,
     ) -> None:
         self._services = services
         self._third_party_rollouts: dict[str, str] = {}
         """Rollout or Canary in a manifest, whose workload has no first-party image -> its repository."""
-        for workload in services.inventory.workloads if separates_rollouts else ():
+        for workload in services.inventory.workloads:
             if workload.repository and not (workload.images or workload.chart):
                 self._third_party_rollouts |= dict.fromkeys(workload.rollouts, workload.repository)
         super().__init__(services.inventory, evidence, controls, services.footprints)

@@ -20,20 +20,13 @@ from auditor.model.record import group_by
 
 
 class Services:
-    """The footprints of all rows: the services, and what remains of each repository and cluster. `needs_repository`:
-    whether to build the table of a release in which only files showed services. `names_unbuilt`: as in `Images`."""
+    """The footprints of all rows: the services, and what remains of each repository and cluster."""
 
-    def __init__(
-        self, inventory: Inventory, evidence: Evidence, *, needs_repository: bool = False, names_unbuilt: bool = True
-    ) -> None:
+    def __init__(self, inventory: Inventory, evidence: Evidence) -> None:
         self.inventory, self._evidence = inventory, evidence
         self.provenance, self.synced = Provenance(evidence), Synced(evidence, inventory)
-        self._images = Images(
-            inventory, {} if needs_repository else self.provenance.audited, names_unbuilt=names_unbuilt
-        )
-        groups = {
-            name: it for name, it in self._images.list_services().items() if it.repository or not needs_repository
-        }
+        self._images = Images(inventory, self.provenance.audited)
+        groups = self._images.list_services()
         self.attribution = Attribution(groups, inventory)
         self.footprints = {name: self._start(name, group) for name, group in groups.items()}
         self.of_repository: dict[str, Names] = defaultdict(set)

@@ -24,8 +24,7 @@ and dates with waivers (`policy/waivers.py`).
 4. `drafts` prepares new and renewed confirmations for `auditor confirm`.
 """
 
-from collections.abc import Callable, Collection, Sequence
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Sequence
 
 from auditor.analysis.questions.safe_answers import Draft
 from auditor.model.configuration import ConfirmationSpec
@@ -37,9 +36,6 @@ from auditor.policy.confirmations.applying import apply_confirmations
 from auditor.policy.confirmations.drafts import Drafts, word_draft
 from auditor.policy.confirmations.questions import ConfirmableQuestions
 from auditor.policy.confirmations.states import ConfirmationStates
-
-if TYPE_CHECKING:
-    from auditor.releases import Step
 
 __all__ = ["Confirmations", "word_draft"]
 
@@ -53,15 +49,13 @@ class Confirmations:
         report: Report,
         spell: Callable[[str], list[str]],
         evidence: Evidence,
-        lacks: Collection[Step] = (),
     ) -> None:
         """Compare the confirmations that auditor.yaml has `declared` with the questions of a report.
 
-        `spell` returns the IDs that the question of a confirmation can have today, such as after a rename. `lacks`
-        names the rules to skip if a run of an earlier release is evaluated again.
+        `spell` returns the IDs that the question of a confirmation can have today, such as after a rename.
         """
         self._questions = ConfirmableQuestions(declared, report, evidence)
-        self._states = ConfirmationStates(declared, self._questions, spell, lacks)
+        self._states = ConfirmationStates(declared, self._questions, spell)
         self._drafts = Drafts(self._questions, self._states, groups={})
         self.lines = self._states.lines
         """Each confirmation with its state, in the order of auditor.yaml."""

@@ -13,14 +13,12 @@ assumption. It repeats the *fingerprint* of the question: a hash of what the aud
    or it `matches nothing`.
 """
 
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from msgspec import UNSET
 from msgspec.structs import asdict
 
-from auditor.analysis.questions import find_earlier_fingerprints
 from auditor.analysis.questions.accepted_bypasses import find_waived, is_upper_bound
 from auditor.analysis.questions.hidden_settings import find_app, is_about_hidden_settings
 from auditor.analysis.questions.identities import MISSING_PERMISSION, is_about_unread_setting, select_id
@@ -36,9 +34,6 @@ from auditor.model.report import ConfirmationLine, ConfirmationState
 from auditor.policy import waivers
 from auditor.policy.confirmations.questions import ConfirmableQuestions
 
-if TYPE_CHECKING:
-    from auditor.releases import Step
-
 _VALID_STATES = waivers.SOUND
 _MIN_SIMILARITY = 0.9
 """The IDs of one repository have much in common, so only a very similar one is suggested."""
@@ -52,13 +47,9 @@ class ConfirmationStates:
         declared: Sequence[ConfirmationSpec],
         questions: ConfirmableQuestions,
         spell: Callable[[str], list[str]],
-        lacks: Collection[Step],
     ) -> None:
-        """`spell` returns the IDs that the question of a confirmation can have today. `lacks` names the rules to skip
-        if a run of an earlier release is evaluated again."""
+        """`spell` returns the IDs that the question of a confirmation can have today."""
         self._questions = questions
-        self._lacks = lacks
-        self._has_rules_of_1_0_0 = "acceptances" in lacks
         self.question_ids = [select_id(spell(entry.question), questions.by_id) for entry in declared]
         """The current ID of the question of each confirmation."""
         self.index_by_id = {question_id: index for index, question_id in enumerate(self.question_ids)}
@@ -67,8 +58,7 @@ class ConfirmationStates:
         self._states = [
             self._compare(entry, question_id) for entry, question_id in zip(declared, self.question_ids, strict=True)
         ]
-        if not self._has_rules_of_1_0_0:
-            self._end_duplicates()
+        self._end_duplicates()
         self._end_contradicted()
         self._keep_unlisted_apps()
         self.lines = [
@@ -95,7 +85,7 @@ class ConfirmationStates:
     def _compare(self, entry: ConfirmationSpec, question_id: str) -> ConfirmationState | None:
         """Return the state of a confirmation. None if it is complete, but the audit lacks its question."""
         as_of = self._questions.as_of
-        if fault := waivers.find_fault(entry, as_of, self._questions.find_days(question_id), self._lacks):
+        if fault := waivers.find_fault(entry, as_of, self._questions.find_days(question_id)):
             return fault
         question = self._questions.by_id.get(question_id)
         if question is not None and not question.fingerprint:
@@ -106,16 +96,7 @@ class ConfirmationStates:
             return None
         if not self._questions.rules.accepts_actors(entry, question):
             return "lapsed"
-        if entry.fingerprint == question.fingerprint:
-            return waivers.describe_validity(entry, as_of)
-        if entry.fingerprint == self._fingerprints_of_1_0_0.get(question_id):
-            return waivers.describe_validity(entry, as_of)
-        return "lapsed"
-
-    @cached_property
-    def _fingerprints_of_1_0_0(self) -> dict[str, str]:
-        """ID of each question -> the fingerprint that release 1.0.0 printed for it, which stays valid."""
-        return find_earlier_fingerprints(self._questions.report)
+        return waivers.describe_validity(entry, as_of) if entry.fingerprint == question.fingerprint else "lapsed"
 
     def _end_duplicates(self) -> None:
         """End the valid confirmations that a later one replaces. After a rename, two IDs can name one question."""
@@ -175,7 +156,7 @@ class ConfirmationStates:
             return "matches nothing"  # it is probably misspelled
         if is_for_weaker_token:
             return "not judged"  # only a token that lacks this permission has this question
-        if is_about_unread_setting(question_id) and not self._has_rules_of_1_0_0:
+        if is_about_unread_setting(question_id):
             return "not judged"  # only a token that cannot read the setting has this question
         if any(self._may_hide(unread, question_id, container) for unread in self._questions_about_unread_evidence):
             return "not judged"
@@ -214,7 +195,7 @@ class ConfirmationStates:
         for question in self._questions.by_id.values():
             is_open = question.state == "open"
             is_confirmed = state_by_id.get(question.id) in _VALID_STATES
-            if is_confirmed and (is_open or self._has_rules_of_1_0_0):
+            if is_confirmed and is_open:
                 continue
             needs_permission = any(answer.type == "permission" for answer in question.answers)
             if needs_permission or (is_open and not question.fingerprint):

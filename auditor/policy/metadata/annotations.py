@@ -13,9 +13,8 @@ from auditor.errors import AnnotationError
 from auditor.model.control import ABSENT, PARTS, Control, Link, Metadata, reads_table
 from auditor.model.evidence import KINDS, fields
 from auditor.model.record import Record
-from auditor.policy.metadata.metadata_aliases import with_current_keys
 from auditor.readers.text.decode import Mismatch, decode_node, did_you_mean
-from auditor.readers.text.yaml import Node, TextError, parse
+from auditor.readers.text.yaml import TextError, parse
 
 _PACKAGE = re.compile(r"^package\s+([a-z_][a-z0-9_.]*)\s*(?:#.*)?$")
 _SCOPE_KINDS = ("scope",)
@@ -52,7 +51,7 @@ def control_of(path: str, source: str) -> Control:
         documents = parse(text)
         if len(documents) != 1:
             raise AnnotationError(path, first, 0, "metadata", "METADATA must be a YAML mapping.")
-        data: _Block = decode_node(_Block, _with_current_keys(documents[0]), "METADATA")
+        data: _Block = decode_node(_Block, documents[0], "METADATA")
     except TextError as error:
         raise AnnotationError(path, first + max(error.line - 1, 0), 0, "metadata", error.message) from None
     except Mismatch as error:
@@ -75,14 +74,6 @@ def _block(path: str, source: str, package_line: int) -> tuple[int, str]:
     if not block or block[0].strip() != "# METADATA":
         raise AnnotationError(path, package_line, 0, "metadata", "Add a `# METADATA` block directly above `package`.")
     return start + 3, "\n".join(line[2:] if line.startswith("# ") else line[1:] for line in block[1:])
-
-
-def _with_current_keys(block: Node) -> Node:
-    """Return METADATA with current keys instead of aliases. Raises Mismatch if it contains both."""
-    custom = block.get("custom")
-    if block.entries is None or custom is None or custom.entries is None:
-        return block
-    return msgspec.structs.replace(block, entries=block.entries | {"custom": with_current_keys(custom)})
 
 
 def suggestion(word: str, known: Iterable[str]) -> str:

@@ -17,7 +17,6 @@ from auditor.model import control as model
 from auditor.model.control import Control
 from auditor.model.evidence import KINDS
 from auditor.policy.metadata import annotations as metadata
-from auditor.policy.metadata import metadata_aliases
 from auditor.readers import cache_files
 from auditor.readers.text import decode, scalars, yaml
 
@@ -26,7 +25,7 @@ PREBUILT = "_controls.json"
 """File next to this module with the result of `prebuild`. It exists only in `verify.html`."""
 MAX_CONTROLS = 1_000
 """Controls that are remembered, the last ones."""
-_READERS = (metadata, metadata_aliases, model, decode, scalars, yaml)
+_READERS = (metadata, model, decode, scalars, yaml)
 
 
 class MetadataCache:

@@ -6,14 +6,13 @@ from collections.abc import Collection, Mapping, Sequence
 import msgspec
 from msgspec.structs import replace
 
-from auditor import __version__, package_data, releases
+from auditor import __version__, package_data
 from auditor.errors import StoreError
 from auditor.model.assessment import Sample
 from auditor.model.bundle import Check, ExportInputs, Manifest, RegisterInputs
 from auditor.model.readings import Reading, StoredReading
 from auditor.model.register import Register, RegisterSettings, Row
 from auditor.model.run import Run
-from auditor.releases import Step
 from auditor.reports.common import register as formats
 from auditor.reports.common.register import summary
 from auditor.reports.json import encode_value
@@ -23,6 +22,7 @@ from auditor.runs.bundle.archive import MAX_FILE, BundleArchive, InvalidBundle
 from auditor.runs.bundle.reevaluate import MALFORMED, SHOWN, check_contents, has_earlier_rules
 from auditor.runs.register import build_register, load_readings
 from auditor.runs.register.building import find_dates
+from auditor.runs.register.earlier_rules import Step, list_lacking
 from auditor.runs.register.storing import list_names, load_records, reading_path
 from auditor.runs.store import Store, references
 from auditor.runs.store.contents import REGISTER, content_path
@@ -137,10 +137,7 @@ def check(
         is_earlier = has_earlier_rules(manifest.tool, inputs.build)
         requested = Period.parse(export.period)
         period = _complete_period(requested, Store(archive).runs(), readings)
-        lacks: list[Step] = ["acceptances", "later_rules"] if is_earlier else []
-        release = releases.find(manifest.tool.get("version", ""))
-        if is_earlier or (release is not None and "ordinary_events" in release.lacks):
-            lacks.append("ordinary_events")
+        lacks = list_lacking(manifest.tool.get("version", ""))
         derived = current = _derive(readings, inputs, manifest.organization, lacks)
         if is_earlier:
             derived = _derive(readings, inputs, manifest.organization, lacks, with_agents=False)

@@ -41,7 +41,7 @@ from auditor.evidence.chunks import hash_content
 from auditor.evidence.collected import WantedSettings
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
-from auditor.model.evidence import Evidence
+from auditor.model.evidence import ASSUMED_SETTING, Evidence
 from auditor.model.facts.account_lists import LIST_KINDS
 from auditor.model.facts.hosting import Change
 from auditor.model.gap import Gap
@@ -151,7 +151,7 @@ def _load_configuration(path: Path, evidence: Evidence) -> config.Configuration:
 def _with_detected_servers(configuration: config.Configuration, evidence: Evidence) -> config.Configuration:
     """Return the configuration with the servers that the audit read although `auditor.yaml` does not list them. The
     evidence has their options as YAML, in assumptions such as `sources.github`."""
-    assumed = {assumption.what: assumption.value for assumption in evidence.assumed}
+    assumed = {each.subject: each.value for each in evidence.assumed if each.code == ASSUMED_SETTING}
     detected = []
     try:
         for name in sorted(servers()):

@@ -24,14 +24,13 @@ from auditor.collect.runner import EvidenceBuilder
 from auditor.compare.facts import Changes
 from auditor.evidence.compressed import encode
 from auditor.model.comparison import FactChange
-from auditor.model.earlier_messages import is_former_gap
 from auditor.model.evidence import KINDS, Evidence, Facts, can_be_in_files
 from auditor.model.facts.images import RUNNING_COMMIT
 from auditor.model.gap import Gap, contains_kind
 from auditor.model.ids import is_within
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.redact import MARK, remove_secrets
-from auditor.runs.bundle.replay_versions import LATER_FIELDS, is_newer_than_run
+from auditor.runs.bundle.replay_versions import LATER_FIELDS, is_former_gap, is_newer_than_run
 
 SHOWN = 5
 """Maximum number of examples."""

@@ -14,6 +14,7 @@ from msgspec.structs import replace
 from auditor.collect import job_settings
 from auditor.collect.runner import EvidenceBuilder
 from auditor.model.evidence import Evidence
+from auditor.model.gap import Gap
 
 LATER_KINDS = frozenset(
     {
@@ -59,6 +60,11 @@ def is_newer_than_run(name: str, evidence: Evidence) -> bool:
     """Return whether the version of the run did not read a fact type yet. `name` is `TYPE` or `TYPE.FIELD`."""
     kind = "repository_access" if name in _ACCESS_FIELDS else name.partition(".")[0]
     return kind in LATER_KINDS and kind not in evidence.readable and not getattr(evidence, kind)
+
+
+def is_former_gap(gap: Gap) -> bool:
+    """Return whether only earlier versions reported this gap."""
+    return gap.reason.startswith("GitHub keeps records of bypassed rules for one month")
 
 
 def remove_later_deployment_records(replayed: EvidenceBuilder, evidence: Evidence) -> None:

@@ -15,9 +15,10 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor import __version__
-from auditor.errors import BundleError, StoreError
+from auditor.errors import BundleError, EvidenceError, StoreError
 from auditor.evidence.chunks import hash_pieces
-from auditor.model.bundle import BUNDLE_VERSION, Check, ExportInputs, Manifest, Verification
+from auditor.evidence.upgrade import read_format
+from auditor.model.bundle import Check, ExportInputs, Manifest, Verification
 from auditor.model.register import Register
 from auditor.model.run import Run
 from auditor.releases import Release
@@ -265,13 +266,10 @@ class _BundleChecks:
             raise InvalidBundle(f"{MANIFEST} is larger than {MAX_MANIFEST >> 20} MiB.")
         self._manifest = data = self._zip.content(MANIFEST)
         try:
-            version = msgspec.json.decode(data, type=_VersionHeader).format
-            if version != BUNDLE_VERSION:
-                raise BundleError(
-                    f"the bundle has the format {version or '?'}, but this version of `auditor` supports only {BUNDLE_VERSION}",
-                    "Use the version of `auditor` that wrote the bundle, or a later one.",
-                )
+            read_format(data)
             self.manifest = manifest = msgspec.json.decode(data, type=Manifest)
+        except EvidenceError as error:
+            raise BundleError(str(error), error.hint) from None
         except (msgspec.MsgspecError, UnicodeDecodeError, RecursionError) as error:
             raise InvalidBundle(f"{MANIFEST} cannot be read: {error}") from None
         return data, manifest
@@ -563,7 +561,3 @@ def _describe_matches(reevaluation: reevaluate.Reevaluation, reworded: int) -> I
         yield earlier_releases.describe_proof(reevaluation.releases)
         if reevaluation.exact:
             yield inflect(reevaluation.exact, "The other report is identical.", "The other reports are identical.")
-
-
-class _VersionHeader(Struct):
-    format: str = ""

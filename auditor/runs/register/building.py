@@ -31,7 +31,6 @@ from auditor.model.register import (
 )
 from auditor.model.renames import rename_in_scope
 from auditor.policy.waivers import ChangeAccounts
-from auditor.releases import Step
 from auditor.runs.assessment.sampling import sample_order
 from auditor.runs.register import imports, intervals
 from auditor.runs.register.ancestry import AncestryTest
@@ -39,6 +38,7 @@ from auditor.runs.register.approvals import evaluate_approvals, find_authorship
 from auditor.runs.register.checks import drop_disproved, evaluate_checks, required_results
 from auditor.runs.register.completeness import compare_sources, find_reach
 from auditor.runs.register.deployments import DeploymentTest
+from auditor.runs.register.earlier_rules import Step
 from auditor.runs.register.facts import Branch, Change, Repository, change_key, combine
 from auditor.runs.register.identities import Identities
 from auditor.runs.register.marks import Marker
@@ -65,7 +65,7 @@ def build_register(
     lacks: Collection[Step] = (),
 ) -> Register:
     """Return the register from the date `start` to the date `end`. An empty date stands for the first or the last one
-    that was read. For `with_agents`, see `ReviewRules`. `lacks`: the steps to skip for an earlier release.
+    that was read. For `with_agents`, see `ReviewRules`. `lacks`: the rules to skip.
     Raises ConfigurationError if a pattern cannot be searched."""
     own = imports.select_own(readings)
     build = partial(_build, settings, organization, start, end, sample, notices, with_agents=with_agents, lacks=lacks)
@@ -93,7 +93,7 @@ def _build(
     identities = Identities(readings, settings.renamed)
     scope = rename_in_scope(Scope(services=settings.services), identities.former_names)
     settings = replace(settings, services=scope.services)
-    waivers = Waivers(settings, last_read_at[:10] or end, lacks, identities.list_former_subjects)
+    waivers = Waivers(settings, last_read_at[:10] or end, identities.list_former_subjects)
     repositories = combine(readings, settings.renamed, tickets.search, people, lacks)
     marker = Marker(settings.emergency, repositories, people, waivers)
     rows: list[Row] = []

@@ -25,10 +25,10 @@ from auditor.model.readings import (
 from auditor.model.register import Origin, RowDeployment
 from auditor.model.run import READINGS_FILE
 from auditor.readers.text.times import seconds_between
-from auditor.releases import Step
 from auditor.runs.register import differences
 from auditor.runs.register.accounts import AccountComparison, AccountIds, KnownAccounts
 from auditor.runs.register.differences import Difference, Part, TicketSearch
+from auditor.runs.register.earlier_rules import Step
 from auditor.runs.register.identities import with_current_names
 from auditor.runs.register.intervals import DAY
 
@@ -410,7 +410,7 @@ def combine(
     people: AccountIndex | None = None,
     lacks: Collection[Step] = (),
 ) -> list[Repository]:
-    """Return what is known about each repository, sorted by name. `lacks`: the steps to skip for an earlier release."""
+    """Return what is known about each repository, sorted by name. `lacks`: the rules to skip."""
     people = people or AccountIndex({})
     repositories: dict[str, Repository] = {}
     readings = sorted(readings, key=lambda reading: bool(reading.imported))

@@ -10,8 +10,8 @@ from msgspec.structs import replace
 from auditor.model.readings import BypassRecord, ChangeRecord, RequiredCheck, Rule, RuleEvaluation, RuleVersion, Unread
 from auditor.model.register import Origin, TestResult
 from auditor.readers.text.times import seconds_between
-from auditor.releases import Step
 from auditor.reports.common.words import format_time
+from auditor.runs.register.earlier_rules import Step
 from auditor.runs.register.facts import OBSERVED_WITHIN, Branch, Seen
 from auditor.runs.register.words import explain, join_code, unknown
 from auditor.words import capitalize, inflect, plural

@@ -16,8 +16,9 @@ from typing import Any
 import msgspec
 from msgspec.structs import replace
 
-from auditor.errors import StoreError
+from auditor.errors import EvidenceError, StoreError
 from auditor.evidence.chunks import hash_content
+from auditor.evidence.upgrade import read_format
 from auditor.model.readings import (
     READING_VERSION,
     BranchRules,
@@ -28,7 +29,6 @@ from auditor.model.readings import (
     ReleaseRecord,
     StoredReading,
 )
-from auditor.model.run import STORE_VERSION
 from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.times import now
 from auditor.runs.store import UPGRADE_HINT, VERIFY_HINT, Store, retry_while_taken
@@ -59,12 +59,15 @@ def decode_reading(data: bytes | None) -> StoredReading:
     if data is None:
         raise StoreError("is missing", f"If you copied the store, copy all of its files. {VERIFY_HINT}")
     try:
+        read_format(data)
         record = msgspec.json.decode(data, type=StoredReading)
+    except EvidenceError as error:
+        raise StoreError(f"cannot be read: {error}", error.hint) from None
     except msgspec.ValidationError as error:
         raise StoreError(f"is not a valid record for this version: {error}", UPGRADE_HINT) from None
     except msgspec.DecodeError, UnicodeDecodeError:
         raise StoreError("is incomplete", VERIFY_HINT) from None
-    if (record.format, record.reading.format) != (STORE_VERSION, READING_VERSION):
+    if record.reading.format != READING_VERSION:
         raise StoreError("has a format that this version does not support", UPGRADE_HINT)
     if len(record.changes) != len(record.reading.spans):
         raise StoreError("does not list the changes of each span", VERIFY_HINT)

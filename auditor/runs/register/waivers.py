@@ -11,7 +11,6 @@ from auditor.model.configuration import REGISTER, WaiverSpec
 from auditor.model.record import group_by
 from auditor.model.register import RegisterSettings, TestName, TestResult
 from auditor.policy import waivers
-from auditor.releases import Step
 from auditor.words import sentence
 
 
@@ -23,11 +22,10 @@ class Waivers:
         self,
         settings: RegisterSettings,
         today: str,
-        lacks: Collection[Step] = (),
         list_former: Callable[[str], list[str]] = lambda _: [],
     ) -> None:
         self._list_former = list_former
-        self._valid = [waiver for waiver in settings.waivers if _is_valid(waiver, today, settings.waiver_days, lacks)]
+        self._valid = [waiver for waiver in settings.waivers if _is_valid(waiver, today, settings.waiver_days)]
         self._of_rows = group_by((it for it in self._valid if it.control == REGISTER), lambda it: it.subject)
 
     def apply(
@@ -77,7 +75,7 @@ def describe_waiver(waiver: WaiverSpec | Exemption) -> str:
     return f"{sentence(waiver.reason.strip())} {people}, valid until {waiver.expires}."
 
 
-def _is_valid(waiver: WaiverSpec, today: str, maximum_days: int, lacks: Collection[Step]) -> bool:
+def _is_valid(waiver: WaiverSpec, today: str, maximum_days: int) -> bool:
     """Return whether a waiver is valid today, or was on its last day."""
     day = date.fromisoformat(min(today, waiver.expires or today))
-    return not waivers.find_fault(waiver, day, maximum_days, lacks)
+    return not waivers.find_fault(waiver, day, maximum_days)

@@ -27,12 +27,16 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor import package_data
-from auditor.errors import StoreError
-from auditor.evidence.chunks import Read, divide, hash_content, join_evidence, join_report
+from auditor.errors import EvidenceError, StoreError
+from auditor.evidence import decode_records
+from auditor.evidence.chunks import Read, divide, hash_content, join_evidence, join_json, join_report
+from auditor.evidence.compressed import encode
+from auditor.evidence.upgrade import read_format, upgrade
 from auditor.model.cause import Cause
-from auditor.model.evidence import SCHEMA_VERSION, Evidence
-from auditor.model.report import REPORT_VERSION, Report
-from auditor.model.run import STORE_VERSION, DeclaredProcesses, Document, Provenance, Run, StoreFile, Tree
+from auditor.model.evidence import Evidence
+from auditor.model.formats import FORMAT
+from auditor.model.report import Report
+from auditor.model.run import DeclaredProcesses, Document, Provenance, Run, StoreFile, Tree
 from auditor.readers.http.response_store import ResponseStore, StoredResponse
 from auditor.readers.text.excluded_store import FILE as FILE
 from auditor.readers.text.times import now
@@ -123,12 +127,10 @@ class Store:
 
     def _read_organization(self, data: bytes) -> str:
         try:
-            version = msgspec.json.decode(data, type=dict[str, Any]).get("format")
-            if version != STORE_VERSION:
-                raise self.error(
-                    f"its format is {version}, but this version supports only {STORE_VERSION}", UPGRADE_HINT
-                )
+            read_format(data)
             return msgspec.json.decode(data, type=StoreFile).organization
+        except EvidenceError as error:
+            raise self.error(f"{FILE} cannot be read: {error}", error.hint) from None
         except msgspec.MsgspecError, UnicodeDecodeError:
             raise self.error(
                 f"{FILE} is incomplete or does not belong to a store",
@@ -295,40 +297,41 @@ class Store:
 
     def evidence(self, run: Run) -> Evidence:
         """Return the evidence of a run. Raises StoreError."""
-        return self._join_document(run, run.evidence, join_evidence, SCHEMA_VERSION)
+        if run.format == FORMAT:
+            return self._join(run, run.evidence, join_evidence)
+        return self._join(run, run.evidence, lambda *parts: decode_records(encode(upgrade(join_json(*parts)))))
 
     def report(self, run: Run, beside: Report | None = None) -> Report:
         """Return the report of a run, without its comparison with the previous run. Raises StoreError.
 
         `beside` is a report that is already in memory. Both then share equal parts, which saves memory.
         """
-        return self._join_document(run, run.report, partial(join_report, beside=beside), REPORT_VERSION)
+        return self._join(run, run.report, partial(_join_report, run, beside=beside))
 
     def report_without_results(self, run: Run) -> Report:
         """Return the report of a run without results, gaps, sources and paths, which are most of it. Raises StoreError."""
 
         def join(tree: Tree, head: Mapping[str, Any], read: Read) -> Report:
             members = {name: content for name, content in tree.members.items() if name != "services"}
-            return join_report(Tree(pieces={}, members=members, order={"gaps": [], "results": []}), head, read)
+            return _join_report(run, Tree(pieces={}, members=members, order={"gaps": [], "results": []}), head, read)
 
-        return self._join_document(run, run.report, join, REPORT_VERSION)
+        return self._join(run, run.report, join)
 
-    def _join_document[D: (Evidence, Report)](
-        self, run: Run, stored: Document, join: Callable[..., D], version: str
-    ) -> D:
+    def stored_evidence(self, run: Run) -> dict[str, Any]:
+        """Return the evidence of a run as plain JSON, in the format in which it was stored. Raises StoreError."""
+        return self._join(run, run.evidence, join_json)
+
+    def _join[D](self, run: Run, stored: Document, join: Callable[[Tree, Mapping[str, Any], Read], D]) -> D:
         """Assemble a document from its parts."""
         try:
-            document = join(self._tree(run, stored), stored.head, lambda names: self.contents(run.month, names))
-            if document.schema_version != version:
-                raise msgspec.ValidationError(f"its schema_version is {document.schema_version}, not {version}")
-            return document
-        except msgspec.MsgspecError as error:
+            return join(self._tree(run, stored), stored.head, lambda names: self.contents(run.month, names))
+        except (msgspec.MsgspecError, EvidenceError) as error:
             raise self._unreadable(run, error) from None
 
     def _tree(self, run: Run, stored: Document) -> Tree:
         return msgspec.json.decode(self.content(run.month, stored.tree), type=Tree)
 
-    def _unreadable(self, run: Run, error: msgspec.MsgspecError) -> StoreError:
+    def _unreadable(self, run: Run, error: Exception) -> StoreError:
         """Return the error for an unchanged content that this version cannot decode."""
         tool = run.tool.get("version", "")
         return self.error(f"run {run.number} was written by auditor {tool} and cannot be read: {error}", UPGRADE_HINT)
@@ -377,6 +380,12 @@ class Store:
                 raise self.error(f"{path} {content}", VERIFY_HINT)
 
 
+def _join_report(run: Run, tree: Tree, head: Mapping[str, Any], read: Read, beside: Report | None = None) -> Report:
+    if run.format == FORMAT:
+        return join_report(tree, head, read, beside)
+    return msgspec.convert(upgrade(join_json(tree, head, read)), Report)
+
+
 def record_path(number: int) -> str:
     """Return the path of the record of a run."""
     return f"{RUNS}/{number:08}.json"
@@ -390,10 +399,13 @@ def pruned_path(month: str) -> str:
 def decode_record(data: bytes) -> Run:
     """Decode the record of a run. Raises StoreError, whose message continues the path of the record."""
     try:
+        read_format(data)
         run = msgspec.json.decode(data, type=Run)
         datetime.fromisoformat(run.written_at)
         datetime.fromisoformat(f"{run.month}-01")
         return run
+    except EvidenceError as error:
+        raise StoreError(f"cannot be read: {error}", error.hint) from None
     except ValueError as error:
         if type(error) in {msgspec.DecodeError, UnicodeDecodeError}:
             raise StoreError("is incomplete", VERIFY_HINT) from None

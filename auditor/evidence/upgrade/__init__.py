@@ -1,0 +1,84 @@
+"""Convert stored documents of an earlier format to the current one, in memory. Stored bytes never change.
+
+All readers call `upgrade` before they build records, so the other modules know only the current format. The steps work
+on plain JSON, and their texts are copies of what was stored: do not change them when you reword a message.
+
+Format 1 is that of all releases up to 1.3.0. If you change a stored record, add a step to one of these modules:
+
+- `facts`: the facts in the evidence
+- `questions`: gaps, assumptions and uncertain findings, in both the evidence and the report
+- `reports`: the rest of the report
+- `policies`: the METADATA of the policies that a run contains
+
+The records of runs, stores and bundles need no step. They keep their `format`, which shows how to verify a run.
+"""
+
+from typing import Any
+
+import msgspec
+
+from auditor import __version__
+from auditor.errors import EvidenceError
+from auditor.model.formats import FORMAT
+from auditor.version import parse_version
+
+EARLIER_FORMAT = "1"
+
+
+class _Header(msgspec.Struct):
+    """The fields that each format has, so that a release can name the one that it lacks."""
+
+    schema_version: Any = None
+    format: Any = None
+    release: Any = None
+    tool: Any = None
+
+
+def read_format(data: bytes) -> str:
+    """Return the format of a stored document or record. Raises EvidenceError if this version cannot read it, and the
+    errors of msgspec if it is no JSON object."""
+    return _check_format(msgspec.json.decode(data, type=_Header))
+
+
+def _check_format(header: _Header) -> str:
+    version = header.schema_version or header.format
+    if version in (EARLIER_FORMAT, FORMAT):
+        return str(version)
+    if not (isinstance(version, str) and version.isdecimal() and len(version) < 10 and int(version) > int(FORMAT)):
+        problem = f"its format is {str(version)[:20]!r}, which does not exist" if version else "it names no format"
+        raise EvidenceError(problem, "Check that `auditor` wrote this file, and that no one edited it.")
+    writer = header.tool.get("version") if isinstance(header.tool, dict) else None
+    needed = parse_version(str(header.release or writer or ""))
+    release = f"{'.'.join(map(str, needed))} or later"
+    if needed <= parse_version(__version__):
+        release = f"in a later release than {__version__}"
+    raise EvidenceError(
+        f"it has format {version}, but this version of `auditor` reads formats up to {FORMAT}",
+        f"Install `auditor` {release}.",
+    )
+
+
+def upgrade(document: dict[str, Any]) -> dict[str, Any]:
+    """Return evidence or a report in the current format. The argument does not change. Raises EvidenceError for a later
+    format, and for a damaged document."""
+    if _check_format(msgspec.convert(document, _Header)) == FORMAT or "schema_version" not in document:
+        return document
+    from auditor.evidence.upgrade import facts, questions, reports
+
+    document = msgspec.to_builtins(document)  # a deep copy
+    is_report = "controls" in document
+    try:
+        for step in (*questions.STEPS, *(reports.STEPS if is_report else facts.STEPS)):
+            step(document)
+    except (AttributeError, LookupError, TypeError, ValueError) as error:
+        raise EvidenceError(
+            f"it is not valid in format {EARLIER_FORMAT} ({type(error).__name__}: {str(error)[:80]})",
+            "It may have been edited. Download or create it again.",
+        ) from None
+    return document | {"schema_version": FORMAT}
+
+
+def upgrade_json(data: bytes) -> bytes:
+    """Return the JSON of evidence or of a report in the current format. Raises the errors of `read_format` and
+    `upgrade`."""
+    return data if read_format(data) == FORMAT else msgspec.json.encode(upgrade(msgspec.json.decode(data)))
