@@ -23,7 +23,7 @@ TUTORIAL_COMMANDS = {
 }
 """Command -> summary, in the order of docs/tutorial.md."""
 OTHER_COMMANDS = {
-    "Setup": ("doctor", "baseline"),
+    "Setup": ("doctor", "baseline", "upgrade"),
     "Access and images": ("access", "trace"),
     "Stored runs": ("diff", "history", "store"),
     "Policies and evidence": ("controls", "policy", "collect", "evaluate", "schema"),

@@ -13,6 +13,7 @@ Format 1 is that of all releases up to 1.3.0. If you change a stored record, add
 The records of runs, stores and bundles need no step. They keep their `format`, which shows how to verify a run.
 """
 
+import re
 from typing import Any
 
 import msgspec
@@ -76,6 +77,11 @@ def upgrade(document: dict[str, Any]) -> dict[str, Any]:
             "It may have been edited. Download or create it again.",
         ) from None
     return document | {"schema_version": FORMAT}
+
+
+def has_earlier_form(question: str) -> bool:
+    """Return whether only format 1 had a question with this ID."""
+    return re.search(r"#assumed/|\.[\w.]+/[0-9a-f]{8}$", question) is not None
 
 
 def upgrade_json(data: bytes) -> bytes:

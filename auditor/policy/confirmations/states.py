@@ -13,6 +13,7 @@ assumption. It repeats the *fingerprint* of the question: a hash of what the aud
    or it `matches nothing`.
 """
 
+from auditor.evidence.upgrade import has_earlier_form
 from collections.abc import Callable, Sequence
 from functools import cached_property
 
@@ -137,6 +138,9 @@ class ConfirmationStates:
         """Return the state of a confirmation whose question is not in the report."""
         report, rules = self._questions.report, self._questions.rules
         container = container_of(question_id, report.containers)  # its repository, cluster or organization
+
+        if has_earlier_form(question_id):
+            return "lapsed"  # until `auditor upgrade` converts it
 
         # These two are meant for runs with another token. A run that reads the settings can refute them.
         if question_id in rules and question_id not in self._ids_of_gaps:

@@ -1,11 +1,12 @@
-"""Evaluate the evidence of a bundle again with its policies, to verify the reports."""
+"""Evaluate the evidence of a bundle again with its policies, to verify the reports. A report of the current format is
+rebuilt, and `earlier_runs` checks the others."""
 
 import functools
 import random
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing
-from itertools import groupby, islice
+from itertools import groupby
 from typing import Any, Literal, cast
 
 import msgspec
@@ -20,6 +21,7 @@ from auditor.evidence.chunks import hash_pieces
 from auditor.evidence.consistency import inconsistencies
 from auditor.model.control import Key
 from auditor.model.evidence import Evidence
+from auditor.model.formats import FORMAT
 from auditor.model.report import Report
 from auditor.model.run import DeclaredProcesses, Run, Tree
 from auditor.policy import baseline, evaluation
@@ -29,8 +31,9 @@ from auditor.policy.engine.linking import find_overriding
 from auditor.policy.library import MAX_MODULE_BYTES, MAX_MODULES, Library
 from auditor.releases import Release
 from auditor.reports import json
-from auditor.runs.bundle import earlier_releases, parallel
+from auditor.runs.bundle import parallel
 from auditor.runs.bundle.archive import MAX_FILE, InvalidBundle
+from auditor.runs.bundle.earlier_runs import Floor, with_stored_facts
 from auditor.runs.store import Store
 from auditor.version import parse_version
 from auditor.words import plural, shorten_lines
@@ -51,7 +54,7 @@ class _Match(Struct, frozen=True):
 
     kind: Literal["identical", "reworded", "incomplete"]
     differences: list[str] = []
-    """For a run of an earlier release: the first values that differ, other than texts."""
+    """For a run of format 1: the first doubts."""
 
 
 class Reevaluation(Struct, frozen=True):
@@ -60,7 +63,7 @@ class Reevaluation(Struct, frozen=True):
     evaluated: list[int]
     """Numbers of the runs that were evaluated."""
     exact: int
-    """Number of evaluated runs whose report is identical, without those of earlier releases."""
+    """Number of evaluated runs whose report is identical."""
     not_selected: int
     """Number of runs that were not selected for the sample."""
     later: list[int]
@@ -74,11 +77,9 @@ class Reevaluation(Struct, frozen=True):
     overriding_policies: list[str] = []
     """Custom policies that can change built-in controls."""
     releases: dict[int, Release] = {}
-    """Number of each run that has the policies of an earlier release -> this release."""
-    unproven_messages: dict[int, Release] = {}
-    """The same without the runs whose reports are identical, such as copies with pseudonyms."""
+    """Number of each run of format 1 that has the policies of a release -> this release."""
     differences: list[str] = []
-    """The values other than texts that differ in such runs."""
+    """The doubts about runs of format 1."""
 
 
 class _Evaluator:
@@ -96,34 +97,34 @@ class _Evaluator:
         self, store: Store, run: Run, *, jobs: int, progress: Callable[[Run, str], None] = lambda *_: None
     ) -> tuple[_Match, float]:
         """Return how the report matches, and the seconds that this took. Raises InvalidBundle."""
-        start = time.monotonic()
-        evaluate = functools.partial(
-            evaluation.evaluate,
-            library=self._library,
-            loaded=self.loaded,
-            timeout=TIMEOUT,
-            jobs=jobs,
-            progress=functools.partial(progress, run),
+        start, options = (
+            time.monotonic(),
+            {"timeout": TIMEOUT, "jobs": jobs, "progress": functools.partial(progress, run)},
         )
         evidence, report = load_documents(store, run, self._sizes)
         try:
-            new = _evaluate_again(run, evidence, report, evaluate)
-        except InvalidBundle:
-            if run.build == package_data.build_hash() or not _custom_policies(self._library):
-                raise
+            if run.format == FORMAT:
+                new = evaluation.evaluate(evidence, self._library, loaded=self.loaded, **options)
+                match = _compare_reports(run, report, new)
+            else:
+                match = self._check_earlier(
+                    run, with_stored_facts(evidence, store.stored_evidence(run)), report, options
+                )
+        except MALFORMED as error:
+            raise InvalidBundle(f"Run {run.number}: it cannot be evaluated again: {error}") from None
+        return match, time.monotonic() - start
+
+    def _check_earlier(self, run: Run, evidence: Evidence, report: Report, options: Mapping[str, Any]) -> _Match:
+        """Check a run of format 1. Raises InvalidBundle if a result is better than its policy allows."""
+        faults, doubts = Floor(evidence, self._library, self.loaded, **options).compare(report)
+        if faults and _custom_policies(self._library):
             with evaluation.LoadedPolicies() as unguarded:  # not every build guards the heads of custom rules
                 cast("EmbeddedEngine", unguarded.start("embedded")).guards_heads = False
-                _evaluate_again(run, evidence, report, functools.partial(evaluate, loaded=unguarded))
-            return _Match("incomplete"), time.monotonic() - start
-        if report.regressions is not None and new.fail_for:  # it depends on earlier runs, and changes no result
-            new = replace(new, regressions=report.regressions)
-            new = replace(new, exit_code=baseline.exit_code(new))
-        if _is_identical(run, report, new):
-            match = _Match("identical")
-        else:
-            differences = earlier_releases.find_differences(report, new) if self._library.release else ()
-            match = _Match("reworded", list(islice(differences, SHOWN)))
-        return match, time.monotonic() - start
+                if not Floor(evidence, self._library, unguarded, **options).compare(report).faults:
+                    return _Match("incomplete")
+        if faults:
+            raise _refuse(run, faults)
+        return _Match("reworded", doubts[:SHOWN])
 
 
 def check(
@@ -154,9 +155,8 @@ def check(
     changed_policies: set[str] = set()
     overriding: set[str] = set()
     releases: dict[int, Release] = {}
-    unproven_messages: dict[int, Release] = {}
     differences: list[str] = []
-    for _, group in groupby(runs, lambda run: (run.policies, run.build, run.tool)):
+    for _, group in groupby(runs, lambda run: (run.policies, run.build, run.tool, run.format)):
         same_policies = list(group)
         library = _load_library(store, same_policies[0])
         custom_policies.update(_custom_policies(library))
@@ -171,18 +171,15 @@ def check(
             for run, (match, seconds) in zip(chosen, outcomes, strict=True):
                 identical += match.kind == "identical"
                 incomplete += [run.number] if match.kind == "incomplete" else []
-                differences += [f"run {run.number}: {difference} differs" for difference in match.differences]
+                differences += [f"run {run.number}: {difference}" for difference in match.differences]
                 failure_time += seconds if run.summary.get("error") else 0
                 if failure_time > MAX_FAILURE_TIME:
                     raise InvalidBundle(
                         f"Run {run.number}: its policies fail, after {failure_time:,.0f} seconds in total."
                     )
-        if library.release:
-            numbers = dict.fromkeys((run.number for run in same_policies), library.release)
-            releases |= numbers
-            unproven_messages |= {} if identical == len(numbers.keys() & needed) else numbers
-        else:
-            exact += identical
+        exact += identical
+        if library.release and same_policies[0].format != FORMAT:
+            releases |= dict.fromkeys((run.number for run in same_policies), library.release)
     return Reevaluation(
         sorted(selected),
         exact,
@@ -193,7 +190,6 @@ def check(
         incomplete,
         sorted(overriding),
         releases,
-        unproven_messages,
         differences,
     )
 
@@ -224,7 +220,7 @@ def _content_key(run: Run) -> tuple[Any, ...]:
     inconsistent record."""
     if {run.as_of} != {run.evidence.head.get("as_of"), run.report.head.get("as_of")}:
         raise InvalidBundle(f"Run {run.number}: its record does not match its report (`as_of`).")
-    evaluation = run.policies, run.tool, run.build
+    evaluation = run.policies, run.tool, run.build, run.format
     return run.evidence.tree, run.report.tree, *evaluation, run.exit_code, run.regressions, run.summary, run.processes
 
 
@@ -306,33 +302,31 @@ def load_documents(store: Store, run: Run, sizes: Mapping[str, int]) -> tuple[Ev
     return evidence, report
 
 
-def _evaluate_again(run: Run, evidence: Evidence, old: Report, evaluate: Callable[[Evidence], Report]) -> Report:
-    """Evaluate a run again, and return the new report. Raises InvalidBundle if a status differs."""
-    same_build = run.build == package_data.build_hash()
-    try:
-        new = evaluate(evidence)
-    except AuditorError as error:
-        raise InvalidBundle(f"Run {run.number}: it cannot be evaluated again: {error}") from None
+def _compare_reports(run: Run, old: Report, new: Report) -> _Match:
+    """Compare a stored report with a new evaluation. Raises InvalidBundle if a status differs, or if this build wrote
+    another report."""
     if differences := list(_different_results(old, new)):
-        raise InvalidBundle(
-            f"Run {run.number}: a new evaluation gives {plural(len(differences), 'different result')}.",
-            shorten_lines(differences),
-            ""
-            if same_build
-            else f"The run was evaluated with another build of `auditor`, {run.tool.get('version', '?')}. Verify it with that build.",
-        )
-    return new
-
-
-def _is_identical(run: Run, old: Report, new: Report) -> bool:
-    """Return whether the new report is the stored one. Raises InvalidBundle if not, unless another build wrote it."""
+        raise _refuse(run, differences)
+    if old.regressions is not None and new.fail_for:  # it depends on earlier runs, and changes no result
+        new = replace(new, regressions=old.regressions)
+        new = replace(new, exit_code=baseline.exit_code(new))
     same_build = run.build == package_data.build_hash()
     # for another build, nothing has compared the hash in the record with the stored report
     expected = run.report.sha256 if same_build else json.sha256(old)
-    is_identical = json.sha256(replace(new, engine=old.engine, tool=old.tool)) == expected
-    if same_build and not is_identical:
+    if json.sha256(replace(new, engine=old.engine, tool=old.tool)) == expected:
+        return _Match("identical")
+    if same_build:
         raise InvalidBundle(f"Run {run.number}: a new evaluation gives the same statuses, but a different report.")
-    return is_identical
+    return _Match("reworded")
+
+
+def _refuse(run: Run, differences: list[str]) -> InvalidBundle:
+    hint = f"The run was evaluated with another build of `auditor`, {run.tool.get('version', '?')}. Verify it with that build."
+    return InvalidBundle(
+        f"Run {run.number}: a new evaluation gives {plural(len(differences), 'different result')}.",
+        shorten_lines(differences),
+        "" if run.build == package_data.build_hash() else hint,
+    )
 
 
 def _different_results(old: Report, new: Report) -> Iterator[str]:

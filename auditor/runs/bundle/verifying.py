@@ -441,7 +441,7 @@ class _BundleChecks:
         reevaluation = reevaluate.check(
             self._store, self._runs, self._sizes, self._most, self._progress, self._primitives.workers
         )
-        self._evaluated, self._releases = frozenset(reevaluation.evaluated), reevaluation.unproven_messages
+        self._evaluated, self._releases = frozenset(reevaluation.evaluated), reevaluation.releases
         overriding = reevaluation.overriding_policies
         details = [
             *earlier_releases.list_runs(reevaluation.releases),
@@ -478,7 +478,11 @@ class _BundleChecks:
         if overriding:
             hint = "Ask the organization why its policies add to the built-in ones, and review these files."
             return Check.not_proven(name, said, details=details, hint=hint)
-        if reworded or reevaluation.changed_policies or reevaluation.differences or reevaluation.incomplete:
+        if reevaluation.differences and not (reworded or reevaluation.changed_policies):
+            return Check.not_proven(
+                name, said, details=details, hint=earlier_releases.name_judge(reevaluation.releases)
+            )
+        if reworded or reevaluation.changed_policies or reevaluation.incomplete:
             hint = (
                 "This build cannot distinguish the policies and reports of another build from edited ones. Ask the "
                 "organization which commit of `auditor` evaluated the runs. Install it from a source that you trust, "
@@ -550,11 +554,11 @@ def _describe_matches(reevaluation: reevaluate.Reevaluation, reworded: int) -> I
     """Yield how the reports compare with the new ones. `reworded` does not count runs of earlier releases."""
     if reworded:
         yield (
-            f"All statuses are the same, but other content differs in {plural(reworded, 'report')}, such as "
+            f"All statuses follow from the policies, but other content can differ in {plural(reworded, 'report')}, such as "
             "messages. The records state that another build of `auditor` wrote them."
         )
     elif reevaluation.differences or (reevaluation.releases and reevaluation.incomplete):
-        yield "All statuses are the same, but the reports of earlier releases differ in more than their messages."
+        yield "No status is better than the policies allow, but today's rules do not give the rest of these reports."
     elif not reevaluation.releases:
         yield inflect(reevaluation.exact, "The report is identical.", "All reports are identical.")
     elif not reevaluation.not_selected and not reevaluation.overriding_policies:

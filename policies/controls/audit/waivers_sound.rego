@@ -112,9 +112,12 @@ _confirmation_fix(entry) := sprintf("Set `expires` to a date within the next %v.
 	entry.confirms.needs_administrator
 	not _contradicted_by_merge(entry)
 } else := sprintf(
-	"Let two people check the question again. Then run `auditor confirm`, or update `reason` and set `%v`.",
-	[concat(": ", ["fingerprint", entry.confirms.current_fingerprint])],
+	"%v Otherwise, let two people check the question again. Then run `auditor confirm`, or update `reason` and set `%v`.",
+	[_upgrade, concat(": ", ["fingerprint", entry.confirms.current_fingerprint])],
 ) if {
+	entry.state == "lapsed"
+	entry.confirms.current_fingerprint != ""
+} else := concat(" ", [_upgrade, "Otherwise, remove the confirmation."]) if {
 	entry.state == "lapsed"
 } else := sprintf("Remove the confirmation, or correct `question`. Did you mean `%v`?", [similar]) if {
 	similar := entry.confirms.similar
@@ -132,6 +135,8 @@ _confirmation_fix(entry) := sprintf("Set `expires` to a date within the next %v.
 }[entry.state] if {
 	entry.state in {"expired", "contradicted", "duplicate", "not confirmable"}
 } else := replace(_fix(entry), "waiver", "confirmation")
+
+_upgrade := "If you have upgraded `auditor`, run `auditor upgrade`."
 
 _maximum := data.lib.words.counted(data.parameters["audit.waivers_sound"].maximum_days, "day")
 

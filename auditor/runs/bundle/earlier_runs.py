@@ -1,0 +1,237 @@
+"""Check a run of format 1 without rebuilding its report.
+
+A run contains its policies, but not the Python that applied waivers and exit codes, and those rules have changed since.
+So the stored policies run on the stored evidence, and the report is compared with this *floor*:
+
+1. No result is missing, and none is better than in the floor. Otherwise, the report is wrong.
+2. Controls that read marks, waivers or confirmations get them from the stored report.
+3. An exception counts if auditor.yaml or the baseline had an entry for it. If today's rules do not accept this entry,
+   the result is a *doubt*, which only the release of the run can decide.
+4. The severities are those of the policies, and the exit code follows from the statuses.
+"""
+
+from collections.abc import Iterator, Mapping
+from datetime import date
+from typing import Any, NamedTuple
+
+import msgspec
+from msgspec import UNSET
+from msgspec.structs import replace
+
+from auditor.analysis.readiness import TableOfServices, matches_results
+from auditor.evidence.compressed import PackedRecords, encode
+from auditor.model.control import PEOPLE_CONTROL, STATUSES, Key, Status, worst_status
+from auditor.model.evidence import KINDS, Evidence, Facts
+from auditor.model.facts.organization import CONFIRMATIONS, Confirmed, Waiver
+from auditor.model.ids import resource_id
+from auditor.model.place import At
+from auditor.model.record import group_by
+from auditor.model.report import Report, Result, needs_unconfigured_source
+from auditor.policy import assemble, verdict, waivers
+from auditor.policy.baseline import with_baseline, with_current_ids
+from auditor.policy.confirmations import Confirmations
+from auditor.policy.discarded import missing_production
+from auditor.policy.discarded.other_namespaces import controls_of_production
+from auditor.policy.earlier_entries import restate_entries
+from auditor.policy.evaluation import LoadedPolicies
+from auditor.policy.former_subjects import FormerSubjects
+from auditor.policy.library import Library
+from auditor.policy.parameters import resolve
+from auditor.policy.run_controls import ControlRun
+from auditor.runs.bundle.earlier_exit_code import find_exit_code
+
+_COPIED = ("as_of", "period", "organization", "scope", "containers", "sources", "assumed", "services", "access")
+_SETTINGS = ("fail_on", "fail_for", "allow_unknown", "only")
+_OF_CONTROLS = ("severity", "enforced", "prerequisite", "frameworks", "values")
+"""With the two lists above: the fields of a report that only repeat the evidence and the policies."""
+
+
+class Comparison(NamedTuple):
+    """How a report differs from its floor."""
+
+    faults: list[str]
+    """The results that no release can have given."""
+    doubts: list[str]
+
+
+class _StoredFacts(PackedRecords[Any]):
+    """Upgraded facts. The policies get them as they were stored, because a later field can change their results."""
+
+    def __init__(self, kind: str, upgraded: Mapping[str, Any], stored: Mapping[str, Any]) -> None:
+        super().__init__(KINDS[kind])
+        self._stored = stored
+        for identity, fact in upgraded.items():
+            self.add(identity, fact)
+
+    def raw_json(self, identity: str) -> msgspec.Raw:
+        return msgspec.Raw(encode(self._stored[identity]))
+
+
+def with_stored_facts(evidence: Evidence, stored: Mapping[str, Any]) -> Evidence:
+    """Return upgraded evidence whose policies get the facts of `stored`, which is the same document as plain JSON."""
+
+    def wrap(facts: Facts, plain: Mapping[str, Any]) -> dict[str, Any]:
+        return {kind: _StoredFacts(kind, getattr(facts, kind), plain[kind]) for kind in KINDS if plain.get(kind)}
+
+    return replace(evidence, live=Facts(**wrap(evidence.live, stored.get("live", {}))), **wrap(evidence, stored))
+
+
+class Floor:
+    """The best results that the policies of a run allow. Raises PolicyError, EngineError."""
+
+    def __init__(self, evidence: Evidence, library: Library, loaded: LoadedPolicies, **options: Any) -> None:
+        """`options` are those of `ControlRun`."""
+        self._evidence, self._library = evidence, library
+        self._parameters = resolve(library.controls, evidence.configuration.controls.parameters)
+        _, policies = loaded.load("embedded", library, encode({"parameters": self._parameters}))
+        production = controls_of_production(library.controls.values(), library.rules)
+        self._run = ControlRun(
+            evidence, library.controls, policies, self._parameters, in_production=production, **options
+        )
+
+    def compare(self, stored: Report) -> Comparison:
+        """Return how the upgraded report of the run differs from the floor."""
+        doubts = list(_check_itself(stored))
+        if self._run.needs_table and stored.readiness is not None:
+            self._evaluate_marks(stored)
+        evidence = restate_entries(self._evidence, self._assemble(self._evidence, stored))
+        floor = self._assemble(evidence, stored)
+        statuses = {result.key: result.status for result in floor.results} | self._evaluate_entries(evidence, stored)
+        accepted = self._accept(evidence, floor)
+        faults = list(_find_better_statuses(stored, statuses))
+        for key, name, is_declared in _find_unproven_exceptions(stored, accepted):
+            (doubts if is_declared else faults).append(
+                f"{', '.join(key)}: {name} in the report, but not in a new evaluation"
+            )
+        if (code := find_exit_code(stored)) != stored.exit_code:
+            is_forged = (stored.exit_code, code) == (0, 1)
+            (faults if is_forged else doubts).append(f"`exit_code` is {stored.exit_code}, but the results give {code}")
+        doubts += (f"{name} differs" for name in _find_different_fields(stored, floor))
+        return Comparison(faults, doubts)
+
+    def _assemble(self, evidence: Evidence, stored: Report) -> Report:
+        """Return the results with today's waivers. If the run found no production, it has discarded some of them."""
+        evaluation, controls = self._run.conclude(evidence.configuration.waivers), self._library.controls
+        if missing := stored.no_production and missing_production.find(evidence):
+            evaluation, missing = missing_production.without_guesses(evaluation, missing, self._library.rules)
+        return assemble.report(
+            evidence, evaluation, controls, self._parameters, engine={}, policies_sha256="", no_production=missing
+        )
+
+    def _evaluate_marks(self, stored: Report) -> None:
+        """Run the controls that read marks. The IDs of some releases lack the image of a repository's only service."""
+        table = TableOfServices(stored, self._evidence)
+        subjects = {each.subject for each in stored.results if stored.controls[each.control].reads_table}
+        forms = (table.list_facts(stored, names_images=each) for each in (True, False))
+        marks = max(forms, key=lambda form: len(subjects & form.facts.keys()))
+        self._run.evaluate_table(marks.facts, marks.gaps)
+
+    def _evaluate_entries(self, evidence: Evidence, stored: Report) -> dict[Key, Status]:
+        """Return the statuses of the controls that evaluate the waivers and confirmations of the stored report."""
+        entries = zip(self._evidence.configuration.waivers, stored.waivers, strict=True)
+        states = [(waiver, line.state, line.matched) for waiver, line in entries]
+        facts = {}
+        for entry, line in zip(evidence.configuration.confirmations or (), stored.confirmations, strict=True):
+            approval = {name: getattr(entry, name) for name in ("reason", "requested_by", "approved_by", "expires")}
+            confirms = Confirmed(question=entry.question, fingerprint=entry.fingerprint, max_days=0)
+            facts[CONFIRMATIONS + entry.question] = Waiver(
+                at=entry.at or At(source=""),
+                control="",
+                subjects=[],
+                state=line.state,
+                matched=[],
+                confirms=confirms,
+                **approval,
+            )
+        evaluation = self._run.evaluate_confirmations(replace(self._run.conclude(), waivers=states), facts)
+        return {
+            (each.control.id, each.aspect, row.subject): row.status
+            for each in evaluation.results
+            if each.control.reads_waivers
+            for row, _ in each.rows
+        }
+
+    def _accept(self, evidence: Evidence, floor: Report) -> Report:
+        """Return the floor with the confirmations and the baseline, by today's rules."""
+        floor = TableOfServices(floor, evidence).add_questions(floor)
+        declared, spell = evidence.configuration.confirmations or [], FormerSubjects(evidence).spell_question
+        confirmed = Confirmations(declared, floor, spell, evidence).apply(floor)
+        return with_baseline(confirmed, with_current_ids(evidence.known, evidence, self._library))
+
+
+def _identify(key: Key) -> Key:
+    """Return the key of a result without its variant. Some releases have one result for each variant."""
+    return key[0], key[1], resource_id(key[2])
+
+
+def _find_better_statuses(stored: Report, floor: Mapping[Key, Status]) -> Iterator[str]:
+    """Yield each result that is missing, better than the floor, or a pass that no policy gave."""
+    groups = group_by(stored.results, lambda result: _identify(result.key))
+    evaluated = {key[:2] for key in groups}
+    for key in sorted(floor.keys() | groups.keys()):
+        allowed, status = floor.get(key), worst_status(result.status for result in groups.get(key, ()))
+        if status is None:  # `*` stands for no resource, and some releases did not evaluate such a control
+            is_expected = key[:2] not in evaluated and key[1] in stored.controls[key[0]].assessed
+            is_better = (key[2], allowed) != ("*", "not_applicable") or is_expected
+        elif allowed is None:
+            is_better = status == "pass"
+        else:
+            is_waived = status == "waived" and allowed == "fail"  # `_find_unproven_exceptions` decides
+            is_better = STATUSES.index(status) > STATUSES.index(allowed) and not is_waived
+            is_better |= (status, allowed) == ("pass", "not_applicable")
+        if is_better:
+            yield f"{', '.join(key)}: {status or 'missing'} in the report, {allowed or 'missing'} in the new evaluation"
+
+
+def _find_unproven_exceptions(stored: Report, floor: Report) -> Iterator[tuple[Key, str, bool]]:
+    """Yield each result that counts less in the stored report than in the floor, with the name of its exception, and
+    whether the run had an entry that may explain it."""
+    results, states = {result.key: result for result in floor.results}, {line.key: line.state for line in floor.known}
+    existing = {line.key for line in stored.known if line.state == "known"}
+    for key, variants in group_by(stored.results, lambda result: _identify(result.key)).items():
+        # The floor lacks the results for confirmations. Nothing but the baseline is an exception for them.
+        other = results.get(key) or replace(variants[0], confirmed_by=UNSET, reasons=[])
+        status = worst_status(result.status for result in variants)
+        for result in (each for each in variants if each.status == status):
+            if (status, other.status) == ("waived", "fail"):
+                yield key, "waived", _has_waiver(result, floor)
+            if (status, other.status, key[0]) == ("pass", "unknown", PEOPLE_CONTROL):  # with `confirm_assumptions`
+                yield key, "passed", True
+            if result.key in existing and other.status == "fail" and states.get(key) != "known":
+                yield key, "an existing finding", key in states
+            if result.confirmed_by and other.status == "unknown" and not other.confirmed_by:
+                yield key, "confirmed", bool(floor.confirmations)
+            if floor.controls[key[0]].enforced and not result.enforced:
+                yield key, "only advice", False
+            is_optional = needs_unconfigured_source(result, stored.gaps)
+            if is_optional and other.status == "unknown" and not needs_unconfigured_source(other, floor.gaps):
+                yield key, "without a source", True
+
+
+def _has_waiver(result: Result, floor: Report) -> bool:
+    """Return whether a waiver names a result and has not expired, whatever it accepts today."""
+    own = (line for line in floor.waivers if line.control == result.control and line.expires >= floor.as_of[:10])
+    return any(resource_id(result.subject) in line.matched for line in own)
+
+
+def _check_itself(stored: Report) -> Iterator[str]:
+    """Yield the parts of a report that contradict its results, or the dates and names of its entries."""
+    if not matches_results(stored):
+        yield "`readiness` does not match the results"
+    if any(stored.summary.get(status, 0) != count for status, count in verdict.counts(stored.results).items()):
+        yield "`summary` does not match the results"
+    if len({result.key for result in stored.results}) < len(stored.results):
+        yield "a resource has two results"
+    today = date.fromisoformat(stored.as_of[:10])
+    for line in (*stored.waivers, *stored.confirmations):
+        if line.is_valid and (fault := waivers.find_fault(line, today, (date.max - today).days)):
+            yield f"the entry in line {line.at.line if line.at else 0} of auditor.yaml is in force, but is {fault}"
+
+
+def _find_different_fields(stored: Report, floor: Report) -> Iterator[str]:
+    yield from (f"`{name}`" for name in (*_COPIED, *_SETTINGS) if getattr(stored, name) != getattr(floor, name))
+    yield from (f"the control {name}" for name in sorted(stored.controls.keys() ^ floor.controls.keys()))
+    for name in sorted(stored.controls.keys() & floor.controls.keys()):
+        for field in _OF_CONTROLS:
+            if getattr(stored.controls[name], field) != getattr(floor.controls[name], field):
+                yield f"`{field}` of the control {name}"
