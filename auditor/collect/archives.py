@@ -31,13 +31,13 @@ from auditor.collectors import Collector
 from auditor.discovery import unsupported_ci
 from auditor.evidence.collected import Archive
 from auditor.evidence.context import CollectContext, RepositoryRoot
-from auditor.model.evidence import Assumed
+from auditor.model.evidence import Assumed, assume_setting
 from auditor.model.facts.pipelines import Job
 from auditor.model.ids import join_id, local_name, prefixes
-from auditor.model.question import with_values
 from auditor.readers.git.remotes import repository_key
 from auditor.readers.text import files
 from auditor.readers.text.files import Unreadable
+from auditor.words import list_quoted
 from auditor.workers import Workers
 
 log = logging.getLogger("auditor")
@@ -78,9 +78,7 @@ def settle_scope(context: CollectContext, gathered: EvidenceBuilder, workers: Wo
     }
     for part, values in (("production", changed), ("stage", changed_stage)):
         for name, value in values.items():
-            text = json.dumps(value)
-            line = f"scope: {{{part}: {{{name}: {text}}}}}"
-            gathered.assumed.append(Assumed(what=f"scope.{part}.{name}", value=text, line=line))
+            gathered.assumed.append(assume_setting(f"scope.{part}.{name}", json.dumps(value)))
     production = msgspec.structs.replace(scope.production, **changed)
     return msgspec.structs.replace(context, scope=msgspec.structs.replace(scope, production=production, stage=stage))
 
@@ -124,7 +122,17 @@ def read(context: CollectContext, gathered: EvidenceBuilder, tasks: list[Task], 
                 what, folder = f"files of {archive.name}", context.uri(checkout.root)
                 line = "to read them from GitHub, remove this folder from the sources"
                 value = f"the checkout in {folder}"
-                gathered.assumed.append(Assumed(what=what, value=value, line=line, topic=with_values(folder)))
+                gathered.assumed.append(
+                    Assumed(
+                        what=what,
+                        value=value,
+                        line=line,
+                        code="archive.replaced-by-checkout",
+                        subject=archive.name,
+                        values=(folder,),
+                        line_type="edit",
+                    )
+                )
                 continue
             try:
                 done |= trees.read_repository(archive) if output is None else trees.add(archive, output)
@@ -221,7 +229,11 @@ class UnpackedRepositories:
             result.tree.deployed_by_others.add(folder.absolute())
         self.gathered.assumed += [
             msgspec.structs.replace(
-                note, what=f"{note.what}, in {archive.name}", line=f"in the auditor.yaml of a checkout: {note.line}"
+                note,
+                what=f"{note.what}, in {archive.name}",
+                line=f"in the auditor.yaml of a checkout: {note.line}",
+                line_type="edit",
+                values=(*note.values, archive.name),
             )
             for note in notes(result)
         ]
@@ -265,6 +277,10 @@ class UnpackedRepositories:
                     what=f"files of {archive.name} that are not in sources.{name}",
                     value=json.dumps(options),
                     line=f"to include them, remove sources.{name}",
+                    code="archive.omitted-files",
+                    subject=f"{archive.name}/{name}",
+                    values=(json.dumps(options),),
+                    line_type="edit",
                 )
             )
         return patterns
@@ -346,7 +362,14 @@ class UnpackedRepositories:
             if name not in self.declared and (not archive.empty or "repository" in collector.KINDS)
         ]
         for task in tasks:
-            self.gathered.add_gaps(task, archive.name, error.reason, error.hint)
+            self.gathered.add_gaps(
+                task,
+                archive.name,
+                error.reason,
+                error.hint,
+                code="archive.unreadable",
+                values=list_quoted(error.reason),
+            )
         return {task.name: task for task in tasks}
 
 

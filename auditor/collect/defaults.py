@@ -25,7 +25,7 @@ from auditor.config.tools import ToolFile
 from auditor.evidence.collected import Output
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model.configuration import Scope, Stage
-from auditor.model.evidence import Assumed
+from auditor.model.evidence import ASSUMED_SETTING, Assumed, assume_setting
 from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap
 from auditor.model.ids import id_prefix
@@ -235,10 +235,7 @@ def _list_remotes(discovered: DiscoveryResult) -> list[str]:
 
 def _server_assumptions(servers: Mapping[str, Mapping[str, Any]]) -> list[Assumed]:
     """Return the servers that are read, with the line of auditor.yaml that configures each."""
-    return [
-        Assumed(what=f"sources.{name}", value=flow_style(options), line=f"sources: {{{name}: {flow_style(options)}}}")
-        for name, options in servers.items()
-    ]
+    return [assume_setting(f"sources.{name}", flow_style(options)) for name, options in servers.items()]
 
 
 def without_servers(
@@ -252,7 +249,9 @@ def without_servers(
     removed = {*servers, *configuration.tentative_sources}
     files = [entry for entry in configuration.sources if entry.collector not in removed]
     return replace(configuration, sources=files, tentative_sources=()), [
-        entry for entry in assumed if entry.what.removeprefix("sources.") not in servers
+        entry
+        for entry in assumed
+        if entry.code != ASSUMED_SETTING or entry.subject.removeprefix("sources.") not in servers
     ]
 
 
@@ -314,11 +313,7 @@ def _scope_assumptions(scope: Scope) -> list[Assumed]:
         if getattr(scope.stage, name) != getattr(Stage(), name)
     }
     return [
-        Assumed(
-            what=f"scope.{part}.{name}",
-            value=json.dumps(value),
-            line=f"scope: {{{part}: {{{name}: {json.dumps(value)}}}}}",
-        )
+        assume_setting(f"scope.{part}.{name}", json.dumps(value))
         for part, values in (("production", production), ("stage", stage))
         for name, value in values.items()
         if value and f"{part}.{name}" not in scope.places

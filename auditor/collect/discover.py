@@ -9,7 +9,6 @@ from auditor.analysis.production.mentions import UNDECLARED
 from auditor.discovery.base import Discovery, File, Presence, Tree
 from auditor.model.configuration import Scope
 from auditor.model.evidence import KINDS, Assumed
-from auditor.model.question import with_values
 from auditor.readers.folders import BeyondLimit, walk_names
 from auditor.readers.git.placeholders import mark_searches
 from auditor.readers.text.flow_style import flow_style
@@ -164,7 +163,16 @@ def notes(result: DiscoveryResult) -> list[Assumed]:
         paths = [result.tree.relative_path(path) for path in left_out]
         value = json.dumps(paths[:MOST_NAMED])[:-1] + and_more(len(paths) - MOST_NAMED, ", ", commas=False) + "]"
         line = f"sources: {{{name}: {flow_style(result.by_collector[name].options(paths[:1]))}}}"
-        relation = "may have files for" if result.by_collector[name].lists_unread_folders else "are not in"  # frozen
+        relation = "may have files for" if result.by_collector[name].lists_unread_folders else "are not in"
         what = f"{result.tree.name_dependencies(left_out)}examples, tests and archives that {relation} sources.{name}"
-        out.append(Assumed(what=what, value=value, line=line, topic=with_values(*paths[:MOST_NAMED])))
+        out.append(
+            Assumed(
+                what=what,
+                value=value,
+                line=line,
+                code="source.ignored-folders",
+                subject=name,
+                values=tuple(paths[:MOST_NAMED]),
+            )
+        )
     return out

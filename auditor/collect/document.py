@@ -16,7 +16,7 @@ from auditor.errors import ConfigurationError
 from auditor.evidence.compressed import PackedRecords
 from auditor.evidence.context import CollectContext
 from auditor.evidence.redaction import without_secrets
-from auditor.model.evidence import Assumed, Evidence, Facts
+from auditor.model.evidence import Assumed, Evidence, Facts, list_assumed_keys
 from auditor.model.facts.reviews import REVIEW_KINDS
 from auditor.model.facts.services import DERIVED_KINDS
 from auditor.model.gap import Gap
@@ -142,7 +142,13 @@ def _gaps_of_named_repositories(
     kinds = readable_kinds(task for task in tasks if "cluster" not in task.collector.KINDS)
     hint = "Make it readable for the user who runs the audit, or audit a clone."
     new_gaps = [
-        Gap(kind=k, path=n, reason=sentence(f"The name of the repository is unknown: {p.nameless}"), hint=hint)
+        Gap(
+            kind=k,
+            path=n,
+            reason=sentence(f"The name of the repository is unknown: {p.nameless}"),
+            hint=hint,
+            code="repository.unknown-name",
+        )
         for n, p in nameless.items()
         for k in kinds
     ]
@@ -160,11 +166,11 @@ def _scope_gaps(configuration: Configuration, assumed: Sequence[Assumed]) -> lis
                     reason=f"No trusted {name} are declared.",
                     hint=f"List them in `scope.{name}` in auditor.yaml.",
                     origin="any",
+                    code=f"scope.no-{name}",
+                    hint_type="declaration",
                 )
             )
-    if not configuration.scope.production.images and not any(
-        entry.what == "scope.production.images" for entry in assumed
-    ):
+    if not configuration.scope.production.images and "scope.production.images" not in list_assumed_keys(assumed):
         hint = "List the production images in `scope.production.images` in auditor.yaml."
         gaps.append(
             Gap(
@@ -173,6 +179,8 @@ def _scope_gaps(configuration: Configuration, assumed: Sequence[Assumed]) -> lis
                 reason="No production images are declared, and no pipeline publishes one.",
                 hint=hint,
                 origin="any",
+                code="scope.no-images",
+                hint_type="declaration",
             )
         )
     return gaps

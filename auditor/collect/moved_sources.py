@@ -42,7 +42,10 @@ def explain_missing_paths(
             continue
         entry, new_path = moved
         hint = entry.fix(source.uri, new_path)
-        explained.append(replace(gap, reason=_reason(entry, new_path), hint=hint, source=identity, line=entry.line))
+        gap_of_path = replace(
+            gap, code="configuration.missing-path", values=(entry.path,), source=identity, line=entry.line
+        )
+        explained.append(replace(gap_of_path, reason=_reason(entry, new_path), hint=hint, hint_type="declaration"))
         by_reason[gap.reason] = explained[-1]
     return list(dict.fromkeys(_update_copy(gap, by_reason) for gap in explained))
 

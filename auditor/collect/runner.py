@@ -282,6 +282,8 @@ class EvidenceBuilder(Struct):
                 f"Internal error in the collector {task.name} ({type(error).__name__}).",
                 "Run the command again with `-vv` and report the output.",
                 cause="internal_error",
+                code="collector.internal-error",
+                values=(task.name,),
             )
 
     def _prepare(self, task: Task, context: CollectContext, where: str) -> CollectContext:

@@ -35,7 +35,7 @@ from auditor.collect.runner import EvidenceBuilder, Task
 from auditor.discovery import unsupported_ci
 from auditor.evidence.compressed import candidates, with_entries
 from auditor.evidence.context import CollectContext, DeployedMerges
-from auditor.model.evidence import KINDS, PRODUCTION_JOB, Assumed, is_from_github
+from auditor.model.evidence import KINDS, Assumed, is_from_github, list_assumed_keys
 from auditor.model.facts.actions import PULLED_IMAGE
 from auditor.model.facts.pipelines import Job
 from auditor.model.facts.services import DERIVED_KINDS, SERVICE_SOURCES
@@ -111,14 +111,9 @@ def _resolve_called_workflows(context: CollectContext, gathered: EvidenceBuilder
         facts["job"].discard(job_id)
     gathered.remove_gaps(lambda gap: is_in_removed_pipeline(gap.path))
     gathered.assumed = [
-        assumption for assumption in gathered.assumed if not is_in_removed_pipeline(_find_assumed_job(assumption))
+        each for each in gathered.assumed if not (each.code.startswith("job.") and is_in_removed_pipeline(each.subject))
     ]
     gathered.assumed += reusable.list_assumptions()
-
-
-def _find_assumed_job(assumed: Assumed) -> str:
-    """Return the ID of the job in an assumption such as `deployment in ID`. Other assumptions give no valid ID."""
-    return assumed.what.removeprefix(PRODUCTION_JOB).split(" in ", 1)[-1]
 
 
 def _remove_installation_values(gathered: EvidenceBuilder) -> None:
@@ -371,8 +366,8 @@ def _resolve_settings(plan: Plan, context: CollectContext, gathered: EvidenceBui
         names = _list_repositories(context, gathered)
         gathered.replace_facts(resolve.resolve_unprotected_branches(facts, list(gathered.gaps), context.scope, names))
 
-    is_scope_assumed = plan.configuration.detects_servers or any(
-        assumption.what == "scope.production.namespaces" for assumption in gathered.assumed
+    is_scope_assumed = plan.configuration.detects_servers or "scope.production.namespaces" in list_assumed_keys(
+        gathered.assumed
     )
     if is_scope_assumed and _has_gap(gathered, "job", "namespace"):
         gathered.replace_facts(resolve.mark_uncertain_scope(facts, list(gathered.gaps), context.scope))
@@ -494,7 +489,7 @@ def _remove_earlier_services(gathered: EvidenceBuilder) -> None:
     for kind in DERIVED_KINDS:
         _remove_facts(gathered, kind)
     gathered.remove_gaps(lambda gap: gap.kind.partition(".")[0] in DERIVED_KINDS)
-    gathered.assumed = [assumption for assumption in gathered.assumed if not assumption.what.startswith(OTHER_SYSTEM)]
+    gathered.assumed = [assumption for assumption in gathered.assumed if assumption.code != OTHER_SYSTEM]
 
 
 def _describe_audit(context: CollectContext, gathered: EvidenceBuilder, hosting: resolve.Hosting) -> resolve.Audit:

@@ -3,10 +3,9 @@
 from collections.abc import Iterator, Mapping
 from functools import lru_cache
 
-from msgspec import UNSET
 from msgspec.structs import replace
 
-from auditor.analysis.questions.identities import build_id, remove_lines, remove_variants
+from auditor.analysis.questions.identities import build_id, remove_variants
 from auditor.analysis.questions.steps import build_step_topic, identify_step, is_workflow, name_action
 from auditor.analysis.scope.declared import list_targets
 from auditor.analysis.vocabulary.secrets import is_harmless
@@ -17,6 +16,7 @@ from auditor.model.ids import branch_id, id_prefix, prefixes, repository_of
 from auditor.model.place import At
 from auditor.model.question import Answer, Topic
 from auditor.model.record import group_by
+from auditor.words import list_quoted
 
 _IMAGES = frozenset({"job.builds", "job.builds.pushes", "job.publishes", "job.uploads"})
 _PRODUCTION = "job.touches.production"
@@ -51,17 +51,15 @@ def add_job_topics(gaps: list[Gap], jobs: Mapping[str, Job], *, has_tools: bool)
     for gap, text in access.items():
         if text:
             topic = topics.get(gap, Topic(id=""))
-            earlier = f"{topic.earlier}\n{text}" if topic.earlier else UNSET
-            topics[gap] = replace(topic, known=f"{topic.known}\n{text}".strip(), earlier=earlier)
+            topics[gap] = replace(topic, known=f"{topic.known}\n{text}".strip())
     return [replace(gap, topic=topics[gap]) if gap in topics else gap for gap in gaps] if topics else gaps
 
 
 def _ask_about_production(gap: Gap, job: str | None, jobs: Mapping[str, Job]) -> Topic:
     """Return the question whether a job changes production. Its fingerprint covers what the job does at the location of
-    the gap, or else the reason."""
-    topic = Topic(id=build_id(gap.path, "production"), known=remove_lines(gap.reason))
+    the gap, or else the code and the values of the gap."""
     actions = sorted(set(_list_actions(jobs[job], gap, jobs))) if job is not None else []
-    return replace(topic, known="\n".join(actions), earlier=topic.known) if actions else topic
+    return Topic(id=build_id(gap.path, "production"), known="\n".join(actions or [gap.code, *gap.values]))
 
 
 def _make_part(topic: Topic, gap: Gap, step: Topic, *, is_shared: bool) -> Topic:
@@ -98,9 +96,13 @@ def _describe_access(job: Job) -> str:
 
 
 def _find_step(gap: Gap, steps: list[UnknownCommand]) -> UnknownCommand | None:
-    """Return the unknown step that the reason of a gap names. If it names several, return the one at its location."""
+    """Return the unknown step that the values of a gap name. If they name several, return the one at its location."""
     steps = [step for step in steps if step.command]
     if gap.kind == "job.authentication" and len(steps) == 1 and is_workflow(steps[0]):
         return steps[0]
-    named = (step for step in steps if f"`{step.command}`" in gap.reason or f"`{name_action(step)}`" in gap.reason)
+
+    def is_named(name: str) -> bool:
+        return set(list_quoted(f"`{name}`")) <= set(gap.values)  # a command with backticks gives several values
+
+    named = (step for step in steps if is_named(step.command) or is_named(name_action(step)))
     return min(named, key=lambda step: (step.at.source, step.at.line) != (gap.source, gap.line), default=None)

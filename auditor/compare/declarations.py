@@ -79,9 +79,9 @@ def find_new_errors(old: Report, new: Report) -> dict[str, Gap]:
 def find_new_assumptions(old: Report, new: Report, asked: Iterable[str]) -> list[Assumed]:
     """Return the new and changed assumptions that unlisted jobs do not change production. `asked`: the
     repositories for which a question replaces the assumption."""
-    known, replaced = {(one.what, one.value) for one in old.assumed}, {UNLISTED_JOBS + name for name in asked}
-    found = (one for one in new.assumed if one.what.startswith(UNLISTED_JOBS) and one.what not in replaced)
-    return [one for one in found if (one.what, one.value) not in known]
+    known, replaced = {(one.code, one.subject, one.values) for one in old.assumed}, set(asked)
+    found = (one for one in new.assumed if one.code == UNLISTED_JOBS and one.subject not in replaced)
+    return [one for one in found if (one.code, one.subject, one.values) not in known]
 
 
 def find_changed_processes(old: Scope, new: Scope, repositories: Sequence[str]) -> Iterator[tuple[str, Process]]:

@@ -6,6 +6,7 @@ from collections.abc import Collection, Mapping
 from auditor.compare.facts import Changes
 from auditor.model.comparison import Comparison
 from auditor.model.facts.pipelines import Job
+from auditor.model.gap import UNUSABLE_EVIDENCE
 from auditor.model.report import Report, Result
 from auditor.policy.selection import matches_any
 from auditor.policy.status_changes import UNDETERMINED
@@ -31,9 +32,8 @@ def may_have_changed(result: Result | None, report: Report, changes: Changes | N
     systems is missing, or because a server has failed."""
     if result is None or changes is None or result.status not in {"unknown", "error"}:
         return False
-    unread = report.world.unread if report.world is not None else ""
     gaps = (report.gaps[reason.gap] for reason in result.reasons if reason.gap is not None)
-    is_missing = any(gap.transient or gap.reason == unread for gap in gaps)
+    is_missing = any(gap.transient or gap.code == UNUSABLE_EVIDENCE for gap in gaps)
     return is_missing and bool(changes.relevant_changes(report.controls[result.control], result))
 
 

@@ -60,7 +60,17 @@ def find_gap(
     """Return a gap if a fact depends on a placeholder."""
     for at, holder, name in _list_in_fact(fact, places, by_source):
         reason, hint = f"{holder} still contains the placeholder `{name}`.", f"Replace `{name}` with your value."
-        return gap_at(at, kind, identity, reason, hint=hint, unapplied=True, origin=fact.origin)
+        return gap_at(
+            at,
+            kind,
+            identity,
+            reason,
+            hint=hint,
+            unapplied=True,
+            origin=fact.origin,
+            code="file.placeholder",
+            values=(name,),
+        )
     return None
 
 

@@ -116,6 +116,9 @@ def _map_texts(value: Any, change: Callable[[str], str]) -> Any:
     if isinstance(value, list):
         items = [change(item) if type(item) is str else _map_texts(item, change) for item in value]
         return value if items == value else items
+    if type(value) is tuple:
+        texts = tuple(_map_texts(item, change) for item in value)
+        return value if texts == value else texts
     if isinstance(value, dict):
         entries = {key: _map_entry(key, item, change) for key, item in value.items()}
         return value if entries == value else entries

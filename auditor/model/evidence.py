@@ -1,7 +1,7 @@
 """The evidence: one immutable document with everything that controls evaluate."""
 
 import functools
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any, Literal, Self
 
 import msgspec
@@ -74,6 +74,8 @@ class Assumed(Record, frozen=True, kw_only=True):
     """Setting or topic of the assumption, in words that can change in each version."""
     value: str
     """Assumed value."""
+    hint: str | msgspec.UnsetType = msgspec.UNSET
+    """How to describe the unknown step that the assumption is about. Missing if there is none."""
     line: str
     """Line that sets the value in `auditor.yaml`, or an instruction."""
     line_type: Literal["declaration", "edit"] = "declaration"
@@ -82,6 +84,22 @@ class Assumed(Record, frozen=True, kw_only=True):
     """Number of changes that are therefore not evaluated, because they were made before the audit period."""
     topic: Topic | msgspec.UnsetType = msgspec.UNSET
     """Question that the assumption belongs to. Missing if `code` and `subject` identify it."""
+
+    def describe(self) -> str:
+        """Return the value and the hint, without a final period."""
+        return f"{self.value}. {self.hint}" if self.hint else self.value
+
+
+def assume_setting(key: str, value: str) -> Assumed:
+    """Return the assumption of a value for a key of auditor.yaml, such as `scope.production.images`."""
+    parts = key.split(".")
+    line = f"{': {'.join(parts)}: {value}{'}' * (len(parts) - 1)}"
+    return Assumed(code=ASSUMED_SETTING, subject=key, values=(value,), what=key, value=value, line=line)
+
+
+def list_assumed_keys(assumed: Iterable[Assumed]) -> set[str]:
+    """Return the keys of auditor.yaml whose values are assumed."""
+    return {each.subject for each in assumed if each.code == ASSUMED_SETTING}
 
 
 class Unsupported(Record, frozen=True, kw_only=True):

@@ -49,6 +49,9 @@ class Gap(Record, frozen=True, kw_only=True):
     cause: Literal["internal_error", "deleted_account"] | UnsetType = UNSET
     """`internal_error`: the cause is a fault of `auditor`, which no one can confirm. `deleted_account`: GitHub no
     longer shows who approved a change. Missing for all other causes."""
+    derived: bool | UnsetType = UNSET
+    """`true` if the reason states a consequence of another gap, whose code and values it repeats. With the same hint and
+    container, both are one question. Missing otherwise."""
     controlled_namespaces: tuple[str, ...] | UnsetType = UNSET
     """For the type `rollout`: the only namespaces in which the missing facts can control a Deployment that was read.
     Missing if they can do so in any namespace."""
@@ -64,6 +67,13 @@ def gap_at(at: At, kind: str, path: str, reason: str, *, code: str = "", **field
     return Gap(kind=kind, path=path, reason=reason, code=code, source=at.source, line=at.line, **fields)
 
 
+def inherit_cause(cause: Gap, *values: str) -> dict[str, Any]:
+    """Return the fields for a gap that repeats the reason and the hint of another. `values`: the names that it adds."""
+    return {"code": cause.code, "values": (*cause.values, *values), "hint_type": cause.hint_type}
+
+
+UNUSABLE_EVIDENCE = "earlier-evidence.unusable"
+"""Code of the gaps that replace an earlier evidence document which is no longer used."""
 JOB_QUESTIONS = frozenset({"job.touches", "job.touches.namespace", "job.touches.production"})
 """The kinds of gaps that can leave it unknown whether a job changes production."""
 _SEPARATE_FIELDS = frozenset(

@@ -73,8 +73,6 @@ class Topic(Record, frozen=True, kw_only=True):
     that its gap or assumption has without a topic."""
     known: str = ""
     """What is known about the subject, such as the ref of an input. A confirmation lapses if it changes."""
-    earlier: str | UnsetType = UNSET
-    """The sentence that release 1.0.0 had as `known`, so that its confirmations stay valid. Missing if it is the same."""
     is_hidden: bool = False
     """Whether the subject can change without a change of `known`, such as a setting that the token cannot read."""
     can_confirm: bool = True

@@ -126,9 +126,11 @@ class Reason(Record, frozen=True, kw_only=True):
     """Location that the text is about. Missing if there is none, or if the result has a gap."""
     hint: str | UnsetType = UNSET
     """What to do. Missing if there is no hint, or if the result has a gap."""
-    known: str | UnsetType = UNSET
-    """The names and values in the text, which a fingerprint covers. Missing if it covers the text, or if the result has
-    a gap."""
+    code: str | UnsetType = UNSET
+    """Stable name of the text. For an uncertain finding, the ID of its control. Missing if `gap` contains the reason."""
+    values: tuple[str, ...] | UnsetType = UNSET
+    """The names and values in the text, which a fingerprint covers. Missing if there are none, or if the result has a
+    gap."""
     step: Topic | UnsetType = UNSET
     """Question about the unknown step at this location, if a description of the step settles this reason. Missing
     otherwise, or if the result has a gap."""

@@ -329,6 +329,8 @@ def _with_waivers(evidence: Evidence, waivers: list[tuple[WaiverSpec, str, list[
             path=identity,
             reason=_unknown_matches_reason(fact),
             origin="any",
+            code="waiver.unknown-matches",
+            values=(fact.control,),
         )
         for identity, fact in facts.items()
         if fact.matched is None

@@ -384,20 +384,22 @@ class _Anonymizer:
         kind = gap.kind.partition(".")[0]
         if kind in REVIEW_KINDS:
             path = names.replace_in_resource_ids(gap.path)
-            gap = replace(gap, path=path, reason=anonymize_reviews.OMITTED, hint="", topic=UNSET)
+            gap = replace(gap, path=path, reason=anonymize_reviews.OMITTED, values=(), hint="", topic=UNSET)
         elif gap.topic:
             gap = replace(gap, topic=anonymize_topic(gap.topic, names.replace_in_question))
         path = self._replace_in_id(kind, gap.path)
         reason = names.replace_names(_RBAC_NAME.sub(r"\1", gap.reason))
+        # Only the sentence shows that a value is a name, so a value that it has lost is omitted.
+        values = tuple(names.replace_names(each) for each in gap.values if reason == gap.reason or each in reason)
         hint = names.replace_names(gap.hint)
         with_new_source: Gap = self._update_source_ids(gap)
-        return replace(with_new_source, path=path, reason=reason, hint=hint)
+        return replace(with_new_source, path=path, reason=reason, values=values, hint=hint)
 
     def _anonymize_assumption(self, assumption: Assumed) -> Assumed:
-        """Replace the names in the question of an assumption, if it has one."""
-        if not assumption.topic:
-            return assumption
-        return replace(assumption, topic=anonymize_topic(assumption.topic, self._names.replace_in_question))
+        """Replace the names in the values of an assumption, and in its question."""
+        replace_text = self._names.replace_in_question
+        topic = assumption.topic and anonymize_topic(assumption.topic, replace_text)
+        return replace(assumption, values=tuple(map(replace_text, assumption.values)), topic=topic)
 
     def _anonymize_baseline_entry(self, entry: Known) -> Known:
         """Replace the names in an existing finding."""

@@ -2,11 +2,10 @@
 
 from collections.abc import Callable
 
-from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.questions import list_doubts
-from auditor.analysis.questions.doubts import Doubt, combine, hash_earlier
+from auditor.analysis.questions.doubts import Doubt, combine
 from auditor.analysis.questions.identities import select_id
 from auditor.model.configuration import ConfirmationSpec
 from auditor.model.evidence import Evidence
@@ -32,16 +31,13 @@ def anonymize_topic(topic: Topic, anonymize_text: Callable[[str], str]) -> Topic
     answers = (
         replace(each, text=anonymize_text(each.text), example=anonymize_text(each.example)) for each in topic.answers
     )
-    known, earlier = (
-        text if text and "`" not in text and anonymize_text(text) == text else ""
-        for text in (topic.known, topic.earlier)
-    )
+    known = topic.known if "`" not in topic.known and anonymize_text(topic.known) == topic.known else ""
     identity, text = anonymize_id(topic.id, anonymize_text), anonymize_text(topic.text)
     if topic.part_of:
         topic = replace(topic, part_of=anonymize_id(topic.part_of, anonymize_text))
     if topic.contradicts:
         topic = replace(topic, contradicts=tuple(anonymize_id(each, anonymize_text) for each in topic.contradicts))
-    return replace(topic, id=identity, known=known, earlier=earlier or UNSET, answers=tuple(answers), text=text)
+    return replace(topic, id=identity, known=known, answers=tuple(answers), text=text)
 
 
 def translate_confirmations(
@@ -62,10 +58,9 @@ def translate_confirmations(
         if identity not in ids:
             return replace(entry, question=anonymize_id(entry.question, anonymize_text))
         fingerprints = {
-            fingerprint: combine(merged[ids[identity], is_open]).fingerprint
+            combine(same).fingerprint: combine(merged[ids[identity], is_open]).fingerprint
             for is_open in (True, False)
             if (same := [old for old, _ in pairs.get((identity, is_open), ())])
-            for fingerprint in (combine(same).fingerprint, hash_earlier(same))
         }
         fingerprint = entry.fingerprint and (fingerprints.get(entry.fingerprint) or _LAPSED)
         return replace(entry, question=ids[identity], fingerprint=fingerprint)

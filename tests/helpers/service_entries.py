@@ -28,7 +28,7 @@ def collect(root: Path, jobs: list[str] | None = None, **settings) -> Evidence:
 def outcomes(evidence: Evidence) -> dict[str, str]:
     """Return for each job the row by which it is production, `question`, `assumed` if the assumption about unlisted
     jobs names it, or `no`."""
-    assumed = " ".join(each.value for each in evidence.assumed if each.what.startswith(UNLISTED_JOBS))
+    assumed = " ".join(each.value for each in evidence.assumed if each.code == UNLISTED_JOBS)
     found = {}
     for identity, job in evidence.job.items():
         changes = [each for each in job.touches or () if each.verb != "observe" and on_production(each, evidence.scope)]

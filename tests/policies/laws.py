@@ -22,7 +22,9 @@ def without(evidence: Evidence, kind: str, identity: str, replacement: Any, gap:
     gaps = [g for g in evidence.gaps if not (g.path == identity and (g.kind == gap or g.kind.startswith(gap + ".")))]
     origin = getattr(evidence, kind)[identity].origin
     return msgspec.structs.replace(
-        evidence, **{kind: facts}, gaps=[*gaps, Gap(kind=gap, path=identity, reason="knocked out", origin=origin)]
+        evidence,
+        **{kind: facts},
+        gaps=[*gaps, Gap(kind=gap, path=identity, reason="knocked out", origin=origin, code="test.unread")],
     )
 
 
@@ -74,7 +76,13 @@ def together(evidence: Evidence, kind: str) -> Iterator[tuple[str, Evidence]]:
         if there:
             lost = {identity: msgspec.structs.replace(fact, **{field: None}) for identity, fact in facts.items()}
             gaps = [
-                Gap(kind=f"{kind}.{field}", path=identity, reason="knocked out", origin=facts[identity].origin)
+                Gap(
+                    kind=f"{kind}.{field}",
+                    path=identity,
+                    reason="knocked out",
+                    origin=facts[identity].origin,
+                    code="test.unread",
+                )
                 for identity in there
             ]
             yield f"{kind}.{field}", msgspec.structs.replace(evidence, **{kind: lost}, gaps=[*evidence.gaps, *gaps])

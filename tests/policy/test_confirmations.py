@@ -196,7 +196,7 @@ def test_public_evidence_has_no_names_and_keeps_the_states(action, hidden):
 
 def test_a_confirmation_outlasts_the_removal_of_a_name_from_its_question(hidden):
     topic = Topic(id=f"{PAY}#account/ana", known="ana can push", answers=(Answer(type="edit", text="Remove ana."),))
-    gap = Gap(kind="service.exact", path=PAY, reason="The access of ana is unknown.", topic=topic)
+    gap = Gap(kind="service.exact", path=PAY, reason="The access of ana is unknown.", topic=topic, code="test.unread")
     evidence = msgspec.structs.replace(hidden.evidence, gaps=[gap])
     entry = confirm(list_open(auditing.judge(evidence))[0])
 
@@ -268,11 +268,12 @@ def test_text_to_paste_is_not_wrapped_in_a_narrow_terminal(hidden, verbose):
     assert {line.strip() for line in format_confirmation(proposed)} <= set(rows)
 
 
-@pytest.mark.parametrize("cause", [{"cause": "internal_error"}, {"reason": "Internal error in 1.0.0."}])
-def test_an_internal_error_is_recognized_by_its_cause_or_its_earlier_text(tmp_path, cause):
+def test_an_internal_error_is_recognized_by_its_cause(tmp_path):
     service = Service(tmp_path, ref="main")
     [question] = list_open(service.report)
-    service.evidence = replace(service.evidence, gaps=[replace(gap, **cause) for gap in service.evidence.gaps])
+    service.evidence = replace(
+        service.evidence, gaps=[replace(gap, cause="internal_error") for gap in service.evidence.gaps]
+    )
 
     assert service.evaluate([confirm(question)]).confirmations[0].state == "not confirmable"
 

@@ -19,9 +19,6 @@ from typing import Any
 ROOT = Path(__file__).parents[2]
 PACKAGE = ROOT / "auditor"
 FILLER = "reworded"
-FROZEN_FILES = {"model/earlier_messages.py"}
-FROZEN_LINES = re.compile(r"\bwhat(, value)? ?= ?f?\".*|.*# frozen$", re.MULTILINE)
-"""`Assumed.what` is the key of an assumption, and other frozen texts have a comment."""
 FOREIGN = re.compile(r"Branch not |not accessible by|No common ancestor|Upgrade to GitHub|of the organization\)")
 """Messages of other products, which have no code."""
 
@@ -55,12 +52,12 @@ def reword(text: str, file: str) -> str:
     return _SPACE.sub(f" {filler} ", text)
 
 
-def _reword_constant(value: Any, file: str, frozen: str) -> Any:
+def _reword_constant(value: Any, file: str) -> Any:
     if isinstance(value, CodeType):
-        return value.replace(co_consts=_reword_constant(value.co_consts, file, frozen))
+        return value.replace(co_consts=_reword_constant(value.co_consts, file))
     if isinstance(value, tuple | frozenset):
-        return type(value)(_reword_constant(each, file, frozen) for each in value)
-    return reword(value, file) if isinstance(value, str) and " " in value and value not in frozen else value
+        return type(value)(_reword_constant(each, file) for each in value)
+    return reword(value, file) if isinstance(value, str) and " " in value else value
 
 
 def reword_modules() -> None:
@@ -69,10 +66,9 @@ def reword_modules() -> None:
 
     def get_reworded_code(loader: SourceFileLoader, name: str) -> Any:
         code, path = get_code(loader, name), Path(loader.path)
-        if not path.is_relative_to(PACKAGE) or (file := path.relative_to(PACKAGE).as_posix()) in FROZEN_FILES:
+        if not path.is_relative_to(PACKAGE):
             return code
-        lines = (line for line in path.read_text("utf-8").splitlines() if "what" in line or "frozen" in line)
-        return _reword_constant(code, file, "\n".join(filter(FROZEN_LINES.search, lines)))
+        return _reword_constant(code, path.relative_to(PACKAGE).as_posix())
 
     SourceFileLoader.get_code = get_reworded_code  # type: ignore[method-assign, assignment]
 

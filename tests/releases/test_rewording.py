@@ -1,4 +1,4 @@
-"""Other words in the messages change no status, exit code, new confirmation or entry of a baseline."""
+"""Other words in the messages change no status, exit code, ID, fingerprint, type of an answer or entry of a baseline."""
 
 import os
 import subprocess
@@ -8,10 +8,8 @@ import msgspec
 import pytest
 from msgspec.structs import replace
 
-from auditor.analysis.questions.unknown_results import classify_hint
 from auditor.model.report import Report
 from auditor.policy.baseline import with_baseline
-from tests.helpers import sources
 from tests.releases import confirmations, rewording
 from tests.releases.decisions import Decisions, list_decisions
 from tests.releases.documents import STORED
@@ -27,21 +25,6 @@ CASES = """
     secret-bot-pat-readers tag-creation-vercel unlisted-jobs unsupported-jenkins what-counts-as-a-release
 """.split()  # noqa: SIM905 - shorter than a list
 ADVICE = "A decision depends on the words of a message. See `Confirmations` in fixtures/formats/README.md."
-NAMED_SETTINGS = {
-    "collect/access/*.py": 3,
-    "collect/baseline_evidence/*.py": 4,
-    "collect/document.py": 3,
-    "collect/resolve/unread_attestations.py": 1,
-    "collectors/github/**/*.py": 12,
-    "collectors/gocdnext/server/**/*.py": 10,
-    "collectors/kubernetes/collecting.py": 3,
-    "collectors/kubernetes/live/*.py": 4,
-    "collectors/registry/*.py": 4,
-    "collectors/schedule.py": 1,
-    "readers/http/*.py": 0,
-    "readers/oci/*.py": 2,
-}
-"""Modules with hints for gaps that are not about files -> the number of their texts that name a setting."""
 Audits = dict[str, tuple[Report, Decisions]]
 """Case -> its report, and the decisions of the reworded version."""
 
@@ -66,18 +49,10 @@ def test_no_decision_depends_on_the_wording(audits: Audits) -> None:
         original = list_decisions(report)
         assert reworded.statuses == original.statuses, (name, ADVICE)
         assert reworded.fingerprints == original.fingerprints, (name, ADVICE)
+        assert reworded.answers == original.answers, (name, ADVICE)
         assert reworded.exit_code == original.exit_code, (name, ADVICE)
         before, after = ([replace(each, findings=[]) for each in side.baseline] for side in (original, reworded))
         assert after == before, (name, ADVICE)
         accepted = with_baseline(report, reworded.baseline)
         assert [line.key for line in accepted.known if line.state != "known"] == [], (name, ADVICE)
         assert accepted.exit_code == with_baseline(report, original.baseline).exit_code, (name, ADVICE)
-
-
-def test_hints_for_servers_keep_the_names_of_settings() -> None:
-    def count(pattern: str) -> int:
-        texts = (text for path in rewording.PACKAGE.glob(pattern) for _, text in sources.parse(path).strings)
-        return sum(classify_hint(text) is not None for text in texts)
-
-    advice = f"{ADVICE} Update the number only if the text is new, removed, or no hint of a gap."
-    assert {pattern: count(pattern) for pattern in NAMED_SETTINGS} == NAMED_SETTINGS, advice

@@ -88,7 +88,7 @@ def report(*names: str) -> Report:
         sources={"configuration": minimal.SOURCES["configuration"]}
         | {_source(name): minimal.changed(minimal.source(name), uri=value) for name, value in tried.items()},
         gaps=[
-            Gap(kind="gate", path=value, reason=value, hint=value, source=_source(name), line=3)
+            Gap(kind="gate", path=value, reason=value, hint=value, source=_source(name), line=3, code="test.unread")
             for name, value in tried.items()
         ],
         waivers=[
@@ -108,7 +108,7 @@ def report(*names: str) -> Report:
         checkout=Checkout(uri="https://github.com/my-org/app", revision="3f2a9c1b7d10", branch=text),
         other_namespaces=texts,
         unsupported=[Unsupported(product="GitHub Actions", files=texts)],
-        assumed=[Assumed(what=value, value=value, line=value) for value in texts],
+        assumed=[Assumed(what=value, value=value, line=value, code="test.assumed", subject=value) for value in texts],
         imported=[
             ImportedRun(
                 tool=value, version=value, findings=[ImportedFinding(rule=value, level="error", message=value, file=value, line=3)]

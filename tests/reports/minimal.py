@@ -121,6 +121,7 @@ GAPS = [
         source="prod",
         line=4,
         hint="mend it",
+        code="test.unread",
     )
 ]
 
@@ -202,7 +203,11 @@ def make(results: list[Result], **fields: Any) -> Report:
         ),
         "assumed": [
             Assumed(
-                what="production namespaces", value="prod, production", line="scope: {production: {namespaces: [prod]}}"
+                what="production namespaces",
+                value="prod, production",
+                line="scope: {production: {namespaces: [prod]}}",
+                code="test.assumed",
+                subject="production namespaces",
             )
         ],
         "exit_code": next((code for status, code in codes.items() if summary[status]), 0),

@@ -71,6 +71,7 @@ GAPS = [
         source=source_id("pay/charts/pay/Chart.yaml"),
         line=1,
         hint="pip install 'auditor[helm]', or put helm on the PATH, and run again",
+        code="test.unread",
     ),
     Gap(
         kind="gate.author_excluded",
@@ -79,6 +80,7 @@ GAPS = [
         source=source_id(PROD),
         line=9,
         hint="add sources.gocdnext.url and set GOCDNEXT_TOKEN",
+        code="test.unread",
     ),
     Gap(
         kind="admission_policy",
@@ -86,6 +88,7 @@ GAPS = [
         reason="the document is 41 levels deep, the limit is 40",
         source=source_id("prod-cluster/attestations.yaml"),
         line=118,
+        code="test.unread",
     ),
 ]
 
@@ -415,11 +418,15 @@ def report() -> Report:
                 what="Kyverno's version, because no file holds its controller",
                 value="1.19 or newer",
                 line='sources: {kubernetes: {kyverno_version: "1.19"}}',
+                code="test.assumed",
+                subject="Kyverno's version, because no file holds its controller",
             ),
             Assumed(
                 what="production environments",
                 value="prod, production",
                 line="scope: {production: {environments: [prod, production]}}",
+                code="test.assumed",
+                subject="production environments",
             ),
         ],
     )
@@ -473,6 +480,7 @@ def many(count: int = 1000) -> Report:
                         source=source_id(uri),
                         line=7,
                         hint="replace the tab by spaces",
+                        code="test.unread",
                     )
                 )
                 row |= {"status": "unknown", "reasons": [Reason(gap=len(gaps) - 1)]}
@@ -540,6 +548,6 @@ def hostile() -> Report:
         organization=evil,
         containers={evil: "repository"},
         sources=dict([source(uri, query=evil)]),
-        gaps=[Gap(kind="job", path=evil, reason=evil, source=source_id(uri), hint=evil)],
-        assumed=[Assumed(what=evil, value=evil, line=evil)],
+        gaps=[Gap(kind="job", path=evil, reason=evil, source=source_id(uri), hint=evil, code="test.unread")],
+        assumed=[Assumed(what=evil, value=evil, line=evil, code="test.assumed", subject=evil)],
     )

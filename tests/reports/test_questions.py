@@ -9,6 +9,7 @@ import zipfile
 import pytest
 from msgspec.structs import replace
 
+from auditor.analysis.questions import list_general
 from auditor.analysis.questions.commands import ask_administrator, describe_owner_audit
 from auditor.analysis.questions.identities import shorten_id
 from auditor.api.rendering import render
@@ -44,7 +45,10 @@ def passing(count):
 def unknown(reason="The action is not described."):
     """Return a report in which one cause makes three results unknown."""
     topic = Topic(id=ID, answers=(Answer(type="tool", text="Describe the action.", example="tools: [build]"),))
-    gaps = [Gap(kind="job.builds", path=f"my-org/pay#{name}", reason=reason, topic=topic) for name in "abc"]
+    gaps = [
+        Gap(kind="job.builds", path=f"my-org/pay#{name}", reason=reason, topic=topic, code="test.unread")
+        for name in "abc"
+    ]
     results = [
         minimal.result(PEOPLE_CONTROL, "unknown", gap.path, reasons=[Reason(gap=n)]) for n, gap in enumerate(gaps)
     ]
@@ -161,7 +165,8 @@ def test_assumptions_are_ordered_by_their_concern():
 def test_what_is_always_assumed_needs_no_confirmation_but_keeps_one(tmp_path):
     service, name = confirming.Service(tmp_path), "my-org/pay#not-modeled"
     assert name not in {each.id for each in service.report.questions}
-    entry = confirming.confirm(service.report.questions[0], question=name, fingerprint="c5129db2")
+    [fingerprint] = [each.fingerprint for each in list_general(service.report) if each.id == name]
+    entry = confirming.confirm(service.report.questions[0], question=name, fingerprint=fingerprint)
     report = service.evaluate([entry])
     assert [each.id for each in report.questions if each.state == "confirmed"] == [name]
     assert not confirming.list_faults(report)

@@ -87,7 +87,7 @@ def test_advice_is_left_out() -> None:
 def lost(kind: str, path: str, population: list[str], *others: str, **fields):
     """Return a report in which evidence is missing that determines which resources exist."""
     control = minimal.control("duties.gate_quorum", reads={"population": population})
-    gap = minimal.Gap(kind=kind, path=path, reason="it has a tab", hint="take it out", **fields)
+    gap = minimal.Gap(kind=kind, path=path, reason="it has a tab", hint="take it out", code="test.unread", **fields)
     results = [minimal.result("duties.gate_quorum", "pass", subject) for subject in others]
     return minimal.make(
         [*minimal.FAILED, *results, minimal.result("duties.gate_quorum", "unknown", path, reasons=[Reason(gap=0)])],

@@ -22,6 +22,7 @@ UNFINISHED: Unread = (
         hint="Remove the permissions of machine accounts that several people share.",
         origin="any",
         topic=Topic(id="#paths/combinations", can_confirm=False),
+        code="people.too-many-combinations",
     ),
 )
 """A search ended before it ruled out a number."""

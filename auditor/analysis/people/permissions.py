@@ -32,7 +32,7 @@ Program = Literal["", "agent", "token", "app"]
 whose fix makes it read-only; `app`: its `unread` is the question whether it acts for them."""
 OUTSIDER: Account = "github:?outsider"
 """The account of a person without write access."""
-ADMINISTRATOR = "an administrator"  # frozen
+ADMINISTRATOR = "an administrator"
 """`Group.name` for the administrators of a repository."""
 
 
@@ -127,6 +127,8 @@ class Bypass(Struct, frozen=True, kw_only=True):
     """The changes that remove it."""
     merged_with: int | None = None
     """If it stands for unexplained merges by one person, the most approvals that one of them had."""
+    actor: str = ""
+    """The actor of the rule. Empty if it is unknown."""
     declared_actor: str = ""
     """The actor of the rule, if it is in `scope.bypass_actors`."""
     at: At

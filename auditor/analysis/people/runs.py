@@ -23,6 +23,7 @@ UNDECLARED: Unread = (
         hint=_DECLARE.text,
         origin="any",
         topic=Topic(id=join_id(ORGANIZATION, "people"), is_hidden=True, answers=(_DECLARE,)),
+        code="people.undeclared",
     ),
 )
 """It is unknown which undeclared accounts belong together."""

@@ -37,7 +37,6 @@ from auditor.analysis.scope.services import find_service
 from auditor.model.configuration import Scope
 from auditor.model.evidence import ASSUMED_DEPLOYMENT, PRODUCTION_JOB, Assumed
 from auditor.model.facts.actions import ProductionReason
-from auditor.model.question import with_values
 
 
 def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) -> list[Assumed]:
@@ -66,7 +65,7 @@ def decide(jobs: Sequence[JobSigns], scope: Scope, *, is_complete: bool = True) 
         _complete_jobs(jobs, scope)
     if is_complete and service is not None:
         unlisted_jobs.settle_jobs(jobs, settled, repository, scope)
-    first = {item.what: item for item in reversed(assumptions)}
+    first = {(item.code, item.subject): item for item in reversed(assumptions)}
     others = (job.assumption for job in jobs if job.assumption is not None and job.actions.unlisted is None)
     return [*reversed(first.values()), *others]
 
@@ -120,18 +119,40 @@ def _list_assumptions(match: Match) -> Iterator[Assumed]:
     """Yield what the report must state about a result."""
     change, rule, word = match
     job, touch = change.job, change.touch
-    topic = with_values(rule.name, word.text)
+    values = (rule.name, str(word.text))
     if rule.result == "assumed_no":
         value = f"it is assumed not to change production, because {rule.describe(word.text)}"
-        yield Assumed(what=f"other stage in {job.identity}", value=value, line=job.setting("jobs"), topic=topic)
+        yield Assumed(
+            what=f"other stage in {job.identity}",
+            value=value,
+            line=job.setting("jobs"),
+            code="job.other-stage",
+            subject=job.identity,
+            values=values,
+        )
     if rule.result == "assumed" and not change.is_in_scope:
         value = rule.describe(word.text)
-        yield Assumed(what=PRODUCTION_JOB + job.identity, value=value, line=job.setting("excluded_jobs"), topic=topic)
+        yield Assumed(
+            what=f"production job {job.identity}",
+            value=value,
+            line=job.setting("excluded_jobs"),
+            code=PRODUCTION_JOB,
+            subject=job.identity,
+            values=values,
+        )
     is_guess = not (change.declaration or change.is_listed)
     if touch.unread and (change.is_in_scope or rule.result in {"named", "assumed"}) and is_guess:
-        value = f"{_name_program(touch.program or touch.tool)} is assumed to deploy. {change.clues.hint}".strip(". ")
-        line, topic = job.setting("excluded_jobs"), with_values(touch.program or touch.tool)
-        yield Assumed(what=ASSUMED_DEPLOYMENT + job.identity, value=value, line=line, topic=topic)
+        program = str(touch.program or touch.tool)
+        value, line = f"{_name_program(program)} is assumed to deploy", job.setting("excluded_jobs")
+        yield Assumed(
+            what=f"deployment in {job.identity}",
+            value=value,
+            line=line,
+            code=ASSUMED_DEPLOYMENT,
+            subject=job.identity,
+            values=(program,),
+            hint=change.clues.hint.strip(". ") or UNSET,
+        )
 
 
 def _name_program(name: str) -> str:

@@ -13,7 +13,6 @@ from auditor.analysis.vocabulary.stages import names_other_environment, names_pr
 from auditor.model.configuration import Scope
 from auditor.model.evidence import Assumed
 from auditor.model.facts.actions import Touch
-from auditor.model.question import with_values
 from auditor.words import clip
 
 MAY_BE_PRODUCTION = re.compile(
@@ -62,8 +61,16 @@ def mark_other_options(changes: Sequence[Change], scope: Scope) -> list[Assumed]
         assumed = sorted(option for option in selection.others if not names_other_environment(option))
         if assumed and not selection.is_elsewhere:
             value = f"these options are assumed not to be production: {clip(', '.join(assumed))}"
-            line, topic = job.setting("jobs"), with_values(*assumed)
-            assumptions.append(Assumed(what=f"other options in {job.identity}", value=value, line=line, topic=topic))
+            assumptions.append(
+                Assumed(
+                    what=f"other options in {job.identity}",
+                    value=value,
+                    line=job.setting("jobs"),
+                    code="job.other-options",
+                    subject=job.identity,
+                    values=tuple(map(str, assumed)),
+                )
+            )
     return assumptions
 
 

@@ -277,7 +277,9 @@ class JobSigns(Struct, kw_only=True):
     def ask(self, reason: str, at: At, hint: str = "") -> Question:
         """Return a question about the job, with the lines that answer it."""
         self.question_reasons.add(reason)
-        return Question(reason, f"{describe_answer(self.identity)} {hint}".strip(), at)
+        question = Question(reason, f"{describe_answer(self.identity)} {hint}".strip(), at)
+        self.actions.hint_types[question.hint] = self.actions.hint_types.get(hint) or "declaration"
+        return question
 
     def list_questions(self) -> list[Question]:
         """Return the open questions about whether the job changes production."""

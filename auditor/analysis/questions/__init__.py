@@ -1,10 +1,10 @@
 """Build the questions of a report: one for each cause of an unknown result, and one for each assumption.
 
-They are derived only from other fields of the report, so reports of earlier versions get the same questions.
+They are derived only from other fields of the report.
 
 A gap or an assumption names its question with a `Topic`: a stable ID, what is known about the subject, and the answers.
 Gaps without a topic are one question if they have the same reason and location. Its ID consists of the path and the
-kind of one of them.
+kind of one of them. If that is ambiguous, the code follows, and then a hash of the values.
 
 1. Collectors and resolvers yield gaps and assumptions. In `auditor/collect/resolve/services`, each one needs a topic.
 2. This package groups them by ID, and connects them with the results that they affect.
@@ -20,20 +20,13 @@ administrator's audit reads the list, and prints a confirmation. The nightly aud
 the fingerprint covers only what every token can read. If someone adds a team to the hidden list, the confirmation may
 not end. Start in `auditor/policy/rule_questions.py` for rules, and in `hidden_settings` for other settings.
 
-Results depend on fields, and fingerprints on names and values. Besides the frozen texts in fixtures/formats/README.md,
-these decisions read messages:
-
-- `unknown_results` searches the reason of a gap for the reason of another gap of the same run, and
-  `auditor/collect/topics.py` searches it for a quoted command.
-- The settings that a hint names decide the line to paste. Except for a missing permission on GitHub, they also decide
-  the type of the answer, and thus whether an unused confirmation is a finding.
-- The first screen takes the names of unread branches and environments from texts.
+IDs and fingerprints depend on codes and values. Reasons are only compared with others of the same run, for equality.
 """
 
 from msgspec.structs import replace
 
 from auditor.analysis.questions.assumptions import list_assumed
-from auditor.analysis.questions.doubts import Doubt, combine, hash_earlier
+from auditor.analysis.questions.doubts import Doubt, combine
 from auditor.analysis.questions.unknown_results import list_open
 from auditor.model.control import SEVERITIES
 from auditor.model.question import CONCERNS, Question
@@ -59,12 +52,6 @@ def build_questions(report: Report) -> list[Question]:
     """Return the open questions and then the assumptions, each with the most important first."""
     doubts = _group_doubts(report)
     return sorted(map(combine, doubts.values()), key=lambda question: _rank(question, doubts[question.id], report))
-
-
-def find_earlier_fingerprints(report: Report) -> dict[str, str]:
-    """Return the ID of each question, also of a general one -> the fingerprint that release 1.0.0 printed for it."""
-    general = {doubt.topic.id: [doubt] for doubt in list_assumed(report) if doubt.concern == "general"}
-    return {identity: hash_earlier(doubts) for identity, doubts in (general | _group_doubts(report)).items()}
 
 
 def _group_doubts(report: Report) -> dict[str, list[Doubt]]:

@@ -1,6 +1,5 @@
 """List what a report assumes, and what it does not cover although no result is unknown."""
 
-import re
 from collections.abc import Iterator, Mapping
 
 from msgspec.structs import replace
@@ -14,26 +13,20 @@ from auditor.analysis.questions.identities import (
     build_product_id,
     build_source_id,
     join_as_name,
-    remove_lines,
     remove_variants,
 )
 from auditor.analysis.scope.entry_lines import place_entry, propose_entry
 from auditor.analysis.scope.services import OTHER_SYSTEM
-from auditor.model import earlier_messages
 from auditor.model.control import APPROVAL_CONTROL, PEOPLE_CONTROL
 from auditor.model.evidence import ASSUMED_DEPLOYMENT, PRODUCTION_JOB, UNLISTED_JOBS, Assumed, Unsupported, declare_job
 from auditor.model.ids import container_finder, join_id, local_name
-from auditor.model.question import Answer, Assumption, Topic
+from auditor.model.question import Answer, Topic
 from auditor.model.record import ORGANIZATION, group_by
 from auditor.model.report import MissingProduction, Report
 from auditor.readers.text.flow_style import flow_style
 from auditor.readers.text.times import days_before
 from auditor.words import capitalize, inflect, plural, sentence, shorten_list
 
-_SETTING = re.compile(r"(?:(?P<action>[^:{]+ this line[^:{]*): (?P<placed>.+)|\w+: [{\[].*)")
-_ABOUT_JOB = re.compile(rf"({PRODUCTION_JOB}|[a-z ]+? in )([^#]+#.+)")
-_LIST = '["'
-_ENTRY = re.compile(r'"((?:[^"\\]|\\.)*)"')
 _MOST_NAMES = 12
 _DECLARE = Answer(type="declaration", text="If a job or another system deploys, add it to `services` in auditor.yaml.")
 _NO_DEPLOYMENT = Doubt(
@@ -48,7 +41,7 @@ def list_assumed(report: Report) -> Iterator[Doubt]:
     """Yield all assumptions. Only those that a number of people rests on have services."""
     counts = {r.subject: [index] for index, r in enumerate(report.results) if r.control == PEOPLE_CONTROL}
     for name, service in report.services.items():
-        for each in service.assumptions or map(_convert_limit, service.not_evaluated):
+        for each in service.assumptions or ():
             topic = replace(each.topic, id=name + each.topic.id) if each.topic.id.startswith("#") else each.topic
             yield Doubt(topic, each.text, each.at, counts.get(name, ()), [name], concern=each.concern or "other")
     by_job: dict[str, list[int]] = {}
@@ -69,13 +62,6 @@ def list_assumed(report: Report) -> Iterator[Doubt]:
         yield _describe_missing_production(report.no_production)
 
 
-def _convert_limit(text: str) -> Assumption:
-    """Return the assumption for an entry of `not_evaluated`, in evidence that has no assumptions."""
-    answer = Answer(type="source", text="To see which source covers this, run `auditor doctor`.")
-    topic = Topic(id=f"#not-evaluated/{join_as_name(text)}", known=text, is_hidden=True, answers=(answer,))
-    return Assumption(topic=topic, text=f"Not evaluated, and assumed to be safe: {text}.")
-
-
 def _list_assumed_jobs(report: Report, counts: _Indexes, by_job: _Indexes, settings: list[Doubt]) -> Iterator[Doubt]:
     """Yield a doubt for each job that is only assumed to change production. Its first answer declares the job.
     `settings`: the doubts that can state the reason."""
@@ -89,8 +75,7 @@ def _list_assumed_jobs(report: Report, counts: _Indexes, by_job: _Indexes, setti
             action, line = proposal or ("add this line to auditor.yaml", declare_job(identity, "jobs"))
             answer = Answer(type="declaration", text=f"If the job changes production, {action}.", example=line)
             text = f"Job `{remove_variants(job)}` is assumed to change production."
-            earlier = earlier_messages.ASSUMED_JOB.format(remove_variants(job))
-            topic = Topic(id=build_id(identity, ASSUMED_PRODUCTION), earlier=earlier)
+            topic = Topic(id=build_id(identity, ASSUMED_PRODUCTION))
             results = [*by_job.get(identity, ()), *counts.get(name, ())]
             doubt = reasons.get(topic.id, Doubt(topic, text, None, results, [name]))
             yield doubt._replace(topic=replace(doubt.topic, answers=(answer,)), concern="deployment")
@@ -99,60 +84,51 @@ def _list_assumed_jobs(report: Report, counts: _Indexes, by_job: _Indexes, setti
 def _list_settings(report: Report, counts: _Indexes, by_job: _Indexes) -> Iterator[Doubt]:
     """Yield the assumptions that replace a setting in auditor.yaml."""
     find_container = container_finder(report.containers)
-    for each in sorted(report.assumed, key=lambda each: not each.what.startswith(PRODUCTION_JOB)):
+    for each in sorted(report.assumed, key=lambda each: each.code != PRODUCTION_JOB):
         resource, name, text = _describe_setting(each)
-        answers: tuple[Answer, ...] = (_convert_line(each.line, name),) if each.line else ()
-        if each.what.startswith(ASSUMED_DEPLOYMENT) and (hint := each.value.partition(". ")[2]):
-            answers = (Answer(type="tool", text=sentence(hint)), *answers)
+        answers: tuple[Answer, ...] = (_convert_line(each, name),) if each.line else ()
+        if each.hint:
+            answers = (Answer(type="tool", text=sentence(each.hint)), *answers)
         own = each.topic if each.topic and each.topic.id else None
         if each.topic and not own and not report.scope.running:
             answers = (*each.topic.answers, *answers)
-        topic = own or _build_topic(each, resource, name, text)
+        topic = own or Topic(id=build_id(resource or ORGANIZATION, name), known="\n".join(each.values))
         repository = find_container(own.id if own else resource)
         services = [repository] if repository in report.services else []
         results = [*by_job.get(resource, ()), *(counts.get(repository, ()) if services else ())]
         yield Doubt(replace(topic, answers=topic.answers or answers), text, None, results, services)
 
 
-def _build_topic(assumed: Assumed, resource: str, name: str, text: str) -> Topic:
-    """Return the topic of an assumption that `what` identifies. Release 1.0.0 hashed its text."""
-    values = assumed.topic.known if assumed.topic else remove_lines(assumed.value)
-    earlier = assumed.topic.earlier if assumed.topic else ""
-    return Topic(
-        id=build_id(resource or ORGANIZATION, name),
-        known=values if resource else f"{assumed.what}\n{values}",
-        earlier=earlier or remove_lines(text),
-    )
-
-
 def _describe_setting(assumed: Assumed) -> tuple[str, str, str]:
     """Return the job or service that an assumption is about, its name in the ID, and its text. The first is empty if the
     number of people does not rest on it."""
-    what, value = assumed.what, assumed.value
-    if match := _ABOUT_JOB.fullmatch(what):
-        prefix, job = match.groups()
-        label = f"Job `{local_name(remove_variants(job))}`"
-        if prefix == PRODUCTION_JOB:
-            return job, ASSUMED_PRODUCTION, sentence(f"{label} is assumed to change production, because {value}")
-        if prefix == ASSUMED_DEPLOYMENT:
-            return job, ASSUMED_PRODUCTION, sentence(f"{label}: {value.partition('. ')[0]}")
-        return job, join_as_name(prefix.removesuffix(" in ")), sentence(f"{label}: {value}")
-    if what.startswith(OTHER_SYSTEM):
-        return what.removeprefix(OTHER_SYSTEM), "other-system", sentence(value)
-    text = sentence(f"{what}: {', '.join(_ENTRY.findall(value)) if value.startswith(_LIST) else value}")
-    if what.startswith(UNLISTED_JOBS):
-        return what.removeprefix(UNLISTED_JOBS), "unlisted-jobs", text
-    return "", f"assumed/{join_as_name(what.partition(', ')[0])}", text
+    code, subject, value = assumed.code, assumed.subject, assumed.value
+    area, _, name = code.partition(".")
+    if area == "job":
+        label = f"Job `{local_name(remove_variants(subject))}`"
+        if code == PRODUCTION_JOB:
+            return subject, ASSUMED_PRODUCTION, sentence(f"{label} is assumed to change production, because {value}")
+        return subject, ASSUMED_PRODUCTION if code == ASSUMED_DEPLOYMENT else name, sentence(f"{label}: {value}")
+    if code == OTHER_SYSTEM:
+        return subject, name, sentence(value)
+    if value.startswith('["'):  # a list is easier to read without brackets and quotes
+        value = value[1:].removesuffix("]").replace('"', "")
+    text = sentence(f"{assumed.what}: {value}")
+    if code == UNLISTED_JOBS:
+        return subject, name, text
+    return "", f"assumption/{code}/{join_as_name(subject)}".removesuffix("/"), text
 
 
-def _convert_line(line: str, name: str) -> Answer:
+def _convert_line(assumed: Assumed, name: str) -> Answer:
     """Return the answer for `Assumed.line`, which is a line of auditor.yaml, an instruction, or both. The line for
     an assumed production job states the opposite of the assumption."""
-    if (match := _SETTING.fullmatch(line)) is None:
-        return Answer(type="edit", text=sentence(line))
-    action = match["action"] or "add this line to auditor.yaml"
+    if assumed.line_type == "edit":
+        return Answer(type="edit", text=sentence(assumed.line))
+    action, _, example = assumed.line.partition(": ")
+    if " " not in action:  # it is a key
+        action, example = "add this line to auditor.yaml", assumed.line
     purpose = "If the job does not change production" if name == ASSUMED_PRODUCTION else "To replace the assumption"
-    return Answer(type="declaration", text=f"{purpose}, {action}.", example=match["placed"] or line)
+    return Answer(type="declaration", text=f"{purpose}, {action}.", example=example)
 
 
 def _describe_product(product: Unsupported, report: Report) -> Doubt:
@@ -171,7 +147,8 @@ def _describe_product(product: Unsupported, report: Report) -> Doubt:
 
 
 def _list_missing_sources(report: Report) -> Iterator[Doubt]:
-    """Yield one doubt for each source without which controls are not evaluated."""
+    """Yield one doubt for each source without which controls are not evaluated. If a phrase describes the source, the
+    first control gives the ID."""
     skipped = (
         (name, next(iter(control.missing.values()))[0])
         for name, control in sorted(report.controls.items())
@@ -184,7 +161,7 @@ def _list_missing_sources(report: Report) -> Iterator[Doubt]:
         text = f"{plural(len(names), 'control')} {inflect(len(names), 'is', 'are')} not evaluated without {required}"
         step = f"Set {required} in auditor.yaml. " if is_setting else ""
         answer = Answer(type="source", text=f"{step}To see what is missing, run `auditor doctor`.")
-        topic = Topic(id=build_source_id(source), can_confirm=False, answers=(answer,))
+        topic = Topic(id=build_source_id(source if is_setting else names[0]), can_confirm=False, answers=(answer,))
         yield Doubt(topic, f"{text}: {shorten_list(names, 3)}.")
 
 

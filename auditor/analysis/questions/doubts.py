@@ -6,7 +6,6 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
-from auditor.model.earlier_messages import restore_wording
 from auditor.model.ids import local_name
 from auditor.model.place import At
 from auditor.model.question import Answer, Concern, Question, Topic
@@ -52,12 +51,6 @@ def combine(doubts: Sequence[Doubt]) -> Question:
         fingerprint=hash_texts(known) if can_confirm else "",
         max_days=max_days if can_confirm else 0,
     )
-
-
-def hash_earlier(doubts: Sequence[Doubt]) -> str:
-    """Return the fingerprint that release 1.0.0 printed for the question of these doubts."""
-    topics = (replace(each.topic, known=restore_wording(each.topic.earlier or each.topic.known)) for each in doubts)
-    return combine([each._replace(topic=topic) for each, topic in zip(doubts, topics, strict=True)]).fingerprint
 
 
 def _list_answers(doubts: Sequence[Doubt]) -> list[Answer]:

@@ -1,12 +1,14 @@
 """Find the causes of unknown results, and the open points in the number of people."""
 
+from collections import Counter
 from collections.abc import Callable, Iterator
+from typing import NamedTuple
 
 from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.questions.doubts import Doubt, hash_texts
-from auditor.analysis.questions.identities import MISSING_PERMISSION, build_id, remove_lines
+from auditor.analysis.questions.identities import MISSING_PERMISSION, build_id
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.services import DERIVED_KINDS
 from auditor.model.gap import Gap
@@ -18,6 +20,14 @@ from auditor.model.report import Reason, Report, Result
 
 type _Cause = tuple[str, int, str]
 """Source or container, line and reason."""
+
+
+class _Default(NamedTuple):
+    """The topic of a cause whose gaps name none. Other causes can have the same ID."""
+
+    cause: _Cause
+    code: str
+    topic: Topic
 
 
 def list_open(report: Report) -> Iterator[Doubt]:
@@ -70,17 +80,36 @@ def find_topics(report: Report) -> list[Topic]:
     for cause, topic in zip(causes, own, strict=True):
         if topic is not None:
             shared.setdefault(cause, topic)
-    others = group_by((n for n, cause in enumerate(causes) if cause not in shared), causes.__getitem__)
-    defaults = {cause: _build_topic([report.gaps[number] for number in same]) for cause, same in others.items()}
-    for same in group_by(defaults.items(), lambda item: item[1].id).values():
-        is_ambiguous = len({topic.known for _, topic in same}) > 1
-        for cause, topic in same:
-            shared[cause] = replace(topic, id=f"{topic.id}/{hash_texts([topic.known])}") if is_ambiguous else topic
+    others: dict[_Cause, list[Gap]] = {}
+    for cause, gap in zip(causes, report.gaps, strict=True):
+        if cause not in shared:
+            others.setdefault(cause, []).append(gap)
+    defaults = (_build_default(cause, gaps) for cause, gaps in others.items())
+    for same in group_by(defaults, lambda each: each.topic.id).values():
+        shared |= _separate(same)
     topics = [topic or shared[cause] for cause, topic in zip(causes, own, strict=True)]
     rendered = {topic.id for topic, gap in zip(topics, report.gaps, strict=True) if gap.in_cluster == "unread"}
     return [
         _offer_cluster(each) if each.id in rendered and READ_CLUSTER not in each.answers else each for each in topics
     ]
+
+
+def _separate(defaults: list[_Default]) -> dict[_Cause, Topic]:
+    """Return the topics of causes with the same ID. If they differ, the ID gets their code, and then a hash."""
+    ordered = sorted(defaults, key=lambda each: each.cause[:2])
+    questions = group_by(ordered, lambda each: (each.topic.known, each.cause[2]))
+    codes = Counter(same[0].code for same in questions.values())
+    earlier = Counter[str]()
+    topics: dict[_Cause, Topic] = {}
+    for (known, _), same in questions.items():
+        code, identity = same[0].code, same[0].topic.id
+        if len(questions) > 1:
+            identity += f"/{code}"
+        if codes[code] > 1:
+            earlier[known] += 1  # tells apart reasons that have the same code and values
+            identity += f"/{hash_texts([known, str(earlier[known])])[:6]}"
+        topics |= {each.cause: replace(each.topic, id=identity) for each in same}
+    return topics
 
 
 def _offer_cluster(topic: Topic) -> Topic:
@@ -90,8 +119,8 @@ def _offer_cluster(topic: Topic) -> Topic:
 
 
 def _find_causes(report: Report, find_container: Callable[[str], str]) -> list[_Cause]:
-    """Return the cause of each gap. A reason that ends with that of another gap in its container, and has the same hint,
-    has the cause of this gap."""
+    """Return the cause of each gap. A derived gap has that of the gap in its container whose code, values and hint it
+    repeats, unless gaps with different reasons have these."""
     gaps = report.gaps
 
     def locate(gap: Gap) -> _Cause:
@@ -100,15 +129,16 @@ def _find_causes(report: Report, find_container: Callable[[str], str]) -> list[_
             return f"{source.collector} {gap.hint}", 0, gap.reason
         return gap.source or find_container(gap.path), gap.line, gap.reason
 
-    direct = list(map(locate, gaps))
-    by_text = {(find_container(gap.path), gap.reason, gap.hint): cause for gap, cause in zip(gaps, direct, strict=True)}
+    originals = group_by(
+        (gap for gap in gaps if not gap.derived), lambda gap: (find_container(gap.path), gap.code, gap.hint)
+    )
 
-    def find(gap: Gap, cause: _Cause) -> _Cause:
-        parts, container = gap.reason.split(": "), find_container(gap.path)
-        endings = ((container, ": ".join(parts[start:]), gap.hint) for start in range(len(parts) - 1, 0, -1))
-        return next((by_text[ending] for ending in endings if ending in by_text), cause)
+    def find(gap: Gap) -> _Cause:
+        candidates = originals.get((find_container(gap.path), gap.code, gap.hint), ()) if gap.derived else ()
+        repeated = {each.reason: each for each in candidates if gap.values[: len(each.values)] == each.values}
+        return locate(repeated.popitem()[1] if len(repeated) == 1 else gap)
 
-    return list(map(find, gaps, direct))
+    return list(map(find, gaps))
 
 
 def _complete_topic(topic: Topic, gap: Gap, container: str) -> Topic:
@@ -118,15 +148,15 @@ def _complete_topic(topic: Topic, gap: Gap, container: str) -> Topic:
     return replace(topic, id=identity, answers=(*topic.answers, *hints))
 
 
-def _build_topic(gaps: list[Gap]) -> Topic:
+def _build_default(cause: _Cause, gaps: list[Gap]) -> _Default:
     """Return the topic of gaps with one cause. Nothing shows when unread evidence changes, so it is hidden."""
-    gap = min(gaps, key=lambda gap: (_is_copy(gap), len(gap.reason), gap.kind, gap.path))
+    gap = min(gaps, key=lambda gap: (_is_copy(gap), bool(gap.derived), gap.kind, gap.path))
     places = sorted({parent_of(each.path) for each in gaps if each.origin != "file"})
     further = sorted({each.topic.known for each in gaps if each.topic and each.topic.known})
-    known = "\n".join([remove_lines(gap.reason), *(places if places[1:] else ()), *further])
+    known = "\n".join([gap.code, *gap.values, *(places if places[1:] else ()), *further])
     part = next((each.topic for each in gaps if each.topic and each.topic.part_of), None)
     topic = part or Topic(id="", answers=_list_answers(gap))
-    return replace(topic, id=build_id(gap.path, gap.kind), known=known, is_hidden=True)
+    return _Default(cause, gap.code, replace(topic, id=build_id(gap.path, gap.kind), known=known, is_hidden=True))
 
 
 def _list_answers(gap: Gap) -> tuple[Answer, ...]:
@@ -138,16 +168,9 @@ def _list_answers(gap: Gap) -> tuple[Answer, ...]:
 def _select_answer_type(gap: Gap) -> AnswerType:
     """Return the type of the hint of a gap. With `permission`, an unused confirmation can be `not judged`."""
     if gap.origin == "file":
-        return classify_hint(gap.hint) or "edit"
+        return gap.hint_type or "edit"
     is_refused = gap.topic is not UNSET and gap.topic.id.startswith(MISSING_PERMISSION)
-    return "permission" if is_refused else classify_hint(gap.hint) or "permission"
-
-
-def classify_hint(hint: str) -> AnswerType | None:
-    """Return the type of a hint that names a setting. For gaps of servers, these names are frozen texts."""
-    if "`sources" in hint or "GITHUB_TOKEN" in hint:
-        return "source"
-    return "declaration" if "auditor.yaml" in hint else None
+    return "permission" if is_refused else gap.hint_type or "permission"
 
 
 def _explain_results(indexes: list[int], report: Report, topics: list[Topic]) -> Iterator[Doubt]:
@@ -167,13 +190,14 @@ def _explain_results(indexes: list[int], report: Report, topics: list[Topic]) ->
 
 def _explain_result(result: Result, index: int, report: Report) -> Doubt:
     """Return the doubt of an unknown result that has only texts as reasons."""
-    reasons = result.reasons or [Reason(text=f"The result of `{result.control}` is unknown.")]
+    reasons = result.reasons or [
+        Reason(text=f"The result of `{result.control}` is unknown.", code="control.unknown-result")
+    ]
     hints = dict.fromkeys(reason.hint or report.controls[result.control].remediation for reason in reasons)
     step = find_step(result)
     topic = Topic(
         id=identify_result(result),
-        known="\n".join(sorted({reason.known or remove_lines(reason.text) for reason in reasons})),
-        earlier="\n".join(sorted({remove_lines(reason.text) for reason in reasons})),
+        known="\n".join(sorted({"\n".join(reason.values or [reason.code or ""]) for reason in reasons})),
         is_hidden=True,
         answers=(*(step.answers if step else ()), *(Answer(type="edit", text=hint) for hint in hints if hint)),
     )
@@ -191,10 +215,10 @@ def find_step(result: Result) -> Topic | None:
     return steps[0] if len(steps) == len(result.reasons) and len({step.id for step in steps}) == 1 else None
 
 
-def _rank(gap: Gap) -> tuple[bool, bool, bool, int]:
+def _rank(gap: Gap) -> tuple[bool, bool, bool, bool]:
     """Sort the gap first that states its cause most directly, or that has proven answers."""
     is_proven = gap.topic is not UNSET and gap.topic.settled_by is not UNSET
-    return _is_copy(gap), gap.kind == "job.authentication", not is_proven, len(gap.reason)
+    return _is_copy(gap), gap.kind == "job.authentication", not is_proven, bool(gap.derived)
 
 
 def _is_copy(gap: Gap) -> bool:

@@ -52,6 +52,8 @@ class TableFacts:
         self.facts: dict[str, ServiceMark] = {}
         self.gaps: list[Gap] = []
         """One gap for each fact without a mark."""
+        self._first_facts: dict[tuple[str, str], str] = {}
+        """Reason and next step -> the first fact with them, which gives their question its ID."""
         self.questions: dict[str, list[str]] = {}
         """ID of a fact without a mark -> the IDs of the open questions that cause this."""
         for row in table.shown:
@@ -129,9 +131,18 @@ class TableFacts:
         fact, questions = self.facts[identity], {each.id: each for each in asked}
         next_step = next_step or next((answer.text for each in questions.values() for answer in each.answers), "")
         answers = (Answer(type="source", text=next_step), _EXCLUDE) if next_step else (_EXCLUDE,)
-        question = join_id(ORGANIZATION, f"{KIND}/{hash_texts([fact.reason, next_step])}")
-        topic = Topic(id=question, known=fact.reason, can_confirm=False, answers=answers)
-        gap = gap_at(fact.at, MISSING_MARK, identity, fact.reason, hint=answers[0].text, origin="any", topic=topic)
+        first = self._first_facts.setdefault((fact.reason, next_step), identity)
+        topic = Topic(id=join_id(ORGANIZATION, f"{KIND}/{hash_texts([first])}"), can_confirm=False, answers=answers)
+        gap = gap_at(
+            fact.at,
+            MISSING_MARK,
+            identity,
+            fact.reason,
+            hint=answers[0].text,
+            origin="any",
+            topic=topic,
+            code="readiness.missing-mark",
+        )
         self.gaps.append(gap)
         self.questions[identity] = list(questions)
 

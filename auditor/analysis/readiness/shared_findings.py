@@ -64,6 +64,7 @@ class SharedFindings:
             return replace(result, status="pass", findings=[], reasons=[], waiver=None)
         doubt = Reason(
             text=f"`{result.control}` fails for another image, and evidence for this image may be missing.",
+            code="readiness.fails-for-other-image",
             hint=f"Fix that finding, and run the audit again. To see it, run `auditor explain {result.control}`.",
         )
         if not findings:

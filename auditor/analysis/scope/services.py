@@ -13,8 +13,8 @@ from auditor.model.place import At
 from auditor.readers.text.text_cache import cache_by_arguments
 from auditor.words import join_quoted
 
-OTHER_SYSTEM = "other system that deploys "
-"""Start of `Assumed.what` for the system in `deployed_by`, before the name of the entry."""
+OTHER_SYSTEM = "service.other-system"
+"""Code of the assumption about the system in `deployed_by`. The subject is the name of the entry."""
 _NO_ENTRY = ServiceEntry()
 
 

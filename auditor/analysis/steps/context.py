@@ -9,7 +9,7 @@ import re
 from collections.abc import Callable, Mapping
 from typing import Literal, NamedTuple
 
-from msgspec import Struct, field
+from msgspec import Struct, UnsetType, field
 
 from auditor.analysis.steps.files.storage import Sbom, Storage
 from auditor.analysis.steps.files.workspace import Workspace, join_path
@@ -53,6 +53,7 @@ from auditor.model.facts.inputs import Input
 from auditor.model.facts.machines import AccountAction
 from auditor.model.installation import JobInstallation
 from auditor.model.place import At
+from auditor.model.question import AnswerType
 from auditor.model.record import Remark
 from auditor.readers.shell.state import Command, Script
 from auditor.readers.text.files import Unreadable
@@ -486,6 +487,8 @@ class Actions(Struct):
     """Why all actions are unknown, "" if they are known."""
     unreadable_at: At | None = None
     unreadable_hint: str = ""
+    hint_types: dict[str, AnswerType | UnsetType] = {}
+    """Hint -> what it needs, if that is not an edit."""
     called_scripts: list[tuple[str, str]] = []
     """The path and text of each script of the repository that the steps have run, in order."""
     possible_checks: list[PossibleCheck] = []

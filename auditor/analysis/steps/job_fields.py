@@ -16,9 +16,10 @@ from auditor.model.facts.actions import Build, Touch
 from auditor.model.gap import Gap, gap_at
 from auditor.model.installation import UNKNOWN, JobInstallation
 from auditor.model.place import At
+from auditor.model.question import AnswerType
 from auditor.model.record import Remark
 from auditor.readers.text.references import is_reference, mask_references
-from auditor.words import sentence
+from auditor.words import list_quoted, sentence
 
 ACTIONS = (
     "touches",
@@ -58,11 +59,14 @@ def action_fields(
     """Return the lists of actions, None for each unknown one, and the gaps. Some gaps are about a single field of an
     action."""
     inputs = {"inputs": list(dict.fromkeys(actions.inputs)) or UNSET}
+
+    def explain(name: str, cause: UnknownList) -> Gap:
+        hint_type = actions.hint_types.get(cause.hint, UNSET)
+        return job_gap(identity, name, cause.message, cause.hint, cause.at, hint_type=hint_type)
+
     if actions.unreadable_reason:
-        location = actions.unreadable_at or at
-        return dict.fromkeys(ACTIONS) | inputs, [
-            job_gap(identity, name, actions.unreadable_reason, actions.unreadable_hint, location) for name in ACTIONS
-        ]
+        cause = UnknownList(actions.unreadable_reason, actions.unreadable_at or at, actions.unreadable_hint)
+        return dict.fromkeys(ACTIONS) | inputs, [explain(name, cause) for name in ACTIONS]
     missing = dict(actions.unknown_lists)
     if "disclosures" in missing and any(each.where != "webhook" for each in actions.disclosures):
         del missing["disclosures"]  # unread code cannot undo a disclosure
@@ -76,7 +80,7 @@ def action_fields(
         missing.setdefault("uploads", missing.pop("publishes"))
     if publication != "release" and (possible := _find_possible_tag(actions)):
         missing.setdefault("uploads", possible)
-    gaps = [job_gap(identity, name, reason.message, reason.hint, reason.at) for name, reason in missing.items()]
+    gaps = [explain(name, cause) for name, cause in missing.items()]
     fields = dict(zip(ACTIONS, _get_lists(actions), strict=True))
     if publication != "release":  # an unknown tag has no gap here, so it must not count as a release
         fields["publishes"] = [
@@ -145,9 +149,22 @@ def _remove_conflicting_contexts(builds: list[Build]) -> None:
     builds[:] = [replace(each, context=UNSET) if len(contexts[each.at, each.image]) > 1 else each for each in builds]
 
 
-def job_gap(identity: str, field: str, reason: str, hint: str, at: At) -> Gap:
-    """Return a gap for a field of a job."""
-    return gap_at(at, f"job.{field}", identity, sentence(reason), hint=hint)
+def job_gap(
+    identity: str,
+    field: str,
+    reason: str,
+    hint: str,
+    at: At,
+    *,
+    code: str = "job.unknown-step",
+    values: tuple[str, ...] | None = None,
+    hint_type: AnswerType | UnsetType = UNSET,
+) -> Gap:
+    """Return a gap for a field of a job. Without `values`, they are the code that the reason quotes."""
+    values = list_quoted(reason) if values is None else values
+    return gap_at(
+        at, f"job.{field}", identity, sentence(reason), code=code, values=values, hint=hint, hint_type=hint_type
+    )
 
 
 def _find_detail_gaps(actions: Actions, identity: str) -> Iterator[Gap]:
@@ -163,7 +180,15 @@ def _find_detail_gaps(actions: Actions, identity: str) -> Iterator[Gap]:
         if unknown is not None:
             hint = "Generate the predicate in the pipeline, in a job whose artifacts this job uses."
             message = reason.format(unknown.predicate or "the predicate")
-            yield job_gap(identity, f"attests.{name}", message, hint, unknown.at)
+            yield job_gap(
+                identity,
+                f"attests.{name}",
+                message,
+                hint,
+                unknown.at,
+                code="job.unknown-predicate",
+                values=(unknown.predicate,),
+            )
     untagged = (item for item in actions.publishes if not item.tag and item.tag_kind != "moving")
     unnamed = next((item for item in untagged if is_reference(item.image)), None)
     if unnamed is not None:
@@ -174,34 +199,57 @@ def _find_detail_gaps(actions: Actions, identity: str) -> Iterator[Gap]:
             hint = "Describe the action under `tools` in auditor.yaml."
         elif unnamed.image == UNNAMED_IMAGE:
             reason = "the tag of the pushed image is not specified in the pipeline"
-        yield job_gap(identity, "publishes.tag", reason, hint, unnamed.at)
+        yield job_gap(
+            identity,
+            "publishes.tag",
+            reason,
+            hint,
+            unnamed.at,
+            code="job.unknown-tag",
+            hint_type="declaration" if action else UNSET,
+        )
     elif possible := _find_possible_tag(actions):
         yield job_gap(identity, "publishes.tag", possible.message, possible.hint, possible.at)
     script = next((touch for touch in actions.touches if touch.command is None), None)
     if script is not None:
         reason = f"`{script.tool}` runs a migration script that was not read"
         hint = "Check that the script only applies new migrations, and add a waiver."
-        yield job_gap(identity, "touches.command", reason, hint, script.at)
+        yield job_gap(identity, "touches.command", reason, hint, script.at, code="job.unread-migration-script")
     sent = next((touch for touch in actions.touches if touch.fails is None), None)
     if sent is not None:
         reason = "it is unknown whether a failed migration stops the job before it deploys"
         hint = "Check that the job tests the result of the migration, and add a waiver."
-        yield job_gap(identity, "touches.fails", reason, hint, sent.at)
+        yield job_gap(identity, "touches.fails", reason, hint, sent.at, code="job.unknown-migration-result")
     uncertain = next((smoke for smoke in actions.smokes if smoke.elsewhere is None), None)
     if uncertain is not None:
         reason = f"the smoke test calls {uncertain.host}, which seems to be in staging, but the deployment is in another environment"
-        yield job_gap(identity, "smokes.elsewhere", reason, "Call the service that was deployed.", uncertain.at)
+        yield job_gap(
+            identity,
+            "smokes.elsewhere",
+            reason,
+            "Call the service that was deployed.",
+            uncertain.at,
+            code="job.uncertain-smoke-target",
+            values=(uncertain.host,),
+        )
 
 
 def _find_setting_gaps(identity: str, fields: Mapping[str, Any]) -> Iterator[Gap]:
     """Yield a gap for a chart with unknown settings, and for a release that may create its tag."""
     if release := next((each for each in fields["releases"] or () if each.settings is None), None):
         reason = "the chart is deployed with values that are not read here and that may disable the Rollout"
-        yield job_gap(identity, "releases.settings", reason, "Use values files from this repository.", release.at)
+        yield job_gap(
+            identity,
+            "releases.settings",
+            reason,
+            "Use values files from this repository.",
+            release.at,
+            code="job.unread-chart-values",
+        )
     if creation := next((each for each in fields["tag_creations"] or () if each.revision is None), None):
         reason = "if the tag does not exist, the release creates it at the latest commit of the default branch"
         hint = "Create the tag in an earlier job, at the commit of the run."
-        yield job_gap(identity, "tag_creations.revision", reason, hint, creation.at)
+        yield job_gap(identity, "tag_creations.revision", reason, hint, creation.at, code="job.release-creates-tag")
 
 
 def _names_publication(command: str, *, is_deployment: bool) -> bool:

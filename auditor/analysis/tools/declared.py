@@ -12,7 +12,6 @@ from auditor.analysis.tools.loading import Tool
 from auditor.analysis.tools.schema import Description, Rule
 from auditor.model.configuration import DeclaredTool
 from auditor.model.evidence import DECLARED_EFFECT, Assumed
-from auditor.model.question import with_values
 from auditor.readers.shell.simple import SHELLS
 
 CHANGES = frozenset({"change", "deploy", "migrate", "rollback"})
@@ -96,14 +95,26 @@ def list_assumptions(uses: Iterable[Use]) -> list[Assumed]:
 
 
 def _to_assumption(use: Use) -> Assumed:
-    topic = with_values(use.location.partition(":")[0], use.rule.effect or "", use.target)
+    values = (use.location.partition(":")[0], use.rule.effect or "", str(use.target))
     if use.outcome == "ignored":
         value = f"{use.location} is ignored, because `auditor` determines the effects itself"
         return Assumed(
-            what=f"description of `{use.name}`", value=value, line=f"remove the row in {use.location}", topic=topic
+            what=f"description of `{use.name}`",
+            value=value,
+            line=f"remove the row in {use.location}",
+            code="tool.ignored-description",
+            subject=use.name,
+            values=values,
+            line_type="edit",
         )
     effect = f"`{use.rule.effect}`" if use.rule.effect else "only the command that it runs"
     value = f"{effect}, as declared in {use.location}" + (f". {use.note}" if use.note else "")
     return Assumed(
-        what=f"{DECLARED_EFFECT}`{use.name}`", value=value, line=f"edit the row in {use.location}", topic=topic
+        what=f"effect of `{use.name}`",
+        value=value,
+        line=f"edit the row in {use.location}",
+        code=DECLARED_EFFECT,
+        subject=use.name,
+        values=values,
+        line_type="edit",
     )

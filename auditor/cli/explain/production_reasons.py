@@ -41,16 +41,14 @@ def explain_production(evidence: ProductionFacts, name: str) -> None:
             else "Run the command in a repository with pipelines, or with objects of Argo CD or Flux.",
         )
     questions = _list_questions(evidence)
-    assumed = group_by(evidence.assumed, lambda each: each.what)
+    assumed = group_by(evidence.assumed, lambda each: (each.code, each.subject))
     entries = []
     for identity in jobs:
-        steps = dict.fromkeys(f"{each.value}." for each in assumed.get(ASSUMED_DEPLOYMENT + identity, []))
+        steps = dict.fromkeys(f"{each.describe()}." for each in assumed.get((ASSUMED_DEPLOYMENT, identity), []))
         entries.append(
             (identity, [*_describe_job(evidence, identity, questions), *_describe_basis(evidence, identity), *steps])
         )
-    effects = [
-        f"The {each.what} is {each.value}." for each in evidence.assumed if each.what.startswith(DECLARED_EFFECT)
-    ]
+    effects = [f"The {each.what} is {each.value}." for each in evidence.assumed if each.code == DECLARED_EFFECT]
     if effects and jobs:
         entries.append(("Assumed from your descriptions, in all jobs", effects))
     terminal.print_lines(_format([*entries, *deliveries]))

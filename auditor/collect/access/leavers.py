@@ -1,30 +1,30 @@
 """Derive the fact `leaver`: follow the accounts of each person who has left through the stored runs."""
 
 from collections.abc import Iterator, Mapping
+from typing import Any
 
+from msgspec import UNSET
 from msgspec.structs import replace
 
-from auditor.analysis.questions.identities import remove_lines
 from auditor.collect.access.removals import UNREAD_HINT
 from auditor.collect.access.reviews import STORE_HINT
-from auditor.collect.access.secrets import ProductionSecrets, follow_secret_access
+from auditor.collect.access.secrets import GOCDNEXT_HINT, ProductionSecrets, follow_secret_access
 from auditor.collect.access.snapshots import Snapshot, StoredRuns, count_days, list_systems
 from auditor.collect.runner import EvidenceBuilder
 from auditor.config import Configuration
 from auditor.errors import StoreError
 from auditor.evidence.context import CollectContext
-from auditor.model import earlier_messages
 from auditor.model.accounts import AccountIndex
 from auditor.model.approvals import person
 from auditor.model.configuration import LeaversFile, Scope
 from auditor.model.evidence import Assumed
 from auditor.model.facts.reviews import HeldAccount, Leaver
-from auditor.model.gap import Gap, gap_at
+from auditor.model.gap import Gap, gap_at, inherit_cause
 from auditor.model.place import At
-from auditor.model.question import Topic, with_values
+from auditor.model.question import Topic
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.leavers import Row, read_leavers
-from auditor.words import clip, shorten_list
+from auditor.words import clip, list_quoted, shorten_list
 
 PREFIX = "organization/leaver"
 RETIRED_DAYS = 30
@@ -80,17 +80,28 @@ def describe_leavers(
     for identity, earlier in leavers.items():
         leaver, unread = _observe(earlier, current, renamed)
         leaver, unread_secrets = secrets.check(leaver)
-        doubts = [
-            (f"Earlier runs were not searched for leavers. {failure}" if failure else "", STORE_HINT),
-            _doubt_identity(leaver, current, similar, is_declared=not names.keys().isdisjoint(leaver.names)),
-            (unread, UNREAD_HINT),
-            unread_secrets,
-            _doubt_other_lists(leaver, hidden),
-        ]
-        reason, hint = next((doubt for doubt in doubts if doubt[0]), ("", ""))
+        doubts = {
+            "leaver.unsearched-runs": (
+                f"Earlier runs were not searched for leavers. {failure}" if failure else "",
+                STORE_HINT,
+            ),
+            "leaver.unknown-accounts": _doubt_identity(
+                leaver, current, similar, is_declared=not names.keys().isdisjoint(leaver.names)
+            ),
+            "leaver.unread-access": (unread, UNREAD_HINT),
+            "leaver.unread-secrets": unread_secrets,
+            "leaver.unread-list": _doubt_other_lists(leaver, hidden),
+        }
+        code, (reason, hint) = next((doubt for doubt in doubts.items() if doubt[1][0]), ("", ("", "")))
         yield identity, replace(leaver, complete=None if reason else True)
         if reason:
-            gap = gap_at(leaver.at, "leaver.complete", identity, reason, hint=hint, unconfigured=runs.is_optional)
+            hint_type = {STORE_HINT: "declaration", GOCDNEXT_HINT: "source"}.get(hint, "edit")
+            cause: dict[str, Any] = {"code": code, "values": list_quoted(reason), "hint_type": hint_type}
+            if hidden and code == "leaver.unread-list":
+                cause = inherit_cause(hidden, leaver.name)
+            gap = gap_at(
+                leaver.at, "leaver.complete", identity, reason, hint=hint, unconfigured=runs.is_optional, **cause
+            )
             # Without a topic, a gap in auditor.yaml counts as a mistake in this file, which no one can confirm.
             yield replace(gap, topic=_ask_about_runs(failure, runs, configuration) if failure else Topic(id=""))
 
@@ -99,9 +110,8 @@ def _ask_about_runs(error: str, runs: StoredRuns, configuration: Configuration) 
     """Return the question about the runs that were not searched. Its confirmation lapses with another store, or
     if a run in the store has another fault."""
     place = configuration.store.place if configuration.store else ""
-    known = f"{place} {runs.is_optional}" if runs.error else error
-    earlier = earlier_messages.UNSEARCHED_RUNS.format(error)
-    return Topic(id="#leavers/earlier-runs", known=known, earlier=earlier, is_hidden=True)
+    known = f"{place} {runs.is_optional}" if runs.error else " ".join([place, *list_quoted(error)])
+    return Topic(id="#leavers/earlier-runs", known=known, is_hidden=True)
 
 
 def _describe_future(
@@ -111,19 +121,31 @@ def _describe_future(
     departure can be confidential."""
     assert configuration.leavers is not None
     own = configuration.path.name if configuration.path else ""
-    files, likely = {one.at.source: own for one in configuration.leavers.declared}, []
+    files, likely, values = {one.at.source: own for one in configuration.leavers.declared}, [], []
     for leaver in sorted(leavers, key=lambda leaver: leaver.left_on):
         at, day = leaver.at, leaver.left_on
-        location = f"{files[at.source] if at.source in files else context.sources[at.source].uri}:{at.line}"
+        file = files[at.source] if at.source in files else context.sources[at.source].uri
+        location = f"{file}:{at.line}"
         if day[:4] > context.as_of[:4] and count_days(context.as_of, day) > MOST_DAYS_AHEAD:
             reason = f"{location}: the last day {day} is more than nine months ahead."
-            yield gap_at(at, "leaver", f"{PREFIX}s", reason, hint="Correct the year, or remove the entry.")
+            yield gap_at(
+                at,
+                "leaver",
+                f"{PREFIX}s",
+                reason,
+                hint="Correct the year, or remove the entry.",
+                code="leaver.distant-day",
+                values=(day,),
+            )
         else:
             likely.append(f"{day} ({location})")
+            values.append(f"{day} ({file})")
     if likely:
         value = f"not evaluated until after {shorten_list(likely[::-1])}"
         line = "if a person has already left, correct their last day"
-        yield Assumed(what="future leavers", value=value, line=line, topic=with_values(*map(remove_lines, likely)))
+        yield Assumed(
+            what="future leavers", value=value, line=line, code="leavers.future", values=tuple(values), line_type="edit"
+        )
 
 
 def is_list_unread(gap: Gap) -> bool:
@@ -145,11 +167,28 @@ def _read_file(file: LeaversFile, context: CollectContext) -> Iterator[Leaver | 
         document = context.document(path)
     except Unreadable as error:
         hint = error.hint or "Correct `scope.leavers_file`. The path is relative to auditor.yaml."
-        yield gap_at(context.mention(path), "leaver", PREFIX, f"{context.uri(path)}: {error.reason}.", hint=hint)
+        yield gap_at(
+            context.mention(path),
+            "leaver",
+            PREFIX,
+            f"{context.uri(path)}: {error.reason}.",
+            hint=hint,
+            code="file.unreadable",
+            values=(context.uri(path),),
+            hint_type=UNSET if error.hint else "declaration",
+        )
         return
     rows, problems = read_leavers(document.data, file)
     for line, message, hint in problems:
-        yield gap_at(document.at(line=line), "leaver", _FILE, f"{document.uri}:{line}: {message}.", hint=hint)
+        yield gap_at(
+            document.at(line=line),
+            "leaver",
+            _FILE,
+            f"{document.uri}:{line}: {message}.",
+            hint=hint,
+            code="leaver.invalid-row",
+            values=(document.uri, *list_quoted(message)),
+        )
     declared = {name.lower() for name in context.scope.people}
     shared = _find_shared(rows)
     for row in rows:

@@ -11,6 +11,7 @@ from auditor.errors import StoreError
 from auditor.model.access import AccessRecord
 from auditor.model.facts.reviews import AccessRemoval, AccessReview, HeldAccount
 from auditor.model.gap import Gap, gap_at
+from auditor.words import list_quoted
 
 UNREAD_HINT = (
     "Run `auditor doctor`, and grant what is missing. If a repository has a new name, add it to `store.renamed`."
@@ -40,7 +41,15 @@ def describe_removals(
         removal, doubt = check_removal(ordered_removal, current, renamed)
         yield identity, removal
         if doubt:
-            yield gap_at(removal.at, "access_removal.complete", identity, doubt, hint=UNREAD_HINT)
+            yield gap_at(
+                removal.at,
+                "access_removal.complete",
+                identity,
+                doubt,
+                hint=UNREAD_HINT,
+                code="access-removal.unverified",
+                values=list_quoted(doubt),
+            )
 
 
 def _is_repeated(earlier: AccessRemoval, ordered: Mapping[str, AccessRemoval]) -> bool:

@@ -28,7 +28,7 @@ from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.yaml import Node, TextError, parse
 from auditor.reports.access.listing import list_holders
-from auditor.words import clip, shorten_list
+from auditor.words import clip, list_quoted, shorten_list
 
 FRESH_DAYS = 30
 """Days after the reviewed run from which the age of a review counts at the latest. A new date in an old file therefore
@@ -97,7 +97,19 @@ def read_reviews(
         context.ledger.quote(locations(replace(review, decisions=removals)))
         if review.state is None:
             reason, optional = f"`{review.file}` cannot be checked. {reason}", runs.is_optional
-            gaps.append(gap_at(review.at, "access_review.state", identity, reason, hint=hint, unconfigured=optional))
+            gaps.append(
+                gap_at(
+                    review.at,
+                    "access_review.state",
+                    identity,
+                    reason,
+                    hint=hint,
+                    unconfigured=optional,
+                    code="access-review.unchecked",
+                    values=(str(review.run), *list_quoted(reason)),
+                    hint_type="declaration" if hint == STORE_HINT else "edit",
+                )
+            )
     if not reviews:
         at = context.mention(context.root / REVIEWS_FOLDER)
         reviews[REVIEWS] = AccessReview(at=at, file="", state="incomplete")

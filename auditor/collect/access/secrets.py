@@ -25,7 +25,7 @@ _Level = Literal["repository", "environment"]
 _STORES: tuple[StoreLevel, ...] = ("environment", "repository", "organization")
 _PUSHING = frozenset({"write", "bypass rules", "change the rules"})
 _GITHUB_HINT = "Give the token the permissions `Secrets: read` and `Environments: read`."
-_GOCDNEXT_HINT = "Set `sources.gocdnext.url`. If another store has the value, rotate it there and remove the leaver."
+GOCDNEXT_HINT = "Set `sources.gocdnext.url`. If another store has the value, rotate it there and remove the leaver."
 
 
 class _Secret(NamedTuple):
@@ -119,7 +119,7 @@ class ProductionSecrets:
                 else:
                     secret = self._facts["server_secret"].get(join_id(service, f"secrets/{name}"))
                     written, at = (_normalize(secret.written), secret.at) if secret else ("", None)
-                    yield _Secret(name, f"`{service}` in {job.product}", "environment", written, at, _GOCDNEXT_HINT)
+                    yield _Secret(name, f"`{service}` in {job.product}", "environment", written, at, GOCDNEXT_HINT)
         declared = [name.upper() for name in (*self._scope.production.secrets, *(self._scope.credentials or ()))]
         for identity, stored in lists.items():
             for entry in stored.names if stored.type == "secrets" else ():

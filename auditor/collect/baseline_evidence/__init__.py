@@ -27,7 +27,8 @@ from auditor.config import Configuration, complete_scope, declares_stages, merge
 from auditor.errors import ConfigurationError
 from auditor.evidence.compressed import PackedRecords
 from auditor.model.configuration import Scope
-from auditor.model.evidence import KINDS, ORGANIZATION_KINDS, Evidence, World, is_from_github
+from auditor.model.evidence import KINDS, ORGANIZATION_KINDS, Evidence, World, is_from_github, list_assumed_keys
+from auditor.model.gap import UNUSABLE_EVIDENCE
 from auditor.model.ids import container_of, prefixes
 from auditor.model.record import ORGANIZATION
 from auditor.policy.library import Library
@@ -51,7 +52,13 @@ class BaselineSelection(Struct, frozen=True):
         """
         setting = differing_setting(configuration, self.document)
         selected = (
-            with_gaps(self.selected, f"{self.reference.name} was collected with a different `{setting}`.")
+            with_gaps(
+                self.selected,
+                f"{self.reference.name} was collected with a different `{setting}`.",
+                "earlier-evidence.other-setting",
+                self.reference.name,
+                setting,
+            )
             if setting
             else self.selected
         )
@@ -67,7 +74,12 @@ class BaselineSelection(Struct, frozen=True):
         for task in server_tasks:
             if not any(task.name in selected.assessable.get(aspect, ()) for aspect in task.aspects):
                 gathered.add_gaps(
-                    task, ORGANIZATION, f"{self.reference.name} contains no data from `sources.{task.name}`.", HINT
+                    task,
+                    ORGANIZATION,
+                    f"{self.reference.name} contains no data from `sources.{task.name}`.",
+                    HINT,
+                    code="earlier-evidence.missing-source",
+                    values=(self.reference.name, task.name),
                 )
             elif not same and all(map(is_from_github, task.collector.KINDS)):
                 for name in sorted(self.local.repositories - repositories_read):
@@ -76,6 +88,8 @@ class BaselineSelection(Struct, frozen=True):
                         name,
                         f"{self.reference.name} contains no data from `sources.{task.name}` for this repository.",
                         HINT,
+                        code="earlier-evidence.missing-repository",
+                        values=(self.reference.name, task.name),
                     )
         return {name for name, sort in selected.containers.items() if sort == "repository"}
 
@@ -172,7 +186,11 @@ class BaselineEvidence:
                 unread=self.error,
             )
             self._around = BaselineSelection(
-                reference, self.document, local, with_gaps(selected, self.error) if self.error else selected, wide
+                reference,
+                self.document,
+                local,
+                with_gaps(selected, self.error, UNUSABLE_EVIDENCE) if self.error else selected,
+                wide,
             )
         return self._around
 
@@ -224,7 +242,7 @@ def collection_settings(scope: Scope) -> dict[str, Any]:
 def with_assumptions(scope: Scope, evidence: Evidence) -> Scope:
     """Return the scope with the assumptions of the earlier audit, if it had an `auditor.yaml` that left the same
     settings open."""
-    assumed = {assumption.what for assumption in evidence.assumed if evidence.configuration.sha256}
+    assumed = list_assumed_keys(evidence.assumed if evidence.configuration.sha256 else ())
     names = [
         name
         for name in ("namespaces", "environments")

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
+from functools import partial
 from typing import Any
 
 import msgspec
@@ -179,26 +180,27 @@ class _Selection:
         return kept
 
 
-def with_gaps(evidence: Evidence, reason: str) -> Evidence:
+def with_gaps(evidence: Evidence, reason: str, code: str, *values: str) -> Evidence:
     """Return the evidence with gaps in place of all facts."""
+    build = partial(Gap, reason=reason, code=code, values=values, hint=HINT)
     gaps: set[Gap] = set()
     hosted_containers = {container_of(path, evidence.containers) for path in hosted_ids(evidence)}
     written = {container_of(path, evidence.containers) for path in _types_in_files(evidence)}
     filed = written | {container_of(gap.path, evidence.containers) for gap in evidence.gaps if gap.origin == "file"}
     for container, sort in evidence.containers.items():
         live = evidence.observed.get(container, ())
-        gaps.update(Gap(kind=kind, path=container, reason=reason, hint=HINT, origin="live") for kind in live)
+        gaps.update(build(kind=kind, path=container, origin="live") for kind in live)
         for kind in evidence.readable:
             if is_from_github(kind):
                 if container in hosted_containers:
                     path = ORGANIZATION if kind in ORGANIZATION_KINDS else container
-                    gaps.add(Gap(kind=kind, path=path, reason=reason, hint=HINT, origin="any"))
+                    gaps.add(build(kind=kind, path=path, origin="any"))
             elif (
                 can_be_in_files(kind) and container in (written if kind in live else filed) and _can_contain(sort, kind)
             ):
-                gaps.add(Gap(kind=kind, path=container, reason=reason, hint=HINT))
+                gaps.add(build(kind=kind, path=container))
     gaps.update(
-        Gap(kind=kind, path=ORGANIZATION, reason=reason, hint=HINT, origin="any")
+        build(kind=kind, path=ORGANIZATION, origin="any")
         for kind in evidence.readable
         if not can_be_in_files(kind) and not is_from_github(kind)
     )

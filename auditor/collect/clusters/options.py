@@ -15,7 +15,7 @@ from auditor.collectors import kubernetes
 from auditor.config import Configuration, SourceEntry
 from auditor.errors import UsageError
 from auditor.evidence.context import CollectContext
-from auditor.model.evidence import Assumed
+from auditor.model.evidence import Assumed, assume_setting
 from auditor.model.record import ORGANIZATION
 from auditor.readers.text import images
 from auditor.readers.text.flow_style import flow_style
@@ -44,7 +44,7 @@ def list_assumptions(configuration: Configuration) -> list[Assumed]:
     """Return the registry that the options add. `auditor verify` needs it to read the recorded responses again."""
     added = (each for each in configuration.sources if each.is_from_option and each.collector == "registry")
     values = (flow_style(each.options.plain()) for each in added)
-    return [Assumed(what="sources.registry", value=text, line=f"sources: {{registry: {text}}}") for text in values]
+    return [assume_setting("sources.registry", text) for text in values]
 
 
 def name_clusters(configuration: Configuration, contexts: Sequence[str]) -> dict[str, str]:

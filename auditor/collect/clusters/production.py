@@ -10,7 +10,7 @@ from auditor.collect.plan import Plan
 from auditor.collectors import kubernetes
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Production, Scope
-from auditor.model.evidence import Assumed
+from auditor.model.evidence import Assumed, assume_setting
 
 _NAMESPACES = "scope.production.namespaces"
 
@@ -40,6 +40,5 @@ def state_namespaces(assumed: Sequence[Assumed], scope: Scope) -> list[Assumed]:
     """Return the assumptions with the production namespaces that the clusters show, in place of those of the files."""
     if not scope.running or "production.namespaces" in scope.places:
         return list(assumed)
-    value = json.dumps(scope.production.namespaces)
-    own = Assumed(what=_NAMESPACES, value=value, line=f"scope: {{production: {{namespaces: {value}}}}}")
-    return [own, *(each for each in assumed if each.what != _NAMESPACES)]
+    own = assume_setting(_NAMESPACES, json.dumps(scope.production.namespaces))
+    return [own, *(each for each in assumed if (each.code, each.subject) != (own.code, own.subject))]

@@ -94,4 +94,6 @@ def _describe(identity: str, image: Image, build: _Build) -> Iterator[tuple[str,
         answers = (Answer(type="source", text=place.hint),)
         topic = Topic(id=join_id(place.repository, "running-commits"), known=commit, answers=answers)
         details = {"hint": place.hint, "origin": "live", "unconfigured": not place.is_read, "topic": topic}
-        yield gap_at(provenance.at, f"{RUNNING_COMMIT}.branch", identity, text, **details)
+        yield gap_at(
+            provenance.at, f"{RUNNING_COMMIT}.branch", identity, text, code="running-commit.unknown-branch", **details
+        )

@@ -49,6 +49,9 @@ def resolve_analyses(
                 analysis.at,
                 f"No source of this audit contains {CLUSTER} `{missing_names[0]}`.",
                 "Add the manifest that contains it to `sources.kubernetes.manifests`.",
+                code="analysis.missing-template",
+                values=(missing_names[0],),
+                hint_type="source",
             )
             analysis = msgspec.structs.replace(analysis, missing=None)  # noqa: PLW2901
         if elsewhere or missing_names:

@@ -30,6 +30,10 @@ class ReusablePipelines(NamedTuple):
                 what=f"reusable workflows of {repository} that nothing calls",
                 value=", ".join(local_name(name) for name in names),
                 line="to evaluate them, add the repositories that call them to `sources`",
+                code="workflows.uncalled",
+                subject=repository,
+                values=tuple(map(local_name, names)),
+                line_type="edit",
             )
 
 

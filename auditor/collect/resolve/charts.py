@@ -113,12 +113,30 @@ def connect_charts(
         unread = [release for release in releases if release.chart is None]
         for number, release in enumerate(unread):
             reason = f"Chart `{release.written}`, which the job deploys, is not among the charts that were read."
-            hint = ELSEWHERE if _remote_path(release.written) else HINT
+            hint, hint_type = (ELSEWHERE, "edit") if _remote_path(release.written) else (HINT, "source")
             if not number:
-                yield build_gap("job.releases.chart", identity, release.at, reason, hint)
+                yield build_gap(
+                    "job.releases.chart",
+                    identity,
+                    release.at,
+                    reason,
+                    hint,
+                    code="chart.unread",
+                    values=(release.written,),
+                    hint_type=hint_type,
+                )
             if release.written and (certain := _is_to_production(release.at, job, scope)) is not False:
                 reason = f"{identity} {'deploys' if certain else 'may deploy'} the chart to production, but the chart was not read."
-                yield build_gap("chart", f"{repository}/{release.written.removeprefix('./')}", release.at, reason, hint)
+                yield build_gap(
+                    "chart",
+                    f"{repository}/{release.written.removeprefix('./')}",
+                    release.at,
+                    reason,
+                    hint,
+                    code="chart.unread-in-production",
+                    values=(identity,),
+                    hint_type=hint_type,
+                )
 
 
 def _is_to_production(at: At, job: Job, scope: Scope, namespace: str = "") -> bool | None:

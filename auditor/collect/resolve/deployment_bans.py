@@ -11,6 +11,7 @@ from auditor.model.configuration import Scope
 from auditor.model.facts.rollouts import Ban, BlockedDeployment, WorkloadRefusal
 from auditor.model.gap import Gap, gap_at
 from auditor.model.record import Remark
+from auditor.words import list_quoted
 
 _OPERATIONS = ("CREATE", "UPDATE")
 _HINT = "Add the chart to `sources.helm.charts` with its namespace, or reject only Deployments of first-party images."
@@ -34,7 +35,16 @@ def resolve_deployment_bans(
             escapes = None if doubt else sorted({operation for operation, _ in certain})
             misses = list({remark.message: remark for _, remark in certain}.values()) or misses
         if doubt:
-            gap = gap_at(bans[0].at, "workload_refusal.escapes", identity, doubt, hint=_HINT if contents.unread else "")
+            gap = gap_at(
+                bans[0].at,
+                "workload_refusal.escapes",
+                identity,
+                doubt,
+                hint=_HINT if contents.unread else "",
+                code="workload.uncertain-ban",
+                values=list_quoted(doubt),
+                hint_type="source",
+            )
             yield replace(gap, origin=refusal.origin)
         yield (
             identity,

@@ -7,6 +7,7 @@ the values that it receives. If it was not read, the names around the dispatch d
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from fnmatch import fnmatchcase
+from functools import partial
 from typing import Any
 
 from msgspec import UNSET, Struct
@@ -51,7 +52,7 @@ from auditor.model.facts.actions import (
 )
 from auditor.model.facts.inputs import Input
 from auditor.model.facts.pipelines import Job, Pipeline, Start
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, inherit_cause
 from auditor.model.ids import container_of, local_name, prefixes, repository_of
 
 _RECEIVED = re.compile(r"\b(?:inputs|client_payload)(?:\.[\w-]+)*\.([\w-]+)")
@@ -90,13 +91,16 @@ def resolve_dispatches(
         if not unknown and _lacks_effect(identity, job, workflows, repositories.scope):
             reason = "`services` lists the job, but the workflow that it starts shows no change of production."
             touch = _declare_dispatch(job.dispatches[-1])
-            yield from _assume_deployment(identity, job, touch, reason, "List the job that makes the change.")
+            cause = build_gap(
+                "", identity, touch.at, reason, "List the job that makes the change.", code="dispatch.no-effect"
+            )
+            yield from _assume_deployment(identity, job, touch, cause)
             continue
         if has_deployment and not targets:
             unknown = [problem for problem in unknown if not _starts_side_work(job, problem[0])]
         if not unknown or job.touches is None or any(touch.tool.endswith("_dispatch") for touch in job.touches):
             continue
-        dispatch, reason, hint = min(unknown, key=lambda problem: problem[0].at not in targets)
+        dispatch, cause = min(unknown, key=lambda problem: problem[0].at not in targets)
         is_unread = not workflows.has_receivers(identity, dispatch)
         if is_unread and is_unlisted(identity, repositories.scope):
             others = (facts["job"][name] for name in workflows.list_listed_jobs(identity))
@@ -104,21 +108,20 @@ def resolve_dispatches(
                 yield from _settle_dispatches(identity, job, [each[0] for each in unknown], repositories.scope)
                 continue
         if has_deployment and is_unread and not (targets or job.touches) and job.product == "GitHub Actions":
-            hint = f"{hint} {describe_answer(identity)}"
+            hint = f"{cause.hint} {describe_answer(identity)}"
+            cause = replace(cause, hint=hint, hint_type=cause.hint_type or "declaration")
         if is_unread and is_in_entry(identity, repositories.scope) and not list_changes(job, repositories.scope):
             touch = replace(targets.get(dispatch.at) or _declare_dispatch(dispatch), production="declared")
-            yield from _assume_deployment(identity, job, touch, reason, hint)
+            yield from _assume_deployment(identity, job, touch, cause)
         elif dispatch.at in targets and is_unread:
-            yield from _assume_deployment(identity, job, targets[dispatch.at], reason, hint)
+            yield from _assume_deployment(identity, job, targets[dispatch.at], cause)
         elif has_deployment and not any(_suggests_deployment(job, each[0]) for each in unknown):
-            yield build_gap("job.touches.production", identity, dispatch.at, reason, hint)
+            yield replace(cause, kind="job.touches.production")
         else:
             is_evaluated = any(
                 each.namespace is None or on_production(each, repositories.scope) for each in job.touches
             )
-            yield from _mark_unknown(
-                identity, job, dispatch, reason, hint, is_question=has_deployment and not is_evaluated
-            )
+            yield from _mark_unknown(identity, job, dispatch, cause, is_question=has_deployment and not is_evaluated)
     for receiver, links in workflows.links.items():
         yield from workflows.add_starts(receiver)
         for identity in workflows.jobs.get(receiver, ()):
@@ -158,8 +161,8 @@ class _Workflows:
         self.links: dict[str, list[_Link]] = {}
         """Pipeline -> the dispatches that start it."""
 
-    def follow(self, sender: str, job: Job, dispatch: Dispatch) -> tuple[Dispatch, str, str] | None:
-        """Link a dispatch with its receivers. Return it with the reason and the next step if its effect is unknown."""
+    def follow(self, sender: str, job: Job, dispatch: Dispatch) -> tuple[Dispatch, Gap] | None:
+        """Link a dispatch with its receivers. If its effect is unknown, return it with a gap without a kind."""
         target = self._repositories.find(dispatch.repository, sender)
         matches = {name: receives(pipeline, dispatch) for name, pipeline in self._pipelines.get(target, {}).items()}
         for name in [name for name, match in matches.items() if match]:
@@ -171,24 +174,32 @@ class _Workflows:
         }:
             return None
         selected = self._repositories.scope.production.repositories
+        explain = partial(build_gap, "", sender, dispatch.at, values=(target,))
         if "$" in target:
             reason = "The job starts a workflow in a repository that a variable names."
-            return dispatch, reason, "Write the name of the repository into the pipeline."
+            return dispatch, explain(
+                reason, "Write the name of the repository into the pipeline.", code="dispatch.variable"
+            )
         reason = f"The job starts a workflow in {target}, which may deploy"
         if not matches:
             hint = (
                 f"Add the workflows of {target} to the audit: `github: {{repositories: [{target}], files: true}}` "
                 "below `sources` in auditor.yaml."
             )
-            return dispatch, f"{reason}, but the workflows of that repository were not read.", hint
+            reason += ", but the workflows of that repository were not read."
+            return dispatch, explain(reason, hint, code="dispatch.unread-repository", hint_type="source")
         if selected and not matches_any(selected, target):
-            return dispatch, f"{reason}, but is not evaluated.", f"Add {target} to `scope.production.repositories`."
+            hint = f"Add {target} to `scope.production.repositories`."
+            return dispatch, explain(f"{reason}, but is not evaluated.", hint, code="dispatch.out-of-scope")
         if (unread := self._unread.get(target)) is not None:
-            return dispatch, f"{reason}: {unread.reason}", unread.hint
+            return dispatch, explain(
+                f"{reason}: {unread.reason}", unread.hint, derived=True, **inherit_cause(unread, target)
+            )
         possible = [name for name, match in matches.items() if match is None and self._deploying_jobs(name)]
         if possible and True not in matches.values():
             reason = f"It is unknown whether the job starts `{possible[0]}`, which may change production."
-            return dispatch, reason, "Write the event type or the file name of the workflow into the step."
+            hint = "Write the event type or the file name of the workflow into the step."
+            return dispatch, explain(reason, hint, code="dispatch.unknown-receiver", values=(possible[0],))
         return None
 
     def has_receivers(self, sender: str, dispatch: Dispatch) -> bool:
@@ -285,11 +296,27 @@ class _Workflows:
         for gap in self._gaps.at(link.sender) if link.job.gates is None or link.job.approved is None else ():
             if gap.kind in {"job.gates", "job.approved"}:
                 reason = f"Job `{link.sender}` starts this workflow. {gap.reason}"
-                return build_gap(kind, receiver, at, reason, gap.hint, unconfigured=gap.unconfigured)
+                return build_gap(
+                    kind,
+                    receiver,
+                    at,
+                    reason,
+                    gap.hint,
+                    unconfigured=gap.unconfigured,
+                    **inherit_cause(gap, link.sender),
+                )
         has_choice = any(job.name.endswith(f" ({job.environment})") for job in self._jobs_of(receiver))
         if has_choice and not names_production(link.dispatch.environment):
             reason = f"It is unknown for which environment job `{link.sender}` starts this workflow."
-            return build_gap(kind, receiver, at, reason, "Write the environment into the inputs of the dispatch.")
+            return build_gap(
+                kind,
+                receiver,
+                at,
+                reason,
+                "Write the environment into the inputs of the dispatch.",
+                code="dispatch.unknown-environment",
+                values=(link.sender,),
+            )
         return None
 
 
@@ -351,7 +378,15 @@ def _settle_dispatches(
         if "production" in _list_stages(dispatch):
             rule = RULES["unlisted-production-word"]
             yield identity, replace(job, unlisted=ProductionReason(rule=rule.name, at=dispatch.at))
-            yield build_gap("job.touches.production", identity, dispatch.at, rule.question, describe_answer(identity))
+            yield build_gap(
+                "job.touches.production",
+                identity,
+                dispatch.at,
+                rule.question,
+                describe_answer(identity),
+                code="dispatch.unlisted-job",
+                hint_type="declaration",
+            )
             return
     likely = [each for each in dispatches if _suggests_deployment(job, each) and not _list_stages(each)]
     reason = ProductionReason(rule=UNLISTED_JOB, may_deploy=bool(likely) or UNSET, at=(likely or dispatches)[0].at)
@@ -386,19 +421,17 @@ def _suggests_deployment(job: Job, dispatch: Dispatch) -> bool:
     return has_payload or any(suggests_deployment(name) or names_deployment(name) for name in names)
 
 
-def _assume_deployment(
-    identity: str, job: Job, touch: Touch, reason: str, hint: str
-) -> Iterator[tuple[str, Job] | Gap]:
+def _assume_deployment(identity: str, job: Job, touch: Touch, cause: Gap) -> Iterator[tuple[str, Job] | Gap]:
     """Yield a sender that deploys to production. The receiving workflow may have an approval gate and checks."""
     unknown: dict[str, Any] = dict.fromkeys(("gates", "digest_checks", "releases", "smokes"))
     job = replace(job, authentication="secret") if job.secrets else job
-    unread = [*job.unread, UnknownCommand(message=reason, at=touch.at, command=touch.tool, runs="deployment")]
+    unread = [*job.unread, UnknownCommand(message=cause.reason, at=touch.at, command=touch.tool, runs="deployment")]
     yield identity, replace(job, touches=[*(job.touches or ()), touch], unread=unread, **unknown)
-    yield from (build_gap(f"job.{name}", identity, touch.at, reason, hint) for name in unknown)
+    yield from (replace(cause, kind=f"job.{name}") for name in unknown)
 
 
 def _mark_unknown(
-    identity: str, job: Job, dispatch: Dispatch, reason: str, hint: str, *, is_question: bool
+    identity: str, job: Job, dispatch: Dispatch, cause: Gap, *, is_question: bool
 ) -> Iterator[tuple[str, Job] | Gap]:
     """Yield a sender with a change of an unknown target. `is_question`: it gets only one open question instead."""
     touch = Touch(
@@ -411,12 +444,15 @@ def _mark_unknown(
         at=dispatch.at,
         production_reason=ProductionReason(rule="unknown-step", at=dispatch.at),
     )
-    unread = [*job.unread, UnknownCommand(message=reason, at=dispatch.at, command=dispatch.event, runs="deployment")]
+    unread = [
+        *job.unread,
+        UnknownCommand(message=cause.reason, at=dispatch.at, command=dispatch.event, runs="deployment"),
+    ]
     if job.gates == [identity + PULL_REQUEST] and job.approved is not None:  # the review does not cover the dispatch
         job = replace(job, gates=None)
-        yield build_gap("job.gates", identity, dispatch.at, reason, hint)
+        yield replace(cause, kind="job.gates")
     yield identity, replace(job, touches=job.touches if is_question else [*(job.touches or ()), touch], unread=unread)
-    yield build_gap("job.touches.production" if is_question else UNKNOWN_TARGET, identity, dispatch.at, reason, hint)
+    yield replace(cause, kind="job.touches.production" if is_question else UNKNOWN_TARGET)
 
 
 def _trace_image(image: ImageSetting, links: list[_Link], facts: Mapping[str, Any]) -> ImageSetting:

@@ -103,5 +103,6 @@ def _unknown_gap(kind: str, path: str, job: Job, gate: str, hosting: Hosting, un
     reason = gap.reason
     if kind == "job.gates" and gap.unconfigured:
         secrets = ", and that no deployment secret is left in the repository (`gh secret list`)"
+        gap = replace(gap, derived=True)
         reason += f" Also not verified: that only production branches can use it{secrets if job.secrets else ''}."
     return replace(gap, kind=kind, path=path, reason=reason, source=job.at.source, line=job.at.line)

@@ -1,9 +1,10 @@
 """Look up, remove and create the gaps of jobs and branches."""
 
 from collections.abc import Mapping
+from typing import Any
 
 from auditor.model.facts.pipelines import Job
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, gap_at
 from auditor.model.ids import parent_of
 from auditor.model.place import At
 from auditor.model.record import group_by
@@ -39,11 +40,9 @@ class GapIndex:
         self._gaps[:] = [gap for gap in self._gaps if id(gap) not in self._taken]
 
 
-def build_gap(kind: str, path: str, at: At, reason: str, hint: str, *, unconfigured: bool = False) -> Gap:
+def build_gap(kind: str, path: str, at: At, reason: str, hint: str, *, code: str, **fields: Any) -> Gap:
     """Return a gap at a location."""
-    return Gap(
-        kind=kind, path=path, reason=reason, hint=hint, source=at.source, line=at.line, unconfigured=unconfigured
-    )
+    return gap_at(at, kind, path, reason, code=code, hint=hint, **fields)
 
 
 def hides_steps(gap: Gap, jobs: Mapping[str, Job]) -> bool:

@@ -14,9 +14,9 @@ from auditor.model.record import Fact
 
 def is_refuted(assumption: Assumed, facts: Mapping[str, Any], scope: Scope) -> bool:
     """Return whether a job was assumed to change production, and the target of its commit shows otherwise."""
-    if not assumption.what.startswith(PRODUCTION_JOB):
+    if assumption.code != PRODUCTION_JOB:
         return False
-    job = facts["job"].get(assumption.what.removeprefix(PRODUCTION_JOB))
+    job = facts["job"].get(assumption.subject)
     touches = (job.touches or []) if job is not None else []
     return any(touch.commits for touch in touches) and not any(on_production(touch, scope) for touch in touches)
 

@@ -6,7 +6,7 @@ from msgspec import Struct
 
 from auditor.analysis.questions.commands import AUDIT
 from auditor.analysis.questions.identities import build_source_id
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, inherit_cause
 from auditor.model.question import Answer, Topic
 from auditor.model.record import ORGANIZATION
 from auditor.readers.github_servers import format_source
@@ -36,13 +36,32 @@ class Hosting(Struct, frozen=True):
                 f"It is unknown whether environment `{name}` requires an approval, "
                 f"because its settings on GitHub could not be read: {gap.reason}"
             )
-            return Gap(kind="", path="", reason=reason, hint=gap.hint, unconfigured=gap.unconfigured, topic=gap.topic)
+            return Gap(
+                kind="",
+                path="",
+                reason=reason,
+                hint=gap.hint,
+                unconfigured=gap.unconfigured,
+                topic=gap.topic,
+                derived=True,
+                **inherit_cause(gap, name),
+            )
         reason = (
             f"The settings of environment `{name}` on GitHub were not read, so it is unknown whether it requires an "
             "approval. By default, it requires none."
         )
         hint = self.how_to_read(repository)
-        return Gap(kind="", path="", reason=reason, hint=hint, unconfigured=True, topic=self.build_topic(repository))
+        return Gap(
+            kind="",
+            path="",
+            reason=reason,
+            hint=hint,
+            unconfigured=True,
+            topic=self.build_topic(repository),
+            code="environment.unread",
+            values=(name,),
+            hint_type="source",
+        )
 
     def build_topic(self, repository: str) -> Topic:
         """Return the question about a repository that was not read from GitHub. If none was read, all have the same."""

@@ -96,7 +96,15 @@ def _doubt_namespaces(workloads: Mapping[str, Workload], jobs: Mapping[str, Job]
         job, touch = doubts[identity]
         reason = f"Job `{job.name}` may apply manifests without a namespace to `{touch.namespace}`."
         hint = "Set `namespace` in the manifests or in a kustomization."
-        yield gap_at(touch.at, "workload", identity.partition("/")[0], reason, hint=hint)
+        yield gap_at(
+            touch.at,
+            "workload",
+            identity.partition("/")[0],
+            reason,
+            hint=hint,
+            code="workload.unknown-namespace",
+            values=(job.name, touch.namespace),
+        )
 
 
 def _may_change(touch: Touch, sources: set[str], workload: Workload) -> bool:
@@ -204,28 +212,68 @@ class _ImageSettings:
                 fields = {"image": text, "tag": "", "digest": split(text)[2], "at": setting.at}
                 return msgspec.structs.replace(container, **fields), None
             reason = f"{job} sets it to `{text}`" if is_set else f"{job} may set `{text}` only for other containers"
-            return _with_unknown_image(container, reason, setting.at.source, setting.at.line)
+            return _with_unknown_image(
+                container,
+                reason,
+                setting.at.source,
+                setting.at.line,
+                code="image.set-by-job" if is_set else "image.maybe-set-by-job",
+                values=(job, text),
+            )
         for name, by_digest, file, source in self._unjudged:
             if name in _image_names(container) and by_digest is not bool(container.digest):
-                return _with_unknown_image(container, f"{file}, which is not supported, sets it", source)
+                return _with_unknown_image(
+                    container,
+                    f"{file}, which is not supported, sets it",
+                    source,
+                    code="image.set-by-unsupported-file",
+                    values=(file,),
+                )
         if workload.synced and not container.digest:  # Argo CD or Flux deploys this tag, whatever a pipeline does
             return container, None
         if self._unread is not None:
             return _with_unknown_image(
-                container, f"{self._unread[0]}, which may set it, could not be read", self._unread[1], hint=HINT_UNREAD
+                container,
+                f"{self._unread[0]}, which may set it, could not be read",
+                self._unread[1],
+                hint=HINT_UNREAD,
+                code="image.unread-file",
+                values=(self._unread[0],),
             )
         if not container.digest and self._lost is not None and not self._is_deployed_by_tag(container, workload):
             reason = f"a pipeline that may set it could not be read: {self._lost.reason}"
-            return _with_unknown_image(container, reason, self._lost.source, self._lost.line, HINT_UNREAD)
+            return _with_unknown_image(
+                container,
+                reason,
+                self._lost.source,
+                self._lost.line,
+                HINT_UNREAD,
+                code="image.unread-pipeline",
+                values=(self._lost.code, *self._lost.values),
+            )
         return container, None
 
 
 def _with_unknown_image(
-    container: WorkloadContainer, why: str, source: str, line: int = 0, hint: str = HINT
+    container: WorkloadContainer,
+    why: str,
+    source: str,
+    line: int = 0,
+    hint: str = HINT,
+    *,
+    code: str,
+    values: tuple[str, ...],
 ) -> tuple[WorkloadContainer, Gap]:
     reason = sentence(f"The image of container `{container.name}` is unknown: {why}")
     return msgspec.structs.replace(container, digest=None), Gap(
-        kind="", path="", reason=reason, source=source, line=line, hint=hint
+        kind="",
+        path="",
+        reason=reason,
+        source=source,
+        line=line,
+        hint=hint,
+        code=code,
+        values=(container.name, *values),
     )
 
 

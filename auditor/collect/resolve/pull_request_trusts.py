@@ -43,7 +43,13 @@ def resolve_pull_request_trusts(
         elif lost is not None:
             reason = f"It is unknown whether pipeline `{names[0]}` runs for pull requests: {lost.reason}"
             yield build_gap(
-                "federation_trust.pull_requests", identity, trust.at, reason, "Compare `sub` instead of `ref`."
+                "federation_trust.pull_requests",
+                identity,
+                trust.at,
+                reason,
+                "Compare `sub` instead of `ref`.",
+                code=lost.code,
+                values=(*lost.values, names[0]),
             )
             yield identity, msgspec.structs.replace(trust, pull_requests=None)
 

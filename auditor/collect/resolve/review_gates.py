@@ -22,7 +22,7 @@ from auditor.model.facts.actions import Commit, Merge, Touch
 from auditor.model.facts.hosting import Reviews
 from auditor.model.facts.pipelines import Gate, Job
 from auditor.model.facts.repository import Ownership
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, inherit_cause
 from auditor.model.ids import branch_id
 
 
@@ -109,7 +109,11 @@ def _find_other_change(identity: str, job: Job, changes: list[Touch]) -> Gap | N
     ):
         places += [remark.at for remark in job.unread if may_deploy(remark)]
     reason = "The job opens a pull request, but this step may change production without it."
-    return build_gap("", identity, places[0], reason, "Move the step to another job.") if places else None
+    return (
+        build_gap("", identity, places[0], reason, "Move the step to another job.", code="review.other-change")
+        if places
+        else None
+    )
 
 
 def _find_review(
@@ -130,7 +134,14 @@ def _find_review(
         reason = f"It is unknown whether the merge request into `{branch}` requires an approval on GitLab."
         gate = ", or run the job in an environment with required reviewers"
         hint = f"Check the approval rules on GitLab{gate * (get_process(repositories.scope, job) == 'gated')}."
-        return _Review(touch, target, branch, [], 0, build_gap("", job, touch.at, reason, hint))
+        return _Review(
+            touch,
+            target,
+            branch,
+            [],
+            0,
+            build_gap("", job, touch.at, reason, hint, code="review.on-gitlab", values=(branch,)),
+        )
     rules = rules_by_branch.get(branch, [])
     own = [
         merge.how
@@ -166,16 +177,42 @@ def _find_unread(
     kinds |= set() if branch in facts["branch"] else {"branch"}
     for gap in (*gaps.at(target), *gaps.inside(branch)):
         if gap.kind in kinds:
-            return build_gap("", job, touch.at, f"{start}: {gap.reason}", gap.hint, unconfigured=gap.unconfigured)
+            return build_gap(
+                "",
+                job,
+                touch.at,
+                f"{start}: {gap.reason}",
+                gap.hint,
+                unconfigured=gap.unconfigured,
+                derived=True,
+                **inherit_cause(gap, branch),
+            )
     if branch in facts["branch"]:
         return None
     if "$" in branch:
         hint = "Write the names of the repository and the branch into the pipeline."
-        return build_gap("", job, touch.at, f"{start}, because a variable names the target.", hint)
+        return build_gap(
+            "",
+            job,
+            touch.at,
+            f"{start}, because a variable names the target.",
+            hint,
+            code="review.variable-target",
+            values=(branch,),
+        )
     reason = f"{start}, because the rules of this branch on GitHub were not read."
     if target in facts["hosted_repository"] and touch.commits[0].branch:
         line = f"`scope: {{production: {{branches: [{touch.commits[0].branch}]}}}}`"
-        return build_gap("", job, touch.at, reason, f"Add {line} to auditor.yaml.")
+        return build_gap(
+            "",
+            job,
+            touch.at,
+            reason,
+            f"Add {line} to auditor.yaml.",
+            code="review.unread-branch",
+            values=(branch,),
+            hint_type="declaration",
+        )
     declared, name = repositories.hosting.declared, touch.commits[0].repository or target
     file = "auditor.yaml" if declared else "a new auditor.yaml (`auditor init`)"
     hint = (
@@ -183,7 +220,17 @@ def _find_unread(
         if declared or touch.commits[0].repository
         else f"Run `{AUDIT}`."
     )
-    return build_gap("", job, touch.at, reason, hint, unconfigured=True)
+    return build_gap(
+        "",
+        job,
+        touch.at,
+        reason,
+        hint,
+        unconfigured=True,
+        code="review.unread-repository",
+        values=(branch,),
+        hint_type="source",
+    )
 
 
 def _find_owners(target: str, commit: Commit, facts: Mapping[str, Any]) -> list[str] | None:
@@ -218,13 +265,24 @@ def _find_approvers(review: _Review, facts: Mapping[str, Any]) -> list[str] | No
 def _unknown_owners_gap(job: str, touch: Touch, target: str, facts: Mapping[str, Any]) -> Gap:
     reason = f"The code owners of the files that the job changes in {target} are unknown."
     parameter = "the folder of these files to the parameter `paths` of `duties.code_owners_cover_risk`."
+    hint_type = "edit"
     if _list_content_owners(target, facts) is None:
-        hint = f"Add a checkout of {target} to `sources.repository`, and {parameter}"
+        hint, hint_type = f"Add a checkout of {target} to `sources.repository`, and {parameter}", "source"
     elif touch.commits[0].files:
         hint = f"Add {parameter}"
     else:
         hint = "Write the paths of these files into the job."
-    return build_gap("", job, touch.at, reason, hint, unconfigured=True)
+    return build_gap(
+        "",
+        job,
+        touch.at,
+        reason,
+        hint,
+        unconfigured=True,
+        code="review.unknown-owners",
+        values=(target,),
+        hint_type=hint_type,
+    )
 
 
 def _add_gate(

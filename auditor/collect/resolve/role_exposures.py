@@ -6,7 +6,7 @@ Each check changes one property in a token of the job, such as its branch, and t
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
-from msgspec import Struct
+from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor.analysis.scope.declared import matches_any
@@ -28,6 +28,7 @@ from auditor.model.facts.federation import Exposure, FederationTrust, RoleUser, 
 from auditor.model.facts.hosting import Environment
 from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap
+from auditor.words import list_quoted
 
 KIND = "federation_trust.exposures"
 MAX_EXPOSURES = 3
@@ -72,7 +73,11 @@ class _Environments:
         if environment is not None and environment.unrestricted is None:
             gap = self._unread_branches.get(f"{repository}{ENVIRONMENTS}{name}".lower())
             reason = f"It is unknown which branches can use environment `{name}`."
-            return replace(gap, reason=f"{reason} {gap.reason}") if gap else Gap(kind=KIND, path="", reason=reason)
+            return (
+                replace(gap, reason=f"{reason} {gap.reason}", values=(*gap.values, name))
+                if gap
+                else Gap(kind=KIND, path="", reason=reason, code="environment.unknown-branches", values=(name,))
+            )
         return environment is None or bool(environment.unrestricted)
 
     def _find(self, repository: str, name: str) -> Environment | Gap | None:
@@ -85,7 +90,8 @@ class _Environments:
             f"The settings of environment `{name}` of `{repository}` were not read from GitHub, so it is unknown which "
             "branches can use it and whether it requires an approval."
         )
-        return replace(self._hosting.explain_unread(repository, name, self._unread), kind=KIND, reason=reason)
+        gap = self._hosting.explain_unread(repository, name, self._unread)
+        return replace(gap, kind=KIND, reason=reason, values=(*gap.values, repository), derived=UNSET)
 
 
 def resolve_role_exposures(
@@ -148,7 +154,9 @@ def _check_use(role: Role, tokens: AcceptedTokens, use: Use, environments: _Envi
         if isinstance(access, _Access) and use.match == "possible":
             reason = f"{_describe(access, role)}. It is unknown whether job `{use.job.name}` uses it for production."
             hint = "Write the name of the role in the workflow and in Terraform. It is not a secret."
-            access = Gap(kind=KIND, path="", reason=reason, hint=hint)
+            access = Gap(
+                kind=KIND, path="", reason=reason, hint=hint, code="role.uncertain-use", values=list_quoted(reason)
+            )
     if isinstance(access, Gap):
         yield access
     elif access is not None:
@@ -169,7 +177,9 @@ def _check_unread_workflows(
             access = _find_environment_bypass(tokens, token, [name], environments)
             if gap is not None and isinstance(access, _Access):
                 reason = f"{_describe(access, role)}. It is unknown whether a job uses it for production: {gap.reason}"
-                yield replace(gap, reason=reason)
+                yield replace(
+                    gap, reason=reason, values=(*gap.values, *list_quoted(_describe(access, role))), derived=True
+                )
 
 
 def _find_wide_access(tokens: AcceptedTokens, token: Token, environments: _Environments) -> _Access | None:
@@ -239,7 +249,14 @@ def _find_unapproved(
 
 
 def _doubt_condition(who: str) -> Gap:
-    return Gap(kind=KIND, path="", reason=f"{who} may match a condition that cannot be evaluated.", hint=EXACT_HINT)
+    return Gap(
+        kind=KIND,
+        path="",
+        reason=f"{who} may match a condition that cannot be evaluated.",
+        hint=EXACT_HINT,
+        code="role.unknown-condition",
+        values=list_quoted(who),
+    )
 
 
 def _list_other_jobs(tokens: AcceptedTokens, token: Token, gate: str) -> Iterator[tuple[Token, str]]:

@@ -8,7 +8,6 @@ from auditor.model.evidence import Assumed
 from auditor.model.facts.pipelines import Job
 from auditor.model.facts.settings import StoredNames, names_id
 from auditor.model.ids import repository_of
-from auditor.model.question import with_values
 from auditor.words import shorten_list
 
 
@@ -35,7 +34,10 @@ def assume_separate_roles(jobs: Mapping[str, Job], stored: Mapping[str, StoredNa
             what=f"Cloud roles of {repository}",
             value=f"production and other environments have different values for {shorten_list(sorted(unread))}",
             line="give the production value its own name, or let the source `github` list secrets and variables",
-            topic=with_values(*sorted(unread)),
+            code="role.separate-values",
+            subject=repository,
+            values=tuple(sorted(unread)),
+            line_type="edit",
         )
 
 

@@ -2,11 +2,12 @@
 
 from collections.abc import Mapping
 
+from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.model.facts.ci_server import ServerGate
 from auditor.model.facts.pipelines import Gate
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, inherit_cause
 from auditor.model.ids import prefixes
 
 _FIELD = "gate.author_excluded"
@@ -31,7 +32,7 @@ def resolve_server_gates(
             else:
                 remaining.append(_other_lists_gap(gap, gates[gap.path], server_gate))
         elif cause is not None:
-            remaining.append(replace(gap, reason=cause.reason, hint=cause.hint))
+            remaining.append(replace(gap, reason=cause.reason, hint=cause.hint, **inherit_cause(cause)))
         else:
             remaining.append(gap)
     return remaining, decided
@@ -67,4 +68,4 @@ def _other_lists_gap(gap: Gap, gate: Gate, server_gate: ServerGate) -> Gap:
     if key == "approvers":
         hint += " Evidence that is collected with `--public` lacks the names in `approvers`."
     reason = f"`{key}` of gate `{gate.name}` differs from the list that was read from the gocdnext server."
-    return replace(gap, reason=reason, hint=hint)
+    return replace(gap, reason=reason, code="gate.differs-on-server", values=(key,), hint=hint, hint_type=UNSET)

@@ -73,7 +73,15 @@ def resolve_unprotected_branches(
             at = _ref_location(trust)
             yield identity, msgspec.structs.replace(trust, unprotected=None)
             reason = f"It is unknown whether branch `{others[0]}`, which may change production, is protected."
-            yield build_gap("federation_trust.unprotected", identity, at, reason, HINT)
+            yield build_gap(
+                "federation_trust.unprotected",
+                identity,
+                at,
+                reason,
+                HINT,
+                code="trust.unknown-protection",
+                values=(others[0],),
+            )
 
 
 def _branch_names(trust: FederationTrust) -> list[str]:

@@ -48,6 +48,7 @@ def mark_uncertain_scope(
             path=path,
             reason=f"What belongs to production may be defined in a file that could not be read: {hidden.reason}",
             hint=HINT,
+            hint_type="declaration",
         )
 
     deployed: set[str | None] = set()

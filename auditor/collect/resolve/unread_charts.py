@@ -21,5 +21,22 @@ def ask_for_unread_charts(facts: Mapping[str, Mapping[str, Any]]) -> Iterator[Ga
                 "For `auditor check`, add it as a submodule."
             )
             topic = Topic(id=source.question, is_hidden=True)
-            yield gap_at(delivery.at, "workload", identity, reason, hint=hint, topic=topic, in_cluster="unread")
-            yield gap_at(delivery.at, "workload_migration", identity, reason, hint=hint, topic=topic)
+            yield gap_at(
+                delivery.at,
+                "workload",
+                identity,
+                reason,
+                hint=hint,
+                topic=topic,
+                in_cluster="unread",
+                code="delivery.unread-chart",
+            )
+            yield gap_at(
+                delivery.at,
+                "workload_migration",
+                identity,
+                reason,
+                hint=hint,
+                topic=topic,
+                code="delivery.unread-chart",
+            )

@@ -6,7 +6,7 @@ from typing import Any
 from auditor.model.facts.deliveries import UnreadRevision
 from auditor.model.gap import Gap, gap_at
 from auditor.model.ids import remove_label
-from auditor.words import sentence
+from auditor.words import list_quoted, sentence
 
 _KINDS = ("workload", "rollout", "analysis_template", "workload_migration")
 
@@ -25,4 +25,14 @@ def doubt_unread_revisions(facts: Mapping[str, Mapping[str, Any]]) -> Iterator[G
             revision = revisions.get(remove_label(identity) if kind == "chart" else fact.at.source)
             if revision is not None:
                 reason, hint, topic = sentence(revision.reason), revision.hint, revision.topic
-                yield gap_at(revision.at, kind, identity, reason, hint=hint, topic=topic, unapplied=True)
+                yield gap_at(
+                    revision.at,
+                    kind,
+                    identity,
+                    reason,
+                    hint=hint,
+                    topic=topic,
+                    unapplied=True,
+                    code="delivery.unread-revision",
+                    values=list_quoted(reason),
+                )

@@ -12,6 +12,7 @@ from auditor.compare.facts import rename_id
 from auditor.config.paths import PATH_KEYS
 from auditor.model.cause import Cause
 from auditor.model.configuration import Scope
+from auditor.model.evidence import list_assumed_keys
 from auditor.model.gap import contains_kind
 from auditor.model.report import Report
 from auditor.policy.selection import matches_any
@@ -122,7 +123,7 @@ def _follows_clusters(*scopes: Scope) -> bool:
 
 
 def _is_assumed(report: Report, setting: list[str]) -> bool:
-    return any(assumption.what == ".".join(setting) for assumption in report.assumed)
+    return ".".join(setting) in list_assumed_keys(report.assumed)
 
 
 def _lists(scope: Scope) -> dict[str, list[Any]]:

@@ -10,7 +10,6 @@ from msgspec import Struct
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS
 from auditor.analysis.postponed import find_omitted_controls
 from auditor.analysis.questions import list_questions
-from auditor.analysis.questions.identities import remove_lines
 from auditor.analysis.questions.unknown_results import find_topics
 from auditor.compare.check.overlays import Overlays
 from auditor.compare.check.renames import Moves
@@ -76,7 +75,7 @@ def _identify(gap: Gap, evidence: Evidence) -> tuple[str, ...]:
     """Return what is the same for a gap before and after an edit of other lines."""
     source = evidence.sources.get(gap.source)
     line = source.lines.get(str(gap.line), "").strip() if source else ""
-    return gap.kind, gap.path, remove_lines(gap.reason), gap.topic.known if gap.topic else "", line
+    return gap.kind, gap.path, gap.code, *gap.values, gap.topic.known if gap.topic else "", line
 
 
 def _without_postponed(inputs: dict[str, set[str]], report: Report) -> dict[str, set[str]]:

@@ -13,10 +13,11 @@ from collections.abc import Callable, Iterator, Mapping
 from functools import cache
 from typing import Any, NamedTuple
 
-from msgspec import UNSET, UnsetType
+from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.plan_limits import find_limit
+from auditor.analysis.questions.identities import remove_lines
 from auditor.evidence.ledger import CONTEXT
 from auditor.model.control import Aspect, Control, is_built_in
 from auditor.model.evidence import Evidence
@@ -33,7 +34,7 @@ from auditor.policy.run_controls import ControlResults, Evaluation
 from auditor.policy.texts import change_text, ci_examples, deployment_text, image_text, plan_text
 from auditor.policy.texts.setting_text import SettingCommands
 from auditor.readers.text.text_cache import cache_separately
-from auditor.words import sentence
+from auditor.words import list_quoted, sentence
 
 _EMPTY: list[Any] = []
 """One list for all results without findings or reasons: in a large audit these are a hundred thousand. Nothing is
@@ -113,7 +114,7 @@ class _ResultBuilder:
             container=row.container,
             status="waived" if waiver is not None else row.status,
             enforced=self._controls[entry.control.id].enforced,
-            reasons=self._list_reasons(row) or _EMPTY,
+            reasons=self._list_reasons(entry.control.id, row) or _EMPTY,
             findings=self._list_findings(entry.control.id, row) or _EMPTY,
             waiver=waiver,
             process=row.process or UNSET,
@@ -121,12 +122,15 @@ class _ResultBuilder:
             page=description.page,
         )
 
-    def _list_reasons(self, row: SubjectResult) -> list[Reason]:
+    def _list_reasons(self, control_id: str, row: SubjectResult) -> list[Reason]:
         """Return why a row is unknown or has an error."""
         reasons = [Reason(gap=index) for index in row.gaps]
-        reasons += [_uncertain_reason(failure, self._find_steps, has_gap=bool(row.gaps)) for failure in row.uncertain]
+        reasons += [
+            _uncertain_reason(control_id, failure, self._find_steps, has_gap=bool(row.gaps))
+            for failure in row.uncertain
+        ]
         if row.error:
-            reasons.append(Reason(text=row.error))
+            reasons.append(Reason(text=row.error, code="control.error"))
         return reasons
 
     def _list_findings(self, control_id: str, row: SubjectResult) -> list[Finding]:
@@ -214,37 +218,34 @@ def _find_unread_deployments(evidence: Evidence) -> Mapping[At, Topic]:
     return find_unread_deployments(evidence.job, has_tools=bool(evidence.scope.tools))
 
 
-def _uncertain_reason(failure: Failure, find_steps: Callable[[], Mapping[At, Topic]], *, has_gap: bool) -> Reason:
+def _uncertain_reason(
+    control_id: str, failure: Failure, find_steps: Callable[[], Mapping[At, Topic]], *, has_gap: bool
+) -> Reason:
     """Return the reason for a failure that missing evidence could disprove.
 
     `find_steps` returns the result of `_find_unread_deployments`. `has_gap`: whether the result also has a gap.
     """
     text = f"{failure.message} The result is uncertain, because some evidence is missing."
     if has_gap:  # the gap has its own location and hint
-        return Reason(text=text)
+        return Reason(text=text, code=control_id)
     # A hint has no text to paste, so a fix that refers to such a text cannot be a hint.
     has_example = failure.example or any(setting.type in REQUIREMENT_TYPES for setting in failure.settings)
     return Reason(
         text=text,
         at=failure.at if failure.at.source else UNSET,
         hint=failure.fix if failure.fix and not has_example else UNSET,
-        known=_list_known_values(failure),
+        code=control_id,
+        values=_list_values(control_id, failure) or UNSET,
         step=find_steps().get(failure.at, UNSET) if "unread waiting" in failure.absent else UNSET,
     )
 
 
-def _list_known_values(failure: Failure) -> str | UnsetType:
-    """Return the values of a failure, the quoted code in its message, and the evidence that is missing.
-
-    The fingerprint of a question covers this text instead of the message, so that rewording ends no confirmation.
-    Returns UNSET if only the whole message identifies the failure.
-    """
-    parts = failure.message.split("`")
-    has_unpaired_backtick = len(parts) % 2 == 0  # a name with a backtick hides which parts are quoted
-    if not failure.values or has_unpaired_backtick:
-        return UNSET
-    quoted_code = parts[1::2]
-    return "\n".join([*failure.values, *quoted_code, *sorted(set(failure.absent))])
+def _list_values(control_id: str, failure: Failure) -> tuple[str, ...]:
+    """Return what the fingerprint of a failure covers: its values, the quoted code in its message, and the evidence that
+    is missing. For a custom policy without values, it covers the message."""
+    if not (failure.values or is_built_in(control_id)):
+        return (remove_lines(failure.message),)
+    return (*failure.values, *list_quoted(failure.message), *sorted(set(failure.absent)))
 
 
 def _rank_failure(failure: Failure, sources: Mapping[str, Source]) -> tuple[bool, str, str, int, int]:
@@ -284,7 +285,7 @@ def _move_reason_to_doubt(result: Result, gaps: list[Gap]) -> Result:
     reason = result.reasons[0]
     if reason.gap is not None:
         gap = gaps[reason.gap]
-        reason = Reason(text=sentence(gap.reason), hint=gap.hint or UNSET)
+        reason = Reason(text=sentence(gap.reason), code=gap.code, hint=gap.hint or UNSET)
     return replace(result, reasons=_EMPTY, doubt=reason)
 
 
@@ -305,7 +306,8 @@ def _list_unevaluated_requirements(
 
 def _build_unevaluated_result(control_id: str, aspect: Aspect, skip: selection.Skip) -> Result:
     reason = Reason(
-        text=f"`controls.require` in auditor.yaml requires this control, but it was not evaluated: {skip.reason}"
+        text=f"`controls.require` in auditor.yaml requires this control, but it was not evaluated: {skip.reason}",
+        code="control.not-evaluated",
     )
     return Result(
         control=control_id, aspect=aspect, subject="*", container=ORGANIZATION, status="unknown", reasons=[reason]

@@ -25,9 +25,8 @@ from auditor.analysis.questions.hidden_settings import HiddenSettings, is_about_
 from auditor.analysis.questions.statements import find_statements
 from auditor.analysis.questions.unknown_results import find_topics
 from auditor.model.configuration import ConfirmationSpec
-from auditor.model.earlier_messages import is_internal_error
 from auditor.model.evidence import Evidence
-from auditor.model.gap import Gap
+from auditor.model.gap import UNUSABLE_EVIDENCE, Gap
 from auditor.model.question import Question
 from auditor.model.report import Report, Result
 from auditor.policy import waivers
@@ -124,15 +123,13 @@ def _find_unconfirmable(report: Report) -> Iterator[str]:
 def _is_fault_of_audit(gap: Gap, report: Report) -> bool:
     """Return whether the cause of a gap is an internal error, an outage, a mistake in auditor.yaml, or a server that
     was not read at all."""
-    if is_internal_error(gap) or gap.transient:
+    if gap.cause == "internal_error" or gap.transient:
         return True
     source = report.sources.get(gap.source)
     is_in_configuration = source is not None and source.kind == "configuration"
     if is_in_configuration and not gap.topic:
         return True
-    # `world` describes the earlier evidence from which an audit takes the data of live systems.
-    lacks_earlier_evidence = report.world is not None and gap.reason == report.world.unread
-    return gap.kind == "hosted_repository" or lacks_earlier_evidence
+    return gap.kind == "hosted_repository" or gap.code == UNUSABLE_EVIDENCE
 
 
 def _is_about_audit(result: Result, report: Report) -> bool:

@@ -25,7 +25,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.questions.commands import REFRESH, find_audit_commands
-from auditor.analysis.questions.identities import ASSUMED_PRODUCTION, is_about_role, join_as_name, shorten_id
+from auditor.analysis.questions.identities import ASSUMED_PRODUCTION, is_about_role, shorten_id
 from auditor.analysis.saved_commands import list_answers
 from auditor.analysis.scope.entry_lines import format_setting, keep_declarations, list_as_entry, place_entry
 from auditor.model.evidence import DECLARED_EFFECT
@@ -56,9 +56,9 @@ _MOST_DENIED_TYPES = 3
 _MOST_SIMILAR_LABELS = 3
 _MOST_DEPLOYERS = 2
 """Number of jobs or systems that a proposed declaration names."""
-_DESCRIBED_EFFECT = join_id(ORGANIZATION, f"assumed/{join_as_name(DECLARED_EFFECT)}")
+_DESCRIBED_EFFECT = join_id(ORGANIZATION, f"assumption/{DECLARED_EFFECT}/")
 """Beginning of the IDs of assumptions that a declared effect of a step is correct."""
-_COVERAGE = tuple(join_id(ORGANIZATION, f"{name}/") for name in ("source", "assumed", "unsupported", "coverage"))
+_COVERAGE = tuple(join_id(ORGANIZATION, f"{name}/") for name in ("source", "assumption", "unsupported", "coverage"))
 """Beginnings of the IDs of assumptions about what the audit covers. A summary states these in fewer words."""
 
 

@@ -38,8 +38,10 @@ def parts(report: Report) -> Iterator[Part]:
 
 def assumed_steps(report: Report, results: Iterable[Result]) -> list[Line]:
     """Return how to describe the unknown steps that are assumed to deploy in the jobs of these results."""
-    topics = {ASSUMED_DEPLOYMENT + result.subject for result in results}
-    texts = [one_line(each.value) for each in report.assumed if each.what in topics]
+    jobs = {result.subject for result in results}
+    texts = [
+        one_line(each.describe()) for each in report.assumed if each.code == ASSUMED_DEPLOYMENT and each.subject in jobs
+    ]
     assumed = [Line(Text.assemble(("Assumed: ", "yellow"), f"{text}."), 2, 2) for text in dict.fromkeys(texts)]
     return [EMPTY, *assumed] if assumed else []
 

@@ -104,7 +104,7 @@ def test_one_assumption_lists_the_jobs_and_their_secrets(tmp_path):
     write(tmp_path, {"site": job(SITE), "image": push, "staging": staging, "test": job(step("npm test", ""))})
     evidence = collect(tmp_path, [])
     (assumption,) = [each for each in evidence.assumed if "main.yml" in each.what + each.value]
-    assert assumption.what == UNLISTED_JOBS + REPOSITORY
+    assert (assumption.code, assumption.subject) == (UNLISTED_JOBS, REPOSITORY)
     assert assumption.value == (
         "`main.yml/image` (with REGISTRY_PASSWORD) and `main.yml/site` (with AWS_SECRET_ACCESS_KEY) do not change production"
     )
@@ -141,7 +141,7 @@ def test_a_listed_job_counts_whatever_its_steps_show(tmp_path, listed):
         {"ship": "listed-job"},
         {"main.yml/ship": "declared"},
     )
-    assert not [each for each in evidence.assumed if each.what.startswith((PRODUCTION_JOB, UNLISTED_JOBS))]
+    assert not [each for each in evidence.assumed if each.code in {PRODUCTION_JOB, UNLISTED_JOBS}]
 
 
 def test_a_glob_does_not_turn_a_test_into_a_deployment(tmp_path):

@@ -2,13 +2,13 @@
 
 import functools
 import json
+import re
 
 import pytest
-from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor import api
-from auditor.analysis.questions import build_questions, list_questions, with_results
+from auditor.analysis.questions import build_questions, with_results
 from auditor.collectors.github.repository import build_gap
 from auditor.model.gap import Gap
 from auditor.model.question import Topic
@@ -49,8 +49,10 @@ def ask(*gaps):
     return [question for question in build_questions(report) if question.state == "open"]
 
 
-def gap(kind="job.scans", path="my-org/pay#ci.yml/build", reason="Line 7 is unknown.", line=7, **fields):
-    return Gap(kind=kind, path=path, reason=reason, source="s1", line=line, **fields)
+def gap(
+    kind="job.scans", path="my-org/pay#ci.yml/build", reason="Line 7 is unknown.", line=7, code="scan.unknown", **fields
+):
+    return Gap(kind=kind, path=path, reason=reason, code=code, source="s1", line=line, **fields)
 
 
 def audit(folder, **files):
@@ -82,6 +84,29 @@ def test_variants_and_copies_join_their_original():
 def test_two_causes_never_share_an_id():
     first, second = ask(gap(), gap(reason="The scanner is unknown."))
     assert first.id != second.id
+
+
+def test_an_ambiguous_id_gets_the_code_and_then_a_hash():
+    scans = [gap(reason=f"`{name}` is unknown.", values=(name,)) for name in ("a", "b")]
+    ids = sorted(each.id for each in ask(*scans, gap(code="file.missing")))
+    start = "my-org/pay#ci.yml/build/job.scans"
+    assert ids[0] == f"{start}/file.missing"
+    assert [re.sub("[0-9a-f]{6}$", "HASH", each) for each in ids[1:]] == [f"{start}/scan.unknown/HASH"] * 2
+
+
+@pytest.mark.parametrize(
+    ("change", "lapses"),
+    [({"reason": "Other words."}, False), ({"values": ("b",)}, True), ({"code": "file.missing"}, True)],
+)
+def test_a_fingerprint_covers_the_code_and_the_values(change, lapses):
+    original = gap(values=("a",))
+    assert (ask(original)[0].fingerprint != ask(replace(original, **change))[0].fingerprint) == lapses
+
+
+@pytest.mark.parametrize(("values", "count"), [(("a", "prod"), 1), (("b", "prod"), 2)])
+def test_a_derived_gap_joins_the_gap_whose_values_it_repeats(values, count):
+    derived = gap("job.gates", reason="The gates are unknown.", line=3, values=values, derived=True)
+    assert len(ask(gap(values=("a",)), derived)) == count
 
 
 def test_the_fingerprint_changes_only_with_the_subject():
@@ -121,16 +146,6 @@ def test_a_service_counts_only_the_assumptions_of_its_number():
     counted = {each.id for each in demo().questions if each.state == "assumed" and each.services}
     assert "my-org/site#other-system" in counted
     assert "organization#other-namespaces" in {each.id for each in demo().questions} - counted
-
-
-def test_a_report_of_an_earlier_version_has_questions():
-    service = replace(demo().services["my-org/pay"], assumptions=UNSET, not_evaluated=["cloud trust policies"])
-    gaps = [replace(each, topic=UNSET) for each in demo().gaps]
-    questions = list_questions(replace(demo(), questions=[], gaps=gaps, services={"my-org/pay": service}))
-    assert questions[0].state == "open"
-    assert [each.id for each in questions if each.state == "assumed" and "my-org/pay" in each.services] == [
-        "my-org/pay#not-evaluated/cloud-trust-policies"
-    ]
 
 
 @pytest.mark.parametrize("step", [1, 2])

@@ -37,7 +37,7 @@ class Collected:
         items = list(task.collector.collect(task.options, context))
         self.job = [item[1] for item in items if isinstance(item, tuple) and isinstance(item[1], Job)][-1]
         self.gaps = [item for item in items if isinstance(item, Gap)]
-        self.assumed = {item.what: item.value for item in items if isinstance(item, Assumed)}
+        self.assumed = {item.what: item.describe() for item in items if isinstance(item, Assumed)}
 
     @property
     def changes(self):

@@ -132,7 +132,7 @@ def test_a_shared_workflow_that_nothing_calls_is_no_service(tmp_path, namespace,
     caller = "on: push\njobs: {deploy: {uses: my-org/ci/.github/workflows/new.yml@main, with: {target: prod}}}\n"
     audit = Audit(tmp_path, caller, files)
     assert set(audit.report.services) == ({SERVICE, "my-org/ci"} if is_kept else {SERVICE})
-    assumed = {each.what: each.value for each in audit.evidence.assumed if "my-org/ci" in each.what}
+    assumed = {each.what: each.describe() for each in audit.evidence.assumed if "my-org/ci" in each.what}
     assert (assumed == {"reusable workflows of my-org/ci that nothing calls": "old.yml"}) != is_kept
 
 

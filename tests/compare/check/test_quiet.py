@@ -14,7 +14,14 @@ FILE = ".github/workflows/release.yml"
 
 
 def side(line, text):
-    gap = Gap(kind="service.exact", path=PAY, reason="It is unknown who can publish the image.", source="s", line=line)
+    gap = Gap(
+        kind="service.exact",
+        path=PAY,
+        reason="It is unknown who can publish the image.",
+        source="s",
+        line=line,
+        code="test.unread",
+    )
     source = SimpleNamespace(kind="file", uri=FILE, collector="github_actions", lines={str(line): text})
     result = SimpleNamespace(status="unknown", reasons=[SimpleNamespace(gap=0)])
     return SimpleNamespace(gaps=[gap], sources={"s": source}, results=[result], questions=[], delivery={})

@@ -79,7 +79,7 @@ def test_a_path_names_the_job_that_restores_the_cache(tmp_path: Path) -> None:
 def test_an_assumption_names_the_action_that_sends_the_request(tmp_path: Path) -> None:
     hook = {"uses": "other/webhook-action@v1", "with": {"url": "${{ secrets.DEPLOY_HOOK_URL }}"}}
     write(tmp_path, {"deploy": job(hook, environment="prod")})
-    values = [each.value for each in auditing.audit(tmp_path).assumed]
+    values = [each.describe() for each in auditing.audit(tmp_path).assumed]
     assert any(value.startswith("`other/webhook-action` is assumed to deploy") for value in values)
 
 

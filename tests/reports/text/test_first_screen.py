@@ -73,8 +73,11 @@ def random_report(seed: int) -> Report:
         for control in (GATED, *(f"digests.c{number}" for number in range(9)))
     }
     sources = base.sources | {"file": minimal.source(f"{name()}/{name()}.yml", collector="github_actions")}
-    gaps = [*base.gaps, Gap(kind="job", path=name(), reason=prose(), hint=prose(), source="file", line=3)]
-    gaps.append(Gap(kind="job.gates", path=name(), reason=prose(), hint=prose(), unconfigured=True))
+    gaps = [
+        *base.gaps,
+        Gap(kind="job", path=name(), reason=prose(), hint=prose(), source="file", line=3, code="test.unread"),
+    ]
+    gaps.append(Gap(kind="job.gates", path=name(), reason=prose(), hint=prose(), unconfigured=True, code="test.unread"))
 
     def result() -> Result:
         control, subject = choose.choice([each for each in controls if each not in base.controls]), f"a/b#{name()}"
@@ -106,7 +109,9 @@ def random_report(seed: int) -> Report:
         other_namespaces=some(name),
         assumed=some(
             lambda: Assumed(
-                what=choose.choice([PRODUCTION_JOB, ""]) + f"a#{name()}",
+                code=choose.choice([PRODUCTION_JOB, "test.assumed"]),
+                subject=(job := f"a#{name()}"),
+                what=job,
                 value=prose(),
                 line="x",
                 older=choose.choice([0, 0, 7]),
@@ -175,7 +180,14 @@ def test_an_outsider_is_not_shown_as_a_number() -> None:
 
 def test_without_a_token_the_deployments_and_the_command_are_shown() -> None:
     base = people.report({"my-org/app": people.service(1, 0)})
-    gap = Gap(kind="job.gates", path="my-org/app#main/deploy", reason="Not read.", hint=TOKEN, unconfigured=True)
+    gap = Gap(
+        kind="job.gates",
+        path="my-org/app#main/deploy",
+        reason="Not read.",
+        hint=TOKEN,
+        unconfigured=True,
+        code="test.unread",
+    )
     jobs = [
         minimal.result(GATED, "unknown", gap.path, reasons=[Reason(gap=len(base.gaps))]),
         minimal.result(GATED, "fail", "my-org/app#main/migrate", findings=[minimal.finding()]),
@@ -302,7 +314,10 @@ def test_a_command_in_a_fix_stays_in_one_row() -> None:
 def test_causes_with_the_same_root_are_one_paragraph() -> None:
     root = "`--offline` prevents requests to servers."
     reasons = [f"Environment `a` was not read: {root}", root, f"Environment `b` was not read: {root}"]
-    gaps = [Gap(kind="job", path="a", reason=reason, hint="Omit it.") for reason in reasons]
+    gaps = [
+        Gap(kind="job", path="a", reason=reason, hint="Omit it.", code="test.unread", derived=reason != root)
+        for reason in reasons
+    ]
     unread = [minimal.result("duties.gate_quorum", "unknown", f"a#{n}", reasons=[Reason(gap=n % 3)]) for n in range(9)]
     page = flat(screen(minimal.make(unread, gaps=gaps)))
     assert f"Q1: {root} Omit it. a (9 results)" in page

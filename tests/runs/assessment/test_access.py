@@ -131,7 +131,12 @@ def test_editing_a_review_does_not_hide_an_ordered_removal(tmp_path):
 def test_a_gap_that_can_hide_a_service_is_shown(tmp_path):
     """Nothing else differs between the two runs."""
     story = tell(tmp_path, {2: access("ada")})
-    story.run(3, "pass", access=access("ada"), gaps=[Gap(kind="service", path="my-org/new", reason="It is unread.")])
+    story.run(
+        3,
+        "pass",
+        access=access("ada"),
+        gaps=[Gap(kind="service", path="my-org/new", reason="It is unread.", code="test.unread")],
+    )
     assert ("incomplete", "2026-11-03") in select(story.files(), "access", "Status", "First seen")
 
 

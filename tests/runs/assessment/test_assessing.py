@@ -69,7 +69,9 @@ def test_unknown_results_never_pass(kept):
 def test_unlisted_resources_are_no_items(kept):
     """The population of this run counts as incomplete, and resources that it lacks as partly unknown."""
     controls = minimal.CONTROLS | {QUORUM: minimal.control(QUORUM, "critical", reads={"population": ["gate"]})}
-    gap = minimal.Gap(kind="gate", path="my-org/app/prod.yaml", reason="the file is not valid YAML", source="prod")
+    gap = minimal.Gap(
+        kind="gate", path="my-org/app/prod.yaml", reason="the file is not valid YAML", source="prod", code="test.unread"
+    )
     lost = gate("unknown", "my-org/app/prod.yaml", reasons=[minimal.Reason(gap=0)])
     failing = gate("fail")
     kept.run("02", failing, controls=controls)
@@ -133,7 +135,9 @@ def test_pruned_runs_provide_no_evidence(kept, tmp_path):
 
 
 def test_excluded_repositories_are_listed(kept):
-    left = Assumed(what="no audit of forks", value='["my-org/fork"]', line="")
+    left = Assumed(
+        what="no audit of forks", value='["my-org/fork"]', line="", code="test.assumed", subject="no audit of forks"
+    )
     scope = Scope(organization="my-org", production=Production(repositories=["my-org/app"]))
     kept.run("02", gate("pass"), assumed=[left], scope=scope)
     text = page.render(assess(kept))

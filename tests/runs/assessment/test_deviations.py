@@ -159,7 +159,11 @@ def with_control(**fields):
 
 UNLISTED = with_control(reads={"population": ["gate"]}) | {
     "results": [gate("unknown", f"{APP}/prod.yaml")],
-    "gaps": [Gap(kind="gate", path=f"{APP}/prod.yaml", reason="the file is not valid YAML", source="prod")],
+    "gaps": [
+        Gap(
+            kind="gate", path=f"{APP}/prod.yaml", reason="the file is not valid YAML", source="prod", code="test.unread"
+        )
+    ],
 }
 
 
@@ -235,7 +239,10 @@ READ = {"environment": {f"{APP}#environments/production": Environment(at=AT, nam
         ({"facts": READ, "reach": 2}, "unknown", "not read for 2026-11-02 02:00 UTC to 2026-11-03 02:00 UTC"),
         ({"facts": READ, "status": "fail"}, "unknown", "may have continued"),
         (
-            {"facts": READ | {"gaps": [Gap(kind="deployment", path=APP, reason="HTTP 403", origin="history")]}},
+            {
+                "facts": READ
+                | {"gaps": [Gap(kind="deployment", path=APP, reason="HTTP 403", origin="history", code="test.unread")]}
+            },
             "unknown",
             "HTTP 403",
         ),

@@ -59,7 +59,7 @@ def test_images_of_other_ci_systems_have_no_such_section():
     ],
 )
 def test_the_state_follows_the_controls(fields, state, ending):
-    gap = Gap(kind="deployment.approvals", path=DEPLOYMENT, reason="The run was deleted.")
+    gap = Gap(kind="deployment.approvals", path=DEPLOYMENT, reason="The run was deleted.", code="test.unread")
     [line] = section(changed(gap, **fields))
     assert (line.state, line.text[-len(ending) :]) == (state, ending)
 
@@ -76,7 +76,20 @@ def test_a_later_commit_brought_the_commit_to_production():
         ({}, "`since`"),
         ({"hosted_repository": {}}, "`sources.github.repositories`"),
         ({"readable": []}, "`github` source"),
-        ({"gaps": [Gap(kind="deployment", path="my-org/mail", reason="Status 403.", hint="Grant it.")]}, "Grant it."),
+        (
+            {
+                "gaps": [
+                    Gap(
+                        kind="deployment",
+                        path="my-org/mail",
+                        reason="Status 403.",
+                        hint="Grant it.",
+                        code="test.unread",
+                    )
+                ]
+            },
+            "Grant it.",
+        ),
     ],
 )
 def test_missing_deployments_are_a_gap(fields, fix):

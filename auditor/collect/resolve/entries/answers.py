@@ -12,7 +12,7 @@ from auditor.analysis.production.signs import describe_answer
 from auditor.analysis.scope.entry_lines import propose_entry
 from auditor.analysis.scope.services import find_service
 from auditor.model.configuration import Scope
-from auditor.model.evidence import ASSUMED_DEPLOYMENT, PRODUCTION_JOB, Assumed, declare_job
+from auditor.model.evidence import Assumed, declare_job
 from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap
 from auditor.model.ids import container_of, join_id, local_name, repository_of, split_id
@@ -65,11 +65,8 @@ def recommend_in_assumptions(assumed: list[Assumed], facts: Mapping[str, Any], s
 
 def _find_job(assumption: Assumed, jobs: Mapping[str, Job]) -> str:
     """Return the ID of the job that the line of an assumption lists, "" if there is none."""
-    if not assumption.line.startswith("scope: {production: {"):
-        return ""
-    prefix = next((each for each in (PRODUCTION_JOB, ASSUMED_DEPLOYMENT) if assumption.what.startswith(each)), "")
-    identity = assumption.what.removeprefix(prefix) if prefix else assumption.what.partition(" in ")[2]
-    return identity if identity in jobs else ""
+    is_listed = assumption.code.startswith("job.") and assumption.line.startswith("scope: {production: {")
+    return assumption.subject if is_listed and assumption.subject in jobs else ""
 
 
 def _is_only_guess(job: Job, others: list[Job]) -> bool:

@@ -14,7 +14,6 @@ from auditor.model.facts.actions import UNLISTED_JOB
 from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap
 from auditor.model.ids import local_name, repository_of
-from auditor.model.question import with_values
 from auditor.model.record import group_by
 from auditor.words import inflect, join_words
 
@@ -26,8 +25,16 @@ def list_unlisted_jobs(facts: Mapping[str, Any], gaps: Iterable[Gap], scope: Sco
             names = [_describe_job(name, secrets[name]) for name in sorted(secrets)]
             value = f"{join_words(names)} {inflect(len(names), 'does', 'do')} not change production"
             line = f"to count a job, add it to `jobs` of {repository} under `services`"
-            topic = with_values(*(" ".join([name, *sorted(secrets[name])]) for name in sorted(secrets)))
-            yield Assumed(what=UNLISTED_JOBS + repository, value=value, line=line, topic=topic)
+            values = tuple(" ".join([name, *sorted(secrets[name])]) for name in sorted(secrets))
+            yield Assumed(
+                what=f"unlisted jobs of {repository}",
+                value=value,
+                line=line,
+                code=UNLISTED_JOBS,
+                subject=repository,
+                values=values,
+                line_type="edit",
+            )
 
 
 def select_unlisted_jobs(facts: Mapping[str, Any], gaps: Iterable[Gap], scope: Scope) -> dict[str, dict[str, set[str]]]:

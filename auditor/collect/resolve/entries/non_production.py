@@ -16,6 +16,7 @@ from auditor.model.facts.pipelines import Job
 from auditor.model.facts.services import Service
 from auditor.model.gap import Gap, gap_at
 from auditor.model.ids import join_id, remove_label, repository_of
+from auditor.model.place import At
 from auditor.model.question import Answer, Topic
 from auditor.words import capitalize, clip, inflect, shorten_list
 
@@ -107,6 +108,5 @@ def _build_gap(scope: Scope, repository: str, fact: str, setting: str, otherwise
     text = f"{otherwise} Otherwise, {action}" if otherwise else capitalize(action)
     hint, answer = f"{text}: `{line}`", Answer(type="declaration", text=f"{text}.", example=line)
     topic = Topic(id=join_id(repository, "production"), can_confirm=False, answers=(answer,))
-    if service is None or service.at is None:
-        return Gap(kind="service", path=repository, reason=reason, hint=hint, topic=topic)
-    return gap_at(service.at, "service", repository, reason, hint=hint, topic=topic)
+    at = (service and service.at) or At(source="", line=0)
+    return gap_at(at, "service", repository, reason, code="entry.changes-production", hint=hint, topic=topic)

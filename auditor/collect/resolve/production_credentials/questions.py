@@ -18,10 +18,10 @@ from auditor.collect.resolve.production_credentials.uses import Use, UseIndex, f
 from auditor.collect.resolve.production_credentials.values import are_calls_for_separate_stages, is_computed_role
 from auditor.model.facts.actions import ProductionCredential
 from auditor.model.facts.pipelines import Job
-from auditor.model.gap import JOB_QUESTIONS, Gap
+from auditor.model.gap import JOB_QUESTIONS, Gap, inherit_cause
 from auditor.model.ids import local_name, repository_of
 from auditor.model.question import Topic
-from auditor.words import join_words
+from auditor.words import join_words, list_quoted
 
 _GAP_KIND = "job.production_credentials.same"
 _JOB_QUESTION = "job.touches"
@@ -49,7 +49,12 @@ def build_value_gap(
         names = [f"`{credential.name}`" for credential in others]
         reason += f" Production may also use {join_words(names)}."
     topic = _build_topic(job_id, job, uncertain, uses[0].question)
-    return replace(build_gap(_GAP_KIND, job_id, first.at, reason, hint), topic=topic)
+    return replace(
+        build_gap(
+            _GAP_KIND, job_id, first.at, reason, hint, code="credential.uncertain-value", values=list_quoted(reason)
+        ),
+        topic=topic,
+    )
 
 
 def join_job_questions(gaps: list[Gap]) -> None:
@@ -62,7 +67,9 @@ def join_job_questions(gaps: list[Gap]) -> None:
     for position, topic_id in topic_ids.items():
         if (cause := job_questions.get(topic_id)) is not None:
             reason = f"{gaps[position].reason.removesuffix('.')}: {cause.reason}"
-            gaps[position] = replace(gaps[position], reason=reason, hint=cause.hint, topic=cause.topic)
+            gaps[position] = replace(
+                gaps[position], reason=reason, hint=cause.hint, topic=cause.topic, derived=True, **inherit_cause(cause)
+            )
 
 
 def _explain_uncertainty(name: str, job: Job, production_job: Job, uses: list[Use]) -> _Explanation:

@@ -8,7 +8,6 @@ from auditor.model.facts.hosting import HostedRepository
 from auditor.model.facts.kubernetes import Attestor
 from auditor.model.facts.pipelines import Job
 from auditor.model.ids import repository_of
-from auditor.model.question import with_values
 
 
 def assume_visibility(
@@ -30,5 +29,7 @@ def assume_visibility(
             what=f"Visibility of {name}",
             value=f"{visibility}. Otherwise, the admission policy can reject the attestations of `actions/attest`",
             line=f"sources: {{github: {{repositories: [{name if '/' in name else 'OWNER/NAME'}]}}}}",
-            topic=with_values(visibility),
+            code="repository.visibility",
+            subject=name,
+            values=("private" if has_own_root else "public",),
         )

@@ -37,7 +37,7 @@ def is_pinned(job: Job, image: str) -> bool:
 def is_settled(doubt: Gap | Assumed, jobs: Mapping[str, Job]) -> bool:
     """Return whether a gap or an assumption is about a deployment that these results of `connect_releases` refute."""
     if isinstance(doubt, Assumed):
-        job = jobs.get(doubt.what.removeprefix(PRODUCTION_JOB))
+        job = jobs.get(doubt.subject) if doubt.code == PRODUCTION_JOB else None
         return job is not None and _changes_nothing(job)
     if (job := jobs.get(doubt.path)) is None:
         return False

@@ -15,7 +15,6 @@ from auditor.collect.resolve.services.production_jobs import SelectedJob
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import ServicePaths
 from auditor.collect.resolve.services.settings import UNREAD_LISTS, UNRECORDED
-from auditor.model import earlier_messages
 from auditor.model.facts.kubernetes import DeployedBranch
 from auditor.model.ids import local_name
 from auditor.model.plans import Feature
@@ -33,13 +32,12 @@ def _assume(
     example: str = "",
     of: str = "",
     known: str = "",
-    earlier: str | UnsetType = UNSET,
     needs: Feature | UnsetType = UNSET,
     concern: Concern | UnsetType = UNSET,
 ) -> Assumption:
     """Return an assumption. Without `answer`, only a confirmation settles it."""
     answers = (Answer(type=by, text=answer, example=example, needs=needs),) if answer else ()
-    topic = ask(name, of=of, known=known, earlier=earlier, hidden=True, answers=answers)
+    topic = ask(name, of=of, known=known, hidden=True, answers=answers)
     return Assumption(topic=topic, text=text, concern=concern)
 
 
@@ -153,10 +151,7 @@ def list_assumptions(paths: ServicePaths, most: int) -> list[Assumption]:
     if unrecorded := sorted(paths.not_evaluated - _BY_LIMIT.keys() - stated):
         names = sorted(UNRECORDED.get(each, each) for each in unrecorded)
         text = f"The settings that the recorded responses lack open no path: {'; '.join(unrecorded)}."
-        known, earlier = " ".join(names), earlier_messages.describe_unrecorded(names)
-        found.append(
-            _assume("not-recorded", text, "source", "Collect the evidence again.", known=known, earlier=earlier)
-        )
+        found.append(_assume("not-recorded", text, "source", "Collect the evidence again.", known=" ".join(names)))
     if most != 1:
         found += [*([_AROUND_GATES] if paths.gate_limits else []), *paths.unmodeled]
     unique = {each.topic.id: _assign(each, paths) for each in found}
@@ -201,7 +196,7 @@ def _assume_unused(ways: list[str]) -> Iterator[Assumption]:
     """Yield the assumptions for unmodeled paths. Only a confirmation settles them, so they are at most one question.
     Stored confirmations name `not-modeled`, and their fingerprint covers all paths."""
     text = "No person alone uses a path that is not modeled: {}."
-    assume = partial(_assume, known=" ".join(ways), earlier=earlier_messages.describe_unmodeled(ways))
+    assume = partial(_assume, known=" ".join(ways))
     if own := ", ".join(_UNMODELED[way] for way in ways if way != _AROUND_REVIEWS):
         yield assume("not-modeled", text.format(own), concern="unmodeled")
     if _AROUND_REVIEWS in ways:

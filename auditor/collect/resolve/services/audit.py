@@ -187,16 +187,13 @@ def ask(
     *parts: str,
     of: str = "",
     known: str = "",
-    earlier: str | UnsetType = UNSET,
     hidden: bool = False,
     can_confirm: bool = True,
     answers: tuple[Answer, ...] = (),
 ) -> Topic:
     """Return the question `OF#PART/PART`. Without `of`, it belongs to the service whose paths are counted."""
     name = "/".join("-".join(remove_variants(part).replace("`", "").split()) for part in parts if part)
-    return Topic(
-        id=join_id(of, name), known=known, earlier=earlier, is_hidden=hidden, can_confirm=can_confirm, answers=answers
-    )
+    return Topic(id=join_id(of, name), known=known, is_hidden=hidden, can_confirm=can_confirm, answers=answers)
 
 
 def doubt(
@@ -215,7 +212,16 @@ def doubt(
     if hint and not topic.answers:
         topic = replace(topic, answers=(Answer(type=by, text=hint, example=example, needs=needs),))
     source, line = (at.source, at.line) if at is not None else ("", 0)
-    gap = Gap(kind="service", path="", reason=reason, hint=hint, source=source, line=line, topic=topic)
+    gap = Gap(
+        kind="service",
+        path="",
+        reason=reason,
+        hint=hint,
+        source=source,
+        line=line,
+        topic=topic,
+        code="service.unknown-permission",
+    )
     return (replace(gap, unconfigured=unconfigured),)
 
 

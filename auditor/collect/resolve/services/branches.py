@@ -156,7 +156,7 @@ class Branches:
             group = self._accounts.pushing_actor(self.repository, fact.actor, fact.at)
             requirements = REQUIREMENTS.intersection(fact.lets_off)
             settings = remove_actor(self.repository, name, rules, fact.actor)
-            bypass = Bypass(group=group, requirements=requirements, settings=settings, at=fact.at)
+            bypass = Bypass(group=group, requirements=requirements, settings=settings, actor=fact.actor, at=fact.at)
             if is_declared(self._audit.scope.bypass_actors, fact.actor):
                 bypass = replace(bypass, declared_actor=fact.actor)
             if requirements:
@@ -209,7 +209,7 @@ class Branches:
                     reason,
                     "Also require an approval in the rule for the last push.",
                     bypass.at,
-                    topic=ask("branch", fact.name, "last-push", of=self.repository, known=bypass.group.name),
+                    topic=ask("branch", fact.name, "last-push", of=self.repository, known=bypass.actor),
                 )
                 requirements = bypass.requirements | {"last push approved"}
                 yield self._as_possible(bypass.group, requirements, unread, bypass.at)

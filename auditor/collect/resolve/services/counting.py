@@ -110,6 +110,7 @@ def _count_service(
             hint=hint,
             cause="internal_error",
             topic=ask("paths", "error", of=paths.repository, can_confirm=False),
+            code="service.internal-error",
         )
         return
     if not count.has_path:  # a service that is in use has a path, so people or permissions are missing

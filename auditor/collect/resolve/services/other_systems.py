@@ -28,7 +28,6 @@ from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import WORKFLOWS, ServicePaths
 from auditor.collect.resolve.services.triggers import ON_PUSH, ON_TAG
 from auditor.discovery.platforms import PLATFORMS
-from auditor.model import earlier_messages
 from auditor.model.configuration import Scope
 from auditor.model.evidence import Assumed
 from auditor.model.facts import pipelines
@@ -207,7 +206,15 @@ def list_assumptions(services: Mapping[str, Service], scope: Scope) -> Iterator[
     for name, (first, *others) in by_entry.items():
         system = replace(first, branch="") if any(other.branch != first.branch for other in others) else first
         line = f"verify this in the settings of {system.name}"
-        yield Assumed(what=OTHER_SYSTEM + name, value=describe_assumption(system), line=line, topic=_ask(name))
+        yield Assumed(
+            what=f"other system that deploys {name}",
+            value=describe_assumption(system),
+            line=line,
+            topic=_ask(name),
+            code=OTHER_SYSTEM,
+            subject=name,
+            line_type="edit",
+        )
 
 
 def _ask(entry: str, system: OtherSystem | None = None) -> Topic:
@@ -216,7 +223,7 @@ def _ask(entry: str, system: OtherSystem | None = None) -> Topic:
     if system is None:
         return topic
     known = "\n".join([system.name, system.branch, *system.tags])
-    return replace(topic, known=known, earlier=earlier_messages.describe_other_system(system))
+    return replace(topic, known=known)
 
 
 def _list_deployments(system: OtherSystem, repository: Repository) -> Iterator[Job]:

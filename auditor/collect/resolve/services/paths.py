@@ -36,7 +36,6 @@ from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import UNHELD, Holding, ServicePaths
 from auditor.collect.resolve.services.triggers import ON_PUSH, describe_trigger
-from auditor.model import earlier_messages
 from auditor.model.facts import pipelines
 from auditor.model.facts.actions import ProductionImage
 from auditor.model.facts.services import UNREAD_FILES, Administrators
@@ -271,9 +270,7 @@ def _add_tag_creations(paths: ServicePaths, jobs: Mapping[str, pipelines.Job], r
         reason = f"It is unknown whether {who} can create the tags that deploy."
         hint = "Store its token in an environment that only production branches can use."
         hint = hint if exposed else "Deploy from a production branch instead of a tag."
-        name = creator.name if creator else ""
-        earlier = earlier_messages.describe_tag_creator(name)
-        topic = ask("tag-creation", job.name, known=name, earlier=earlier, hidden=True)
+        topic = ask("tag-creation", job.name, known=creator.name if creator else "", hidden=True)
         unread = (*job.unread, *doubt(reason, hint, (creator or job).at, topic=topic))
         gates = tuple(replace(gate, excludes="") for gate in job.gates)
         definition = None if job.other_system else source

@@ -19,7 +19,6 @@ from auditor.collect.resolve.gaps import UNREAD_PIPELINES
 from auditor.collect.resolve.services import packages
 from auditor.collect.resolve.services.audit import Audit, ask, doubt
 from auditor.collect.resolve.services.production_jobs import select_jobs
-from auditor.model import earlier_messages
 from auditor.model.facts.deployments import RecordedDeployment
 from auditor.model.facts.pipelines import Job
 from auditor.model.facts.services import OtherSystem
@@ -115,8 +114,7 @@ class Records:
             return tuple(gap for gap in gaps if "#" in gap.path)
         at = self._audit.scope.places.get(f"services.{self._service.name}:environment", self._service.at)
         environment = self._service.entry.environment
-        earlier = earlier_messages.MISSING_ENVIRONMENT.format(clip(environment), self._name)
-        topic = ask("deployments", "environment", known=environment, earlier=earlier, hidden=True)
+        topic = ask("deployments", "environment", known=environment, hidden=True)
         doubts = (doubt(gap.reason, gap.hint, at, topic=topic, by="declaration") for gap in missing)
         return (*gaps, *(each for own in doubts for each in own))
 

@@ -49,7 +49,7 @@ def test_a_container_that_runs_a_shell_is_no_program(tmp_path, command, tool):
     evidence = auditing.collect(tmp_path)
     (deploy,) = evidence.job.values()
     assert [(touch.tool, touch.verb) for touch in deploy.touches] == [(tool, "deploy")]
-    assert any(f'programs: ["{command.split()[0]}"]' in each.value for each in evidence.assumed)
+    assert any(f'programs: ["{command.split()[0]}"]' in each.describe() for each in evidence.assumed)
 
 
 def add_files(root, files: dict[str, str]) -> None:

@@ -184,8 +184,8 @@ def test_a_glob_needs_no_files_and_has_one_assumption(github, tmp_path):
     collected = auditing.collect(tmp_path, responses=ResponseStore(tmp_path / "responses"))
     assert list_statuses(auditing.judge(collected), PEOPLE_CONTROL) == {"reviewed": "pass", "open": "fail"}
     assert "files: true" in collected.service["my-org/reviewed"].not_evaluated[0]
-    assumed = [(each.what, each.value) for each in collected.assumed if each.what.startswith(OTHER_SYSTEM)]
-    assert assumed == [(f"{OTHER_SYSTEM}my-org/*", f"Vercel {ASSUMPTION}.")]
+    assumed = [(each.subject, each.value) for each in collected.assumed if each.code == OTHER_SYSTEM]
+    assert assumed == [("my-org/*", f"Vercel {ASSUMPTION}.")]
 
 
 @pytest.mark.parametrize(

@@ -35,7 +35,7 @@ def gap(evidence, kind="job.releases", path=JOB):
 
 def advice(evidence):
     """Return the text of the assumption that an unknown action or command deploys."""
-    return " ".join(each.value for each in evidence.assumed if each.what.startswith("deployment in my-org/web#"))
+    return " ".join(each.describe() for each in evidence.assumed if each.what.startswith("deployment in my-org/web#"))
 
 
 def test_a_called_workflow_is_evaluated_with_its_caller(organization):

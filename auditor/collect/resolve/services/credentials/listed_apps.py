@@ -5,7 +5,6 @@
 
 from collections.abc import Collection, Iterator
 
-from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Branch, Fix, Machine, Right
@@ -185,7 +184,7 @@ def _with_subject(topic: Topic, slug: str, app: App | None, repository: Reposito
             f"To confirm the App's settings, first replace {join_quoted(unread)} with a file that `auditor` can read."
         )
         topic = replace(topic, can_confirm=False, answers=(*topic.answers, Answer(type="edit", text=text)))
-    return replace(topic, known=installation + files, earlier=installation if files else UNSET)
+    return replace(topic, known=installation + files)
 
 
 def _build(

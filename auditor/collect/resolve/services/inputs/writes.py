@@ -161,18 +161,16 @@ def ask_about_input(
     written = use.input.name
     name = split(written)[0] if use.input.type in {"base", "build", "image"} else _VERSION.sub("", written)
     name = "image" if use.input.type == "image" and _ONLY_TAG.fullmatch(name) else name
-    known = _describe_known(use.input, identify_reason(use.input.source))
-    earlier = _describe_known(use.input, use.input.source)
+    known = _describe_known(use.input)
     name = _STEP_OUTPUT.sub(r"\1", name or written)
-    topic = ask(kind, clip(name, _LONGEST_IMAGE), of=of, known=known, hidden=hidden, answers=answers)
-    return topic if earlier == known else replace(topic, earlier=earlier)
+    return ask(kind, clip(name, _LONGEST_IMAGE), of=of, known=known, hidden=hidden, answers=answers)
 
 
-def _describe_known(item: Input, source: str) -> str:
-    """Return what is known about an input. `source`: its program, its token, or the reason why it is unknown."""
+def _describe_known(item: Input) -> str:
+    """Return what is known about an input, with its program, its token, or the reason why it is unknown."""
     lines = [f"{item.name} {item.ref}".strip()]
     if item.origin in {"fetched", "storage", "unknown"}:
-        lines.append(source.replace("`", ""))
+        lines.append(identify_reason(item.source).replace("`", ""))
     return "\n".join([*lines, item.possible_dockerfile] if item.possible_dockerfile else lines)
 
 
