@@ -38,6 +38,8 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
             kind="schedule.missed",
             path=IDENTITY,
             reason=f"Run {run.number} has a later date than this run: {run.as_of}.",
+            code="schedule.later-run",
+            values=(str(run.number), run.as_of),
             hint="Correct the clock of the machine that runs the audit. If you use `--as-of`, also use `--no-store`.",
             source=recorded.source,
             line=recorded.at("as_of").line,

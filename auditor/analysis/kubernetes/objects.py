@@ -2,20 +2,20 @@
 
 from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from msgspec import UNSET, Struct, UnsetType, field
 from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.pods import has_containers
 from auditor.analysis.rollouts.past_runs import PastRuns
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
-from auditor.model.question import Topic
+from auditor.model.question import AnswerType, Topic
 from auditor.readers.text.document import Document
 from auditor.readers.text.json_locations import ResponseDocument
 from auditor.readers.text.yaml import Node
-from auditor.words import sentence
+from auditor.words import list_quoted, sentence
 
 if TYPE_CHECKING:
     from auditor.analysis.kubernetes.applied.decision import Decision
@@ -108,9 +108,9 @@ class Object(Struct, frozen=True):
         """Return the location of a node of the object, or of the object itself."""
         return self.document.at(node if node is not None else self.node)
 
-    def gap(self, kind: str, path: str, reason: str, hint: str = "") -> Gap:
+    def gap(self, kind: str, path: str, reason: str, *, code: str, **fields: Any) -> Gap:
         """Return a gap at the first line of the object."""
-        return Gap(kind=kind, path=path, reason=reason, source=self.document.source, line=self.node.line, hint=hint)
+        return gap_at(At(source=self.document.source, line=self.node.line), kind, path, reason, code=code, **fields)
 
     def is_a(self, group: str, *kinds: str) -> bool:
         """Return whether the object has this API group and one of these kinds."""
@@ -121,10 +121,21 @@ class Object(Struct, frozen=True):
         """Return what to do if it is unknown whether the cluster has the object."""
         return RESUME if self.suspension else LIST_IT if self.unlisted else ""
 
+    @property
+    def hint_type(self) -> AnswerType | UnsetType:
+        """Return what the hint needs."""
+        return "source" if self.suspension else UNSET
+
     def suspend(self, reason: str) -> Object:
         """Return the object with the doubt that the cluster has an earlier version of it, or none."""
         doubt = f"{reason}, so the cluster may have an earlier version of {self.kind} `{self.name}`, or none"
         return replace(self, suspension=reason, unlisted=self.unlisted or doubt) if reason else self
+
+
+def doubt_gap(kind: str, path: str, doubt: str, **fields: Any) -> Gap:
+    """Return the gap for a doubt about objects or admission policies."""
+    reason = sentence(doubt)
+    return Gap(kind=kind, path=path, reason=reason, code="kubernetes.doubt", values=list_quoted(doubt), **fields)
 
 
 class ManifestGap(Struct, frozen=True):
@@ -154,6 +165,9 @@ class ManifestGap(Struct, frozen=True):
     """ID of the delivery whose objects are missing. Empty if it can concern any object of the cluster."""
     controlled_namespaces: frozenset[str] | None = None
     """Namespaces in which it may hide a Rollout or Canary that controls a Deployment. None means any."""
+    code: str = "kubernetes.doubt"
+    values: tuple[str, ...] = ()
+    hint_type: AnswerType | UnsetType = UNSET
 
     @property
     def policies(self) -> bool:
@@ -173,9 +187,12 @@ class ManifestGap(Struct, frozen=True):
             kind=kind,
             path=self.delivery or path,
             reason=reason,
+            code=self.code,
+            values=self.values,
             source=source,
             line=line,
             hint=self.hint,
+            hint_type=self.hint_type,
             in_cluster="unread" if is_rendered else UNSET,
             topic=self.topic,
         )

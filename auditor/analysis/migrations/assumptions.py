@@ -14,7 +14,6 @@ from auditor.model.configuration import ServiceEntry
 from auditor.model.evidence import Assumed
 from auditor.model.facts.migrations import SchemaChange
 from auditor.model.ids import parent_of
-from auditor.model.question import with_values
 from auditor.words import plural, shorten_list
 
 if TYPE_CHECKING:
@@ -28,6 +27,9 @@ _OTHERS = frozenset({"vendor", "third_party", "site-packages", "node_modules"})
 def assume_older_irrelevant(place: RepositoryRoot, count: int) -> Assumed:
     """Return the assumption that schema changes before the audit period do not matter."""
     return Assumed(
+        code="migration.older-changes",
+        subject=place.name,
+        values=(str(count),),
         what=f"number of schema changes in {place.name} that are too old to be evaluated",
         value=str(count),
         line="controls: {parameters: {migrations.expand_contract: {older: true}}}",
@@ -37,29 +39,35 @@ def assume_older_irrelevant(place: RepositoryRoot, count: int) -> Assumed:
 
 def assume_older_code_irrelevant(place: RepositoryRoot, folders: list[str]) -> Assumed:
     """Return the assumption that migrations in unsupported languages from before the audit period do not matter."""
-    return Assumed(
-        what=f"migrations of {place.name} in an unsupported language that are too old to be evaluated",
-        value=shorten_list(folders, MOST_NAMED),
-        topic=with_values(*folders),
-        line="controls: {parameters: {migrations.expand_contract: {older: true}}}",
-    )
+    values = tuple(folders)
+    what = f"migrations of {place.name} in an unsupported language that are too old to be evaluated"
+    value = shorten_list(folders, MOST_NAMED)
+    line = "controls: {parameters: {migrations.expand_contract: {older: true}}}"
+    return Assumed(code="migration.older-code", subject=place.name, values=values, what=what, value=value, line=line)
 
 
 def assume_branch_released(place: RepositoryRoot, branch: str, *, has_old_tags: bool) -> Assumed:
     """Return the assumption that a branch is the released version. `branch`: the name with the date."""
     return Assumed(
+        code="migration.released-branch",
+        subject=place.name,
+        values=(branch,),
         what=f"released version of {place.name}, which has no {'recent ' if has_old_tags else ''}release tags",
         value=branch,
         line="git tag v1.0.0 COMMIT",
+        line_type="edit",
     )
 
 
 def assume_tag_running(place: RepositoryRoot, tag: Release) -> Assumed:
     """Return the assumption that production runs a tag that is far behind the default branch."""
     return Assumed(
+        code="migration.released-tag",
+        subject=place.name,
+        values=(tag.tag, str(tag.time)),
         what=f"released version of {place.name}, whose default branch is months ahead",
         value=f"{tag.tag} of {datetime.fromtimestamp(tag.time, UTC).date()}",
-        topic=with_values(tag.tag, tag.time),
+        line_type="edit",
         line="git tag VERSION COMMIT",
     )
 
@@ -70,11 +78,21 @@ def assume_merges_released(place: RepositoryRoot, branch: str, entry: ServiceEnt
     if entry.deployed_by and (entry.branch == branch or not (entry.branch or entry.tags)):
         value = f"each commit on {branch}, because {entry.deployed_by} deploys this branch"
         line = "if it deploys only tags, set `tags` in the entry of `services`"
-        return Assumed(what=what, value=value, line=line, topic=with_values(branch, entry.deployed_by))
+        return Assumed(
+            code="migration.released-merges",
+            subject=place.name,
+            values=(branch, entry.deployed_by),
+            what=what,
+            value=value,
+            line=line,
+            line_type="edit",
+        )
     return Assumed(
+        code="migration.released-merges",
+        subject=place.name,
+        values=(branch,),
         what=what,
         value=f"each commit on {branch}, because a pipeline deploys each merge to production",
-        topic=with_values(branch),
         line='scope: {production: {excluded_jobs: ["PIPELINE/JOB"]}}',
     )
 
@@ -90,9 +108,12 @@ def assume_objects_unused(
         home = parent_of(removals[0].migration.removeprefix(f"{place.name}/")).rpartition("/")[0] or "."
         count = files.get(release, 0)
         yield Assumed(
+            code="migration.unused-objects",
+            subject=f"{place.name}@{release}",
+            values=tuple(removal.object for removal in removals),
             what=f"objects that migrations of {place.name} remove, and that neither the code of {release} nor another repository uses",
             value=f"{shorten_list([removal.object for removal in removals], MOST_NAMED)} ({plural(count, 'file')} searched)",
-            topic=with_values(*(removal.object for removal in removals)),
+            line_type="edit" if context.pages else "declaration",
             line=_line(place, context, f"{{path: {_quote(home)}, shared: true}}"),
         )
 
@@ -112,9 +133,12 @@ def assume_not_migrations(
     if remaining:
         folder = next((_quote(path) for path in remaining if not path.endswith(".sql")), "FOLDER")
         yield Assumed(
+            code="migration.other-sql",
+            subject=place.name,
+            values=tuple(remaining),
             what=f"SQL files of {place.name} that are not migrations, such as reports, test data and samples",
             value=shorten_list(remaining, MOST_NAMED),
-            topic=with_values(*remaining),
+            line_type="edit" if context.pages else "declaration",
             line=_line(place, context, f"{{path: {folder}}}"),
         )
 

@@ -73,6 +73,7 @@ def _collect_repository(
                 kind=kind,
                 path=identity,
                 reason=describe_read_error(identity, reason),
+                code="file.unreadable",
                 source=source,
                 hint=HINT_READABLE,
             )
@@ -92,4 +93,11 @@ def _list_folder_gaps(place: RepositoryRoot, reasons: Mapping[str, str]) -> Iter
     for folder, reason in reasons.items():
         path = f"{place.name}/{folder}" if folder else place.name
         for kind in KINDS:
-            yield Gap(kind=kind, path=path, reason=describe_read_error(path, reason), hint=HINT_READABLE)
+            yield Gap(
+                kind=kind,
+                path=path,
+                reason=describe_read_error(path, reason),
+                code="file.unreadable",
+                values=(path,),
+                hint=HINT_READABLE,
+            )

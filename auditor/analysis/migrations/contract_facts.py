@@ -16,6 +16,7 @@ from auditor.model.gap import Gap, gap_at
 from auditor.model.ids import join_id
 from auditor.model.place import At
 from auditor.model.record import Fact, Remark
+from auditor.words import list_quoted
 
 DECLARES = re.compile(r"\bcontract-of:[ \t]*[\"']?([^\s\"',;]+)", re.IGNORECASE)
 _MOST = 500
@@ -109,7 +110,13 @@ class Contracts:
         if removal.loss.unsure:
             released = None
             yield Gap(
-                kind="schema_change.released", path=identity, reason=removal.loss.unsure, source=source, line=line
+                kind="schema_change.released",
+                path=identity,
+                reason=removal.loss.unsure,
+                code="migration.uncertain-loss",
+                values=list_quoted(removal.loss.unsure),
+                source=source,
+                line=line,
             )
         doubts: list[Remark] | None = []
         expand = ""
@@ -119,7 +126,14 @@ class Contracts:
             if claim.unsure and not doubts:
                 doubts = None
                 at = claim.at
-                yield gap_at(at, "schema_change.doubts", identity, claim.unsure)
+                yield gap_at(
+                    at,
+                    "schema_change.doubts",
+                    identity,
+                    claim.unsure,
+                    code="migration.unchecked-contract",
+                    values=list_quoted(claim.unsure),
+                )
             if claim.target is not None and not claim.doubts:
                 apart = self._count_releases_between(removal, adds(claim.target, removal.loss))
         yield (

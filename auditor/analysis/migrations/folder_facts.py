@@ -38,7 +38,7 @@ from auditor.model.record import Remark
 from auditor.readers.git.repository import git_root
 from auditor.readers.git.tags import ShallowClone
 from auditor.readers.text.files import Unreadable
-from auditor.words import and_more, sentence
+from auditor.words import and_more, list_quoted, sentence
 
 MAX_OLDER_MERGES = 2000
 """Commits before the audit period that are evaluated with the parameter `older`, if each merge is deployed."""
@@ -151,8 +151,11 @@ def _changes(
                     kind="schema_change",
                     path=_identity(folder, reader),
                     reason=sentence(past.reason),
+                    code="migration.unknown-releases",
+                    values=list_quoted(past.reason),
                     source=at.source,
                     hint=past.hint or _HINT,
+                    hint_type=past.hint_type,
                 )
             continue
         other_schemas = [
@@ -280,7 +283,14 @@ def _folder(
         source = context.mention(place.root / file).source
         for kind in ("migration", "schema_change"):
             unread = reader.identify(file)
-            yield Gap(kind=kind, path=unread, reason=describe_read_error(unread, reason), source=source, line=line)
+            yield Gap(
+                kind=kind,
+                path=unread,
+                reason=describe_read_error(unread, reason),
+                code="file.unreadable",
+                source=source,
+                line=line,
+            )
     for order, step in enumerate(folder.steps):
         yield from _migration(identity, order, step, known=step.content in known_contents)
 
@@ -294,6 +304,7 @@ def _migration(folder: str, order: int, step: Step, *, known: bool) -> Iterator[
             kind="migration.order",
             path=step.identity,
             reason="The migration has no number, or the same number as another one.",
+            code="migration.unknown-order",
             source=at.source,
             hint="Give each migration its own number.",
         )
@@ -304,6 +315,8 @@ def _migration(folder: str, order: int, step: Step, *, known: bool) -> Iterator[
             kind="schema_change",
             path=step.identity,
             reason=sentence(reason + others),
+            code="migration.unread-statement",
+            values=list_quoted(reason),
             source=at.source,
             line=line,
             hint="Add `-- +goose Up` before the first statement."
@@ -317,7 +330,15 @@ def _migration(folder: str, order: int, step: Step, *, known: bool) -> Iterator[
     if unread := None if disabled else find_unread_part(step):
         reason, line = unread
         kind = "migration.disabled_timeouts"
-        yield Gap(kind=kind, path=step.identity, reason=sentence(reason), source=at.source, line=line)
+        yield Gap(
+            kind=kind,
+            path=step.identity,
+            reason=sentence(reason),
+            code="migration.unread-statement",
+            values=list_quoted(reason),
+            source=at.source,
+            line=line,
+        )
     yield (
         step.identity,
         Migration(
@@ -358,6 +379,8 @@ def _code(
                     kind=kind,
                     path=reader.identify(unread),
                     reason=f"Migrations written {written} are not supported.",
+                    code="migration.unsupported-language",
+                    values=(language,),
                     source=reader.context.mention(place.root / unread).source,
                     unsupported=True,
                 )

@@ -6,7 +6,7 @@ import msgspec
 
 from auditor.analysis.rollouts import ARGO, Item, argo, flagger, is_rollout
 from auditor.analysis.rollouts.analysis_runs import find_undecided
-from auditor.analysis.rollouts.gaps import mark_uncertain_fields
+from auditor.analysis.rollouts.gaps import Unread, mark_uncertain_fields
 from auditor.analysis.rollouts.metrics import UNKNOWN_ARGUMENT, find_placeholder
 from auditor.analysis.rollouts.past_runs import NO_RUNS, PastRuns
 from auditor.analysis.rollouts.promotions import Promotion
@@ -22,19 +22,19 @@ from auditor.analysis.rollouts.values import Defects, find_version_errors
 from auditor.model.facts.rollouts import Analysis, AnalysisTemplate, Metric
 from auditor.model.gap import Gap, gap_at
 from auditor.model.record import Fact
-from auditor.words import sentence
+from auditor.words import list_quoted, sentence
 
 
 def rollout_facts(
     items: Iterable[Item],
-    unread: str = "",
+    unread: Unread | None = None,
     provider: str = "",
     past: PastRuns = NO_RUNS,
     promotions: Sequence[Promotion] = (),
 ) -> Iterator[tuple[str, Fact] | Gap]:
     """Yield the facts of the rollouts, analyses and analysis templates of one source.
 
-    - `unread`: why a file of the source could not be read, or "".
+    - `unread`: why a file of the source could not be read, or None.
     - `provider`: the mesh provider in the values of Flagger's chart, or "".
     - `past`: the results of past analysis runs.
     - `promotions`: the commands in the containers of the source that skip the steps of a Rollout.
@@ -65,7 +65,16 @@ def _add_run_results(
     """Yield the fact of an analysis of Argo Rollouts, with the results of its runs."""
     if past.unread:
         at, reason = analysis.at, sentence(past.unread)
-        yield gap_at(at, "analysis.undecided", identity, reason, hint=past.hint, topic=past.topic)
+        yield gap_at(
+            at,
+            "analysis.undecided",
+            identity,
+            reason,
+            code="request.failed",
+            values=list_quoted(reason),
+            hint=past.hint,
+            topic=past.topic,
+        )
     remarks = None if past.unread else find_undecided(item, analysis.part, templates, past.runs)
     yield identity, msgspec.structs.replace(analysis, undecided=remarks)
 
@@ -93,4 +102,8 @@ def _unknown_metric_gaps(kind: str, identity: str, metrics: list[Metric]) -> Ite
     """Yield a gap if it is unknown whether a metric can fail."""
     unknown = next((metric for metric in metrics if metric.harmless is None), None)
     if unknown is not None:
-        yield gap_at(unknown.at, f"{kind}.metrics.harmless", identity, f"Metric `{unknown.name}`: {UNKNOWN_ARGUMENT}")
+        reason = f"Metric `{unknown.name}`: {UNKNOWN_ARGUMENT}"
+        values = (unknown.name,)
+        yield gap_at(
+            unknown.at, f"{kind}.metrics.harmless", identity, reason, code="rollout.unknown-argument", values=values
+        )

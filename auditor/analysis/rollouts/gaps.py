@@ -1,6 +1,7 @@
 """Mark fields of a rollout as unknown if a file that could not be read may change them."""
 
 from collections.abc import Iterator
+from typing import Protocol
 
 import msgspec
 
@@ -11,16 +12,25 @@ from auditor.model.gap import Gap, gap_at
 from auditor.words import sentence
 
 
+class Unread(Protocol):
+    """Why a file of a source could not be read, with the code and values of its gaps."""
+
+    @property
+    def reason(self) -> str: ...
+    @property
+    def code(self) -> str: ...
+    @property
+    def values(self) -> tuple[str, ...]: ...
+
+
 def mark_uncertain_fields(
-    item: Item, fact: Rollout, scaling: ScalingIndex, unread: str
+    item: Item, fact: Rollout, scaling: ScalingIndex, unread: Unread
 ) -> Iterator[tuple[str, Rollout] | Gap]:
-    """Yield the fact without its uncertain fields, and a gap for each of them. `unread`: why a file of the source could
-    not be read."""
+    """Yield the fact without its uncertain fields, and a gap for each of them."""
     causes = dict(_find_uncertain_fields(item, fact, scaling))
     for field, cause in causes.items():
-        yield gap_at(
-            fact.at, f"rollout.{field}", item.id, sentence(f"{cause} may be in a file that could not be read: {unread}")
-        )
+        reason = sentence(f"{cause} may be in a file that could not be read: {unread.reason}")
+        yield gap_at(fact.at, f"rollout.{field}", item.id, reason, code=unread.code, values=unread.values)
     yield item.id, msgspec.structs.replace(fact, **dict.fromkeys(causes))
 
 

@@ -117,7 +117,9 @@ def unknown_publishers_gap(
         f"List your images under `scope.production` in {file}, such as `images: {flow_style(suggested)}`. "
         f"If there are none, {'remove the comment after' if UNEDITED_IMAGES in scope.places else 'set'} `images: []`."
     )
-    return gap_at(at, kind, path, reason, hint=hint)
+    values = (split(images[0])[0],)
+    hint_type = "declaration"
+    return gap_at(at, kind, path, reason, code="scope.unknown-images", values=values, hint=hint, hint_type=hint_type)
 
 
 def derive_publishers(references: Iterable[str], owner: str, built: Iterable[str]) -> list[str]:

@@ -163,11 +163,10 @@ def collect(config: Config, context: CollectContext) -> Iterator[Yielded | Outpu
     from auditor.collectors.github.steps import unread_repository
 
     if config.days > MAX_DAYS:
-        yield Assumed(
-            what="audit period, because GitHub keeps data for one year",
-            value=f"{MAX_DAYS}d",
-            line=f"sources: {{github: {{since: {MAX_DAYS}d}}}}",
-        )
+        values = (f"{MAX_DAYS}d",)
+        what = "audit period, because GitHub keeps data for one year"
+        line = f"sources: {{github: {{since: {MAX_DAYS}d}}}}"
+        yield Assumed(code="github.limited-period", values=values, what=what, value=f"{MAX_DAYS}d", line=line)
     run = Run(config.max_wait_seconds)
     seen: set[str] = set()
     read: list[tuple[Pool, set[str]]] = []

@@ -102,7 +102,7 @@ def unreadable_archive(repository: ConfiguredRepository, error: RequestError) ->
     """Return an archive that raises the error when it is unpacked."""
 
     def unpack(_: Path) -> None:
-        raise Unreadable(error.reason, error.hint)
+        raise Unreadable(error.reason, error.hint, error.hint_type)
 
     return Archive(repository.name, "", "", "", "", repository.exactly, unpack)
 
@@ -127,7 +127,7 @@ def _unpack_repository(repository: GithubRepository, commit: str, file_hashes: d
     try:
         data = repository.api.archive(repository.name, commit)
     except RequestError as error:
-        raise Unreadable(error.reason, error.hint) from None
+        raise Unreadable(error.reason, error.hint, error.hint_type) from None
     _unpack_and_compare(data, file_hashes, folder)
 
 

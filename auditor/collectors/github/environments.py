@@ -57,7 +57,11 @@ def read(repository: GithubRepository) -> Iterator[Item]:
                 yield build_gap("environment.refs", identity, error)
         if environment.administrators_bypass is None:
             reason = "GitHub does not return whether administrators can bypass the protection rules."
-            yield build_gap("environment.administrators_bypass", identity, RequestError(reason, source=page.source))
+            yield build_gap(
+                "environment.administrators_bypass",
+                identity,
+                RequestError(reason, code="environment.unknown-bypass", source=page.source),
+            )
         yield identity, msgspec.structs.replace(environment, unrestricted=unrestricted, refs=refs)
 
 
@@ -105,7 +109,7 @@ def list_facts(repository: GithubRepository) -> list[tuple[str, Environment]]:
 def undeclared_error(name: str, source: str = "") -> RequestError:
     """Return the error for an environment that is not in the scope, although its name suggests production."""
     hint = "Add it to `scope.production.environments` or `scope.stage.environments`."
-    return RequestError(undeclared_reason(name), hint, source=source)
+    return RequestError(undeclared_reason(name), hint, code="environment.undeclared", values=(name,), source=source)
 
 
 def _list_environments(repository: GithubRepository) -> Iterator[tuple[str, Environment, ResponseDocument, int]]:
@@ -223,8 +227,7 @@ def _find_unrestricted(
             "Only protected branches can deploy, but without classic branch protection, GitHub allows all "
             "branches. No production branch is known to have it."
         )
-        raise RequestError(
-            reason,
-            'In the environment, select "Selected branches and tags", and add the production branches or release tags.',
-            source=page.source,
+        hint = (
+            'In the environment, select "Selected branches and tags", and add the production branches or release tags.'
         )
+        raise RequestError(reason, hint, code="environment.unknown-branches", source=page.source)

@@ -91,7 +91,8 @@ class GithubFiles:
                 raise Unreadable(f"GitHub returned status {answer.status}", api.permission_hint("Contents: read"))
             value = api.client.decode(answer)
         except RequestError as error:
-            raise Unreadable(f"the request failed ({error.reason.removesuffix('.')})", error.hint) from None
+            reason = f"the request failed ({error.reason.removesuffix('.')})"
+            raise Unreadable(reason, error.hint, error.hint_type) from None
         except UsageError:  # the collector `github` reports the details
             raise Unreadable("the credentials for GitHub are invalid") from None
         return context.answered(answer, value, uri=api.client.address(answer))

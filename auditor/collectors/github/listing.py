@@ -12,7 +12,6 @@ from auditor.collectors.github.credentials.pool import Pool
 from auditor.collectors.github.repositories import ConfiguredRepository, list_repositories, read_available
 from auditor.evidence.context import CollectContext
 from auditor.model.evidence import Assumed
-from auditor.model.question import with_values
 from auditor.readers.http.errors import RequestError
 
 type _Repositories = dict[str, dict[str, Any]]
@@ -92,10 +91,13 @@ def _read_earlier(pool: Pool, credentials: Credentials, assumed: list[Assumed]) 
         repositories = read_available(_open(pool, Credentials(number=credentials.number), context), pool.owner)
     assumed.append(
         Assumed(
+            code="github.unlisted-repositories",
+            subject=f"{pool.owner}/{credentials.number}",
+            values=(str(bool(repositories)),),
             what=f"repositories of {pool.owner} that only {credentials.label} can read",
             value="those of an earlier run" if repositories else "none",
             line="these credentials could not list repositories; to check them, run `auditor doctor`",
-            topic=with_values(bool(repositories)),
+            line_type="edit",
         )
     )
     return repositories

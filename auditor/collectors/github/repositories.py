@@ -12,7 +12,6 @@ from typing import Any
 from auditor.collectors.github import Without
 from auditor.collectors.github.api import Api
 from auditor.model.evidence import Assumed
-from auditor.model.question import with_values
 from auditor.readers.http.errors import RequestError
 
 _ENTRY = re.compile(r"!?[A-Za-z0-9][A-Za-z0-9_-]*/(?!\.{1,2}$)[A-Za-z0-9._*?\[\]!-]+")
@@ -70,7 +69,7 @@ def list_repositories(
     except RequestError as error:
         yield from ((glob, error) for glob in globs)
         globs, available = [], {}
-    excluded: dict[str, list[str]] = {}
+    excluded: dict[tuple[str, str], list[str]] = {}
     for glob in globs:
         matching = {name: settings for name, settings in available.items() if fnmatchcase(name.lower(), glob.lower())}
         if not matching:
@@ -87,43 +86,51 @@ def list_repositories(
                 excluded.setdefault(reason, []).append(name)
             else:
                 by_name.setdefault(name, ConfiguredRepository(name, exactly=False))
-    for reason, names in sorted(excluded.items()):
-        yield excluded_note(reason, names)
+    for (description, key), names in sorted(excluded.items()):
+        yield excluded_note(description, key, names)
     if globs and available:
         owner = owner_of(globs[0])
         yield Assumed(
+            code="github.visible-repositories",
+            subject=owner,
+            values=(str(len(available)),),
             what=f"repositories of {owner}",
             value=f"only the {len(available):,} that the token can read",
             line=f"use a token that belongs to an owner of {owner} and has access to all repositories",
-            topic=with_values(len(available)),
+            line_type="edit",
         )
     yield from sorted(by_name.values())
 
 
-def excluded_note(reason: str, names: Iterable[str]) -> Assumed:
-    """Return the note about repositories that are not audited."""
+def excluded_note(description: str, key: str, names: Iterable[str]) -> Assumed:
+    """Return the note about repositories that are not audited. `key` identifies the reason."""
     all_names = sorted(set(names))
     return Assumed(
-        what=f"excluded {reason}",
+        code="github.excluded-repositories",
+        subject=f"{owner_of(all_names[0])}/{key}",
+        values=tuple(all_names),
+        what=f"excluded {description}",
         value=json.dumps(all_names),
         line=f"sources: {{github: {{repositories: [{all_names[0]}]}}}}",
     )
 
 
-def _find_exclusion_reason(name: str, settings: dict[str, Any], exclusions: list[str], without: Without) -> str:
-    """Return why a glob does not include the repository, or ""."""
+def _find_exclusion_reason(
+    name: str, settings: dict[str, Any], exclusions: list[str], without: Without
+) -> tuple[str, str] | None:
+    """Return why a glob does not include the repository, in words and as a key. None if it includes it."""
     for setting, description in _EXCLUDED_SETTINGS.items():
         if settings.get(setting) is True:
-            return description
+            return description, setting
     if exclusion := next(
         (entry for entry in exclusions if fnmatchcase(name.lower(), entry.removeprefix(EXCLUDE).lower())), ""
     ):
-        return f"repositories that match {exclusion}"
+        return f"repositories that match {exclusion}", f"pattern/{exclusion.removeprefix(EXCLUDE)}"
     topics = {str(topic) for topic in settings.get("topics") or ()}
     if topic := next((entry for entry in without.topics if entry in topics), ""):
-        return f"repositories with the topic {topic}"
+        return f"repositories with the topic {topic}", f"topic/{topic}"
     visibility = str(settings.get("visibility") or ("private" if settings.get("private") else "public"))
-    return f"{visibility} repositories" if visibility in without.visibility else ""
+    return (f"{visibility} repositories", visibility) if visibility in without.visibility else None
 
 
 def read_available(api: Api, owner: str) -> dict[str, dict[str, Any]]:

@@ -406,11 +406,11 @@ _ACCESS = ("repository_access", "team", "environment_refs", "ref_rules", "deploy
 
 def build_gap(kind: str, path: str, error: RequestError) -> Gap:
     """Build the gap for a failed request. All requests that lack the same role or permission are one question."""
-    return Gap(
-        kind=kind,
-        path=path,
+    return error.gap(
+        kind,
+        path,
         reason=redact.remove_secrets(error.reason),
-        hint=error.hint,
+        values=tuple(map(redact.remove_secrets, error.values)),
         source=error.source,
         origin="history" if kind.startswith(_HISTORY) else "live",
         unconfigured=kind.startswith(_ACCESS) and bool(error.unrecorded),

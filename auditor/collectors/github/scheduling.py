@@ -22,7 +22,6 @@ from auditor.evidence.collected import Output, RenamedRepository, WantedSettings
 from auditor.evidence.context import CollectContext
 from auditor.model.evidence import Assumed
 from auditor.model.gap import Gap
-from auditor.model.question import with_values
 from auditor.readers.http.errors import RequestError
 
 AT_ONCE = 2
@@ -78,11 +77,12 @@ def read_repositories(
         checkpoint.clear()
         pool.run.to_resume.append(checkpoint.restore)
     if resumed := [result.since for one, result in results.items() if since[one] and result.attempt.reused]:
+        values = (min(resumed),)
+        what = f"settings of {len(resumed):,} repositories of {pool.owner}, from a run that reached the rate limit"
+        value = f"unchanged since {min(resumed)}"
+        line = "sources: {github: {resume: false}}"
         yield Assumed(
-            what=f"settings of {len(resumed):,} repositories of {pool.owner}, from a run that reached the rate limit",
-            value=f"unchanged since {min(resumed)}",
-            line="sources: {github: {resume: false}}",
-            topic=with_values(min(resumed)),
+            code="github.resumed-settings", subject=pool.owner, values=values, what=what, value=value, line=line
         )
     yield from arrange(((one, results.pop(one).content) for one in repositories), seen)
 

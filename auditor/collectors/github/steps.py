@@ -24,6 +24,7 @@ from auditor.collectors.github.rules import branches, ref_rules, suites, tags
 from auditor.evidence.collected import HostedRepository, Output, ReleaseTags, RenamedRepository
 from auditor.model.facts.hosting import Team
 from auditor.model.gap import Gap, contains_kind
+from auditor.model.question import AnswerType
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text.files import Unreadable
 
@@ -70,14 +71,14 @@ def arrange(results: Iterable[tuple[ConfiguredRepository, Content]], seen: set[s
         else:
             yield from (item for item in items if isinstance(item, ReleaseTags))
     if empty:
-        yield excluded_note("empty repositories", empty)
+        yield excluded_note("empty repositories", "empty", empty)
 
 
 def unread_repository(
     api: Api, repository: ConfiguredRepository, error: RequestError, *, files: bool
 ) -> Iterator[Item | Output]:
     """Yield gaps for everything in a repository that GitHub did not return, or in those that match a pattern."""
-    yield ReleaseTags(f"{api.host}/{repository.name}".lower(), Unreadable(error.reason, error.hint))
+    yield ReleaseTags(f"{api.host}/{repository.name}".lower(), Unreadable(error.reason, error.hint, error.hint_type))
     if files:
         yield archives.unreadable_archive(repository, error)
     yield from _build_gaps(REPOSITORY_KINDS, repository.name, error)
@@ -134,11 +135,11 @@ def _read_tags(repository: GithubRepository, items: list[Item]) -> dict[str, lis
     """Return the commits of the repository's tags. If the release tags are a gap, return its reason."""
     tag_gap = next((item for item in items if isinstance(item, Gap) and contains_kind(_TAGS, item.kind)), None)
     if tag_gap is not None:
-        return Unreadable(tag_gap.reason, tag_gap.hint)
+        return Unreadable(tag_gap.reason, tag_gap.hint, tag_gap.hint_type)
     try:
         return check_format(lambda: settings.tag_commits(repository.overview))
     except RequestError as error:
-        return Unreadable(error.reason, error.hint)
+        return Unreadable(error.reason, error.hint, error.hint_type)
 
 
 def find_repository(api: Api, configured: ConfiguredRepository, *, files: bool) -> GithubRepository:
@@ -154,7 +155,10 @@ def find_repository(api: Api, configured: ConfiguredRepository, *, files: bool) 
             else f"If the repository is private, set {TOKENS[0]}."
         )
         reason = "The repository does not exist on GitHub, or the token cannot read it."
-        raise RequestError(reason, hint, status=404, source=error.source) from None
+        hint_type: AnswerType = "source" if api.client.is_anonymous else "permission"
+        raise RequestError(
+            reason, hint, code="github.missing-repository", hint_type=hint_type, status=404, source=error.source
+        ) from None
     name = str(response.value.get("full_name") or configured.name)
     if find_error(name):
         raise ValueError("a repository's name that is none")

@@ -52,7 +52,7 @@ from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable, announce
 from auditor.readers.text.located import Diagnostic
 from auditor.readers.text.recent_results import Memo
-from auditor.words import sentence
+from auditor.words import list_quoted, sentence
 
 HINT = "Correct `sources.github_actions.path`, or remove the source."
 READABLE = "Make it readable for the user who runs the audit."
@@ -65,13 +65,30 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
     if not paths:
         for kind in KINDS:
             reason = f"There is no folder at {config.path}."
-            yield Gap(kind=kind, path=context.place_of(context.root).name, reason=reason, hint=HINT)
+            yield Gap(
+                kind=kind,
+                path=context.place_of(context.root).name,
+                reason=reason,
+                code="file.missing",
+                values=(config.path,),
+                hint=HINT,
+                hint_type="source",
+            )
     for path in paths:
         if not globs.may_exist(path):
             name = context.place_of(repository_folder(path)).name
             source = context.mention(path, status="does not exist").source
             for kind in KINDS:
-                yield Gap(kind=kind, path=name, reason=f"{context.uri(path)} does not exist.", source=source, hint=HINT)
+                yield Gap(
+                    kind=kind,
+                    path=name,
+                    reason=f"{context.uri(path)} does not exist.",
+                    code="file.missing",
+                    values=(context.uri(path),),
+                    source=source,
+                    hint=HINT,
+                    hint_type="source",
+                )
             continue
         if len(paths) == 1:
             analysis = analyze_once(config, context, partial(_analyze_only_folder, path, config, context))
@@ -147,7 +164,7 @@ def _analyze_files(
     for path, reason in files.unreadable:
         source = context.mention(path, status=reason).source
         text = sentence(f"{context.uri(path)} could not be read: {reason}")
-        yield from _file_gaps(context.fact_id(path), text, source, READABLE)
+        yield from _file_gaps(context.fact_id(path), text, "file.unreadable", source, READABLE)
     for path, reason in files.oversized.items():
         yield from _limit_gaps(path, context.mention(path, status=reason).source, reason, context)
     workflows = {file.workflow.path: file.workflow for _, file in files.parsed if file.workflow is not None}
@@ -315,13 +332,20 @@ def _pipeline_id(repository: str, file_name: str, pipeline: Pipeline) -> str:
 def _limit_gaps(path: Path, source: str, reason: str, context: CollectContext) -> Iterator[Gap]:
     """Return the gaps for a workflow that exceeds a limit."""
     text = f"{context.uri(path)} was not evaluated, because {reason}."
-    return _file_gaps(context.fact_id(path), text, source, "Divide the workflow into separately triggered workflows.")
+    hint = "Divide the workflow into separately triggered workflows."
+    return _file_gaps(context.fact_id(path), text, "pipeline.too-large", source, hint)
 
 
-def _file_gaps(identity: str, reason: str, source: str, hint: str) -> Iterator[Gap]:
+def _file_gaps(identity: str, reason: str, code: str, source: str, hint: str) -> Iterator[Gap]:
     """Yield the gaps for a workflow file whose jobs are unknown."""
     gap = Gap(
-        kind="deployment", path=identity, reason=reason, source=source, hint=hint, topic=build_file_topic(identity)
+        kind="deployment",
+        path=identity,
+        reason=reason,
+        code=code,
+        source=source,
+        hint=hint,
+        topic=build_file_topic(identity),
     )
     yield from (replace(gap, kind=kind) for kind in KINDS)
     yield replace(gap, origin="history")  # its jobs may have `deployment: false`
@@ -346,6 +370,8 @@ def _file_facts(
             "pipeline_file.refused",
             identity,
             sentence(f"It is unknown whether GitHub accepts this setting: {unclear.message}"),
+            code="pipeline.unknown-syntax",
+            values=list_quoted(unclear.message),
             hint="Check the run history of the workflow on GitHub.",
         )
     fact = facts.PipelineFile(
@@ -372,7 +398,15 @@ def _notification_gaps(identity: str, jobs: list[AnalyzedJob]) -> Iterator[Gap]:
     for code in [code for job in jobs for code in job.reader.notifications.possible][:1]:
         reason = f"`{code.command}` was not read, and may send a notification after a failure."
         hint = "Send the message with `curl` in the workflow, or check the code and add a waiver."
-        yield gap_at(code.at, "pipeline.notifications", identity, reason, hint=hint)
+        yield gap_at(
+            code.at,
+            "pipeline.notifications",
+            identity,
+            reason,
+            code="pipeline.unread-notification",
+            values=(code.command,),
+            hint=hint,
+        )
 
 
 def _pipeline_fact(pipeline: Pipeline, jobs: list[AnalyzedJob], workflow: Workflow, repository: str) -> facts.Pipeline:

@@ -6,6 +6,7 @@ from functools import partial
 from pathlib import Path
 
 from msgspec import UNSET
+from msgspec.structs import replace
 
 from auditor.analysis.production.decision import decide
 from auditor.analysis.production.signs import JobSigns
@@ -34,7 +35,7 @@ from auditor.model.record import Remark, RemarkCause
 from auditor.readers.text import globs
 from auditor.readers.text.document import Document
 from auditor.readers.text.located import Diagnostic, sort_and_limit
-from auditor.words import sentence
+from auditor.words import list_quoted, sentence
 
 REJECT_FOLDER = frozenset({"name-twice", "over-limit"})
 """Problems of a file because of which gocdnext rejects all files in the folder."""
@@ -50,13 +51,30 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
     if not paths:
         for kind in FILE_KINDS:
             reason = f"There is no file or folder at {config.path}."
-            yield Gap(kind=kind, path=context.place_of(context.root).name, reason=reason, hint=hint)
+            yield Gap(
+                kind=kind,
+                path=context.place_of(context.root).name,
+                reason=reason,
+                code="file.missing",
+                values=(config.path,),
+                hint=hint,
+                hint_type="source",
+            )
     for path in paths:
         if not globs.may_exist(path):
             name = context.place_of(files.repository_folder(path)).name
             source = context.mention(path, status="does not exist").source
             for kind in FILE_KINDS:
-                yield Gap(kind=kind, path=name, reason=f"{context.uri(path)} does not exist.", source=source, hint=hint)
+                yield Gap(
+                    kind=kind,
+                    path=name,
+                    reason=f"{context.uri(path)} does not exist.",
+                    code="file.missing",
+                    values=(context.uri(path),),
+                    source=source,
+                    hint=hint,
+                    hint_type="source",
+                )
             continue
         yield from _collect_folder(files.read_pipeline_files(path, config.version, context), config.version, context)
 
@@ -127,6 +145,7 @@ def _ignored_file_facts(
                 kind=kind,
                 path=context.fact_id(path),
                 reason=sentence(f"{context.uri(path)} could not be read: {reason}"),
+                code="file.unreadable",
                 source=source,
                 hint="Make it readable for the user who runs the audit.",
             )
@@ -164,7 +183,9 @@ def _file_facts(
             reason = (
                 "Another file in the folder could not be read. It may define this pipeline or one that it refers to."
             )
-            yield Gap(kind=kind, path=identity, reason=reason, source=document.source)
+            yield Gap(
+                kind=kind, path=identity, reason=reason, code="pipeline.incomplete-folder", source=document.source
+            )
     yield (
         identity,
         facts.PipelineFile(
@@ -184,9 +205,18 @@ def _rejected_folder_gaps(problem: str, identity: str, pipeline: str, document: 
     """Yield the gaps of a file without problems in a folder that gocdnext rejects."""
     reason = f"gocdnext loads no pipeline of this folder: {problem}."
     hint = "Correct the folder first (pipelines.honoured_keys)."
-    yield Gap(kind="pipeline_file.refused", path=identity, reason=reason, hint=hint, source=document.source)
+    gap = Gap(
+        kind="pipeline_file.refused",
+        path=identity,
+        reason=reason,
+        code="pipeline.rejected-folder",
+        values=list_quoted(problem),
+        hint=hint,
+        source=document.source,
+    )
+    yield gap
     if pipeline:
-        yield Gap(kind="pipeline", path=pipeline, reason=reason, hint=hint, source=document.source, unapplied=True)
+        yield replace(gap, kind="pipeline", path=pipeline, unapplied=True)
 
 
 def _unclear_file_gaps(file: PipelineFile, identity: str, pipeline: str, document: Document) -> Iterator[Gap]:
@@ -197,10 +227,11 @@ def _unclear_file_gaps(file: PipelineFile, identity: str, pipeline: str, documen
     )
     reason = sentence(f"It is unknown whether gocdnext supports this: {'; '.join(messages)}")
     hint = f"Correct the file, unless a version of gocdnext after {file.version} has added this syntax."
-    topic = Topic(id=build_id(identity, "unknown-syntax"), known="; ".join(messages))
-    yield gap_at(at, "pipeline_file.refused", identity, reason, hint=hint, topic=topic)
+    topic = Topic(id=build_id(identity, "unknown-syntax"), known="\n".join(list_quoted(reason)))
+    gap = gap_at(at, "pipeline_file.refused", identity, reason, code="pipeline.unknown-syntax", hint=hint, topic=topic)
+    yield gap
     if pipeline:
-        yield gap_at(at, "pipeline", pipeline, reason, hint=hint, unapplied=True, topic=topic)
+        yield replace(gap, kind="pipeline", path=pipeline, unapplied=True)
 
 
 def _oversized_folder_facts(
@@ -223,7 +254,16 @@ def _rejected_file_gaps(refused: list[Remark], identity: str, pipeline: str) -> 
     reason = f"gocdnext rejects {identity}, so an earlier version may still be active."
     topic = build_file_topic(identity)
     for kind in ("pipeline",) if pipeline else (kind for kind in FILE_KINDS if kind != "pipeline_file"):
-        yield gap_at(at, kind, pipeline or identity, reason, hint=hint, unapplied=bool(pipeline), topic=topic)
+        yield gap_at(
+            at,
+            kind,
+            pipeline or identity,
+            reason,
+            code="pipeline.rejected-file",
+            hint=hint,
+            unapplied=bool(pipeline),
+            topic=topic,
+        )
 
 
 def _pipeline_facts(pipeline_context: PipelineContext, jobs: dict[str, JobSigns]) -> Iterator[tuple[str, Fact] | Gap]:
@@ -232,7 +272,14 @@ def _pipeline_facts(pipeline_context: PipelineContext, jobs: dict[str, JobSigns]
     if pipeline.notifications is None:
         reason = "The file contains no `notifications`, so those of the project on the gocdnext server apply."
         hint = "Add `notifications` to the file: a list, or `[]` for none."
-        yield gap_at(locate(pipeline.at), "pipeline.notifications", identity, reason, hint=hint)
+        yield gap_at(
+            locate(pipeline.at),
+            "pipeline.notifications",
+            identity,
+            reason,
+            code="pipeline.server-notifications",
+            hint=hint,
+        )
     # Manual starts are always possible, and materials start the pipeline independently of `when`.
     doubtful = [
         start
@@ -242,7 +289,9 @@ def _pipeline_facts(pipeline_context: PipelineContext, jobs: dict[str, JobSigns]
     if doubtful:
         reason = "The URL of this repository is unknown, so it is unclear which events start the pipeline."
         hint = "Add the remote `origin` to the checkout."
-        yield gap_at(locate(pipeline.at), "pipeline.starts.cause", identity, reason, hint=hint)
+        yield gap_at(
+            locate(pipeline.at), "pipeline.starts.cause", identity, reason, code="repository.unknown-url", hint=hint
+        )
     yield (
         identity,
         facts.Pipeline(

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from msgspec import UNSET
+from msgspec.structs import replace
 
 from auditor.analysis.questions.identities import build_source_id
 from auditor.collectors.gocdnext import Version
@@ -20,24 +21,24 @@ def gate_facts(job: Job, approval: Approval, context: PipelineContext) -> Iterat
     identity, version, locate = context.job_id(job.name), context.version, context.locate
     if approval.required is None:
         at, reason = locate(approval.required_at or approval.at), "`approval.required` is not an integer."
-        yield gap_at(at, "gate.required", identity, reason, hint="Set `required` to an integer.")
+        yield gap_at(
+            at, "gate.required", identity, reason, code="gate.invalid-required", hint="Set `required` to an integer."
+        )
     excluded, exclusion = _author_exclusion(approval, version)
     if excluded is None:
         at = locate(approval.author_excluded_at or approval.at)
-        reason = (
-            f"gocdnext {version} files cannot exclude authors from approving."
-            if version != "documented"
-            else "`exclude_pr_author` is neither true nor false."
-        )
-        hint = (
-            "Set `sources.gocdnext.url` to read the approver groups. `auditor check` does not read the server, so give it an evidence file with `--evidence`."
-            if version != "documented"
-            else "Set `exclude_pr_author` to true."
-        )
-        topic = (
-            Topic(id=build_source_id("gocdnext"), known=identity, is_hidden=True) if version != "documented" else UNSET
-        )
-        yield gap_at(at, "gate.author_excluded", identity, reason, hint=hint, topic=topic)
+        reason, hint = "`exclude_pr_author` is neither true nor false.", "Set `exclude_pr_author` to true."
+        gap = gap_at(at, "gate.author_excluded", identity, reason, code="gate.invalid-exclusion", hint=hint)
+        if version != "documented":
+            gap = replace(
+                gap,
+                reason=f"gocdnext {version} files cannot exclude authors from approving.",
+                code="gate.unread-groups",
+                hint="Set `sources.gocdnext.url` to read the approver groups. `auditor check` does not read the server, so give it an evidence file with `--evidence`.",
+                hint_type="source",
+                topic=Topic(id=build_source_id("gocdnext"), known=identity, is_hidden=True),
+            )
+        yield gap
     overrides = {join_id(identity, override.label): override for override in approval.overrides}
     yield (
         identity,
@@ -66,13 +67,21 @@ def _override_facts(
     for override_id, override in overrides.items():
         if override.required is None:
             reason = "The required approvals for this label are not an integer."
-            yield gap_at(locate(override.at), "quorum_override.quorum", override_id, reason)
+            yield gap_at(
+                locate(override.at), "quorum_override.quorum", override_id, reason, code="gate.invalid-override"
+            )
         if approval.required is None:
             reason = "`approval.required` of the gate is not an integer."
-            yield gap_at(locate(approval.at), "quorum_override.base", override_id, reason)
+            yield gap_at(locate(approval.at), "quorum_override.base", override_id, reason, code="gate.invalid-required")
         if applies is None:
             reason = "The URL of this repository is unknown, so it is unclear which events start the pipeline."
-            yield gap_at(locate(context.pipeline.at), "quorum_override.applies", override_id, reason)
+            yield gap_at(
+                locate(context.pipeline.at),
+                "quorum_override.applies",
+                override_id,
+                reason,
+                code="repository.unknown-url",
+            )
         yield (
             override_id,
             QuorumOverride(

@@ -46,7 +46,18 @@ def ask_for_missing_values(folders: Iterable[Path], context: CollectContext) -> 
                 "Correct this path in auditor.yaml.",
             )
             for repository in sorted({context.place_of(folder).name for folder in folders}):
-                yield from (Gap(kind=kind, path=repository, reason=reason, hint=hint) for kind in KINDS)
+                yield from (
+                    Gap(
+                        kind=kind,
+                        path=repository,
+                        reason=reason,
+                        code="file.missing",
+                        values=(pattern,),
+                        hint=hint,
+                        hint_type="declaration",
+                    )
+                    for kind in KINDS
+                )
 
 
 def clear_exposure(facts: Iterable[tuple[str, Fact] | Gap]) -> Iterator[tuple[str, Fact] | Gap]:
@@ -57,7 +68,8 @@ def clear_exposure(facts: Iterable[tuple[str, Fact] | Gap]) -> Iterator[tuple[st
             continue
         identity, rollout = item
         reason = "The chart is deployed with values that are not read here and that may change the number of replicas."
-        yield gap_at(rollout.at, "rollout.exposure", identity, reason, hint="Use values files from this repository.")
+        hint = "Use values files from this repository."
+        yield gap_at(rollout.at, "rollout.exposure", identity, reason, code="helm.unread-replicas", hint=hint)
         yield identity, replace(rollout, exposure=None)
 
 
@@ -82,14 +94,35 @@ def ask_for_other_deliveries(item: PlannedChart, loaded: LoadedChart, context: C
             "Add its values file to `scope.production.values`. If it passes more, add the same `values` and `set` to this "
             "chart in `sources.helm.charts`."
         )
-        yield from (gap_at(step.at, kind, place.name, reason, hint=hint) for kind in KINDS)
+        yield from (
+            gap_at(
+                step.at,
+                kind,
+                place.name,
+                reason,
+                code="helm.unread-deliveries",
+                values=(step.job, context.uri(item.folder)),
+                hint=hint,
+                hint_type="source",
+            )
+            for kind in KINDS
+        )
 
 
 def ask_for_variables(containers: Iterable[ChartContainer], identity: str) -> Iterator[Gap]:
     """Yield one gap if images end with a variable, which may contain their digest."""
     for item in [each for each in containers if _LAST_VARIABLE.search(each.image)][:1]:
         reason = f"The image `{item.image}` of {item.object} ends with a variable whose value was not read."
-        yield gap_at(item.at, "chart.containers", f"{identity}/templates", reason, hint=HINT_VARIABLE)
+        yield gap_at(
+            item.at,
+            "chart.containers",
+            f"{identity}/templates",
+            reason,
+            code="helm.image-variable",
+            values=(item.image, item.object),
+            hint=HINT_VARIABLE,
+            hint_type="source",
+        )
 
 
 def list_unreadable_gaps(error: Unreadable, folder: Path, identity: str, context: CollectContext) -> Iterator[Gap]:
@@ -97,7 +130,15 @@ def list_unreadable_gaps(error: Unreadable, folder: Path, identity: str, context
     reason = sentence(f"Chart {context.uri(folder)} could not be read: {error.reason}")
     hint = "" if folder.exists() else HINT_PATH
     for kind in KINDS:
-        yield Gap(kind=kind, path=identity, reason=reason, hint=hint, source=source)
+        yield Gap(
+            kind=kind,
+            path=identity,
+            reason=reason,
+            code="file.unreadable",
+            hint=hint,
+            hint_type="source",
+            source=source,
+        )
 
 
 def list_rendering_gaps(
@@ -126,7 +167,10 @@ def list_rendering_gaps(
             kind=kind,
             path=paths.get(kind, identity),
             reason=sentence(error.reason),
+            code=error.code,
+            values=error.values,
             hint=error.hint,
+            hint_type=error.hint_type,
             source=source,
             line=error.line,
             topic=error.topic or msgspec.UNSET,

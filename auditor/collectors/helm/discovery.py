@@ -75,7 +75,6 @@ from auditor.collectors.helm.deployments.unused_charts import HelmfileListing, f
 from auditor.collectors.helm.value_entries import ONE_OF, POST_RENDERED, UNREAD_VALUES
 from auditor.discovery.base import MANIFEST_SUFFIXES, Discovery, File, Tree
 from auditor.model.evidence import Assumed
-from auditor.model.question import with_values
 from auditor.readers.folders import is_below, parents_of
 from auditor.readers.text.files import TERRAFORM, git_root
 from auditor.readers.text.flow_style import flow_style
@@ -674,9 +673,13 @@ class Charts(Discovery):
         files = sorted({self.tree.relative_path(delivery.declared_in) for delivery in deliveries})
         has_settings = any("set" in entry for entry in entries)
         return Assumed(
+            code="helm.deploying-files",
+            subject=self.tree.relative_path(chart),
+            values=tuple(files),
             what=f"files that deploy {self.tree.relative_path(chart)}",
             value=json.dumps(files),
             line="`auditor init` adds it" if has_settings else line,
+            line_type="edit" if has_settings else "declaration",
         )
 
     def _describe_unreached(self, chart: Path, line: str) -> Assumed:
@@ -684,22 +687,25 @@ class Charts(Discovery):
         parent_chart = self._unreached[chart]
         parent_name = self.tree.relative_path(parent_chart) if parent_chart else ""
         return Assumed(
+            code="helm.deployment",
+            subject=self.tree.relative_path(chart),
+            values=("unreached", parent_name),
             what=f"deployment of {self.tree.relative_path(chart)} to production",
             value=f"only as a part of {parent_name}" if parent_name else _UNREACHED,
             line=line,
-            topic=with_values("unreached", parent_name),
         )
 
     def _describe_deployment_by_pipelines(self, chart: Path, line: str) -> Assumed:
         """Return the assumption that a chart is in production only if a pipeline deploys it."""
         value = "only by pipelines"
-        topic = with_values("pipelines")
+        values: tuple[str, ...] = ("pipelines",)
         if unread := self.unreadable_files(chart):
             first_file = self.tree.relative_path(unread[0])
             value += f"; {first_file}, which may deploy it, could not be read"
-            topic = with_values("pipelines", first_file)
-        what = f"deployment of {self.tree.relative_path(chart)} to production"
-        return Assumed(what=what, value=value, line=line, topic=topic)
+            values += (first_file,)
+        name = self.tree.relative_path(chart)
+        what = f"deployment of {name} to production"
+        return Assumed(code="helm.deployment", subject=name, values=values, what=what, value=value, line=line)
 
     def _describe_guessed_values(self, chart: Path, entry: _Entry, line: str) -> Iterator[Assumed]:
         """Yield the assumptions about the values files and the settings of a chart without deliveries."""
@@ -708,15 +714,20 @@ class Charts(Discovery):
         if isinstance(values, list) and not self._choose_values(chart).is_declared:
             has_several_candidates = values[0].startswith(ONE_OF)
             yield Assumed(
+                code="helm.values",
+                subject=chart_name,
+                values=tuple(values),
                 what=f"values of {chart_name}",
                 value=f"unknown: {values[0]}" if has_several_candidates else json.dumps(values),
                 line=line,
-                topic=with_values(*values),
             )
         settings = entry.get("set")
         if isinstance(settings, dict):
             for name, value in settings.items():
-                yield Assumed(what=f"{name} of {chart_name}", value=value, line=line)
+                what = f"{name} of {chart_name}"
+                yield Assumed(
+                    code="helm.set", subject=f"{chart_name}/{name}", values=(value,), what=what, value=value, line=line
+                )
 
 
 def _is_helmfile_template(file: File) -> bool:

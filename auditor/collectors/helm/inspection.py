@@ -153,14 +153,14 @@ def _parse_containers(chart: ChartFiles, template_name: str, text: str) -> list[
         nodes = parse_output(text)
         containers = list(find_containers(nodes))
     except TextError as error:
+        reason = f"{template_name} does not render to valid YAML in line {error.line}: {error.message}"
         raise ChartError(
-            f"{template_name} does not render to valid YAML in line {error.line}: {error.message}",
-            file=charts.template_file(chart, template_name),
+            reason, code="helm.invalid-output", values=(template_name,), file=charts.template_file(chart, template_name)
         ) from None
     if any(node.entries is None and not node.is_null for node in nodes):  # neither a mapping nor empty
-        raise ChartError(
-            f"{template_name} does not render to a Kubernetes object", file=charts.template_file(chart, template_name)
-        )
+        reason = f"{template_name} does not render to a Kubernetes object"
+        values = (template_name,)
+        raise ChartError(reason, code="helm.no-object", values=values, file=charts.template_file(chart, template_name))
     return containers
 
 
@@ -204,7 +204,10 @@ def _require_complete_images(containers: list[ChartContainer]) -> None:
         if not container.image or container.image.startswith((":", "@", "/")):
             problem = f"{container.object} has the incomplete image `{container.image}`"
             reason = f"{problem}, because the chart is deployed with other values"
-            raise ChartError(reason, HINT_VALUES, lacks_values=True)
+            values = (container.object, container.image)
+            raise ChartError(
+                reason, HINT_VALUES, code="helm.incomplete-image", values=values, hint_type="source", lacks_values=True
+            )
 
 
 def _record_rendering(

@@ -13,6 +13,7 @@ from auditor.evidence.context import ChartOutput, CollectContext
 from auditor.model import At
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.yaml import TextError
+from auditor.words import list_quoted
 
 _HINT = "Make this change in the chart or its values, or with `images` or a strategic merge patch."
 
@@ -30,9 +31,10 @@ def post_render(
             for number, (path, text) in enumerate(rendering.manifests)
         )
     except Unreadable as error:
-        raise ChartError(error.reason, _HINT) from None
+        raise ChartError(error.reason, _HINT, code="helm.unknown-patch", values=list_quoted(error.reason)) from None
     except TextError as error:
-        raise ChartError(f"the chart does not render to valid YAML: {error.message}") from None
+        reason = f"the chart does not render to valid YAML: {error.message}"
+        raise ChartError(reason, code="helm.invalid-output") from None
     images = {
         image.text: At(source=image.source, line=image.line, column=image.column, pointer=image.pointer)
         for documents in changed.values()
@@ -41,5 +43,6 @@ def post_render(
         if (image := node.get("image")) is not None and image.source
     }
     if variable := next((image for image in images if "${" in image and "@" not in image), ""):
-        raise ChartError(f"a variable sets the image `{variable}` after the chart is rendered", "Set its `digest`.")
+        reason = f"a variable sets the image `{variable}` after the chart is rendered"
+        raise ChartError(reason, "Set its `digest`.", code="helm.patched-image", values=(variable,))
     return replace(rendering, manifests=manifests), images

@@ -6,7 +6,7 @@ import re
 from collections.abc import Sequence
 from pathlib import Path
 
-from msgspec import Struct
+from msgspec import UNSET, Struct, UnsetType
 from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.names import nodes
@@ -34,10 +34,10 @@ from auditor.collectors.helm.value_entries import (
 from auditor.evidence.context import CollectContext
 from auditor.model.ids import join_id
 from auditor.model.installation import UNKNOWN, InlineValues, Layer
-from auditor.model.question import Answer, Topic
+from auditor.model.question import Answer, AnswerType, Topic
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.yaml import TextError, decode, decode_utf8, parse
-from auditor.words import inflect, join_quoted
+from auditor.words import inflect, join_quoted, list_quoted
 
 _DIGEST = re.compile(r"[0-9a-f]{64}$|\$\{DIGEST\}$")
 _TAG_WITH_DIGEST = f"1.0.0@sha256:{PLACEHOLDER_DIGEST}"
@@ -81,6 +81,8 @@ class PreparedChart(Struct, frozen=True):
             "Correct its `repository` or `version` in Chart.yaml, or the chart in that folder."
             if reason
             else "Run `helm dependency build` in the folder of the chart before the audit, or commit the contents of charts/.",
+            code="helm.missing-dependency",
+            values=tuple(names),
             file="Chart.yaml",
         )
 
@@ -93,6 +95,9 @@ class ChartError(Exception):
         reason: str,
         hint: str = "",
         *,
+        code: str = "helm.rendering-failed",
+        values: tuple[str, ...] = (),
+        hint_type: AnswerType | UnsetType = UNSET,
         file: str = "",
         line: int = 0,
         lacks_values: bool = False,
@@ -101,6 +106,7 @@ class ChartError(Exception):
         """`lacks_values`: the error shows that the chart is deployed with other values than the known ones.
         `topic`: its question, if a line of auditor.yaml is the best answer."""
         super().__init__(reason)
+        self.code, self.values, self.hint_type = code, values, hint_type
         self.lacks_values, self.topic = lacks_values, topic
         self.reason, self.hint, self.file, self.line = reason, hint, file, line
 
@@ -115,7 +121,7 @@ def resolve_path(root: Path, folder: Path, path: str) -> Path:
 def prepare(spec: ChartSpec, chart: ChartFiles, context: CollectContext) -> PreparedChart:
     """Read the values, and check all requirements for rendering. Raises ChartError."""
     if chart.is_library:
-        raise ChartError("a library chart renders no objects")
+        raise ChartError("a library chart renders no objects", code="helm.library")
     if spec.rendered:  # the recording is not part of its own inputs
         chart.files.pop(
             Path(os.path.relpath(resolve_path(context.root, chart.folder, spec.rendered), chart.folder)).as_posix(),
@@ -126,10 +132,8 @@ def prepare(spec: ChartSpec, chart: ChartFiles, context: CollectContext) -> Prep
         chart.files.pop("values.yaml", None)
     for key, value in spec.set.items():
         if not key or _has_separating_comma(value) or "\n" in key + value:
-            raise ChartError(
-                f"the value of `{key}` in `set` contains a line break, or a comma outside of {{}}",
-                "Write the comma as `\\,`.",
-            )
+            reason = f"the value of `{key}` in `set` contains a line break, or a comma outside of {{}}"
+            raise ChartError(reason, "Write the comma as `\\,`.", code="helm.invalid-set", values=(key,))
     missing, errors = add_dependencies(chart, context.place_of(chart.folder).codeowners_root)
     return replace(_build_requests(spec, chart, tuple(texts)), missing_dependencies=missing, dependency_errors=errors)
 
@@ -144,9 +148,10 @@ def add_dependencies(chart: ChartFiles, root: Path) -> tuple[list[str], dict[str
         if missing:
             dependencies.add_placeholders(chart, missing)
     except (Unreadable, TextError) as error:
-        raise ChartError(str(error)) from None
+        raise ChartError(str(error), code="helm.unreadable-dependency", values=list_quoted(str(error))) from None
     if schema_error:
-        raise ChartError(schema_error, "Use only definitions from the same file.")
+        hint = "Use only definitions from the same file."
+        raise ChartError(schema_error, hint, code="helm.external-schema", values=list_quoted(schema_error))
     return missing, errors
 
 
@@ -159,9 +164,13 @@ def _read_file(path: str, chart: ChartFiles, context: CollectContext) -> str:
     if path.startswith(ONE_OF):
         raise _ask_for_values_file(path.removeprefix(ONE_OF).split(", "), chart, context)
     if path.endswith(POST_RENDERED):
+        name = path.removeprefix(UNREAD_VALUES).removesuffix(POST_RENDERED)
         raise ChartError(
-            f"{path.removeprefix(UNREAD_VALUES).removesuffix(POST_RENDERED)} changes the chart after it is rendered",
+            f"{name} changes the chart after it is rendered",
             "If this changes no image and no rollout, set `values` and `changed_by: []` in `sources.helm.charts`.",
+            code="helm.post-rendered",
+            values=(name,),
+            hint_type="source",
         )
     resolved = resolve_path(context.root, chart.folder, path)
     try:
@@ -169,13 +178,19 @@ def _read_file(path: str, chart: ChartFiles, context: CollectContext) -> str:
         return decode(context.document(resolved, within=within, limit=MAX_VALUES_SIZE).data)
     except (Unreadable, TextError) as error:
         unread = path.removeprefix(UNREAD_VALUES)
+        name = unread.partition(", ")[0]
         reason = f"the values of {unread}, are unknown" if unread != path else f"{path} could not be read: {error}"
         if path.endswith(INVALID):
             raise ChartError(
-                f"the inline values of {unread.removesuffix(INVALID)} are invalid", _HINT_INVALID
+                f"the inline values of {unread.removesuffix(INVALID)} are invalid",
+                _HINT_INVALID,
+                code="helm.invalid-values",
+                values=(name,),
             ) from None
         hint = _HINT_PATCH if path.endswith(PATCHED) else _HINT_EXTERNAL
-        raise ChartError(reason, hint if is_unread(path) else "") from None
+        raise ChartError(
+            reason, hint if is_unread(path) else "", code="helm.unread-values", values=(name,), hint_type="source"
+        ) from None
 
 
 def _ask_for_values_file(names: list[str], chart: ChartFiles, context: CollectContext) -> ChartError:
@@ -194,6 +209,9 @@ def _ask_for_values_file(names: list[str], chart: ChartFiles, context: CollectCo
     return ChartError(
         f"it is unknown which values production uses: {' or '.join(dict.fromkeys(names))}",
         f"Name the files of production in auditor.yaml, as in `{line}`.",
+        code="helm.ambiguous-values",
+        values=tuple(names),
+        hint_type="declaration",
         topic=topic if is_shared else None,
     )
 
@@ -211,7 +229,11 @@ def _build_requests(spec: ChartSpec, chart: ChartFiles, texts: tuple[str, ...]) 
                 sources[path] = decode_utf8(data)
             except TextError as error:
                 raise ChartError(
-                    f"{path}: {error.message}", file=path.partition("!")[0], line=0 if "!" in path else error.line
+                    f"{path}: {error.message}",
+                    code="file.unreadable",
+                    values=(path,),
+                    file=path.partition("!")[0],
+                    line=0 if "!" in path else error.line,
                 ) from None
     sources |= {f"--values {number}": text for number, text in enumerate(texts)}
     known_versions = frozenset(spec.api_versions)

@@ -19,6 +19,7 @@ from auditor.collectors.helm.third_party import runs_only_third_party_images
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.yaml import TextError, decode, parse
+from auditor.words import list_quoted
 
 _CANNOT_LOAD = re.compile(r"cannot load ([\w./-]{1,300})")
 _MISSING_TEMPLATE = "no template "
@@ -104,7 +105,8 @@ def _read_recording(spec: ChartSpec, prepared: PreparedChart, context: CollectCo
     try:
         return decode(context.document(path, within=allowed_root(context, path, prepared.chart)).data)
     except (Unreadable, TextError) as error:
-        raise ChartError(f"the recorded rendering {spec.rendered} could not be read: {error}") from None
+        reason = f"the recorded rendering {spec.rendered} could not be read: {error}"
+        raise ChartError(reason, code="file.unreadable", values=(spec.rendered,)) from None
 
 
 def _replay_if_requested(text: str, request: Request, context: CollectContext) -> RenderResult | None:
@@ -119,11 +121,12 @@ def _replay_if_requested(text: str, request: Request, context: CollectContext) -
 def _replay(text: str, request: Request, error: RenderError) -> RenderResult:
     hint = HINT_EXECUTABLE if request.api_versions else HINT_INSTALL
     if not text:
-        raise ChartError(error.reason, hint)
+        raise ChartError(error.reason, hint, code="helm.unavailable")
     try:
         return recordings.read(text, request)
     except Unreadable as recording_error:
-        raise ChartError(f"{error.reason}, and {recording_error.reason}", hint) from None
+        reason = f"{error.reason}, and {recording_error.reason}"
+        raise ChartError(reason, hint, code="helm.unusable-recording") from None
 
 
 def _explain_error(error: RenderError, prepared: PreparedChart) -> ChartError:
@@ -134,7 +137,8 @@ def _explain_error(error: RenderError, prepared: PreparedChart) -> ChartError:
         try:
             parse(chart.files.get(name, b""))
         except TextError as yaml_error:
-            return ChartError(f"{name} is not valid YAML: {yaml_error.message}", file=name, line=yaml_error.line)
+            reason = f"{name} is not valid YAML: {yaml_error.message}"
+            return ChartError(reason, code="helm.invalid-yaml", values=(name,), file=name, line=yaml_error.line)
     if prepared.missing_dependencies and (
         _MISSING_TEMPLATE in error.reason
         or dependencies.may_affect_chart(prepared.requests[0][0], None, prepared.missing_dependencies)
@@ -147,7 +151,10 @@ def _explain_error(error: RenderError, prepared: PreparedChart) -> ChartError:
         except Unreadable:
             file = ""
     line = error.line if file and not file.endswith(".tgz") else 0
-    return ChartError(error.reason, HINT_VALUES, file=file, line=line, lacks_values=True)
+    values = list_quoted(error.reason)
+    return ChartError(
+        error.reason, HINT_VALUES, values=values, hint_type="source", file=file, line=line, lacks_values=True
+    )
 
 
 def find_missing_output(prepared: PreparedChart, request: Request, rendering: RenderResult) -> list[str]:
@@ -179,5 +186,10 @@ def check_doubts(prepared: PreparedChart, request: Request, rendering: RenderRes
         )
         file = doubt.template.partition("!")[0]
         raise ChartError(
-            f"{doubt.template}: {doubt.reason}", hint, file=file, line=0 if "!" in doubt.template else doubt.line
+            f"{doubt.template}: {doubt.reason}",
+            hint,
+            code="helm.uncertain-template",
+            values=(doubt.template, *list_quoted(doubt.reason)),
+            file=file,
+            line=0 if "!" in doubt.template else doubt.line,
         )

@@ -166,6 +166,5 @@ def _explain(keys: list[str], spec: ChartSpec, context: CollectContext) -> Chart
         id=join_id(context.fact_id(context.root / spec.path), f"values/{','.join(keys)}"),
         answers=(Answer(type="declaration", text=hint),),
     )
-    return ChartError(
-        f"the deployment sets {names} when it runs, and this can change an image or a rollout", hint, topic=topic
-    )
+    reason = f"the deployment sets {names} when it runs, and this can change an image or a rollout"
+    return ChartError(reason, hint, code="helm.untraced-values", values=tuple(keys), topic=topic)

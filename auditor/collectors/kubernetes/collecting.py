@@ -36,7 +36,7 @@ from auditor.model.configuration import Scope
 from auditor.model.evidence import Assumed
 from auditor.model.facts.kubernetes import ImageUpdate, InstalledController, Workload
 from auditor.model.gap import Gap
-from auditor.model.question import READ_CLUSTER, Topic, with_values
+from auditor.model.question import READ_CLUSTER, Topic
 from auditor.model.record import ORGANIZATION
 from auditor.readers.text.flow_style import flow_style
 from auditor.words import shorten_list
@@ -65,7 +65,9 @@ def collect(config: Config, context: CollectContext) -> Iterator[Yielded | Assum
                 kind=kind,
                 path=config.cluster,
                 reason="No manifests are configured.",
+                code="kubernetes.no-manifests",
                 hint="Add them to `sources.kubernetes.manifests`.",
+                hint_type="source",
             )
         return
     manifests, (without_charts, deliveries), context = read_files(config, context)
@@ -165,14 +167,7 @@ def policy_facts(
                 sent = _without_unsent_policies(manifests)
                 own = partial(ownership.may_own_prefix, workloads=facts)
                 yield from refusal_facts(config.cluster, context, sent, cluster.views, engines.kyverno, identities, own)
-        hidden = next(
-            (
-                manifest_gap.reason
-                for manifest_gap in manifests.unread
-                if manifest_gap.workloads and not manifest_gap.spares_rollouts
-            ),
-            "",
-        )
+        hidden = next((each for each in manifests.unread if each.workloads and not each.spares_rollouts), None)
         items = list(_rollout_items(manifests, identities))
         if any(item.kind in rollouts.OBJECTS for item in items):
             from auditor.analysis.rollouts.evaluation import rollout_facts
@@ -237,7 +232,15 @@ def _signer_facts(context: CollectContext) -> Iterator[Yielded]:
             '`issuer: "https://token.actions.githubusercontent.com"` and the workflow that signs: '
             '`identity: "https://github.com/OWNER/REPO/.github/workflows/FILE@refs/heads/BRANCH"`.'
         )
-        yield Gap(kind="signer", path=ORGANIZATION, reason=reason, hint=hint, origin="any")
+        yield Gap(
+            kind="signer",
+            path=ORGANIZATION,
+            reason=reason,
+            code="signer.missing",
+            hint=hint,
+            hint_type="declaration",
+            origin="any",
+        )
 
 
 def is_production(cluster: str, scope: Scope) -> bool:
@@ -252,15 +255,26 @@ def _assume_sources(manifests: Manifests) -> Iterator[Assumed]:
     for name in sorted(manifests.plugins):
         line = "If the plugin changes images or policies, add its output to `sources.kubernetes.manifests`"
         yield Assumed(
+            code="argocd.plugin",
+            subject=name,
             what=f"Argo CD plugin `{name}`",
             value="changes no images or policies",
             line=line,
+            line_type="edit",
             topic=Topic(id="", answers=(READ_CLUSTER,)),
         )
     for remote, paths in sorted(manifests.external_folders.items()):
         value = f"is another repository, so its Applications do not apply the local {shorten_list(sorted(paths))}"
         line = "If it is the same repository, use the same address for `repoURL` and the Git remote"
-        yield Assumed(what=f"Argo CD source `{remote}`", value=value, line=line, topic=with_values(*sorted(paths)))
+        yield Assumed(
+            code="argocd.other-repository",
+            subject=remote,
+            values=tuple(sorted(paths)),
+            what=f"Argo CD source `{remote}`",
+            value=value,
+            line=line,
+            line_type="edit",
+        )
 
 
 def _assume_other_folders(cluster: str, manifests: Manifests, context: CollectContext) -> Iterator[Assumed]:
@@ -269,11 +283,21 @@ def _assume_other_folders(cluster: str, manifests: Manifests, context: CollectCo
     folders = sorted(folder for folder, files in manifests.ignored_folders.items() if files & uris)
     if folders:
         line = _propose_folders(folders, context)
-        yield Assumed(what=f"folders outside of production in cluster {cluster}", value=", ".join(folders), line=line)
+        yield Assumed(
+            code="kubernetes.other-folders",
+            subject=cluster,
+            values=tuple(folders),
+            what=f"folders outside of production in cluster {cluster}",
+            value=", ".join(folders),
+            line=line,
+        )
     if excluded := sorted(uris & manifests.excluded_files.keys()):
         line = _propose_folders(sorted({manifests.excluded_files[uri] for uri in excluded}), context)
         what = f"workloads that Argo CD omits and nothing else applies to cluster {cluster}"
-        yield Assumed(what=what, value=", ".join(excluded), line=line)
+        value = ", ".join(excluded)
+        yield Assumed(
+            code="argocd.omitted-workloads", subject=cluster, values=tuple(excluded), what=what, value=value, line=line
+        )
 
 
 def _propose_folders(folders: list[str], context: CollectContext) -> str:

@@ -5,7 +5,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from auditor.analysis.kubernetes.objects import Manifests
+from auditor.analysis.kubernetes.objects import Manifests, doubt_gap
 from auditor.analysis.scope.first_party import publisher
 from auditor.collectors import Yielded
 from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption
@@ -28,9 +28,9 @@ from auditor.collectors.kubernetes.workloads import image_patterns
 from auditor.evidence.context import CollectContext
 from auditor.model.facts.attestations import AttestationCoverage, Escape
 from auditor.model.facts.kubernetes import AdmissionCoverage, Exemption, NearMiss
-from auditor.model.gap import Gap, gap_at
+from auditor.model.gap import Gap
 from auditor.readers.text.images import DEFAULT_REGISTRY
-from auditor.words import join_quoted, sentence
+from auditor.words import join_quoted, list_quoted
 
 NO_IMAGES = "No production images are configured, and the manifests contain none."
 type _Images = Mapping[str, Collection[str]]
@@ -97,7 +97,7 @@ class CoverageFacts:
             for form, value in escapes.items():
                 if value is None:
                     reason = doubt_sentence(covered.doubts)
-                    yield Gap(kind=f"admission_coverage.{form}_escapes", path=identity, reason=reason)
+                    yield doubt_gap(f"admission_coverage.{form}_escapes", identity, reason)
             fact = AdmissionCoverage(
                 at=at,
                 cluster=self.cluster,
@@ -138,7 +138,14 @@ class CoverageFacts:
         if names:
             reason = (self.hidden if any(map(self.own.get, names)) else "") or NO_IMAGES
             path = f"{self.cluster}/{names[0]}" if len(names) == 1 else self.cluster
-            yield Gap(kind=kind, path=path, reason=reason, hint="Set `scope.production.images`.")
+            yield Gap(
+                kind=kind,
+                path=path,
+                reason=reason,
+                code="scope.no-images" if reason == NO_IMAGES else "kubernetes.doubt",
+                values=list_quoted(reason),
+                hint="Set `scope.production.images`.",
+            )
 
     def _verified_patterns(self, demands: Sequence[Demand], idle: Sequence[NamespaceView]) -> _Images:
         """Return namespace -> patterns, for the namespaces without first-party images that meet the requirements for
@@ -210,7 +217,7 @@ class CoverageFacts:
                 doubtful = next((covered for covered in coverage.values() if covered.escapes[form] is None), None)
                 if doubtful is not None:
                     reason = doubt_sentence(doubtful.doubts)
-                    yield Gap(kind=f"attestation_coverage.escapes.{form}", path=identity, reason=reason)
+                    yield doubt_gap(f"attestation_coverage.escapes.{form}", identity, reason)
             fact = AttestationCoverage(
                 at=at,
                 cluster=self.cluster,
@@ -245,6 +252,7 @@ class CoverageFacts:
     def exemption_facts(self) -> Iterator[Yielded]:
         """Return one fact for each exemption."""
         for exemption in self.exemptions:
+            at = exemption.at
             past, how, doubt = self._past(exemption)
             selects = self._list_selected(exemption) if past else []
             if exemption.claim and selects:
@@ -258,13 +266,13 @@ class CoverageFacts:
                     "the exemption may not be active, and it would not exempt any production image",
                 )
             if past is None:
-                yield gap_at(exemption.at, "exemption.lets_past", exemption.id, sentence(doubt))
+                yield doubt_gap("exemption.lets_past", exemption.id, doubt, source=at.source, line=at.line)
             if in_force is None:
                 reason = (
                     dormant
                     or "the flags of the controller, which decide whether the exemption is active, could not be read"
                 )
-                yield gap_at(exemption.at, "exemption.in_force", exemption.id, sentence(reason))
+                yield doubt_gap("exemption.in_force", exemption.id, reason, source=at.source, line=at.line)
             fact = Exemption(
                 at=exemption.at,
                 what=exemption.what,

@@ -66,7 +66,6 @@ from auditor.collectors.kubernetes.used_namespaces import namespaces_in_file, ru
 from auditor.discovery.base import MANIFEST_SUFFIXES, MAX_FILE, Discovery, File, Tree
 from auditor.discovery.manifest_names import is_named_like_manifest
 from auditor.model.evidence import Assumed
-from auditor.model.question import with_values
 from auditor.readers.folders import is_below, parents_of
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
@@ -618,7 +617,8 @@ class Manifests(Discovery):
         if self.found and self._has_no_policies():
             line = "sources: {kubernetes: {admission: true}}"
             value = "in another repository, unless the cluster gets nothing but these manifests, which contain none"
-            yield Assumed(what="admission policies of the cluster", value=value, line=line, topic=with_values())
+            what = "admission policies of the cluster"
+            yield Assumed(code="admission.other-repository", what=what, value=value, line=line)
 
     def incomplete(self) -> bool:
         return bool(self._unreadable)

@@ -2,6 +2,7 @@
 controllers."""
 
 from collections.abc import Iterator
+from functools import partial
 
 from msgspec.structs import replace
 
@@ -12,6 +13,7 @@ from auditor.analysis.vocabulary.controllers import CONNAISSEUR, ENGINES, KYVERN
 from auditor.collectors.kubernetes import POLICY_KINDS, updaters
 from auditor.collectors.kubernetes.engines import find_installer
 from auditor.collectors.kubernetes.installed_engines import Engines
+from auditor.collectors.kubernetes.kyverno.installation import Kyverno
 from auditor.collectors.kubernetes.resources import NOT_IN_FORCE
 from auditor.collectors.kubernetes.workloads import may_control_deployments
 from auditor.evidence.context import CollectContext
@@ -20,6 +22,7 @@ from auditor.readers.text import files
 from auditor.readers.text.yaml import TextError, decode
 from auditor.words import sentence
 
+_UNREAD_SETTINGS = "admission.unread-settings"
 _RENDER = "Add the rendered manifests of the controller and its ConfigMap to `sources.kubernetes.manifests`."
 
 
@@ -44,18 +47,27 @@ def cluster_gaps(cluster: str, manifests: Manifests, engines: Engines, context: 
         ):  # the values of Connaisseur's chart contain its policies
             if installer is not None:
                 reason = f"{installer.kind} `{installer.name}` installs {ENGINES[name]} with settings that are not read here."
-                yield installer.gap(kind, cluster, reason, hint=_RENDER)
+                values = (installer.kind, installer.name, name)
+                yield installer.gap(
+                    kind, cluster, reason, code=_UNREAD_SETTINGS, values=values, hint=_RENDER, hint_type="source"
+                )
     if kyverno.version_text is None:
-        reason = (
-            "The tag of the Kyverno image contains no version, or several files install different versions."
-            if kyverno.seen
-            else "No Deployment in the cluster was recognized as the Kyverno controller."
-            if manifests.live is not None
-            else "The Kyverno controller may be in a file that could not be read."
-        )
-        if kyverno.installer is not None:
-            reason = f"{kyverno.installer.kind} `{kyverno.installer.name}` installs Kyverno with settings that are not read here."
-        yield gap_at(kyverno.at, "cluster.version", cluster, reason)
+        yield _explain_version(cluster, kyverno, is_live=manifests.live is not None)
+
+
+def _explain_version(cluster: str, kyverno: Kyverno, *, is_live: bool) -> Gap:
+    """Return the gap for an unknown version of Kyverno."""
+    gap = partial(gap_at, kyverno.at, "cluster.version", cluster)
+    if (installer := kyverno.installer) is not None:
+        reason = f"{installer.kind} `{installer.name}` installs Kyverno with settings that are not read here."
+        return gap(reason, code=_UNREAD_SETTINGS, values=(installer.kind, installer.name, KYVERNO))
+    if kyverno.seen:
+        reason = "The tag of the Kyverno image contains no version, or several files install different versions."
+        return gap(reason, code="kyverno.unknown-version")
+    if is_live:
+        reason = "No Deployment in the cluster was recognized as the Kyverno controller."
+        return gap(reason, code="admission.unknown-controller", values=(KYVERNO,))
+    return gap("The Kyverno controller may be in a file that could not be read.", code="kyverno.unread-controller")
 
 
 def unread_file_gaps(cluster: str, manifests: Manifests, context: CollectContext) -> Iterator[Gap]:

@@ -78,7 +78,7 @@ class ProductionPolicies:
                 exemptions.extend(doubted(webhook_exemptions(obj, identity, self.kyverno), obj.unlisted))
             elif engine := unsupported_controller(obj.group, obj.kind, obj.node):
                 reason = f"{engine} is not supported, so its policies are not evaluated."
-                yield obj.gap("admission_policy", identity, reason)
+                yield obj.gap("admission_policy", identity, reason, code="admission.unsupported", values=(engine,))
         if self.kyverno.settings is not None:
             exemptions.extend(configured_exemptions(self.identities[id(self.kyverno.settings)], self.kyverno))
         exemptions.extend(default_exemptions(self.cluster, self.kyverno, default_location(self.context), self.views))

@@ -7,7 +7,7 @@ from functools import partial
 from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
-from auditor.analysis.kubernetes.objects import Manifests
+from auditor.analysis.kubernetes.objects import Manifests, doubt_gap
 from auditor.collectors.kubernetes import gatekeeper
 from auditor.collectors.kubernetes.admission import applied
 from auditor.collectors.kubernetes.admission.deployments import Deployments
@@ -92,10 +92,10 @@ def refusal_facts(
         unsure = [operation for operation, result in results.items() if result.possible and not result.sure]
         if unsure:
             doubts = [doubt for operation in unsure for doubt in results[operation].doubts]
-            yield Gap(kind="workload_refusal.escapes", path=identity, reason=doubt_sentence(doubts))
+            yield doubt_gap("workload_refusal.escapes", identity, doubt_sentence(doubts))
         misses = list(dict.fromkeys((m.message, m.at) for result in results.values() for m in result.misses))
         if (changed or (hidden and not misses)) and not any(result.possible for result in results.values()):
-            yield Gap(kind="workload_refusal.escapes", path=identity, reason=changed or hidden)
+            yield doubt_gap("workload_refusal.escapes", identity, changed or hidden)
             unsure = list(OPERATIONS)
         fact = WorkloadRefusal(
             at=at,

@@ -142,10 +142,10 @@ class _ImageReader:
         answers, configured = self._context.answers, self._config.hosts.get(image.registry)
         is_online = not (answers.replay or answers.offline)
         if (allowed := self._context.registries) is not None and not matches_any(allowed, image.registry):
-            raise RequestError(
-                f"The target branch does not name the registry {image.registry}, so the check does not read it.",
-                "Merge the change to auditor.yaml first.",
-            )
+            reason = f"The target branch does not name the registry {image.registry}, so the check does not read it."
+            hint = "Merge the change to auditor.yaml first."
+            values = (image.registry,)
+            raise RequestError(reason, hint, code="registry.unlisted", values=values, hint_type="declaration")
         host = Host(configured.url, configured.tokens, configured.insecure) if configured is not None else Host()
         url = find_url(image.registry, host)
         with self._lock:
@@ -170,7 +170,13 @@ class _ImageReader:
             if "*" in image.tag:
                 tag = tags.latest_release(repository.list_tags(), image.tag)
                 if not tag:
-                    missing = RequestError(f"{image.name} has no version tag that matches `{image.tag}`.", HINT)
+                    missing = RequestError(
+                        f"{image.name} has no version tag that matches `{image.tag}`.",
+                        HINT,
+                        code="registry.no-matching-tag",
+                        values=(image.name, image.tag),
+                        hint_type="source",
+                    )
                     result = self._build_gaps(wanted, image, missing)
                     return msgspec.structs.replace(result, is_failed_guess=not wanted.is_stated)
                 image = msgspec.structs.replace(image, tag=tag)
@@ -183,7 +189,13 @@ class _ImageReader:
             )
             if attachments is None:
                 hint = f"Check the name of the image and the permissions of the account. {image.registry} returns status 404 for both."
-                raise RequestError(f"{image.registry} has no image {image}.", hint, status=404)
+                raise RequestError(
+                    f"{image.registry} has no image {image}.",
+                    hint,
+                    code="registry.missing-image",
+                    values=(str(image),),
+                    status=404,
+                )
             return self._build_facts(wanted, image, attachments, repository)
         except RequestError as failure:
             return self._build_gaps(wanted, image, failure)
@@ -191,12 +203,14 @@ class _ImageReader:
             log.debug("image %s", image, exc_info=True)
             reason = f"Internal error while reading the response from {image.registry} ({type(error).__name__})."
             hint = "Run the command again with `-vv` and report the output."
-            return self._build_gaps(wanted, image, RequestError(reason, hint), cause="internal_error")
+            return self._build_gaps(
+                wanted, image, RequestError(reason, hint, code="internal.error"), cause="internal_error"
+            )
 
     def _build_gaps(self, wanted: WantedImage, image: images.Image, error: RequestError, **fields: Any) -> ImageResult:
         identity = f"{ROOT}/{image}" if not image.digest else f"{ROOT}/{image.name}@{image.digest}"
         fact = self._build_image(wanted, image, image.digest or None, None if image.tag else "")
-        gap = Gap(kind="", path=identity, reason=error.reason, hint=error.hint, origin="live", **fields)
+        gap = error.gap("", identity, **fields)
         kinds = [*_ATTACHMENT_KINDS, *["image.tagged"] * bool(image.tag), *["image.digest"] * (not image.digest)]
         return ImageResult(identity, fact, [msgspec.structs.replace(gap, kind=kind) for kind in kinds])
 
@@ -213,9 +227,7 @@ class _ImageReader:
                 tagged = current.digest if current is not None else ""
             except RequestError as error:
                 tagged = None
-                items.append(
-                    Gap(kind="image.tagged", path=identity, reason=error.reason, hint=error.hint, origin="live")
-                )
+                items.append(error.gap("image.tagged", identity))
         fact = self._build_image(wanted, image, digest, tagged)
         platforms = [
             ImagePlatform(platform=platform.name, digest=platform.digest) for platform in attachments.platforms

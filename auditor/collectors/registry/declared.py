@@ -75,7 +75,17 @@ def select_images(references: Iterable[NamedImage], registries: Iterable[str]) -
             reason = f"{reference.by}: {reason}" if reference.by and name else reason
             gaps.setdefault(
                 path,
-                gap_at(reference.at, "image", path, sentence(reason), hint=hint, origin="live"),
+                gap_at(
+                    reference.at,
+                    "image",
+                    path,
+                    sentence(reason),
+                    code="registry.unknown-image",
+                    values=(reference.reference,),
+                    hint=hint,
+                    hint_type="source",
+                    origin="live",
+                ),
             )
             continue
         if not image.tag and not image.digest:

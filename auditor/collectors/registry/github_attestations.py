@@ -52,9 +52,9 @@ class GithubAttestations:
                     items += self._verify(identity, image, digest, bundle, items)
         if not is_read:
             return image, items
-        reasons = {f"The attestations at GitHub could not be read. {error.reason}": error.hint for error in errors}
-        for reason, hint in list(reasons.items())[:MAX_REASONS]:
-            items.append(Gap(kind="image_attestation", path=identity, reason=reason, hint=hint, origin="live"))
+        reasons = {f"The attestations at GitHub could not be read. {error.reason}": error for error in errors}
+        for reason, error in list(reasons.items())[:MAX_REASONS]:
+            items.append(error.gap("image_attestation", identity, reason=reason))
         only = [predicate for predicate in _list_attested(image, items) if predicate not in in_registry]
         return replace(image, github_read=not errors, only_at_github=only), items
 

@@ -31,7 +31,7 @@ from auditor.discovery import unsupported_ci
 from auditor.discovery.platforms import PLATFORMS
 from auditor.evidence.collected import Search, gaps_of_searches
 from auditor.evidence.context import CollectContext, RepositoryRoot
-from auditor.model import At, Fact, Gap, earlier_messages
+from auditor.model import At, Fact, Gap
 from auditor.model.evidence import Assumed
 from auditor.model.facts.repository import Ownership, Repository, RiskPath, RuleFile
 from auditor.model.question import Topic
@@ -39,7 +39,7 @@ from auditor.readers.folders import walk_names
 from auditor.readers.git.missing import EMPTY_SUBMODULE, submodules
 from auditor.readers.text import memo
 from auditor.readers.text.files import Unreadable
-from auditor.words import sentence
+from auditor.words import list_quoted, sentence
 
 _HINT_READABLE = "Make it readable for the user who runs the audit."
 _NOT_DEPLOYED = re.compile(
@@ -108,7 +108,18 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
 def _collect_part(part: Part, context: CollectContext) -> Iterator[tuple[str, Fact] | Gap | Assumed | Search]:
     for name, path in part.absent:
         hint = "Correct `sources.repository.path`, or remove the source."
-        yield from (Gap(kind=kind, path=name, reason=f"There is no folder at {path}.", hint=hint) for kind in KINDS)
+        yield from (
+            Gap(
+                kind=kind,
+                path=name,
+                reason=f"There is no folder at {path}.",
+                code="file.missing",
+                values=(path,),
+                hint=hint,
+                hint_type="source",
+            )
+            for kind in KINDS
+        )
     repository = part.repository
     if repository is None:
         return
@@ -171,7 +182,10 @@ def _missing_migration_gaps(declaration: Declaration, repository: RepositoryRoot
             kind=kind,
             path=posixpath.normpath(f"{repository.name}/{declaration.path}"),
             reason=f"There is no {tool}migration at {declaration.path}.",
+            code="migration.missing",
+            values=(declaration.path,),
             hint="Correct `sources.repository.migrations`, or remove the entry.",
+            hint_type="source",
         )
         for kind in MADE
     ]
@@ -253,7 +267,14 @@ def _repository_facts(
         for value, kind in ((remote, "repository.remote"), (branch, "repository.default_branch")):
             if value is None:
                 hint = repository.git_hint or _HINT_READABLE
-                yield Gap(kind=kind, path=repository.name, reason=sentence(repository.git_error), hint=hint)
+                yield Gap(
+                    kind=kind,
+                    path=repository.name,
+                    reason=sentence(repository.git_error),
+                    code="git.unreadable",
+                    hint=hint,
+                    hint_type="declaration" if repository.git_hint else UNSET,
+                )
     deployed_by = get_entry(context.scope, repository.name).deployed_by
     others = list(_unsupported_pipeline_gaps(repository, files, context, deployed_by))
     other_scans: bool | UnsetType = UNSET
@@ -296,23 +317,32 @@ def _unsupported_pipeline_gaps(
         for product, names in unsupported_ci.find(root, "", unreadable, context.products, paths=own_paths).items():
             system, files = product.removesuffix(" Pipelines"), ", ".join(names)
             reason, source = f"{system} pipelines are not supported: {files}.", context.mention(root / names[0]).source
-            earlier = earlier_messages.UNSUPPORTED_PIPELINES.format(system, files)
-            topic = Topic(id=build_product_id(product), known=files, earlier=earlier, is_hidden=True)
-            gap = Gap(kind=kind, path=repository.name, reason=reason, source=source, unsupported=True, topic=topic)
+            topic = Topic(id=build_product_id(product), known=files, is_hidden=True)
+            gap = Gap(
+                kind=kind,
+                path=repository.name,
+                reason=reason,
+                code="pipeline.unsupported",
+                source=source,
+                unsupported=True,
+                topic=topic,
+            )
             is_declared = product in PLATFORMS and names_system(deployed_by, product)
             if product == "GitHub Actions":
                 reason = f"No source reads these workflows of GitHub Actions: {', '.join(names)}."
-                yield structs.replace(
-                    gap, reason=reason, hint=_HINT_SOURCE.format(context.uri(root / ".github/workflows"))
-                )
+                hint = _HINT_SOURCE.format(context.uri(root / ".github/workflows"))
+                yield structs.replace(gap, reason=reason, code="pipeline.no-source", hint=hint, hint_type="source")
+            elif is_declared:
+                yield structs.replace(gap, hint=_HINT_DECLARED, unconfigured=True)
             else:
-                hint = _HINT_DECLARED if is_declared else _HINT_REVIEW
-                yield structs.replace(gap, hint=hint, unconfigured=is_declared)
+                yield structs.replace(gap, hint=_HINT_REVIEW, hint_type="declaration")
         for folder, reason in unreadable.items():
             yield Gap(
                 kind=kind,
                 path=repository.name,
                 reason=sentence(f"{folder or 'the repository'} could not be read: {reason}"),
+                code="file.unreadable",
+                values=(folder,),
                 hint=_HINT_READABLE,
             )
 
@@ -347,7 +377,14 @@ def _code_owners_facts(tree: _RepositoryFiles, owned: RepositoryOwners) -> Itera
             fields = {"content": None, "pipelines": None}
             for name in fields:
                 reason = sentence(error.reason)
-                yield Gap(kind=f"code_owners.{name}", path=item[0], reason=reason, source=owned.location.source)
+                yield Gap(
+                    kind=f"code_owners.{name}",
+                    path=item[0],
+                    reason=reason,
+                    code="code-owners.unknown",
+                    values=list_quoted(reason),
+                    source=owned.location.source,
+                )
         yield item[0], structs.replace(item[1], **fields)
 
 
@@ -366,7 +403,14 @@ def _risk_path_facts(
     name = tree.repository.name
     for folder, reason in tree.unreadable.items():
         path = f"{name}/{folder}" if folder else name
-        yield Gap(kind="risk_path", path=path, reason=f"{path} could not be read: {reason}.", hint=_HINT_READABLE)
+        yield Gap(
+            kind="risk_path",
+            path=path,
+            reason=f"{path} could not be read: {reason}.",
+            code="file.unreadable",
+            values=(path,),
+            hint=_HINT_READABLE,
+        )
     try:
         path_hits = _find_hits_once(context.risk_paths, tree.files)
         link_hits = (
@@ -374,7 +418,13 @@ def _risk_path_facts(
         )
         by_content = find_by_content(context.risk_paths, tree.files, path_hits, tree.repository.root)
     except PatternError as error:
-        yield Gap(kind="risk_path", path=name, reason=f"A risk path is invalid: {error.reason}.")
+        yield Gap(
+            kind="risk_path",
+            path=name,
+            reason=f"A risk path is invalid: {error.reason}.",
+            code="risk-path.invalid",
+            values=list_quoted(error.reason),
+        )
         return
     for hit in (hit for hit in link_hits if hit.path in tree.folder_links):
         link, target = hit.path, tree.folder_links[hit.path]
@@ -387,6 +437,7 @@ def _risk_path_facts(
                 kind="risk_path",
                 path=f"{name}/{link}/",
                 reason="This is a symbolic link to a folder, whose owners are unknown.",
+                code="risk-path.link",
                 source=at.source,
             )
     for path, reason in by_content.unreadable.items():
@@ -395,6 +446,7 @@ def _risk_path_facts(
             kind="risk_path",
             path=f"{name}/{path}",
             reason=f"{path} could not be read: {reason}.",
+            code="file.unreadable",
             hint=_HINT_READABLE,
             source=source,
         )
@@ -411,7 +463,12 @@ def _risk_path_facts(
             ownerships = _find_ownerships(tree, owned, hit)
         except Unreadable as error:
             yield Gap(
-                kind="risk_path.ownerships", path=identity, reason=sentence(error.reason), source=owned.location.source
+                kind="risk_path.ownerships",
+                path=identity,
+                reason=sentence(error.reason),
+                code="code-owners.unknown",
+                values=list_quoted(error.reason),
+                source=owned.location.source,
             )
         yield identity, RiskPath(at=at, patterns=hit.patterns, ownerships=ownerships)
 
@@ -462,6 +519,8 @@ def _rule_file_facts(
                     kind=f"rule_file.{field_}",
                     path=identity,
                     reason=sentence(error.reason),
+                    code="code-owners.unknown",
+                    values=list_quoted(error.reason),
                     source=owned.location.source,
                 )
         pipeline_owners = values["judged"]

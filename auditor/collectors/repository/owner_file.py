@@ -17,6 +17,7 @@ from auditor.model.record import Remark
 from auditor.readers.folders import walk
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
+from auditor.words import list_quoted
 
 _HINT_FORK = "Use a team of the repository's owner. For a fork, audit a clone of the original repository."
 
@@ -60,6 +61,7 @@ def read_file(
                 kind="code_owners.idle",
                 path=f"{repository.name}/{path}",
                 reason=reason,
+                code="code-owners.uncompared-files",
                 source=document.source,
                 hint=HINT_READABLE,
             )
@@ -69,7 +71,17 @@ def read_file(
     if is_unknown := foreign and may_be_fork:
         reason = f"{foreign[0].message}. It is a valid code owner only in the original repository of a fork."
         identity = f"{repository.name}/{path}"
-        owned.facts.append(gap_at(foreign[0].at, "code_owners.foreign_teams", identity, reason, hint=_HINT_FORK))
+        owned.facts.append(
+            gap_at(
+                foreign[0].at,
+                "code_owners.foreign_teams",
+                identity,
+                reason,
+                code="code-owners.foreign-team",
+                values=list_quoted(foreign[0].message),
+                hint=_HINT_FORK,
+            )
+        )
     return CodeOwners(
         at=document.at(),
         standing=standing,

@@ -15,7 +15,15 @@ def read_owners(repository: RepositoryRoot, context: CollectContext) -> Reposito
     if locations.is_unsupported_host(host):
         reason = f"the rules for code owners of {host} are not supported"
         hint = "To exclude these controls, add `controls: {ignore: [duties.code_owners_*]}` to auditor.yaml."
-        gap = Gap(kind="code_owners", path=repository.name, reason=sentence(reason), hint=hint)
+        gap = Gap(
+            kind="code_owners",
+            path=repository.name,
+            reason=sentence(reason),
+            code="code-owners.unsupported-host",
+            values=(host,),
+            hint=hint,
+            hint_type="declaration",
+        )
         return RepositoryOwners(context.mention(repository.root), error=reason, facts=[gap])
     try:
         candidates = locations.classify_candidates(locations.list_candidates(root))
@@ -24,6 +32,7 @@ def read_owners(repository: RepositoryRoot, context: CollectContext) -> Reposito
             kind="code_owners",
             path=repository.name,
             reason=f"The folders that can contain CODEOWNERS could not be read: {error.reason}.",
+            code="code-owners.unreadable-folders",
             hint=HINT_READABLE,
         )
         return RepositoryOwners(
@@ -37,7 +46,16 @@ def read_owners(repository: RepositoryRoot, context: CollectContext) -> Reposito
         except Unreadable as error:
             source = context.mention(root / path, status=error.reason).source
             reason = f"{identity} could not be read: {error.reason}."
-            owned.facts.append(Gap(kind="code_owners", path=identity, reason=reason, source=source, hint=HINT_READABLE))
+            owned.facts.append(
+                Gap(
+                    kind="code_owners",
+                    path=identity,
+                    reason=reason,
+                    code="file.unreadable",
+                    source=source,
+                    hint=HINT_READABLE,
+                )
+            )
             if standing == "in force":
                 owned.error = f"{path} could not be read: {error.reason}"
     return owned

@@ -23,7 +23,15 @@ def find_automerge(
     except Unreadable as error:
         reason = sentence(f"The configuration of Renovate could not be read: {error.reason}")
         source = context.mention(path, error.reason).source
-        gaps.append(Gap(kind="repository.renovate_merges", path=repository.name, reason=reason, source=source))
+        gaps.append(
+            Gap(
+                kind="repository.renovate_merges",
+                path=repository.name,
+                reason=reason,
+                code="file.unreadable",
+                source=source,
+            )
+        )
         return None
     lines = enumerate(document.data.decode(errors="replace").split("\n"), 1)
     found = (number for number, line in lines if _AUTOMERGE.search(line) and not line.lstrip().startswith("//"))

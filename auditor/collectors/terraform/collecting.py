@@ -29,7 +29,7 @@ from auditor.model.gap import gap_at
 from auditor.model.ids import join_id
 from auditor.model.record import Remark
 from auditor.readers.text.hcl.trusts import names_federated_identity, suggests_federation
-from auditor.words import sentence
+from auditor.words import list_quoted, sentence
 
 _NO_CONDITION = "There is no condition, so any token from the issuer can assume the role."
 _CLOUDS = {"google_": gcp, "aws_": aws, "azure": azure}
@@ -49,7 +49,13 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
             else "Make it readable for the user who runs the audit."
         )
         yield Gap(
-            kind=KINDS[0], path=context.fact_id(path), reason=f"{context.uri(path)} {reason}.", source=source, hint=hint
+            kind=KINDS[0],
+            path=context.fact_id(path),
+            reason=f"{context.uri(path)} {reason}.",
+            code="file.missing" if reason == modules.MISSING else "file.unreadable",
+            source=source,
+            hint=hint,
+            hint_type="source" if reason == modules.MISSING else "edit",
         )
     folders: dict[Path, Folder] = {}
     incomplete: dict[Path, str] = {}
@@ -63,6 +69,7 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
                 kind=KINDS[0],
                 path=context.fact_id(file),
                 reason=f"{context.uri(file)} could not be read: {reason}.",
+                code="file.unreadable",
                 source=source,
                 line=line,
             )
@@ -115,7 +122,10 @@ def _find_unread_modules(folder: Folder, folders: dict[Path, Folder], context: C
                 KINDS[0],
                 join_id(context.fact_id(call.path), f"module.{call.name}"),
                 f"The files of module {name[:120]} are not read.",
+                code="terraform.unread-module",
+                values=(name[:120],),
                 hint=hint,
+                hint_type="source" if name.startswith(".") else "edit",
             )
 
 
@@ -223,7 +233,11 @@ def _build_gap(name: str, value: Unknown, at: At) -> Gap:
     subject = "issuer" if name in {"issuer", "product"} else "condition"
     location = value.at or at
     hint = "Write the value directly, as a local value, or in a `.tfvars` file of the repository."
-    return gap_at(location, f"{KINDS[0]}.{name}", "", sentence(f"The {subject} is unknown: {value.reason}"), hint=hint)
+    reason = sentence(f"The {subject} is unknown: {value.reason}")
+    values = list_quoted(value.reason)
+    return gap_at(
+        location, f"{KINDS[0]}.{name}", "", reason, code=f"terraform.unknown-{subject}", values=values, hint=hint
+    )
 
 
 def _describe_alternatives(requirements: Iterable[tuple[str, At]]) -> list[Remark]:

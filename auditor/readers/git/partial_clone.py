@@ -6,6 +6,8 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import PurePosixPath
 
+from msgspec import UNSET
+
 from auditor.errors import AuditorError
 from auditor.readers.git.commits import Commits
 from auditor.readers.git.placeholders import Reading, record_readings
@@ -60,9 +62,10 @@ def _describe(commits: Commits, revisions: Sequence[str], readings: list[Reading
         return Unreadable(reason, "Run `git fetch --refetch origin`, or clone the repository again.")
     command = " && ".join(_download_command(commit, names) for commit, names in paths.items())
     hint = f"To download the files that the check reads, run `{command}`."
-    if any(reading.search == "sources" for reading in readings):
+    if is_search := any(reading.search == "sources" for reading in readings):
         hint += " Any YAML or JSON file can be a manifest. To need fewer files, list `sources` in auditor.yaml."
-    return Unreadable(f"this partial clone lacks `{first}`{and_more(len(others), ' ')}", hint)
+    reason = f"this partial clone lacks `{first}`{and_more(len(others), ' ')}"
+    return Unreadable(reason, hint, "source" if is_search else UNSET)
 
 
 def _download_command(commit: str, paths: list[str]) -> str:

@@ -23,8 +23,10 @@ from typing import TYPE_CHECKING, Any, Protocol
 from urllib.parse import urljoin, urlsplit
 
 import msgspec
+from msgspec import UNSET, UnsetType
 
 from auditor.errors import UsageError
+from auditor.model.question import AnswerType
 from auditor.readers.http import rate_limits
 from auditor.readers.http.address import path_on_server
 from auditor.readers.http.authentication import Credentials
@@ -291,6 +293,7 @@ class Client:
             error = RequestError(
                 f"The response to {_path_of(answer.request)} is not JSON.",
                 f"Check that `{self.server.option}` is the API URL of {self.server.name}.",
+                hint_type=self._option_type,
                 status=answer.status,
                 is_temporary=answer.status == 200,  # such as the maintenance page of a proxy
             )
@@ -382,11 +385,15 @@ class Client:
             # The port is named only for an outage. Other reasons are frozen, because confirmations cover them.
             named = address.netloc.rpartition("@")[2] if error.is_retryable else address.hostname
             host = self.server.name if self.server.has_secret_url else named
-            raise RequestError(
-                f"{host} did not respond{self._describe_path(' to ', request.key)}: {error}.",
-                f"Check `{self.server.option}` and the network connection." if error.is_retryable else "",
-                is_unreachable=error.is_retryable,
-            ) from None
+            reason = f"{host} did not respond{self._describe_path(' to ', request.key)}: {error}."
+            hint = f"Check `{self.server.option}` and the network connection." if error.is_retryable else ""
+            hint_type = self._option_type if error.is_retryable else UNSET
+            raise RequestError(reason, hint, hint_type=hint_type, is_unreachable=error.is_retryable) from None
+
+    @property
+    def _option_type(self) -> AnswerType | UnsetType:
+        """The type of a hint that names the option of the server."""
+        return "source" if self.server.option.startswith("sources.") else UNSET
 
     def _explain_certificate(self, error: CertificateError) -> RequestError:
         """Return the same error for all requests to a host. If it is this server, no further connection is opened."""

@@ -1,5 +1,14 @@
 """Errors of HTTP requests."""
 
+from typing import Any
+
+from msgspec import UNSET, UnsetType
+from msgspec.structs import replace
+
+from auditor.model.gap import Gap
+from auditor.model.question import AnswerType
+from auditor.words import list_quoted
+
 RETRY_HINT = "Run the command again later."
 
 
@@ -26,6 +35,7 @@ class RequestError(Exception):
 
     - `reason`: a sentence for a gap. It contains text of the server only if secrets were redacted.
     - `hint`: what the user can do.
+    - `code`, `values`, `hint_type`: those of a gap. Only an error that is not a failed request has its own code.
     - `status`, `message`: those of the server, or 0 and "".
     - `source`: the ID of the source that shows the error, or "".
     - `too_large`: the response was too large. A request for fewer entries may succeed.
@@ -43,6 +53,9 @@ class RequestError(Exception):
         reason: str,
         hint: str = "",
         *,
+        code: str = "",
+        values: tuple[str, ...] = (),
+        hint_type: AnswerType | UnsetType = UNSET,
         status: int = 0,
         message: str = "",
         source: str = "",
@@ -56,7 +69,8 @@ class RequestError(Exception):
         host: str = "",
     ) -> None:
         super().__init__(reason)
-        self.reason, self.hint = reason, hint
+        self.reason, self.hint, self.hint_type = reason, hint, hint_type
+        self.code, self.values = (code, values) if code else ("request.failed", list_quoted(reason))
         self.status, self.message, self.source, self.too_large = status, message, source, too_large
         self.is_unreachable, self.is_stopped = is_unreachable, is_stopped
         self.is_temporary, self.unrecorded, self.permission = is_temporary, unrecorded, permission
@@ -66,3 +80,8 @@ class RequestError(Exception):
     def is_transient(self) -> bool:
         """Return whether the same request can succeed later, without a change of permissions or settings."""
         return self.is_unreachable or self.is_stopped or self.is_temporary or self.status >= 500
+
+    def gap(self, kind: str, path: str, **fields: Any) -> Gap:
+        """Return the gap that the error causes in a live system. `fields` replace its fields."""
+        gap = Gap(kind=kind, path=path, reason=self.reason, code=self.code, values=self.values, origin="live")
+        return replace(gap, **{"hint": self.hint, "hint_type": self.hint_type, **fields})

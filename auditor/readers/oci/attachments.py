@@ -249,7 +249,7 @@ def _find_attachments(repository: _LimitedRepository, digest: str) -> Iterator[A
 def _build_errors(error: RequestError, media_type: str = "") -> Iterator[ReadError]:
     """Yield an error for each kind of facts that can be missing."""
     for kind in _KINDS_BY_TYPE.get(media_type, _KINDS):
-        yield ReadError(kind, error.reason, error.hint)
+        yield ReadError(kind, error.reason, error.hint, error.hint_type)
 
 
 def _read_fallback_index(repository: _LimitedRepository, digest: str, tag: str) -> Iterator[Any]:

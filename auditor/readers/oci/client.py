@@ -11,6 +11,9 @@ from contextlib import contextmanager
 from itertools import chain
 from typing import Any
 
+from msgspec import UNSET, UnsetType
+
+from auditor.model.question import AnswerType
 from auditor.readers.http import address
 from auditor.readers.http.authentication import ANONYMOUS, Authentication
 from auditor.readers.http.client import Client, Server, Transport
@@ -144,13 +147,13 @@ class Registry:
         """Count consecutive requests without a response, and stop further ones, so that an unreachable registry is not
         requested for each image."""
         if self._last_error is not None:
-            raise RequestError(self._last_error.reason, self._last_error.hint)
+            raise RequestError(self._last_error.reason, self._last_error.hint, hint_type=self._last_error.hint_type)
         try:
             yield
         except RequestError as error:
             self._failures += self._is_online and not error.status
             if error.is_unreachable or self._failures >= MAX_FAILURES:
-                self._last_error = RequestError(error.reason, error.hint)
+                self._last_error = RequestError(error.reason, error.hint, hint_type=error.hint_type)
             raise
         self._failures = 0
 
@@ -175,7 +178,8 @@ class Registry:
                 if self._account.secret and not self._account.is_token
                 else f"Run `docker login {name_login(self._client.server.url)}` with an account that can pull the image."
             )
-        return RequestError(reason, hint, status=answer.status)
+        hint_type: AnswerType | UnsetType = "source" if answer.status in {401, 403} and unknown_server else UNSET
+        return RequestError(reason, hint, hint_type=hint_type, status=answer.status)
 
 
 def _create_transport(url: str, login: Authentication) -> Transport:

@@ -14,6 +14,7 @@ from auditor.model.ids import join_id
 from auditor.model.place import At
 from auditor.model.question import Answer, Topic
 from auditor.model.record import ORGANIZATION, Fact
+from auditor.readers.http.errors import RequestError
 from auditor.readers.oci import verification
 from auditor.readers.oci.models import Attachment, AttachmentResult, ImageWithAttachments
 from auditor.readers.oci.statements import read_predicate
@@ -36,6 +37,7 @@ from auditor.readers.oci.verification import (
     VerificationMaterial,
 )
 from auditor.readers.oci.verification_cache import NO_CACHE, VerificationCache
+from auditor.words import list_quoted
 
 log = logging.getLogger("auditor")
 HINT = (
@@ -61,7 +63,7 @@ def attachment_facts(
     `image` is the ID of the image. The verification results are also stored in `cache`.
     """
     for error in attachments.errors:
-        yield Gap(kind=error.kind, path=image, reason=error.reason, hint=error.hint, origin="live")
+        yield RequestError(error.reason, error.hint, hint_type=error.hint_type).gap(error.kind, image)
     seen = set()
     for attachment in attachments.attachments:
         result = attachment.result or verify_attachment(attachment, attachments.digests, trust, cache)
@@ -81,7 +83,10 @@ def attachment_facts(
                 kind=f"image_{kind}.{field}",
                 path=identity,
                 reason=reason,
+                code="registry.unverified" if field == "verified" else "registry.unknown-signers",
+                values=list_quoted(reason),
                 hint=HINT,
+                hint_type="source",
                 topic=_WITHOUT_SIGNERS if fact.fault == NO_TRUSTED_SIGNERS else UNSET,
                 source=fact.at.source,
                 line=fact.at.line,

@@ -2,9 +2,10 @@
 
 from typing import Any, Literal
 
-from msgspec import Struct, field
+from msgspec import UNSET, Struct, UnsetType, field
 
 from auditor.model.facts.images import ImageAttestation, ImageSignature
+from auditor.model.question import AnswerType
 from auditor.readers.http.response_store import StoredResponse
 
 INDEXES = frozenset(
@@ -84,6 +85,7 @@ class ReadError(Struct, frozen=True):
     kind: Literal["image_signature", "image_attestation"]
     reason: str
     hint: str = ""
+    hint_type: AnswerType | UnsetType = UNSET
 
 
 class Platform(Struct, frozen=True):

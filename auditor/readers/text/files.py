@@ -9,6 +9,9 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
+from msgspec import UNSET, UnsetType
+
+from auditor.model.question import AnswerType
 from auditor.readers.text.unchanged_folder import get_unchanged_folder
 
 TERRAFORM = (".tf", ".tf.json", ".tofu", ".tofu.json")
@@ -36,12 +39,13 @@ PLACEHOLDER = b"\0auditor: missing Git object "
 class Unreadable(Exception):
     """A file or folder cannot be read.
 
-    `reason` is a clause, such as "permission denied". `hint` tells the user what to do, or is "".
+    `reason` is a clause, such as "permission denied". `hint` tells the user what to do, or is "". `hint_type` is
+    that of a gap.
     """
 
-    def __init__(self, reason: str, hint: str = "") -> None:
+    def __init__(self, reason: str, hint: str = "", hint_type: AnswerType | UnsetType = UNSET) -> None:
         super().__init__(reason)
-        self.reason, self.hint = reason, hint
+        self.reason, self.hint, self.hint_type = reason, hint, hint_type
 
 
 class MissingObject(Unreadable):
@@ -135,7 +139,9 @@ def _read_from_disk(path: Path | str, root: Path | None, limit: int, *, is_track
             if Path(os.path.relpath(path, root)).parts[:1] != ("..",):
                 raise Unreadable("a symbolic link to a file outside the audited folder")
             raise Unreadable(
-                "outside the audited folder", "Move `auditor.yaml` to a folder that contains all configured paths."
+                "outside the audited folder",
+                "Move `auditor.yaml` to a folder that contains all configured paths.",
+                "declaration",
             )
     except (OSError, RuntimeError, ValueError) as error:
         raise Unreadable(describe_error(error)) from None

@@ -219,7 +219,9 @@ def test_an_unread_list_never_adds_to_what_is_asked_of_everybody():
         asked, let_off, _ = judged(world, made, rulings)
         for number, ruling in enumerate(rulings):
             hidden = copy.copy(rulings)
-            hidden[number] = replace(ruling, bypass_actors=(), doubt=BypassDoubt("not shown"))
+            hidden[number] = replace(
+                ruling, bypass_actors=(), doubt=BypassDoubt("not shown", code="bypass.hidden-list")
+            )
             still, accused, more = judged(world, made, hidden)
             assert more or still <= asked, seed
             assert {bypass.actor for bypass in accused} <= {bypass.actor for bypass in let_off}, seed

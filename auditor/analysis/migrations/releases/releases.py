@@ -230,7 +230,9 @@ class Releases:
             self.untagged = bool(branch)
             return final + branch
         except Unreadable as error:
-            raise type(error)(f"the git history could not be read: {error.reason}", error.hint) from None
+            raise type(error)(
+                f"the git history could not be read: {error.reason}", error.hint, error.hint_type
+            ) from None
 
     def _find_common_release(self, root: Path, tags: dict[str, str]) -> Release:
         """Return the newest state that all components released before the audit period, because any of them may run

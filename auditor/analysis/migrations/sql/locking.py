@@ -74,13 +74,35 @@ def locks(folder: Folder, past: list[Past], since: int) -> Iterator[tuple[str, S
                 reported.add(identity)
                 if fact.holds and step.converted and not folder.dialect:
                     fact = replace(fact, holds=None)
-                    yield gap_at(fact.at, "schema_change.holds", identity, _UNKNOWN_DATABASE, hint=_DECLARE)
+                    yield gap_at(
+                        fact.at,
+                        "schema_change.holds",
+                        identity,
+                        _UNKNOWN_DATABASE,
+                        code="migration.unknown-database",
+                        hint=_DECLARE,
+                        hint_type="source",
+                    )
                 elif reads_rows is None:
                     fact = replace(fact, holds=None)
-                    yield gap_at(fact.at, "schema_change.holds", identity, _UNKNOWN_BOUNDS, hint=_REPEAT_BOUNDS)
+                    yield gap_at(
+                        fact.at,
+                        "schema_change.holds",
+                        identity,
+                        _UNKNOWN_BOUNDS,
+                        code="migration.unknown-bounds",
+                        hint=_REPEAT_BOUNDS,
+                    )
                 elif scans.get(position) is False:
                     fact = replace(fact, holds=None)
-                    yield gap_at(fact.at, "schema_change.holds", identity, _UNKNOWN_TRANSACTION, hint=_SPLIT_MIGRATION)
+                    yield gap_at(
+                        fact.at,
+                        "schema_change.holds",
+                        identity,
+                        _UNKNOWN_TRANSACTION,
+                        code="migration.unknown-transaction",
+                        hint=_SPLIT_MIGRATION,
+                    )
                 yield identity, fact
             constraints.apply(statement_action.action)
             schema.apply(step, statement_action)

@@ -92,17 +92,18 @@ def _read_second_factors(members: Members) -> facts.SecondFactors:
     """Return the accounts without a second factor. The location is the setting, so that no excerpt shows a login."""
     if members.repository.is_personal:
         hint = "Transfer the repository to an organization, or check with each collaborator and add a confirmation."
-        raise RequestError("GitHub shows second factors only for the accounts of an organization.", hint)
+        reason = "GitHub shows second factors only for the accounts of an organization."
+        raise RequestError(reason, hint, code="github.personal-account")
     api, key = members.repository.api, "two_factor_requirement_enabled"
     organization = api.get_organization(members.owner)
     if api.host.endswith(".ghe.com"):
-        raise RequestError(_MANAGED, source=organization.source)
+        raise RequestError(_MANAGED, code="github.managed-accounts", source=organization.source)
     if organization.value.get(key) is True:
         return facts.SecondFactors(at=organization.at(key), origin="live", required=True)
     if error := members.explain_hidden():
         raise error
     if any("_" in user["login"] for user in members.owner_pages()[0].value):  # as in `ana_my-org`
-        raise RequestError(_MANAGED, source=organization.source)
+        raise RequestError(_MANAGED, code="github.managed-accounts", source=organization.source)
     try:
         pages = _list_accounts(members, filter="2fa_disabled")
     except RequestError as error:

@@ -45,6 +45,8 @@ def bypass_facts(
                 kind=_FACT_TYPES[record],
                 path=target,
                 reason=item.reason,
+                code=item.code,
+                values=item.values,
                 hint=item.hint,
                 origin="live",
                 topic=item.topic,
@@ -134,10 +136,10 @@ class People(Members):
         for entry in self.teams() if actor_type == "team" else self._installations():
             if entry.get(key) == number:
                 return str(entry["slug" if actor_type == "team" else "app_slug"])
-        raise RequestError(
-            f"GitHub does not show which {actor_type} has the ID {number}.",
-            f"You can also use `{actor_type} {number}` in auditor.yaml.",
-        )
+        reason = f"GitHub does not show which {actor_type} has the ID {number}."
+        hint = f"You can also use `{actor_type} {number}` in auditor.yaml."
+        values = (actor_type, str(number))
+        raise RequestError(reason, hint, code="github.unknown-actor", values=values, hint_type="declaration")
 
     def _installations(self) -> list[dict[str, Any]]:
         if self.repository.is_personal:
@@ -174,7 +176,11 @@ class People(Members):
                 return self._with_role(identifier)
         except RequestError as error:
             return Users(error=error)
-        return Users(error=RequestError(f"It is unknown which accounts `{actor}` stands for."))
+        return Users(
+            error=RequestError(
+                f"It is unknown which accounts `{actor}` stands for.", code="github.unknown-accounts", values=(actor,)
+            )
+        )
 
     def _list_users(self, pages: list[ResponseDocument]) -> Users:
         return Users(frozenset(str(user["id"]) for page in pages for user in page.value), self.explain_hidden())

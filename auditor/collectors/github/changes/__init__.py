@@ -47,7 +47,10 @@ def read(repository: GithubRepository) -> Iterator[Item]:
                 kind="change",
                 path=branch,
                 reason=reason,
+                code="github.short-activity-log",
+                values=(log.start[:10],),
                 hint="Set a shorter period in `sources.github.since`.",
+                hint_type="source",
                 origin="history",
             )
         try:
@@ -74,7 +77,13 @@ def _branch_facts(repository: GithubRepository, branches: history.Branches, log:
             if created is None:
                 extent = "is too long to be read" if log.others_start else "does not go"
                 reason = f"The activity log of GitHub {extent} back to the creation of the branch."
-                yield Gap(kind="branch.created", path=identity, reason=reason, origin="history")
+                yield Gap(
+                    kind="branch.created",
+                    path=identity,
+                    reason=reason,
+                    code="github.unknown-branch-creation",
+                    origin="history",
+                )
             yield (
                 identity,
                 Branch(at=tip.at, origin="history", name=name, production=False, created=created, changed=tip.changed),
@@ -91,7 +100,7 @@ def _change_facts(
     """Yield the fact of a change, and a gap for each unknown field."""
     accounts = sorted({account or UNKNOWN_ACCOUNT for account in entry.accounts})
     fields: dict[str, Any] = {"people": [entry.actor], "approvals": [], "size": 0, "accounts": accounts}
-    error = RequestError(entry.why or "The commit is no longer on the branch.")
+    error = RequestError(entry.why or "The commit is no longer on the branch.", code="change.unknown-entry")
     if entry.pull is not None:
         review, value = reviewed[entry.pull.number], entry.pull.value
         fields = {
@@ -133,7 +142,8 @@ def _change_facts(
     )
     for field in ("entered", "title", "people", "approvals", "size"):
         if getattr(change, field) is None:
-            gap = build_gap(f"change.{field}", identity, RequestError(entry.why) if field == "entered" else error)
+            cause = RequestError(entry.why, code="change.unknown-entry") if field == "entered" else error
+            gap = build_gap(f"change.{field}", identity, cause)
             if field == "approvals" and entry.pull is not None:
                 gap = _ask_about_approver(gap, reviewed[entry.pull.number])
             yield gap
@@ -145,5 +155,6 @@ def _ask_about_approver(gap: Gap, reviewed: ReviewResult) -> Gap:
     and end its confirmation, whenever one of them leaves the audit period."""
     if not reviewed.has_unproven_approver:
         return gap
-    gap = replace(gap, topic=Topic(id=build_id(gap.path, gap.kind), known=gap.reason, is_hidden=True))
+    known = "\n".join((gap.code, *gap.values))
+    gap = replace(gap, topic=Topic(id=build_id(gap.path, gap.kind), known=known, is_hidden=True))
     return replace(gap, cause="deleted_account") if reviewed.has_deleted_approver else gap

@@ -149,7 +149,8 @@ def read_pull(repository: GithubRepository, at: At, value: dict[str, Any]) -> Pu
             at,
             value,
             error=RequestError(
-                f"GitHub lists only {MAX_COMMITS} commits of a pull request, so the authors of the others are unknown."
+                f"GitHub lists only {MAX_COMMITS} commits of a pull request, so the authors of the others are unknown.",
+                code="change.too-many-commits",
             ),
         )
     return Pull(at, value, parts["reviews"], [node["commit"] for node in parts["commits"]], parts["timelineItems"])

@@ -117,21 +117,25 @@ def _list_added_commits(repository: GithubRepository, base: str, head: str) -> l
             break
     if len(commits) < response.value["total_commits"]:
         raise RequestError(
-            f"A force push removed {response.value['total_commits']} commits from the pull request. At most {MAX_COMMITS} are read."
+            f"A force push removed {response.value['total_commits']} commits from the pull request. At most {MAX_COMMITS} are read.",
+            code="change.too-many-removed-commits",
         )
     return commits
 
 
 def _deleted_error() -> RequestError:
-    return RequestError("GitHub does not return a commit that a force push removed, so its authors are unknown.")
+    reason = "GitHub does not return a commit that a force push removed, so its authors are unknown."
+    return RequestError(reason, code="change.deleted-commit")
 
 
 def _unread_error(activity: Activity) -> RequestError:
-    return RequestError(
+    reason = (
         f"The activity log is too long to read the pushes to other branches before {activity.others_start[:10]}. It is "
-        "unknown whether the reviewer pushed to the pull request.",
-        "Set a shorter period in `sources.github.since`.",
+        "unknown whether the reviewer pushed to the pull request."
     )
+    hint = "Set a shorter period in `sources.github.since`."
+    values = (activity.others_start[:10],)
+    return RequestError(reason, hint, code="github.long-activity-log", values=values, hint_type="source")
 
 
 class _Finder:

@@ -45,7 +45,9 @@ class Ancestry:
             if set(found).isdisjoint(group):
                 found += islice((name for name in group if self._contains(name, commit)), 1)
         if not found and (gap := next(repository.unlisted_branch_gaps("branch"), None)):
-            raise RequestError(gap.reason, gap.hint, source=gap.source)
+            raise RequestError(
+                gap.reason, gap.hint, code=gap.code, values=gap.values, hint_type=gap.hint_type, source=gap.source
+            )
         return found
 
     def list_tags(self, commit: str) -> list[str]:
@@ -80,7 +82,8 @@ class Ancestry:
     def _compare(self, branch: str, commit: str) -> bool:
         if self._left <= 0:
             reason = "Too many deployed commits are outside the recent history of the production branches."
-            raise RequestError(reason, "Set a shorter period in `sources.github.since`.")
+            hint = "Set a shorter period in `sources.github.since`."
+            raise RequestError(reason, hint, code="deployment.too-many-comparisons", hint_type="source")
         self._left -= 1
         # Only the first page contains the changed files, whose content must not be recorded.
         path = f"/compare/{encode_path(self._find_head(branch))}...{encode_path(commit)}?per_page=1&page=2"

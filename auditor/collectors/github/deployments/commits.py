@@ -54,9 +54,8 @@ class CommitGraph:
         visited: dict[str, None] = {}
         while any(not in_base[commit] for *_, commit in queue):
             if len(visited) >= MAX_COMMITS:
-                raise RequestError(
-                    f"The deployment differs from the previous one in more than {MAX_COMMITS:,} commits."
-                )
+                reason = f"The deployment differs from the previous one in more than {MAX_COMMITS:,} commits."
+                raise RequestError(reason, code="deployment.too-many-commits")
             *_, commit = heapq.heappop(queue)
             visited[commit] = None
             for parent in self._commits[commit].parents:
@@ -72,7 +71,14 @@ class CommitGraph:
             except RequestError as error:
                 self._errors[commit] = error
         if commit not in self._commits:
-            raise self._errors.setdefault(commit, RequestError(f"GitHub does not have commit {commit[:12]} anymore."))
+            raise self._errors.setdefault(
+                commit,
+                RequestError(
+                    f"GitHub does not have commit {commit[:12]} anymore.",
+                    code="deployment.deleted-commit",
+                    values=(commit[:12],),
+                ),
+            )
         return self._commits[commit]
 
     def _read_history(self, commit: str) -> None:

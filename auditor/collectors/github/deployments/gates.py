@@ -25,11 +25,12 @@ def find_approvals(group: Group, run: WorkflowRun, reviews: list[Review]) -> lis
     attempts = {record.created >= run.restarted for record in group.records} if run.is_rerun else {True}
     rounds = max(group.rounds, len(attempts))
     if 0 < len(approvals) < rounds:
-        raise RequestError(
+        reason = (
             f"The workflow run deployed {rounds} times, but has fewer approvals. GitHub does not record which job or "
-            "attempt an approval is for.",
-            "To deploy again, start a new run instead of a re-run." if run.is_rerun else _AUDIT_LOG,
+            "attempt an approval is for."
         )
+        hint = "To deploy again, start a new run instead of a re-run." if run.is_rerun else _AUDIT_LOG
+        raise RequestError(reason, hint, code="deployment.fewer-approvals", values=(str(rounds),))
     return approvals
 
 
@@ -52,6 +53,7 @@ class Gate:
             "deployments.",
             "Deploy in a job that uses the environment, or set `log_url` of the deployment status to the workflow run. "
             "If another system deploys, name it with `deployed_by` under `services`.",
+            code="deployment.no-run",
         )
 
     def bypass_in_run(
@@ -64,17 +66,17 @@ class Gate:
         if any(review.state == "rejected" for review in reviews) and not group.has_later_stop:
             return "rejected"
         if run.is_rerun:
-            raise RequestError(
+            reason = (
                 "The workflow run has no approval for the environment, but it was run again. GitHub may not list the "
-                "approvals of all attempts.",
-                _AUDIT_LOG,
+                "approvals of all attempts."
             )
+            raise RequestError(reason, _AUDIT_LOG, code="deployment.repeated-run")
         if not self.was_reviewed:
-            raise RequestError(
+            reason = (
                 "The workflow run has no approval for the environment. Either an administrator bypassed the required "
-                "reviewers, or they were added later.",
-                _AUDIT_LOG,
+                "reviewers, or they were added later."
             )
+            raise RequestError(reason, _AUDIT_LOG, code="deployment.no-approval")
         return "unapproved"
 
     def remember(self, group: Group, reviews: list[Review]) -> None:
@@ -100,4 +102,5 @@ class Gate:
                 "The approver is not a required reviewer today, and administrators can bypass the reviewers. The "
                 "approval may be the record of such a bypass.",
                 'In the environment, turn off "Allow administrators to bypass configured protection rules".',
+                code="deployment.possible-bypass",
             )

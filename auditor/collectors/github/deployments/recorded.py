@@ -22,7 +22,9 @@ from auditor.readers.http.errors import RequestError
 KIND = "deployment_record"
 MAX_JOB_COMPARISONS = 10
 """Limit for the commits that jobs deployed. Their branches matter only if the job does not count as production."""
-_UNKNOWN_MAKER = RequestError("GitHub no longer has the statuses that show whether a job made the deployment.")
+_UNKNOWN_MAKER = RequestError(
+    "GitHub no longer has the statuses that show whether a job made the deployment.", code="deployment.deleted-statuses"
+)
 
 
 def read(repository: GithubRepository) -> Iterator[Item]:
@@ -167,4 +169,5 @@ class _Reader:
         if record.run and (workflow := self._runs.run(record.run).workflow):
             return workflow
         hint = "Set `log_url` of the deployment status to the workflow run."
-        raise RequestError("The deployment record does not name its workflow.", hint)
+        reason = "The deployment record does not name its workflow."
+        raise RequestError(reason, hint, code="deployment.unknown-workflow")

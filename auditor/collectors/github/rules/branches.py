@@ -42,11 +42,13 @@ _UNKNOWN_TEAM_APPROVALS = RequestError(
     "A ruleset requires a team to approve changes to all files. GitHub does not document whether this "
     "includes files whose names begin with a dot.",
     "Also require an approval for every pull request.",
+    code="rule.hidden-files",
 )
 _UNKNOWN_LAST_PUSH_APPROVALS = RequestError(
     "A rule requires approval of the last push, but no rule requires approvals. GitHub does not document "
     "whether an approval is then required.",
     "Also require an approval for every pull request.",
+    code="rule.last-push",
 )
 
 
@@ -86,7 +88,7 @@ def _branch_facts(repository: GithubRepository, name: str) -> Iterator[Item]:
             continue
         pushers = None
         if doubt := applied_rule.doubt:
-            unread = RequestError(doubt.reason, doubt.hint)
+            unread = RequestError(doubt.reason, doubt.hint, code=doubt.code, values=doubt.values)
             yield replace(build_gap("branch_rule.pushers", applied_rule.identity, unread), topic=doubt.topic)
         else:
             names = {name_actor(repository, actor) for actor in actors}
@@ -152,9 +154,8 @@ def _read_workflow_settings(repository: GithubRepository) -> ResponseDocument:
     """Return what the token of workflows can do. Raises RequestError."""
     response = repository.get("/actions/permissions/workflow", needs="Administration: read", page="/settings/actions")
     if not isinstance(response.value.get(_CAN_APPROVE), bool):
-        raise RequestError(
-            "GitHub does not return whether workflows can approve pull requests.", source=response.source
-        )
+        reason = "GitHub does not return whether workflows can approve pull requests."
+        raise RequestError(reason, code="rule.unknown-workflow-approvals", source=response.source)
     return response
 
 
@@ -187,18 +188,19 @@ def _find_reporting_checks(
     if not changes and branch == repository.default_branch:
         changes = _read_before_rename(repository, branch)
     if not changes:
-        raise RequestError("No pull request was merged yet, so there are no check results.", source=response.source)
+        reason = "No pull request was merged yet, so there are no check results."
+        raise RequestError(reason, code="check.no-merges", source=response.source)
     heads = [] if has_merge_queue else [node["commit"] for change in changes for node in change["commits"]["nodes"]]
     if has_merge_queue or not is_certain:
         queued = [change["mergeCommit"] or {} for change in changes if _was_queued(change)]
         if has_merge_queue and not any(commit.get("statusCheckRollup") for commit in queued):
-            raise RequestError(
-                "GitHub shows no check results for the commits of the merge queue.", source=response.source
-            )
+            reason = "GitHub shows no check results for the commits of the merge queue."
+            raise RequestError(reason, code="check.no-queue-results", source=response.source)
         heads += queued
     contexts = [(head.get("statusCheckRollup") or {}).get("contexts") or {} for head in heads]
     if any((checks.get("pageInfo") or {}).get("hasNextPage") for checks in contexts):
-        raise RequestError("A change has more than 100 check results.", source=response.source)
+        reason = "A change has more than 100 check results."
+        raise RequestError(reason, code="check.too-many-results", source=response.source)
     now = repository.api.context.as_of
     last_merge = max(change.get("mergedAt") or now for change in changes)  # earlier recordings lack the time
     if last_merge < moment(now, days_before=RETENTION_DAYS) and not any(checks.get("nodes") for checks in contexts):

@@ -49,7 +49,9 @@ def read(repository: GithubRepository, number: int, detail: ResponseDocument | R
     """Return the bypass list of the ruleset `detail`. Its question is the same for accounts that can and cannot read it."""
     identity = join_id(repository.name, f"ruleset/{number}/bypass")
     if isinstance(detail, RequestError):
-        doubt = BypassDoubt(detail.reason, detail.hint, topic=Topic(id=identity, is_hidden=True))
+        doubt = BypassDoubt(
+            detail.reason, detail.hint, code=detail.code, values=detail.values, topic=Topic(id=identity, is_hidden=True)
+        )
         return BypassList(f"ruleset {number}", doubt=doubt)
     kind, source = detail.value.get("source_type", "Repository"), detail.value.get("source")
     owner_suffix = f" of {source}" if kind != "Repository" else ""
@@ -72,6 +74,7 @@ def read(repository: GithubRepository, number: int, detail: ResponseDocument | R
         f"GitHub shows the bypass list of {name} only to accounts that can change it."
         + " The list is not empty." * bool(count),
         answers[0].text,
+        code="bypass.hidden-list",
         topic=Topic(
             id=identity,
             known=_describe_version(repository, detail, count),

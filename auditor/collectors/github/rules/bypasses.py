@@ -61,7 +61,8 @@ def find_bypasses(applied_rules: Sequence[AppliedRule], find_users: FindUsers) -
     if exemptions.get(DEPLOY_KEYS, _NO_EXEMPTIONS).pushing:
         keys = find_users(DEPLOY_KEYS)
         if keys.error:
-            doubts.append(BypassDoubt("The permissions of the deploy keys could not be read.", keys.error.hint))
+            reason = "The permissions of the deploy keys could not be read."
+            doubts.append(BypassDoubt(reason, keys.error.hint, code="bypass.unread-deploy-keys"))
         if not keys.ids:
             del exemptions[DEPLOY_KEYS]
     bypasses = {
@@ -171,11 +172,12 @@ def _find_combined_bypasses(
     members = {actor: find_users(actor) for actor in sorted(actors_to_resolve)}
     unread = {actor: users.error.hint for actor, users in members.items() if users.error}
     if unread:
-        yield BypassDoubt(
+        reason = (
             f"The members of {' and '.join(unread)} could not be read. A person who is on the bypass lists of "
-            "several rules can bypass all of them.",
-            next(filter(None, unread.values()), ""),
+            "several rules can bypass all of them."
         )
+        hint = next(filter(None, unread.values()), "")
+        yield BypassDoubt(reason, hint, code="bypass.unread-members", values=tuple(unread))
     for person in sorted(frozenset().union(*(users.ids for users in members.values()))):
         actors = [actor for actor, users in members.items() if person in users.ids]
         exempt = _find_exemptions(applied_rules, _add_implied_roles(actors))

@@ -45,6 +45,7 @@ _OF_ADMINISTRATORS = ALL_REQUIREMENTS - {"no force push", "no deletion"}
 UNKNOWN_ALLOWANCE = BypassDoubt(
     "GitHub does not document whether accounts that can bypass pull requests can still do so if the rule applies to administrators.",
     "Remove these accounts from the rule (Settings, Branches), or add them to `scope.bypass_actors`.",
+    code="bypass.unknown-allowance",
 )
 
 
@@ -199,9 +200,9 @@ def _force_pushers(repository: GithubRepository, branch: str) -> list[str]:
     response = repository.query("force pushers", _FORCE_PUSHERS, needs=NEEDS, ref=f"refs/heads/{branch}")
     rule = (response.value["data"]["repository"]["ref"] or {}).get("branchProtectionRule")
     if rule is None:
-        raise RequestError(
-            "GitHub does not show who can force-push.", repository.api.permission_hint(NEEDS), source=response.source
-        )
+        reason = "GitHub does not show who can force-push."
+        hint = repository.api.permission_hint(NEEDS)
+        raise RequestError(reason, hint, code="rule.hidden-force-pushers", source=response.source)
     actors = [node["actor"] or {} for node in rule["bypassForcePushAllowances"]["nodes"]]
     return sorted(
         f"{str(actor.get('__typename', 'somebody')).lower()} {actor.get('login') or actor.get('slug') or ''}".rstrip()

@@ -106,7 +106,7 @@ class _Rules:
             gap = replace(gap, topic=error.topic) if isinstance(error, classic.HiddenRule) else gap
             yield replace(gap, unconfigured=gap.unconfigured and not self._is_late)  # a fact keeps its gap
         for doubt in dict.fromkeys(self._hidden):
-            error = RequestError(doubt.reason, doubt.hint)
+            error = RequestError(doubt.reason, doubt.hint, code=doubt.code, values=doubt.values)
             gap = build_gap("ref_rules.rules.restrictions.exempt", identity, error)
             yield replace(gap, topic=doubt.topic)
         fact = RefRules(
@@ -248,8 +248,9 @@ class _Rules:
                 (value.get("required_pull_request_reviews") or {}).get("bypass_pull_request_allowances")
             )
             if is_unknown := bool(allowed) and applies_to_all:
+                hint = "Remove these accounts from the rule."
                 self._hidden.append(
-                    BypassDoubt(classic.UNKNOWN_ALLOWANCE.reason, "Remove these accounts from the rule.")
+                    BypassDoubt(classic.UNKNOWN_ALLOWANCE.reason, hint, code=classic.UNKNOWN_ALLOWANCE.code)
                 )
             restrictions.append(self._restrict("unreviewed update", None if is_unknown else admins + allowed))
         self._rules.append(
@@ -266,7 +267,8 @@ class _Rules:
         names = None if exempt is None else sorted({name_actor(self._repository, actor) for actor in exempt})
         if self._is_late and DEPLOY_KEYS in (names or ()):
             reason = f"The deploy keys that can bypass a rule for `{self._prefix}` were not read."
-            self._hidden.append(BypassDoubt(reason, "Add the branch to `scope.production.branches`."))
+            hint = "Add the branch to `scope.production.branches`."
+            self._hidden.append(BypassDoubt(reason, hint, code="bypass.unread-deploy-keys", values=(self._prefix,)))
             names = None
         return RefRestriction(action=action, exempt=names)
 

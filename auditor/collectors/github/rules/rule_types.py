@@ -1,7 +1,7 @@
 """The types for branch rules that `rulesets.py` and `classic.py` read from GitHub."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import NamedTuple, get_args
 
 from msgspec import UNSET, UnsetType
@@ -49,6 +49,8 @@ class BypassDoubt:
     """These actors, if they are known."""
     topic: Topic | UnsetType = UNSET
     """The question, if the rule is hidden from the token."""
+    code: str = field(kw_only=True)
+    values: tuple[str, ...] = ()
 
 
 class BypassList(NamedTuple):

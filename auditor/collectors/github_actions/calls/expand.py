@@ -2,11 +2,12 @@
 
 from collections.abc import Callable, Iterator, Mapping
 
-from msgspec import Struct
+from msgspec import UNSET, Struct, UnsetType
 from msgspec.structs import replace
 
 from auditor.collectors.github_actions.budget import MAX_RUN_JOBS, TooLargeError
 from auditor.collectors.github_actions.parsing.workflow import Job, Workflow, local_path
+from auditor.model.question import AnswerType
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.located import Text
 
@@ -34,6 +35,7 @@ class JobNode(Struct, frozen=True, kw_only=True):
     """Why the called workflow could not be read, as a message."""
     hint: str = ""
     """How to make the called workflow readable, "" if this is unknown."""
+    hint_type: AnswerType | UnsetType = UNSET
 
     @property
     def is_call(self) -> bool:
@@ -101,7 +103,7 @@ def _expand(
                 raise Unreadable(f"the run has more than {MAX_LEVELS} levels of workflows")
         except Unreadable as error:
             problem = f"the called workflow `{job.uses.text[:200]}` was not read, because {error.reason}"
-            yield replace(node, problem=problem, hint=error.hint)
+            yield replace(node, problem=problem, hint=error.hint, hint_type=error.hint_type)
             continue
         node = replace(node, called=tuple(f"{node.id}/{name}" for name in called.jobs))
         yield node

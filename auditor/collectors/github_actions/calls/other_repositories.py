@@ -20,7 +20,6 @@ from auditor.collectors.github_actions.parsing.oversized import MAX_BYTES
 from auditor.collectors.github_actions.parsing.workflow import DEFAULT_REF, Action, Revision, Workflow
 from auditor.evidence.context import CollectContext
 from auditor.model.evidence import Assumed
-from auditor.model.question import with_values
 from auditor.readers.shell.state import Script
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
@@ -130,14 +129,24 @@ class OtherRepositories:
                     what = f"files of {revision.repository}@{revision.ref}"
                     value = f"the folder {context.uri(checkout.root)}, which has no Git history"
                     line = "to read this version, audit a clone of the repository"
-                    topic = with_values(context.uri(checkout.root))
-                    self.assumed.append(Assumed(what=what, value=value, line=line, topic=topic))
+                    self.assumed.append(
+                        Assumed(
+                            code="workflow.unversioned-checkout",
+                            subject=f"{revision.repository}@{revision.ref}",
+                            values=(context.uri(checkout.root),),
+                            what=what,
+                            value=value,
+                            line=line,
+                            line_type="edit",
+                        )
+                    )
                 return files
         if context.file_server is None:
             raise Unreadable(
                 "it is in another repository",
                 f"To read it, set GITHUB_TOKEN and use the source `github`, or add a checkout of {revision.repository} to "
                 "`sources.repository`.",
+                "source",
             )
         return partial(self._request, revision)
 

@@ -51,7 +51,6 @@ from auditor.model.configuration import Scope
 from auditor.model.evidence import Assumed
 from auditor.model.facts.actions import ImageSetting, Trace
 from auditor.model.place import At
-from auditor.model.question import with_values
 from auditor.model.record import Remark
 from auditor.readers.text.located import Text
 
@@ -95,6 +94,8 @@ def record_unread_call(lookup: Lookup, job: JobSigns, scope: Scope) -> None:
     node, context = lookup.node, job.context
     assert node.job.uses is not None
     name, at = node.job.uses.text.partition("@")[0], node.job.uses.at
+    if node.hint_type:
+        context.actions.hint_types[node.hint] = node.hint_type
     declared = _find_declaration(lookup, context, node.job.at)
     call = _describe_call(lookup, context, node.job.at)
     if declared is not None:
@@ -119,8 +120,10 @@ def record_unread_call(lookup: Lookup, job: JobSigns, scope: Scope) -> None:
         context.mark_unknown(("checks",), node.problem, at, node.hint)
     if _builds_side_branches(file_name, node, job) and not job.declaration(scope):
         value = f"`{file_name}` was not read, and is assumed only to build branches under development"
+        values = (file_name,)
+        what = f"build in {job.identity}"
         job.assumption = Assumed(
-            what=f"build in {job.identity}", value=value, line=job.setting("jobs"), topic=with_values(file_name)
+            code="job.build", subject=job.identity, values=values, what=what, value=value, line=job.setting("jobs")
         )
         return
     _record_possible_changes(name, node, job, scope, at)
@@ -263,6 +266,7 @@ def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope:
     is_shown = bool(job.choices) or is_named or stages == {"other"} or job.removes_previews
     is_for_other_stage = job.find_stage(at) == "other" and is_shown
     hint = f"{node.hint} {suggest_action(workflow, node.job.inputs, (), context.workspace.tools)}".strip()
+    context.actions.hint_types[hint] = node.hint_type or "declaration"
     texts = [file_name, *job.names, *node.job.inputs, *secrets]
     stages = stages or {stage for name in job.choices for stage in stages_of_name(name)}
     stages = stages or stages_of_arguments(

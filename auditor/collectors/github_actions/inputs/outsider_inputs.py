@@ -53,6 +53,7 @@ from auditor.collectors.github_actions.parsing.workflow import Step
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.model.facts.inputs import Input
 from auditor.model.place import At
+from auditor.model.question import AnswerType
 from auditor.readers.text.located import Text
 from auditor.readers.text.word_lists import WordLists
 
@@ -70,6 +71,7 @@ _COMMENTING_PERMISSIONS = frozenset(
 )
 """Permissions of the token that can neither change code nor publish anything."""
 _UPSTREAM_COMMIT = "github.event.workflow_run.head_sha"
+_DESCRIBE_HINT = "Review what the action does with the event, and describe it under `tools` in auditor.yaml."
 _READ_HINT = "Make the called workflow readable, or do not pass secrets to it for this event."
 _TOKEN_HINT = "Make the called workflow readable, or limit `permissions` of the job to reading and commenting."  # noqa: S105
 _GUARD_HINT = "Exclude forks and outsiders in the `if` of the job, or do not use the value in this step."
@@ -83,6 +85,11 @@ class Uncertainty(NamedTuple):
     hint: str
     """What the user can do about it."""
     at: At
+
+    @property
+    def hint_type(self) -> AnswerType:
+        """Return what the hint needs."""
+        return "declaration" if self.hint == _DESCRIBE_HINT else "edit"
 
 
 class OutsiderInputs(Struct):
@@ -149,9 +156,8 @@ class OutsiderInputs(Struct):
         if _dispatches_for_members(action) or is_declared or known_actions.is_known(action.name):
             return
         if _may_expose_secret(step, action, lookup):
-            hint = "Review what the action does with the event, and describe it under `tools` in auditor.yaml."
-            self._note_unread_code(action.name, step.at, hint, outsider_runs)
-            self._note_unread_after_label(action.name, step.at, hint, code)
+            self._note_unread_code(action.name, step.at, _DESCRIBE_HINT, outsider_runs)
+            self._note_unread_after_label(action.name, step.at, _DESCRIBE_HINT, code)
 
     def leave_step(self, step: Step, lookup: Lookup, code: CheckedOutCode, outer: OutsiderRuns) -> None:
         """Mark the texts that a step has recorded, and restore the runs that `enter_step` has returned."""

@@ -275,7 +275,17 @@ def _complete_inputs(
     if not is_privileged or not outsiders.uncertainties:
         return []
     first = outsiders.uncertainties[0]
-    return [job_gap(job.id, "inputs.outsiders", first.reason, first.hint, first.at)]
+    return [
+        job_gap(
+            job.id,
+            "inputs.outsiders",
+            first.reason,
+            first.hint,
+            first.at,
+            code="job.outsider-input",
+            hint_type=first.hint_type,
+        )
+    ]
 
 
 def _list_effect_fields(job: AnalyzedJob, runner: Runner, publication: Publication) -> tuple[dict[str, Any], list[Gap]]:
@@ -292,11 +302,14 @@ def _list_unread_actions(job: AnalyzedJob, pipeline: Pipeline, repository: Repos
     """Yield the gaps for actions and scanners that were not read."""
     if (uses := job.reader.unread_action) is not None:
         reason = f"`{uses.text[:120]}` could not be read, so the actions that it uses are unknown"
-        yield job_gap(job.id, "images", reason, "Add the action to this repository, and make it readable.", uses.at)
+        hint = "Add the action to this repository, and make it readable."
+        yield job_gap(job.id, "images", reason, hint, uses.at, code="job.unread-action", values=(uses.text[:120],))
     uses = job.reader.unread_scan
     if uses and any(event.cause in {"pull_request", "push"} for event in pipeline.events):
         reason = f"what `{uses.text[:120]}` scans for, and whether it can fail the job, is unknown"
-        yield job_gap(repository.name, "checks.of", reason, "Run the scanner directly in the workflow.", uses.at)
+        hint = "Run the scanner directly in the workflow."
+        values = (uses.text[:120],)
+        yield job_gap(repository.name, "checks.of", reason, hint, uses.at, code="job.unknown-scan", values=values)
 
 
 def _list_unrecorded_deployments(job: AnalyzedJob) -> Iterator[Gap]:
@@ -305,7 +318,9 @@ def _list_unrecorded_deployments(job: AnalyzedJob) -> Iterator[Gap]:
     if environment is not None and not environment.is_deployment:
         reason = "GitHub does not record the deployments of this job, because it has `deployment: false`."
         hint = "Remove `deployment: false` from its `environment`."
-        yield gap_at(environment.name.at, "deployment", job.id, reason, hint=hint, origin="history")
+        yield gap_at(
+            environment.name.at, "deployment", job.id, reason, code="deployment.unrecorded", hint=hint, origin="history"
+        )
 
 
 def _add_details(

@@ -619,6 +619,8 @@ class StepReader(Struct, kw_only=True):
                 definition = other_actions.read_composite_action(reference, step, action, lookup, self.files.others)
             except Unreadable as error:
                 hint = error.hint or sentence(f"The action was not read, because {error.reason}")
+                if error.hint_type:
+                    self.context.actions.hint_types[hint] = error.hint_type
         if definition is not None:
             self._run_composite_action(step, definition, lookup, level)
             return ""

@@ -68,8 +68,10 @@ def suggest_description(
     if not effects:
         return
     suggestion = suggest_action(name_action(uses), step.inputs, step.env, context.workspace.tools)
+    combined = f"{hint} {suggestion}".strip()
+    context.actions.hint_types[combined] = context.actions.hint_types.get(hint, "declaration")
     for effect in effects:
-        context.actions.clues.setdefault(effect.at, Clues()).hint = f"{hint} {suggestion}".strip()
+        context.actions.clues.setdefault(effect.at, Clues()).hint = combined
 
 
 def _guess_image_effects(uses: Text, action: ActionStep, *, may_push: bool, can_export_outputs: bool) -> None:

@@ -34,7 +34,7 @@ def check(config: Config, context: CollectContext) -> Iterator[Notice]:
     try:
         for item in settings.server_facts(server):
             if isinstance(item, Gap):
-                raise Missing(item.reason, item.hint)
+                raise Missing(item.reason, item.hint, code=item.code, values=item.values, hint_type=item.hint_type)
         user = None if server.is_open else server.api.get("/me", records.Identity)[0].user
         server.projects()
     except Missing as error:
@@ -116,7 +116,8 @@ def _check_repositories(server: Server) -> Iterator[Notice]:
         try:
             if repository.history().shallow:
                 reason = f"The clone of {repository.name} is shallow, so the authors of deployments can be unknown."
-                raise Missing(reason, "Run `git fetch --unshallow`.")
+                hint = "Run `git fetch --unshallow`."
+                raise Missing(reason, hint, code="git.shallow-clone", values=(repository.name,))
             project.require_current_checkout()
         except Missing as error:
             yield Notice("note", _with_hint(error))

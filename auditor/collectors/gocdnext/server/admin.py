@@ -95,7 +95,7 @@ class Admin:
         for member in self.members(group):
             if member.user_id not in self.users():
                 reason = f"A member of group `{group.name}` is missing in the list of users."
-                raise Missing(reason, "", member.location.source)
+                raise Missing(reason, "", member.location.source, code="gocdnext.unknown-member", values=(group.name,))
             yield self.users()[member.user_id], member.location
 
     def members(self, group: Group) -> list[Member]:
@@ -107,7 +107,8 @@ class Admin:
         members = self.source().responses.entries(path, "members", Member, "email", "/admin/groups")
         if len(members) < group.member_count:  # a group that no longer exists has an empty list
             reason = f"Group `{group.name}` has {group.member_count} members, but gocdnext returned {len(members)}."
-            raise Missing(reason, RETRY_HINT, group.location.source)
+            values = (group.name,)
+            raise Missing(reason, RETRY_HINT, group.location.source, code="gocdnext.missing-members", values=values)
         return members
 
     def _read_log(self) -> AuditLog:
@@ -124,12 +125,14 @@ class Admin:
         """Return the audit log if it covers these times."""
         log, source = self._log(), self.source()
         if end > source.end:
-            raise Missing(
-                f"{source.file} contains the audit log only until {source.end:%Y-%m-%d %H:%M} UTC.", COLLECT_AGAIN
-            )
+            reason = f"{source.file} contains the audit log only until {source.end:%Y-%m-%d %H:%M} UTC."
+            values = (f"{source.end:%Y-%m-%d %H:%M}",)
+            raise Missing(reason, COLLECT_AGAIN, code="gocdnext.audit-log-end", values=values)
         if start < source.start:
             hint = f"Set a longer `sources.gocdnext.since`. {COLLECT_AGAIN if source.file else ''}".strip()
-            raise Missing(f"The audit log was read only from {source.start:%Y-%m-%d}.", hint)
+            reason = f"The audit log was read only from {source.start:%Y-%m-%d}."
+            values = (f"{source.start:%Y-%m-%d}",)
+            raise Missing(reason, hint, code="gocdnext.audit-log-start", values=values, hint_type="source")
         return log
 
     def require_current(self, as_of: datetime) -> None:
@@ -137,4 +140,4 @@ class Admin:
         source = self.source()
         if as_of - source.end > MAX_AGE:
             reason = f"{source.file} is from {source.end:%Y-%m-%d} and more than {MAX_AGE.days} days old."
-            raise Missing(reason, COLLECT_AGAIN)
+            raise Missing(reason, COLLECT_AGAIN, code="gocdnext.old-admin-file", values=(f"{source.end:%Y-%m-%d}",))

@@ -70,7 +70,8 @@ class _SavedResponses(Responses):
 
     def fetch(self, path: str, page: str = "") -> ResponseDocument:
         if path not in self.file.responses:
-            raise Missing(f"{self.name} does not contain {ROOT}{path}.", COLLECT_AGAIN)
+            reason = f"{self.name} does not contain {ROOT}{path}."
+            raise Missing(reason, COLLECT_AGAIN, code="gocdnext.incomplete-admin-file", values=(path,))
         value = self.file.responses[path]
         document = self.context.rendered(f"{self.name}#{path}", _indent(value), query=f"GET {ROOT}{path}")
         return ResponseDocument(document.source, value)
@@ -84,15 +85,23 @@ def read(path: Path, url: str, context: CollectContext) -> AdminSource:
     except Unreadable as error:
         hint = "Correct `sources.gocdnext.admin_file`."
         raise Missing(
-            sentence(f"{name} could not be read: {error.reason}"), hint, context.mention(path).source
+            sentence(f"{name} could not be read: {error.reason}"),
+            hint,
+            context.mention(path).source,
+            code="file.unreadable",
+            values=(name,),
+            hint_type="source",
         ) from None
     try:
         file = msgspec.json.decode(decode_text(document.data).text, type=AdminFile)
     except (msgspec.MsgspecError, RecursionError) as error:
         reason = f"{name} is not a file of `auditor collect --admin-only`: {str(error)[:120]}."
-        raise Missing(reason, COLLECT_AGAIN, document.source) from None
+        raise Missing(
+            reason, COLLECT_AGAIN, document.source, code="gocdnext.invalid-admin-file", values=(name,)
+        ) from None
     if file.url.lower() != url.lower():
-        raise Missing(f"{name} is from another server than {url}.", COLLECT_AGAIN, document.source)
+        reason = f"{name} is from another server than {url}."
+        raise Missing(reason, COLLECT_AGAIN, document.source, code="gocdnext.foreign-admin-file", values=(name, url))
     start, end = file.start.astimezone(UTC), file.collected.astimezone(UTC)
     return AdminSource(_SavedResponses(name, file, context), start, end, name)
 

@@ -8,11 +8,13 @@ from typing import Any
 from urllib.parse import quote, urlencode, urlsplit
 
 import msgspec
+from msgspec import UNSET, UnsetType
 
 from auditor.collectors.gocdnext import SERVER_VARIABLES, TOKEN
 from auditor.collectors.gocdnext.server.missing import Missing
 from auditor.collectors.gocdnext.server.records import Entry
 from auditor.evidence.context import CollectContext
+from auditor.model.question import AnswerType
 from auditor.readers.http import authentication
 from auditor.readers.http.client import MAX_PAGES, Client, Server, Transport
 from auditor.readers.http.errors import RETRY_HINT, RequestError
@@ -62,7 +64,7 @@ class Responses:
             total, limit = document.value.get("total"), document.value.get("limit")
             if isinstance(total, int) and offset < total and not entries:
                 reason = f"{_name(path)} has {total} entries, but gocdnext returned only {offset}."
-                raise Missing(reason, RETRY_HINT, document.source)
+                raise Missing(reason, RETRY_HINT, document.source, values=(_name(path),))
             if offset >= total if isinstance(total, int) else len(entries) < (limit if isinstance(limit, int) else 1):
                 return
         raise too_many_pages(path)
@@ -70,7 +72,9 @@ class Responses:
 
 def too_many_pages(path: str) -> Missing:
     """Return the error for a list that exceeds the limit."""
-    return Missing(f"{_name(path)} has more than {MAX_PAGES} pages.", "Set a shorter `sources.gocdnext.since`.")
+    reason = f"{_name(path)} has more than {MAX_PAGES} pages."
+    hint = "Set a shorter `sources.gocdnext.since`."
+    return Missing(reason, hint, code="gocdnext.too-many-pages", values=(_name(path),), hint_type="source")
 
 
 def entries_of[E: Entry](
@@ -99,7 +103,9 @@ def _convert[T](value: Any, record: type[T], path: str, document: ResponseDocume
 
 def _unexpected(path: str, problem: str, document: ResponseDocument) -> Missing:
     hint = "Check that `sources.gocdnext.url` is the URL of gocdnext 0.93 or later."
-    return Missing(f"The response to {_name(path)} has an unexpected format: {problem}.", hint, document.source)
+    reason = f"The response to {_name(path)} has an unexpected format: {problem}."
+    values = (_name(path),)
+    return Missing(reason, hint, document.source, code="gocdnext.unexpected-format", values=values, hint_type="source")
 
 
 def _name(path: str) -> str:
@@ -154,7 +160,13 @@ class Api(Responses):
             if error.is_unreachable or self._failures[kind] >= MAX_FAILURES:
                 self._errors["" if error.is_unreachable else kind] = error
         reason = error.reason.replace(self.client.server.key_prefix + ROOT, ROOT)
-        missing = Missing(reason, error.hint, request="" if error.is_unreachable or error.is_stopped else path)
+        missing = Missing(
+            reason,
+            error.hint,
+            values=error.values,
+            hint_type=error.hint_type,
+            request="" if error.is_unreachable or error.is_stopped else path,
+        )
         if error.unrecorded:
             self.client.answers.unrecorded.add(missing.reason)
         if error.is_transient:
@@ -175,13 +187,18 @@ class Api(Responses):
         if answer.status != 200:
             source = self.record(answer, {"status": answer.status}).source
             needs_admin = answer.status in {401, 403} and path.startswith("/admin/")
-            raise Missing(*_explain_status(answer.status, path), source, needs_admin=needs_admin)
+            reason, hint = _explain_status(answer.status, path)
+            is_setting = needs_admin or (path == "/projects" and answer.status != 401)
+            values = () if needs_admin or answer.status == 401 else (str(answer.status), _name(path))
+            hint_type: AnswerType | UnsetType = "source" if is_setting else UNSET
+            raise Missing(reason, hint, source, values=values, hint_type=hint_type, needs_admin=needs_admin)
         try:
             return self.record(answer, self.client.decode(answer), page)
         except RequestError:
             hint = f"Check `{self.client.server.option}`, and that no login page is in front of the API."
             source = self.record(answer, {"status": answer.status}).source
-            missing = Missing(f"The response to {_name(path)} is not JSON.", hint, source, request=path)
+            reason = f"The response to {_name(path)} is not JSON."
+            missing = Missing(reason, hint, source, values=(_name(path),), hint_type="source", request=path)
             self.client.answers.outages.reasons.add(missing.reason)
             self.temporary_errors.append(missing)
             raise missing from None

@@ -206,7 +206,8 @@ def is_enforced(gate: str, definition: Definition, admin: Admin) -> bool:
     stage = definition.pipeline.jobs[gate].stage
     policies = [(policy, _stages(policy)) for policy in admin.policies()]
     if stage is None or not any(stage.text in stages for _, stages in policies):
-        raise Missing(f"No enabled compliance policy of gocdnext contains the gate `{gate}`.", RETRY_HINT)
+        reason = f"No enabled compliance policy of gocdnext contains the gate `{gate}`."
+        raise Missing(reason, RETRY_HINT, code="gocdnext.unknown-gate", values=(gate,))
     return _comes_first(stage.text, policies, frozenset())
 
 
@@ -227,5 +228,6 @@ def _stages(policy: Policy) -> set[str]:
     try:
         lists = [tree.get("stages") for tree in parse(policy.config_yaml.encode(errors="replace"))]
     except TextError as error:
-        raise Missing(f"Compliance policy `{policy.name}` could not be read: {error.message}.") from None
+        reason = f"Compliance policy `{policy.name}` could not be read: {error.message}."
+        raise Missing(reason, code="gocdnext.unreadable-policy", values=(policy.name,)) from None
     return {stage.text for stages in lists[:1] if stages is not None for stage in stages.children()}

@@ -45,7 +45,8 @@ def find_checkouts(config: Config, context: CollectContext) -> list[Path]:
 def missing_checkout(config: Config) -> Missing:
     """Return the error for a `path` that matches nothing."""
     hint = "Set `sources.gocdnext.path` to the pipeline folders of the clones."
-    return Missing(f"There is no checkout at {config.path} to compare with gocdnext.", hint)
+    reason = f"There is no checkout at {config.path} to compare with gocdnext."
+    return Missing(reason, hint, code="file.missing", values=(config.path,), hint_type="source")
 
 
 def _project_facts(project: Project) -> Iterator[Yielded]:

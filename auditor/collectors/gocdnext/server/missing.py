@@ -3,31 +3,47 @@
 from collections.abc import Callable
 from typing import Literal
 
+from msgspec import UNSET, UnsetType
+from msgspec.structs import replace
+
 from auditor.model.gap import Gap
+from auditor.model.question import AnswerType
 from auditor.readers.text.files import Unreadable
-from auditor.words import sentence
+from auditor.words import list_quoted, sentence
 
 
 class Missing(Exception):
     """Evidence is missing. `reason` and `hint` are sentences, and `source` is the ID of the source that shows it.
-    `needs_admin`: the server rejected a request for administrators. `request`: its path, if other requests can succeed."""
+    `needs_admin`: the server rejected a request for administrators. `request`: its path, if other requests can succeed.
+    `code`, `values` and `hint_type` are those of its gaps."""
 
     def __init__(
-        self, reason: str, hint: str = "", source: str = "", *, needs_admin: bool = False, request: str = ""
+        self,
+        reason: str,
+        hint: str = "",
+        source: str = "",
+        *,
+        code: str = "request.failed",
+        values: tuple[str, ...] = (),
+        hint_type: AnswerType | UnsetType = UNSET,
+        needs_admin: bool = False,
+        request: str = "",
     ) -> None:
         super().__init__(reason)
-        self.request = request
+        self.code, self.values, self.hint_type, self.request = code, values, hint_type, request
         self.reason, self.hint, self.source, self.needs_admin = reason, hint, source, needs_admin
 
     @classmethod
     def in_git(cls, what: str, error: Unreadable) -> Missing:
         """Return the error for something that could not be read from Git, such as "The authors"."""
-        return cls(sentence(f"{what} could not be read: {error.reason}"), error.hint)
+        reason = sentence(f"{what} could not be read: {error.reason}")
+        return cls(reason, error.hint, code="git.unreadable", values=list_quoted(reason), hint_type=error.hint_type)
 
     def gap(self, kind: str, path: str) -> Gap:
         """Return the gap for a fact type or field."""
         origin: Literal["history", "live"] = "history" if kind.partition(".")[0] == "deployment" else "live"
-        return Gap(kind=kind, path=path, reason=self.reason, hint=self.hint, source=self.source, origin=origin)
+        gap = Gap(kind=kind, path=path, reason=self.reason, code=self.code, values=self.values, source=self.source)
+        return replace(gap, hint=self.hint, hint_type=self.hint_type, origin=origin)
 
 
 class Fields:

@@ -121,7 +121,6 @@ def _traits(account: Account) -> set[str]:
 
 
 def _cannot_tell(first: Account, second: Account) -> Missing:
-    return Missing(
-        f"Cannot tell whether {first.id} and {second.id} are the same person.",
-        "List both accounts in `scope.people`: under one name if they are, otherwise under two.",
-    )
+    reason = f"Cannot tell whether {first.id} and {second.id} are the same person."
+    hint = "List both accounts in `scope.people`: under one name if they are, otherwise under two."
+    return Missing(reason, hint, code="gocdnext.similar-people", values=(first.id, second.id))

@@ -71,7 +71,8 @@ def _is_production(project: Project, name: str) -> bool:
         return True
     if unread := project.unread_jobs(name):
         reason = f"It is unknown whether job `{unread[0]}` of pipeline `{name}` changes production."
-        raise Missing(reason, "Add `deploy:` with its environment to each job that deploys.", server.document.source)
+        hint = "Add `deploy:` with its environment to each job that deploys."
+        raise Missing(reason, hint, server.document.source, code="pipeline.unknown-job", values=(unread[0], name))
     return False
 
 

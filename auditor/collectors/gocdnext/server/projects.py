@@ -54,10 +54,9 @@ class Server:
 
     def _open_admin(self) -> AdminSource:
         if self.is_open:
-            raise Missing(
-                "Authentication is turned off in gocdnext, so anyone can approve a deployment or change a group.",
-                "Turn on authentication first (credentials.auth_enabled).",
-            )
+            reason = "Authentication is turned off in gocdnext, so anyone can approve a deployment or change a group."
+            hint = "Turn on authentication first (credentials.auth_enabled)."
+            raise Missing(reason, hint, code="gocdnext.no-authentication")
         if self.config.admin_file:
             return admin_file.read(self.context.root / self.config.admin_file, self.api.url, self.context)
         return self.admin_server()
@@ -73,7 +72,10 @@ class Server:
         if self.config.project:
             if all(project.slug != self.config.project for project in self.projects()):
                 reason = f"gocdnext has no project `{self.config.project}`."
-                raise Missing(reason, "Correct `sources.gocdnext.project`, or remove it.")
+                hint = "Correct `sources.gocdnext.project`, or remove it."
+                raise Missing(
+                    reason, hint, code="gocdnext.missing-project", values=(self.config.project,), hint_type="source"
+                )
             return Project(self, repository, *self._detail(self.config.project))
         name = repository.name.rpartition("/")[2].lower()
         likely = [p for p in self.projects() if p.slug.lower() == name or repository.contains(_latest_commit(p))]
@@ -93,12 +95,14 @@ class Server:
         if len(slugs) == 1:
             return Project(self, repository, *self._detail(slugs[0]))
         files = f"`{repository.config_path}` of {repository.name}"
-        raise Missing(
+        reason = (
             f"The projects `{slugs[0]}` and `{slugs[1]}` in gocdnext both read {files}."
             if slugs
-            else f"No project in gocdnext reads {files}.",
-            "Set `sources.gocdnext.project` to the slug of the project.",
+            else f"No project in gocdnext reads {files}."
         )
+        hint = "Set `sources.gocdnext.project` to the slug of the project."
+        values = (*slugs[:2], repository.config_path, repository.name)
+        raise Missing(reason, hint, code="gocdnext.unknown-project", values=values, hint_type="source")
 
 
 def _latest_commit(project: records.Project) -> str:
@@ -161,7 +165,7 @@ class Project:
             return self.repository.parse(document, f"{name}.yaml")
         except Unreadable as error:
             reason = sentence(f"The definition of pipeline `{name}` on the server could not be read: {error.reason}")
-            raise Missing(reason, source=response.source) from None
+            raise Missing(reason, code="gocdnext.unreadable-pipeline", values=(name,), source=response.source) from None
 
     def _list_runs(self) -> Iterator[records.RunSummary]:
         """Yield the runs, newest first. The list has no date filter, so it is read until the runs are old enough."""
@@ -173,7 +177,8 @@ class Project:
                 seen.add(run.id)
                 yield run
         if not seen and self._latest_run_at is not None:  # an unknown slug has an empty list
-            raise Missing(f"gocdnext lists no runs of project `{self.slug}`. It may have been renamed.", RETRY_HINT)
+            reason = f"gocdnext lists no runs of project `{self.slug}`. It may have been renamed."
+            raise Missing(reason, RETRY_HINT, code="gocdnext.no-runs", values=(self.slug,))
 
     def run(self, identity: str) -> records.Run:
         """Return a run with its jobs."""
@@ -219,4 +224,5 @@ class Project:
         commits = [entry.revision for entry in revisions if entry.branch == self.repository.default_branch]
         if commits and not any(map(self.repository.contains, commits)):
             reason = f"The checkout of {self.repository.name} lacks commit {commits[0][:7]}, which gocdnext has built."
-            raise Missing(reason, "Run `git pull`.", latest.location.source)
+            values = (self.repository.name, commits[0][:7])
+            raise Missing(reason, "Run `git pull`.", latest.location.source, code="git.missing-commit", values=values)

@@ -46,9 +46,8 @@ class Repository:
     def _open_history(self) -> History:
         root = self.place.codeowners_root
         if not (root / ".git").exists():
-            raise Missing(
-                f"{self.name} is not a Git clone, so its authors are unknown.", "Audit a clone with its history."
-            )
+            reason = f"{self.name} is not a Git clone, so its authors are unknown."
+            raise Missing(reason, "Audit a clone with its history.", code="git.no-clone", values=(self.name,))
         try:
             return History(root)
         except Unreadable as error:
@@ -64,7 +63,8 @@ class Repository:
         except Unreadable as error:
             raise Missing.in_git("The default branch", error) from None
         if not head:
-            raise Missing(f"This clone does not contain the branch `{branch}`.", f"Run `git fetch origin {branch}`.")
+            reason = f"This clone does not contain the branch `{branch}`."
+            raise Missing(reason, f"Run `git fetch origin {branch}`.", code="git.missing-branch", values=(branch,))
         return head
 
     def contains(self, commit: str) -> bool:

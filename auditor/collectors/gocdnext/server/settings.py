@@ -44,10 +44,8 @@ def clock_error(server: Server, tolerance: int = MAX_SKEW) -> Missing | None:
     if abs(skew) <= tolerance:
         return None
     amount = f"{round(abs(skew) / 60)} minutes" if abs(skew) < 7200 else f"{round(abs(skew) / 3600)} hours"
-    return Missing(
-        f"The clock of gocdnext is {amount} {'ahead' if skew > 0 else 'behind'}, so its dates may be wrong.",
-        "Synchronize the clocks of the server and of this machine.",
-    )
+    reason = f"The clock of gocdnext is {amount} {'ahead' if skew > 0 else 'behind'}, so its dates may be wrong."
+    return Missing(reason, "Synchronize the clocks of the server and of this machine.", code="gocdnext.wrong-clock")
 
 
 def project_facts(project: Project) -> Iterator[Yielded]:
@@ -105,7 +103,9 @@ def secret_facts(project: Project) -> Iterator[Yielded]:
 def _written(secret: records.Secret, server: Server) -> str:
     if secret.source not in {"", "db"}:
         reason = f"The value of `{secret.name}` is in `{secret.source}`, so gocdnext does not know when it was written."
-        raise Missing(reason, "Check its rotation there.", secret.location.source)
+        hint = "Check its rotation there."
+        values = (secret.name, secret.source)
+        raise Missing(reason, hint, secret.location.source, code="gocdnext.external-secret", values=values)
     if error := clock_error(server, _DAY):
         raise error
     return format_time(secret.updated_at.astimezone(UTC))

@@ -6,7 +6,7 @@ from typing import Any, Literal, Protocol, cast
 
 from msgspec import UNSET, UnsetType
 
-from auditor.analysis.kubernetes.objects import Object
+from auditor.analysis.kubernetes.objects import Object, doubt_gap
 from auditor.analysis.vocabulary.controllers import ENGINES
 from auditor.collectors import Yielded
 from auditor.collectors.kubernetes.admission.attestors import TrustedAttestor
@@ -16,7 +16,7 @@ from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.text.yaml import Node
-from auditor.words import sentence
+from auditor.words import list_quoted, sentence
 
 
 def reaches_production_pods(extent: Applicability) -> bool | None:
@@ -61,20 +61,28 @@ def admission_policy(
     """Return the fact and gaps of a policy."""
     obj = policy.object
     if failure[0] is None:
-        reason = sentence(failure[1])
-        yield Gap(kind="admission_policy.failure_policy", path=policy.id, reason=reason, source=obj.document.source)
+        yield doubt_gap("admission_policy.failure_policy", policy.id, failure[1], source=obj.document.source)
     if defects:  # the cluster may still use an earlier version, which no manifest contains
         first = defects[0]
         reason = f"{ENGINES[engine]} rejects the policy because {first.message}. It is not active."
-        yield gap_at(first.at, "admission_policy", policy.id, reason, unapplied=True)
+        yield gap_at(
+            first.at,
+            "admission_policy",
+            policy.id,
+            reason,
+            code="admission.rejected-policy",
+            values=list_quoted(first.message),
+            unapplied=True,
+        )
     reaches_production = reaches_production_pods(reaches)
     if reaches_production is None:
-        yield Gap(
-            kind="admission_policy.reaches_production",
-            path=policy.id,
-            reason=doubt_sentence(reaches.doubts),
+        yield doubt_gap(
+            "admission_policy.reaches_production",
+            policy.id,
+            doubt_sentence(reaches.doubts),
             source=obj.document.source,
             hint=obj.hint,
+            hint_type=obj.hint_type,
         )
     yield (
         policy.id,
@@ -107,12 +115,13 @@ def verify_rule(
     """Return the fact and gaps of a rule that verifies images."""
     reaches_production = reaches_production_pods(reaches)
     if reaches_production is None:
-        yield Gap(
-            kind="verify_rule.reaches_production",
-            path=identity,
-            reason=doubt_sentence(reaches.doubts),
+        yield doubt_gap(
+            "verify_rule.reaches_production",
+            identity,
+            doubt_sentence(reaches.doubts),
             source=policy.object.document.source,
             hint=policy.object.hint,
+            hint_type=policy.object.hint_type,
         )
     yield (
         identity,
@@ -138,6 +147,8 @@ def attestor_fact(policy: AnyPolicy, rule: str, trusted: TrustedAttestor) -> Ite
             kind="attestor.fingerprint",
             path=identity,
             reason=sentence(trusted.unread),
+            code="admission.unread-key",
+            values=list_quoted(trusted.unread),
             source=policy.object.document.source,
             line=policy.at(trusted.node).line,
         )
@@ -148,6 +159,8 @@ def attestor_fact(policy: AnyPolicy, rule: str, trusted: TrustedAttestor) -> Ite
             kind="attestor.identities.wide",
             path=identity,
             reason=f"`auditor` does not support the expression `{unclear.subject_regexp or unclear.issuer_regexp}`.",
+            code="admission.unsupported-expression",
+            values=(unclear.subject_regexp or unclear.issuer_regexp,),
             source=policy.object.document.source,
             line=policy.at(trusted.node).line,
             hint="Set the full issuer and subject.",

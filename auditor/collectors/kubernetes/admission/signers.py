@@ -24,7 +24,14 @@ def signers(context: CollectContext) -> Iterator[tuple[str, Fact] | Gap]:
             identity += f" (entry {index + 1})"
         fingerprint, reason = _fingerprint(spec, context) if spec.public_key else ("", "")
         if fingerprint is None:
-            yield Gap(kind="signer.fingerprint", path=identity, reason=reason, source=at.source)
+            yield Gap(
+                kind="signer.fingerprint",
+                path=identity,
+                reason=reason,
+                code="signer.unreadable-key",
+                values=(spec.public_key,),
+                source=at.source,
+            )
         issuer = [*listed_matches(spec.issuer), spec.issuer][0]
         yield (
             identity,

@@ -7,7 +7,7 @@ receive the owners.
 
 from collections.abc import Callable, Iterator
 
-from auditor.analysis.kubernetes.objects import Manifests
+from auditor.analysis.kubernetes.objects import Manifests, doubt_gap
 from auditor.analysis.kubernetes.values import items
 from auditor.analysis.vocabulary.controllers import CONNAISSEUR
 from auditor.collectors import Yielded
@@ -42,11 +42,9 @@ from auditor.collectors.kubernetes.namespaces import labels_of
 from auditor.collectors.kubernetes.patterns.automata import TooComplex
 from auditor.collectors.kubernetes.patterns.references import NAMED
 from auditor.model.facts.kubernetes import VerifyEntry
-from auditor.model.gap import Gap
 from auditor.model.ids import id_prefix
 from auditor.model.place import At
 from auditor.readers.text.yaml import Node
-from auditor.words import sentence
 
 _OWNERS = (
     ("apps", "deployments"),
@@ -216,7 +214,7 @@ class Connaisseur:
         effective, reason, at = self.controller.failure_policy()
         for obj in self.unreadable:
             reason = "The configuration of Connaisseur is not valid YAML."
-            yield obj.gap("admission_policy", identities[id(obj)], reason)
+            yield obj.gap("admission_policy", identities[id(obj)], reason, code="admission.invalid-yaml")
         for configuration in self.configurations(identities):
             verifies = False
             for rule in configuration.rules:
@@ -225,11 +223,8 @@ class Connaisseur:
                 verifies = True
                 action = "Enforce" if detects.low == ALWAYS else "Audit" if detects.high == NEVER else None
                 if action is None:
-                    yield Gap(
-                        kind="verify_rule.action",
-                        path=rule.id,
-                        reason=sentence(detects.doubts[0]),
-                        source=configuration.object.document.source,
+                    yield doubt_gap(
+                        "verify_rule.action", rule.id, detects.doubts[0], source=configuration.object.document.source
                     )
                 yield from verify_rule(
                     configuration, rule.pattern, rule.id, extent, action, [], [_entry(configuration, rule)]

@@ -29,6 +29,7 @@ from auditor.model.question import Answer, Topic
 from auditor.model.record import group_by
 from auditor.readers.git.remotes import remote_name
 from auditor.readers.text.flow_style import flow_style
+from auditor.words import list_quoted
 
 _HIDDEN_BY_UNDECIDED = frozenset({"workload", "workload_migration", "deployed_branch", *ROLLOUT_KINDS})
 
@@ -109,7 +110,10 @@ class Deliveries:
         }
         for revision in doubtful.values():
             hides, at = frozenset(ADMISSION_KINDS), revision.at
-            yield ManifestGap(revision.reason, at.source, at.line, revision.hint, hides, topic=revision.topic)
+            values = list_quoted(revision.reason)
+            yield ManifestGap(
+                revision.reason, at.source, at.line, revision.hint, hides, values=values, topic=revision.topic
+            )
 
     def list_assumptions(self) -> Iterator[Assumed]:
         """Yield what is assumed about the revisions of production deliveries."""
@@ -156,7 +160,14 @@ class Deliveries:
         hides = _HIDDEN_BY_UNDECIDED.union(ADMISSION_KINDS if has_policies else ())
         topic = Topic(id=delivery.id, known=f"{rule.name}\n{word.text}", can_confirm=False, answers=answers)
         return ManifestGap(
-            reason, source.by.document.source, source.by.node.line, hint, hides, spares_rollouts=True, topic=topic
+            reason,
+            source.by.document.source,
+            source.by.node.line,
+            hint,
+            hides,
+            code="delivery.unknown-environment",
+            spares_rollouts=True,
+            topic=topic,
         )
 
     @cached_property

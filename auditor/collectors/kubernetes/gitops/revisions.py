@@ -12,7 +12,6 @@ from auditor.collectors.kubernetes.gitops.values import list_referenced_files
 from auditor.evidence.context import CollectContext
 from auditor.model.evidence import Assumed
 from auditor.model.facts.deliveries import UnreadRevision
-from auditor.model.question import with_values
 from auditor.readers.git.checkout import find_branch
 from auditor.readers.git.revisions import ANY_TAG, parse_revision
 from auditor.readers.text.files import Unreadable, git_root
@@ -54,10 +53,12 @@ class Revisions:
         """Yield one assumption for each revision that is an expression."""
         for repository, expression in sorted(self._expressions):
             yield Assumed(
+                code="delivery.revision",
+                subject=f"{repository}@{expression}",
                 what=f"revision `{expression}` of {repository}",
                 value="has the audited files",
                 line="If production gets other files, check out their revision, and run the audit again",
-                topic=with_values(),
+                line_type="edit",
             )
 
     def _find_unread(self, source: AppliedSource, files: Iterable[str]) -> UnreadRevision | None:

@@ -35,7 +35,15 @@ def ask_for_unlisted_workloads(cluster: str, workloads: Iterable[Workload], scop
             "which is not in `scope.production.namespaces`."
         )
         # The path is the namespace, so that the services in other namespaces keep their marks.
-        yield gap_at(workload.at, "workload", f"{cluster}/{namespace}", reason, hint=topic.answers[0].text, topic=topic)
+        yield gap_at(
+            workload.at,
+            "workload",
+            f"{cluster}/{namespace}",
+            reason,
+            code="scope.unlisted-namespace",
+            hint=topic.answers[0].text,
+            topic=topic,
+        )
 
 
 def _is_unlisted(workload: Workload, scope: Scope) -> bool:

@@ -30,4 +30,12 @@ def list_chart_gaps(
         topic = Topic(id=build_id(cluster, f"chart/{join_as_name(name)}"), known=known, is_hidden=True)
         for image in images:
             path = build_image_id(cluster, image, join_as_name(name))
-            yield gap_at(source.by.at(), "workload_migration", path, reason, hint=_HINT, topic=topic)
+            yield gap_at(
+                source.by.at(),
+                "workload_migration",
+                path,
+                reason,
+                code="delivery.unread-chart",
+                hint=_HINT,
+                topic=topic,
+            )

@@ -30,7 +30,16 @@ def list_unread_sources(sources: Mapping[str, AppliedSource], context: CollectCo
             reason, at = f"{source.by.kind} `{source.name}` deploys {problem}", source.by.at()
             topic = Topic(id=identity, is_hidden=True)
             yield ManifestGap(
-                reason, at.source, at.line, hint, _HIDDEN, spares_rollouts=True, topic=topic, delivery=name
+                reason,
+                at.source,
+                at.line,
+                hint,
+                _HIDDEN,
+                code="delivery.unread-source",
+                values=(identity,),
+                spares_rollouts=True,
+                topic=topic,
+                delivery=name,
             )
 
 

@@ -185,7 +185,16 @@ class Updates:
             if image
             else ("image_update.image", self._cluster)
         )
-        gap = gap_at(update.at, kind, path, doubt.reason, hint=doubt.hint, topic=topic)
+        gap = gap_at(
+            update.at,
+            kind,
+            path,
+            doubt.reason,
+            code="delivery.unknown-update",
+            values=(name,),
+            hint=doubt.hint,
+            topic=topic,
+        )
         self._gaps.setdefault(f"{path} {name}", gap)
         return topic.id
 

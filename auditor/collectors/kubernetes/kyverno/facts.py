@@ -63,6 +63,7 @@ def rule_fact(policy: Policy, rule: Rule, identity: str, reaches: Applicability,
                 kind=f"verify_rule.{field}",
                 path=identity,
                 reason=f"The effective action {_VERSION}",
+                code="kyverno.version-dependent-action",
                 source=policy.object.document.source,
             )
     mutates = any(entry.mutate_digest for entry in rule.entries)
@@ -70,7 +71,11 @@ def rule_fact(policy: Policy, rule: Rule, identity: str, reaches: Applicability,
     if any(entry.references is None for entry in entries):
         reason = "A variable sets which images are verified."
         yield Gap(
-            kind="verify_rule.entries.references", path=identity, reason=reason, source=policy.object.document.source
+            kind="verify_rule.entries.references",
+            path=identity,
+            reason=reason,
+            code="kyverno.variable-images",
+            source=policy.object.document.source,
         )
     yield from verify_rule(
         policy,
@@ -135,6 +140,7 @@ def image_rule_fact(policy: ImagePolicy, identity: str, reaches: Applicability, 
                 kind=f"verify_rule.entries.{field}",
                 path=identity,
                 reason=f"Whether Kyverno applies this setting {_VERSION}",
+                code="kyverno.version-dependent-setting",
                 source=source,
             )
     if policy.by_expression is not None:
@@ -142,6 +148,7 @@ def image_rule_fact(policy: ImagePolicy, identity: str, reaches: Applicability, 
             kind="verify_rule.entries.references",
             path=identity,
             reason="A CEL expression selects which images are verified.",
+            code="kyverno.expression-images",
             source=source,
         )
     entry = VerifyEntry(

@@ -3,6 +3,9 @@
 from collections.abc import Iterable, Iterator
 from typing import Any
 
+from msgspec import UNSET
+
+from auditor.analysis.kubernetes.objects import doubt_gap
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors import Yielded
 from auditor.collectors.kubernetes.admission.builders import PATHS, common_builders, is_one_workflow
@@ -15,10 +18,8 @@ from auditor.collectors.kubernetes.kyverno.image_policies.policies import ImageP
 from auditor.collectors.kubernetes.kyverno.image_policies.validations import CATEGORIES
 from auditor.collectors.kubernetes.kyverno.policies import Policy, Rule
 from auditor.model.facts.attestations import RequiredAttestation
-from auditor.model.gap import Gap
 from auditor.model.record import Remark
 from auditor.readers.text.yaml import Node
-from auditor.words import sentence
 
 
 def requirements(policy: Policy, rule: Rule, part: str, reaches: Applicability) -> Iterator[Yielded]:
@@ -156,12 +157,13 @@ def _fact(
         ("references", fields["references"], "a variable or an expression selects which images are verified", ""),
     ):
         if value is None:
-            yield Gap(
-                kind=f"required_attestation.{name}",
-                path=identity,
-                reason=sentence(reason),
+            yield doubt_gap(
+                f"required_attestation.{name}",
+                identity,
+                reason,
                 source=source,
                 line=fields["at"].line,
                 hint=hint,
+                hint_type=of.object.hint_type if hint else UNSET,
             )
     yield identity, RequiredAttestation(reaches_production=reaches_production, **fields)

@@ -144,8 +144,9 @@ class ActivePolicies:
         )
         if status_problems is None:
             reason = f"{ENGINES[engine]} has not reported yet whether it applies the policy"
+            hint = "If the policy is new, run the command again in a minute."
             yield ManifestGap(
-                reason, obj.document.source, obj.node.line, "If the policy is new, run the command again in a minute."
+                reason, obj.document.source, obj.node.line, hint, code="admission.unreported-policy", values=(engine,)
             )
         yield from status_problems or ()
         receives_pods, engine_problems, silent = self._engine(engine, policy.kind)
@@ -197,11 +198,11 @@ class ActivePolicies:
         if any(counts) if controllers else counts and all(counts):
             return None
         if not controllers:
-            return ManifestGap(f"no Deployment in the cluster was recognized as the controller of {ENGINES[engine]}")
+            reason = f"no Deployment in the cluster was recognized as the controller of {ENGINES[engine]}"
+            return ManifestGap(reason, code="admission.unknown-controller", values=(engine,))
         if None in counts:
-            return ManifestGap(
-                f"the cluster does not report whether a replica of the {ENGINES[engine]} controller is available"
-            )
+            reason = f"the cluster does not report whether a replica of the {ENGINES[engine]} controller is available"
+            return ManifestGap(reason, code="admission.unknown-replicas", values=(engine,))
         at = controllers[0].at(
             controllers[0].node.get("status", "availableReplicas") or controllers[0].node.get("status")
         )
@@ -243,9 +244,8 @@ class ActivePolicies:
             try:
                 last, read_at = times.parse_time(text_of(heard)), self._moment(lease)
             except ValueError:
-                return ManifestGap(
-                    f"lease `{HEALTH}` does not show when Kyverno last received a request", lease.document.source
-                )
+                reason = f"lease `{HEALTH}` does not show when Kyverno last received a request"
+                return ManifestGap(reason, lease.document.source, code="kyverno.unknown-health")
             if read_at - last > SILENCE:
                 message = f"Kyverno last received a request at {times.format_time(last.astimezone(UTC))}, more than 100 seconds"
                 return Remark(message=f"{message} before the cluster was read", at=lease.at(heard))

@@ -3,10 +3,11 @@
 import re
 from collections.abc import Container
 
-from msgspec import Struct
+from msgspec import UNSET, Struct, UnsetType
 
 from auditor.analysis.vocabulary.controllers import CONNAISSEUR, ENGINES, KYVERNO, POLICY_CONTROLLER
 from auditor.collectors.kubernetes.engines import KYVERNO_IMAGE_POLICIES
+from auditor.model.question import AnswerType
 from auditor.readers.text import redact
 from auditor.words import sentence
 
@@ -52,6 +53,7 @@ class Refusal(Struct, frozen=True):
     """What happened, if `said` is empty."""
     hint: str = ""
     """What to do, if `said` is empty."""
+    hint_type: AnswerType | UnsetType = UNSET
 
 
 def refusal(status: int, message: str, image: str, namespace: str, other_policies: Container[str] = ()) -> Refusal:
@@ -68,11 +70,11 @@ def refusal(status: int, message: str, image: str, namespace: str, other_policie
             reason="The cluster rejects the credentials.", hint="Log in again, or configure another context."
         )
     if status == 403 and " cannot create resource " in message:
-        return Refusal(reason=f"The permission to create Pods in namespace `{namespace}` is missing.", hint=ROLE)
+        reason = f"The permission to create Pods in namespace `{namespace}` is missing."
+        return Refusal(reason=reason, hint=ROLE, hint_type="source")
     if status == 404 and "namespaces " in message:
-        return Refusal(
-            reason=f"The cluster has no namespace `{namespace}`.", hint="Correct `sources.kubernetes.probe`."
-        )
+        reason = f"The cluster has no namespace `{namespace}`."
+        return Refusal(reason=reason, hint="Correct `sources.kubernetes.probe`.", hint_type="source")
     if status >= 500 or "does not support dry run" in message:
         reason = sentence(f"The cluster could not perform the dry run: {quoted or status}")
         return Refusal(reason=reason, hint="Run the command again later.")

@@ -13,6 +13,7 @@ from typing import Any
 from urllib.parse import quote
 
 import msgspec
+from msgspec import UNSET
 
 from auditor.collectors.kubernetes import NAMESPACE_NAME
 from auditor.collectors.kubernetes.live.inline_values import InlineValues
@@ -194,7 +195,7 @@ class Api:
         except RequestError as error:
             if response.status == 401:
                 return None
-            error.hint = _CHECK_SERVER.format(self.name)
+            error.hint, error.hint_type = _CHECK_SERVER.format(self.name), UNSET
             raise
 
     def _answer(self, path: str, key: str) -> StoredResponse:
@@ -208,8 +209,8 @@ class Api:
         try:
             return self.client.get_current(path, key)
         except RequestError as error:
-            if self.client.server.option in error.hint:  # the context can also come from an option
-                error.hint = _CHECK_SERVER.format(self.name)
+            if error.hint_type == "source":  # the context can also come from an option
+                error.hint, error.hint_type = _CHECK_SERVER.format(self.name), UNSET
             self._stumbles += error.status >= 500
             if error.is_unreachable or self._stumbles == MAX_STUMBLES:
                 self._away = error

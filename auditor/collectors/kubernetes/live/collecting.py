@@ -73,14 +73,7 @@ def _collect_facts(
     except RequestError as error:
         yield from _missing_manifests(config)
         for kind in (kind for kind in OBSERVED if kind not in excluded_kinds(config)):
-            yield Gap(
-                kind=kind,
-                path=config.cluster,
-                reason=sentence(error.reason),
-                hint=error.hint,
-                source=error.source,
-                origin="live",
-            )
+            yield error.gap(kind, config.cluster, reason=sentence(error.reason), source=error.source)
         return "", []
     context.ledger.readings[config.cluster] = reading
     yield from _missing_manifests(config)
@@ -105,7 +98,12 @@ def _missing_manifests(config: Config) -> Iterator[Gap]:
     if not config.manifests:
         reason = "Only manifests show which charts and images a cluster fetches, and none are configured."
         yield Gap(
-            kind="fetched", path=config.cluster, reason=reason, hint="Add them to `sources.kubernetes.manifests`."
+            kind="fetched",
+            path=config.cluster,
+            reason=reason,
+            code="kubernetes.no-manifests",
+            hint="Add them to `sources.kubernetes.manifests`.",
+            hint_type="source",
         )
 
 
@@ -115,7 +113,10 @@ def _duplicate_cluster(kind: str, cluster: str, evaluated_as: str) -> Gap:
         kind=kind,
         path=cluster,
         reason=f"`{cluster}` and `{evaluated_as}` are the same cluster, which is evaluated as `{evaluated_as}`.",
+        code="kubernetes.duplicate-cluster",
+        values=(evaluated_as,),
         hint=f"Remove one of the two from `sources.kubernetes`, or correct the `context` of `{cluster}`.",
+        hint_type="source",
         origin="live",
     )
 

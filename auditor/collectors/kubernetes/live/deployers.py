@@ -60,7 +60,7 @@ def deployers(cluster: str, context: CollectContext, manifests: Manifests) -> It
     if roles.empty:
         if not unread:
             reason = "The cluster has no RBAC roles, so another authorizer controls permissions."
-            yield Gap(kind="deployer", path=cluster, reason=reason)
+            yield Gap(kind="deployer", path=cluster, reason=reason, code="kubernetes.no-roles")
         return
     production, release = context.scope.production.namespaces, manifests.kubernetes_release
     judge = PermissionCheck(
@@ -74,7 +74,15 @@ def deployers(cluster: str, context: CollectContext, manifests: Manifests) -> It
     if not declared and unread_workloads is not None:
         reason = f"Not all workloads could be read, and any of them may use a ServiceAccount: {sentence(unread_workloads.reason)}"
         hint = "Alternatively, list the accounts that deploy in `scope.deployers`."
-        yield Gap(kind="deployer", path=cluster, reason=reason, source=unread_workloads.source, hint=hint)
+        yield Gap(
+            kind="deployer",
+            path=cluster,
+            reason=reason,
+            code=unread_workloads.code,
+            values=unread_workloads.values,
+            source=unread_workloads.source,
+            hint=hint,
+        )
         return
     if not declared and any(manifest_gap.hides == frozenset({"deployer"}) for manifest_gap in manifests.unread):
         return  # an unread object of Flux or kapp-controller may use any ServiceAccount
@@ -95,13 +103,9 @@ def deployers(cluster: str, context: CollectContext, manifests: Manifests) -> It
             yield from build_deployer(cluster, name, deploying[0].at, too_wide, reason, topic)
     if declared and not has_deployer and not unread:
         at = declared_location(context, "deployers")
-        yield gap_at(
-            at,
-            "deployer",
-            cluster,
-            "No account in `scope.deployers` has permission to change production workloads.",
-            hint="Correct the names. Permissions that a cloud provider grants (IAM) are not read.",
-        )
+        reason = "No account in `scope.deployers` has permission to change production workloads."
+        hint = "Correct the names. Permissions that a cloud provider grants (IAM) are not read."
+        yield gap_at(at, "deployer", cluster, reason, code="kubernetes.idle-deployers", hint=hint)
 
 
 def namespaces(manifests: Manifests) -> set[str]:
@@ -124,7 +128,14 @@ def build_deployer(
         f"{cluster}/{namespace}/ServiceAccount/{name}" if slash else f"{cluster}/{kind.capitalize()}/{account_name}"
     )
     if too_wide is None:
-        yield gap_at(at, "deployer.too_wide", identity, reason, topic=topic)
+        yield gap_at(
+            at,
+            "deployer.too_wide",
+            identity,
+            reason,
+            code="kubernetes.unknown-version" if reason == _UNKNOWN_RELEASE else "kubernetes.unread-permissions",
+            topic=topic,
+        )
     yield identity, Deployer(at=at, account=account, too_wide=too_wide)
 
 

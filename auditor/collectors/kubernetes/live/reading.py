@@ -163,6 +163,8 @@ def _build_gap(resource: Resource, error: RequestError, name: str = "") -> Manif
     return ManifestGap(
         f"cannot list {resource_name}: {error.reason}",
         error.source,
+        code="request.failed",
+        values=(resource_name, *error.values),
         hint=error.hint,
         hides=resource.hides,
         unlisted_resource=(resource.group, resource.kind),

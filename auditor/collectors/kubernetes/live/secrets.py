@@ -59,14 +59,16 @@ def access_problem(api: Api, namespaces: Iterable[str]) -> RequestError | None:
 def _gap(path: str, error: RequestError) -> Gap:
     hint = RIGHT if error.status == 403 else error.hint
     reason = sentence(f"Secrets could not be listed: {error.reason}")
-    return Gap(kind="secret", path=path, reason=reason, hint=hint, source=error.source)
+    return error.gap("secret", path, reason=reason, hint=hint, source=error.source, origin="file")
 
 
 def _facts(api: Api, pages: list[ResponseDocument], namespaces: list[str]) -> Iterator[Yielded]:
     for page in pages:
         if page.value["kind"] == WITHHELD:
             reason = "The cluster returned more than the names and types of Secrets. The response was discarded."
-            yield Gap(kind="secret", path=api.name, reason=reason, source=page.source)
+            yield Gap(
+                kind="secret", path=api.name, reason=reason, code="kubernetes.withheld-secrets", source=page.source
+            )
         for at, secret in page.each("items", show="changed"):
             if matches_any(namespaces, secret["namespace"]):
                 identity = f"{api.name}/{secret['namespace']}/Secret/{secret['name']}"

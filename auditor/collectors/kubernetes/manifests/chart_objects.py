@@ -30,6 +30,7 @@ from auditor.model.installation import InlineValues, Installation
 from auditor.readers.text import files
 from auditor.readers.text.node_builder import parse_embedded
 from auditor.readers.text.yaml import Node, TextError
+from auditor.words import list_quoted
 
 MAX_CHARTS = 200
 """Maximum number of charts that are rendered for a cluster."""
@@ -99,7 +100,16 @@ def rendered_objects(
         if not marks <= {*DELIVERY_MARKS}:
             reason = f"chart {context.uri(folder)} contains admission policies, but cannot be rendered: {error.reason}"
             source, line = release.object.document.source, release.object.node.line
-            manifests.unread.append(ManifestGap(reason, source, line, hides=frozenset(ADMISSION_KINDS)))
+            manifests.unread.append(
+                ManifestGap(
+                    reason,
+                    source,
+                    line,
+                    code="helm.unrendered-policies",
+                    values=(context.uri(folder), *list_quoted(error.reason)),
+                    hides=frozenset(ADMISSION_KINDS),
+                )
+            )
         return []
     objects = [obj for document, node in documents for obj in read_objects(node, document)]
     installed = [_assign_release(obj, release, altered=not values.whole) for obj in objects if _is_kept(obj)]

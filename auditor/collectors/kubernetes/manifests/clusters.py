@@ -27,6 +27,7 @@ from auditor.collectors.kubernetes.policy_kinds import find_kind
 from auditor.evidence.context import CollectContext
 from auditor.model.record import group_by
 from auditor.readers.text.yaml import TextError
+from auditor.words import list_quoted
 
 if TYPE_CHECKING:
     from auditor.analysis.kubernetes.applied.sources import AppliedSource
@@ -66,7 +67,10 @@ class ProductionClusters:
                     marked[id(obj)] = self._mark_policy(suspended, getting[key], with_policies)
                 elif missing := _list_missing(getting[key], self._find_users(obj)):
                     reason, hides = _describe(obj, missing[0]), frozenset({"analysis_template"})
-                    manifests.unread.append(ManifestGap(reason, obj.document.source, obj.node.line, _APPLY, hides))
+                    values = list_quoted(reason)
+                    manifests.unread.append(
+                        ManifestGap(reason, obj.document.source, obj.node.line, _APPLY, hides, values=values)
+                    )
                     marked[id(obj)] = None
         manifests.objects[:] = [kept for obj in manifests.objects if (kept := marked.get(id(obj), obj)) is not None]
 

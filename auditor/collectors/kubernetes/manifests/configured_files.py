@@ -47,8 +47,12 @@ def _explain_missing_path(pattern: str, root: Path) -> ManifestGap:
     out."""
     for missing_folder, reason in missing_parts(root):
         if (root / pattern).is_relative_to(missing_folder):
-            return ManifestGap(f"`{pattern}` could not be read: {reason}", whole_file=True)
-    return ManifestGap(f"{pattern} does not exist", hint="Correct `sources.kubernetes.manifests`.", whole_file=True)
+            return ManifestGap(
+                f"`{pattern}` could not be read: {reason}", code="file.unreadable", values=(pattern,), whole_file=True
+            )
+    reason = f"{pattern} does not exist"
+    hint = "Correct `sources.kubernetes.manifests`."
+    return ManifestGap(reason, code="file.missing", values=(pattern,), hint=hint, hint_type="source", whole_file=True)
 
 
 def _list_files(path: Path, context: CollectContext, manifests: Manifests) -> Iterator[Path]:
@@ -61,7 +65,9 @@ def _list_files(path: Path, context: CollectContext, manifests: Manifests) -> It
             folder, reason = entry
             source = context.mention(folder, reason).source
             message = f"`{context.uri(folder)}` could not be read: {reason}"
-            manifests.unread.append(ManifestGap(message, source, whole_file=True))
+            manifests.unread.append(
+                ManifestGap(message, source, code="file.unreadable", values=(context.uri(folder),), whole_file=True)
+            )
         elif entry.suffix in SUFFIXES or is_kustomization(entry) or _may_install_charts(entry, context):
             yield entry
 

@@ -49,7 +49,7 @@ from auditor.collectors.kubernetes.resources import RBAC
 from auditor.collectors.kubernetes.workloads import find_controlled_namespaces
 from auditor.readers.text.document import Document
 from auditor.readers.text.yaml import Node, TextError
-from auditor.words import clip
+from auditor.words import clip, list_quoted
 
 LOCAL = "config.kubernetes.io/local-config"
 """The annotation of objects that Kustomize removes from its output."""
@@ -157,12 +157,21 @@ class ManifestFile(Struct, frozen=True):
         """Return why an object may never be applied, None if it is applied."""
         reason = self._explain_unapplied_file(obj, exclusion)
         is_local_config = obj.node.text_at("metadata", "annotations", LOCAL) not in {"", "false"}
+        code, uri = "kubernetes.unapplied-file", obj.document.uri
         if is_local_config and self.path in self.build.ways:
-            uri = obj.document.uri
+            code = "kustomize.local-object"
             reason = f"annotation `{LOCAL}` excludes {obj.kind} `{obj.name}` in {uri} from the kustomization"
         if not reason:
             return None
-        return ManifestGap(reason, obj.document.source, obj.node.line, hint=LIST_IT, hides=affected_facts(obj))
+        return ManifestGap(
+            reason,
+            obj.document.source,
+            obj.node.line,
+            code=code,
+            values=(obj.kind, obj.name, uri),
+            hint=LIST_IT,
+            hides=affected_facts(obj),
+        )
 
     def _explain_unapplied_file(self, obj: Object, exclusion: str) -> str:
         """Return why the file may not be applied, "" if there is no reason that matters for this object."""
@@ -230,10 +239,25 @@ class ManifestFile(Struct, frozen=True):
         if unknown_changes:
             changing_file, change = unknown_changes[0]
             reason = f"{changing_file.uri} may change {obj.kind} `{obj.name}` in {obj.document.uri}: {change.reason}"
-            return ManifestGap(reason, changing_file.source, change.line, hint=_HINT_BUILD, hides=affected_facts(obj))
+            return ManifestGap(
+                reason,
+                changing_file.source,
+                change.line,
+                code="kubernetes.unknown-change",
+                values=(changing_file.uri, obj.kind, obj.name, obj.document.uri, *list_quoted(change.reason)),
+                hint=_HINT_BUILD,
+                hint_type="source",
+                hides=affected_facts(obj),
+            )
         if obj.suspension and obj.kind == "ConfigMap":  # the cluster may have earlier settings of a controller
             return ManifestGap(
-                obj.unlisted, obj.document.source, obj.node.line, hint=obj.hint, hides=affected_facts(obj)
+                obj.unlisted,
+                obj.document.source,
+                obj.node.line,
+                values=(obj.document.uri, *list_quoted(obj.unlisted)),
+                hint=obj.hint,
+                hint_type=obj.hint_type,
+                hides=affected_facts(obj),
             )
         return None
 
@@ -279,9 +303,12 @@ def _add_with_unknown_variable(obj: Object, variable: Node, manifests: Manifests
     is_part_of_rollout = obj.kind in rollouts.OBJECTS or is_scaler(obj)
     manifest_gap = ManifestGap(
         reason=f"a variable sets `{clip(variable.text)}` in {obj.kind} `{obj.name}` in {obj.document.uri}",
+        code="kubernetes.variable",
+        values=(clip(variable.text), obj.kind, obj.name, obj.document.uri),
         source=variable.source or obj.document.source,
         line=variable.line,
         hint=_HINT_BUILD,
+        hint_type="source",
         hides=frozenset(ROLLOUT_KINDS) if is_part_of_rollout else affected_facts(obj),
     )
     manifests.unread.append(_limit_to(obj, manifest_gap))

@@ -159,6 +159,8 @@ def _dependency_charts(
                 f"{layers.context.uri(folder / CHART)}, which may install an admission controller, could not be read: {error}",
                 release.object.document.source,
                 release.object.node.line,
+                code="file.unreadable",
+                values=(layers.context.uri(folder / CHART),),
             )
         )
         return []

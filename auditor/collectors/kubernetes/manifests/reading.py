@@ -321,14 +321,35 @@ def _add_declared_charts(path: Path, context: CollectContext, manifests: Manifes
     except files.Unreadable as error:
         source = context.mention(path, error.reason).source
         reason = f"{context.uri(path)} could not be read: {error.reason}"
-        manifests.unread.append(ManifestGap(reason, source, hides=_ADMISSION_FACTS | {"fetched"}))
+        values = (context.uri(path),)
+        manifests.unread.append(
+            ManifestGap(reason, source, code="file.unreadable", values=values, hides=_ADMISSION_FACTS | {"fetched"})
+        )
     except TextError as error:
         if may_install_controller(document.data, path.name):
             reason = f"{document.uri}, which may install an admission controller, could not be read: {error.message}"
-            manifests.unread.append(ManifestGap(reason, document.source, error.line, hides=_ADMISSION_FACTS))
+            manifests.unread.append(
+                ManifestGap(
+                    reason,
+                    document.source,
+                    error.line,
+                    code="kubernetes.unread-installer",
+                    values=(document.uri,),
+                    hides=_ADMISSION_FACTS,
+                )
+            )
         if is_helmfile(document.data):
             reason = f"{document.uri} could not be read: {error.message}"
-            manifests.unread.append(ManifestGap(reason, document.source, error.line, hides=frozenset({"fetched"})))
+            manifests.unread.append(
+                ManifestGap(
+                    reason,
+                    document.source,
+                    error.line,
+                    code="file.unreadable",
+                    values=(document.uri,),
+                    hides=frozenset({"fetched"}),
+                )
+            )
 
 
 # Steps 4 and 5: complete the result.

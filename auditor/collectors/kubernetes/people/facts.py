@@ -36,7 +36,7 @@ def people_in_cluster(
     if roles.empty:
         if not any(_KIND in (manifest_gap.hides or ()) for manifest_gap in live.unread):
             reason = "The cluster has no RBAC roles, so another authorizer controls permissions."
-            yield Gap(kind=_KIND, path=cluster, reason=reason)
+            yield Gap(kind=_KIND, path=cluster, reason=reason, code="kubernetes.no-roles")
         return
     patterns = [] if is_hub else scope.production.namespaces
     production = frozenset(name for name in namespaces(live) if matches_any(patterns, name))
@@ -88,7 +88,16 @@ def _user_facts(
         elif paths := possible.of_account(principal):
             grant = paths[0][0]
             reason = f"{code(grant.binding)} {_UNKNOWN_RELEASE}"
-            manifest_gaps.append(ManifestGap(reason, grant.at.source, grant.at.line, _LIST_RESOURCES))
+            manifest_gaps.append(
+                ManifestGap(
+                    reason,
+                    grant.at.source,
+                    grant.at.line,
+                    _LIST_RESOURCES,
+                    code="kubernetes.unknown-version",
+                    values=(grant.binding,),
+                )
+            )
     for principal, grant, manifest_gap in uncertain:
         if principal not in with_access and possible.of_grant(grant, [grant, *roles.grants([principal])]):
             manifest_gaps.append(manifest_gap)

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from auditor.analysis.kubernetes.objects import doubt_gap
 from auditor.collectors import Yielded
 from auditor.collectors.kubernetes.admission import predicate_types
 from auditor.collectors.kubernetes.admission.attestors import KeyLookup
@@ -11,10 +12,8 @@ from auditor.collectors.kubernetes.sigstore.builders import AcceptedBuilders, ac
 from auditor.collectors.kubernetes.sigstore.policies import ImagePolicy
 from auditor.collectors.kubernetes.sigstore.verifying import full_predicate_type
 from auditor.model.facts.attestations import RequiredAttestation
-from auditor.model.gap import Gap
 from auditor.model.record import Remark
 from auditor.readers.text.yaml import Node
-from auditor.words import sentence
 
 
 def requirements(
@@ -39,13 +38,7 @@ def requirements(
             ("builders", accepted.ids is None, accepted.unsure),
         ):
             if missing:
-                yield Gap(
-                    kind=f"required_attestation.{name}",
-                    path=identity,
-                    reason=sentence(reason),
-                    source=source,
-                    line=at.line,
-                )
+                yield doubt_gap(f"required_attestation.{name}", identity, reason, source=source, line=at.line)
         yield (
             identity,
             RequiredAttestation(

@@ -35,7 +35,14 @@ class SyncedCommits:
             reason = f"It is unknown what {delivery.label} has applied, because {status.reason}."
             topic = Topic(id=build_id(delivery.id, "status"), is_hidden=True)
             yield gap_at(
-                status.at, "delivery_sync.state", delivery.id, reason, hint=status.hint, origin="live", topic=topic
+                status.at,
+                "delivery_sync.state",
+                delivery.id,
+                reason,
+                code="delivery.unknown-state",
+                hint=status.hint,
+                origin="live",
+                topic=topic,
             )
         runs_own_code = any(each.own for fact in delivery.workloads.values() for each in fact.containers)
         commits = []
@@ -58,6 +65,7 @@ class SyncedCommits:
                     "delivery_sync.commits.branch",
                     delivery.id,
                     f"It is unknown whether the commit that {delivery.label} synced is merged, because {place.reason}.",
+                    code="delivery.unknown-branch",
                     hint=place.hint,
                     origin="live",
                     unconfigured=not place.is_read,

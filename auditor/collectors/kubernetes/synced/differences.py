@@ -15,7 +15,6 @@ from auditor.collectors.kubernetes.synced.written import WrittenDeliveries
 from auditor.model.evidence import Assumed
 from auditor.model.facts.kubernetes import Applied
 from auditor.model.place import Source
-from auditor.model.question import with_values
 
 
 class Differences:
@@ -50,10 +49,12 @@ class Differences:
         is_audited = any(map(self._commits.is_audited, urls))
         if is_audited and running in self._roots:
             return Assumed(
+                code="delivery.bootstrap",
+                subject=running.id,
                 what=running.label,
                 value="is in no file, because it was applied once to start the deliveries of the files",
                 line="To compare it too, add its manifest to the repository",
-                topic=with_values(),
+                line_type="edit",
             )
         return Applied(
             at=obj.at(),

@@ -11,7 +11,6 @@ from auditor.collectors.kubernetes.people.paths import EditedObject
 from auditor.collectors.kubernetes.synced.production import Production
 from auditor.model.configuration import Scope
 from auditor.model.evidence import Assumed
-from auditor.model.question import with_values
 from auditor.model.record import group_by
 
 
@@ -25,9 +24,7 @@ def list_editors(
         found = people_in_cluster(cluster, scope, clusters[cluster], objects, is_hub=is_hub)
         yield from (item for item in found if is_hub or isinstance(item, tuple))  # other clusters have their gaps
         if any(each.obj.group == ARGO for each in same):
-            yield Assumed(
-                what=f"roles of Argo CD in cluster {cluster}",
-                value="are not evaluated, and may allow changes to production",
-                line="In `argocd-rbac-cm`, check who has the permissions `sync`, `update` and `override`",
-                topic=with_values(),
-            )
+            what = f"roles of Argo CD in cluster {cluster}"
+            value = "are not evaluated, and may allow changes to production"
+            line = "In `argocd-rbac-cm`, check who has the permissions `sync`, `update` and `override`"
+            yield Assumed(code="argocd.roles", subject=cluster, what=what, value=value, line=line, line_type="edit")

@@ -19,7 +19,6 @@ from auditor.collectors.kubernetes.synced.status import Status
 from auditor.evidence.context import CollectContext
 from auditor.model.evidence import Assumed
 from auditor.model.facts.kubernetes import Applied, WorkloadContainer
-from auditor.model.question import with_values
 from auditor.readers.text.files import Unreadable
 
 
@@ -81,19 +80,17 @@ class Releases:
             status = self.get_status(each)
             is_pending = status.state == "pending" or (status.state == "synced" and each in self._behind)
             if is_pending and not self._commits.is_unreviewed(status):
+                what = f"sync of {each.label}"
+                value = "can differ from Git because a release or rollback is pending"
+                line = f"If none is in progress, sync {each.label}, and run the audit again"
                 yield Assumed(
-                    what=f"sync of {each.label}",
-                    value="can differ from Git because a release or rollback is pending",
-                    line=f"If none is in progress, sync {each.label}, and run the audit again",
-                    topic=with_values(),
+                    code="delivery.pending-sync", subject=each.id, what=what, value=value, line=line, line_type="edit"
                 )
         if self._skips_unmerged:
-            yield Assumed(
-                what="running cluster",
-                value="can differ from some files because your checkout has unmerged changes",
-                line="To compare these files too, run the audit on the default branch",
-                topic=with_values(),
-            )
+            what = "running cluster"
+            value = "can differ from some files because your checkout has unmerged changes"
+            line = "To compare these files too, run the audit on the default branch"
+            yield Assumed(code="delivery.unmerged-changes", what=what, value=value, line=line, line_type="edit")
 
     def list_explained(
         self, compared: Mapping[str, Applied], production: Production, unapplied: set[str]

@@ -41,4 +41,14 @@ def _ask_for_hubs(clusters: Mapping[str, Manifests], running: RunningDeliveries)
             missing = f"no cluster that was read has the Application `{read_application(obj)}`"
             topic = Topic(id=build_id(cluster, "hub"), is_hidden=True)
             reason = f"Argo CD deploys to cluster `{cluster}`, but {missing}."
-            yield gap_at(obj.at(), "delivery_sync", cluster, reason, hint=_ADD_HUB, unconfigured=True, topic=topic)
+            yield gap_at(
+                obj.at(),
+                "delivery_sync",
+                cluster,
+                reason,
+                code="argocd.unread-hub",
+                hint=_ADD_HUB,
+                hint_type="source",
+                unconfigured=True,
+                topic=topic,
+            )

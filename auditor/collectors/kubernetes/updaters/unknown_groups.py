@@ -8,7 +8,6 @@ from auditor.analysis.kubernetes.objects import Object
 from auditor.collectors.kubernetes.policy_kinds import POLICY_GROUPS
 from auditor.collectors.kubernetes.updaters import GROUPS, MARKS
 from auditor.model.evidence import Assumed
-from auditor.model.question import with_values
 from auditor.readers.text.images import split
 from auditor.readers.text.yaml import is_template
 
@@ -47,8 +46,11 @@ def assume_no_updates(objects: Iterable[Object], images: Container[str]) -> Iter
     for group, found in sorted(by_group.items()):
         (kind, image), obj = next(iter(found.items()))
         yield Assumed(
+            code="kubernetes.unknown-controller",
+            subject=group,
+            values=tuple(sorted(map(" ".join, found))),
             what=f"controller of the API group `{group}`",
             value=f"deploys no images, although {kind} `{obj.name}` in {obj.document.uri}:{obj.node.line} names `{image}`",
             line="If the controller deploys new versions, let it propose their digests in pull requests",
-            topic=with_values(*sorted(map(" ".join, found))),
+            line_type="edit",
         )

@@ -211,6 +211,8 @@ class _Builder:
                     "approver wrote.",
                     "If the pipelines deploy different services, give each its own `deploy.environment`.",
                     vote.location.source,
+                    code="deployment.unknown-first-pipeline",
+                    values=(commit[:7],),
                 )
         return ""
 
@@ -251,7 +253,8 @@ class _Builder:
             later = [j for j in context.run.jobs if j.stage > job.stage and not j.name.startswith("_")]
             if not any(other.started_at is not None and other.started_at < started for other in later):
                 reason = f"Job `{job.name}` ran again, and gocdnext did not record whether it had deployed before."
-                raise Missing(reason, ADD_MARKER, job.location.source)
+                values = (job.name,)
+                raise Missing(reason, ADD_MARKER, job.location.source, code="deployment.repeated-job", values=values)
             message = f"ran job `{job.name}` again, without a new approval"
             passage.add_bypass("repeated", Remark(message=message, at=job.location))
 

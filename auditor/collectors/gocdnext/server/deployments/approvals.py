@@ -41,6 +41,8 @@ def read_votes(gate: PassedGate, server: Server) -> list[Vote]:
             f"`{gate.job.name}` on {gate.decided:%Y-%m-%d}.",
             MISSING_EVENTS_HINT,
             gate.job.location.source,
+            code="deployment.missing-approvals",
+            values=(gate.job.name, f"{gate.decided:%Y-%m-%d}"),
         )
     return list(votes.values())
 

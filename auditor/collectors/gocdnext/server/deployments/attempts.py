@@ -43,7 +43,8 @@ def read_attempts(project: Project, environment: Environment) -> AttemptList:
                 f"Environment `{environment.name}` has {environment.total_deploys} deployments, but gocdnext returned "
                 f"only {len(attempts)}."
             )
-            raise Missing(reason, RETRY_HINT, document.source)
+            values = (environment.name,)
+            raise Missing(reason, RETRY_HINT, document.source, code="deployment.incomplete-list", values=values)
         if not cursor or any(attempt.created_at < project.server.start - LOOKBACK for attempt in page):
             return AttemptList(sorted(attempts.values(), key=lambda attempt: attempt.created_at), not cursor)
         parameters["cursor"] = str(cursor)

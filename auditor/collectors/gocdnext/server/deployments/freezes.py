@@ -73,7 +73,8 @@ class Freezes:
         """Return the start of a freeze that began before the audit log."""
         with contextlib.suppress(ValueError):
             return parse_time(unfreeze.detail("was_frozen_at"))
-        raise Missing("The audit log does not show when a freeze began.", "", unfreeze.location.source)
+        reason = "The audit log does not show when a freeze began."
+        raise Missing(reason, "", unfreeze.location.source, code="freeze.unknown-start")
 
     def _current(self) -> list[_Freeze]:
         frozen = [environment for environment in self._finder.environments() if environment.frozen]
@@ -91,7 +92,10 @@ class Freezes:
                 reason = (
                     f"The audit log does not show when the freeze of `{freeze.name}` from {moment(freeze.start)} ended."
                 )
-                raise Missing(reason, MISSING_EVENTS_HINT, freeze.location.source)
+                values = (freeze.name, moment(freeze.start))
+                raise Missing(
+                    reason, MISSING_EVENTS_HINT, freeze.location.source, code="freeze.unknown-end", values=values
+                )
         return list(violations.values())
 
     def _applies(self, name: str, deployment: PastDeployment) -> bool:

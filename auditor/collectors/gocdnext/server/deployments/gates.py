@@ -155,7 +155,12 @@ def _check_label(gate: PassedGate, context: RunContext, project: Project) -> Pas
         return replace(gate, label=label, label_set=error)
     if approval is None:
         reason = f"Label `{label}` was not set when `{gate.job.name}` was approved, and no pipeline contains this gate."
-        return replace(gate, label=label, label_set=label in labels or Missing(reason, "", gate.job.location.source))
+        return replace(
+            gate,
+            label=label,
+            label_set=label in labels
+            or Missing(reason, "", gate.job.location.source, code="gate.unset-label", values=(label, gate.job.name)),
+        )
     numbers = [override.required or 1 for override in approval.overrides if override.label in labels]
     required = max(gate.required, *numbers or [approval.required or 1])
     return replace(gate, required=required, label=label, label_set=label in labels)
@@ -176,7 +181,7 @@ def require_history(context: RunContext) -> None:
     """Raise Missing if it is unknown what Git required at the time of a run."""
     if not context.is_historical:
         reason = f"The pipeline files of commit {context.commit[:7]} could not be read, so its gates are unknown."
-        raise Missing(reason, FETCH_HISTORY)
+        raise Missing(reason, FETCH_HISTORY, code="gate.unread-commit", values=(context.commit[:7],))
 
 
 def _check_deploy_target(deployment: PastDeployment, project: Project) -> None:
@@ -193,7 +198,8 @@ def _check_deploy_target(deployment: PastDeployment, project: Project) -> None:
     for target in targets:
         if target.environment == deployment.environment and target.governing_gate:
             reason = f"The deploy target of `{target.environment}` has a gate of its own, whose approvals are not read."
-            raise Missing(reason, "Add an approval gate before the job.", target.location.source)
+            hint = "Add an approval gate before the job."
+            raise Missing(reason, hint, target.location.source, code="gate.of-target", values=(target.environment,))
 
 
 def find_labels(label: str, when: datetime, run: Run, project: Project) -> set[str]:
@@ -205,15 +211,23 @@ def find_labels(label: str, when: datetime, run: Run, project: Project) -> set[s
     repository = url[1] if url is not None else "/".join(project.repository.name.split("/")[:2])
     doubt = f"Label `{label}` reduced the required approvals, but it is unknown whether it was set at that time."
     if type(number) is not int:
-        raise Missing(f"{doubt} The run does not name its pull request.", _CHECK_HINT, run.location.source)
+        reason = f"{doubt} The run does not name its pull request."
+        raise Missing(reason, _CHECK_HINT, run.location.source, code="gate.unknown-pull-request", values=(label,))
     try:
         events = context.read_labels(repository, number, context) if context.read_labels is not None else None
     except RequestError as error:
-        raise Missing(f"{doubt} {error.reason}", error.hint, error.source) from None
+        reason = f"{doubt} {error.reason}"
+        values = (label, *error.values)
+        raise Missing(reason, error.hint, error.source, values=values, hint_type=error.hint_type) from None
     if events is None:
         hint = f"Add {repository} to `sources.github.repositories` in auditor.yaml, and set GITHUB_TOKEN."
-        raise Missing(f"{doubt} Pull request {number} was not read from GitHub.", hint, run.location.source)
+        reason = f"{doubt} Pull request {number} was not read from GitHub."
+        values = (label, str(number))
+        raise Missing(
+            reason, hint, run.location.source, code="gate.unread-pull-request", values=values, hint_type="source"
+        )
     if all(event.label != label for event in events):  # it was renamed or deleted
-        raise Missing(f"{doubt} Pull request {number} has no event for it.", _CHECK_HINT, run.location.source)
+        reason = f"{doubt} Pull request {number} has no event for it."
+        raise Missing(reason, _CHECK_HINT, run.location.source, code="gate.no-label-event", values=(label, str(number)))
     last = {event.label: event for event in sorted(events, key=lambda event: event.when) if event.when <= when}
     return {name for name, event in last.items() if event.is_added}

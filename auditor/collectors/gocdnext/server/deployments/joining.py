@@ -44,7 +44,8 @@ def find_joining(vote: Vote, server: Server) -> Remark | None:
     if not vote.user_id or server.people().is_machine(vote.account):
         return None
     if approval is None:
-        raise Missing(f"No pipeline file contains approval gate `{vote.gate.job.name}`, so its groups are unknown.")
+        reason = f"No pipeline file contains approval gate `{vote.gate.job.name}`, so its groups are unknown."
+        raise Missing(reason, code="gate.unknown-groups", values=(vote.gate.job.name,))
     log = server.admin.log(vote.gate.armed, vote.when)
     role = _find_role(vote, log)
     if role is not None and _is_for_approval(role, vote):
@@ -56,12 +57,13 @@ def find_joining(vote: Vote, server: Server) -> Remark | None:
     if not memberships:
         if (detail := _find_other_right(vote, approval, log, server)) is not None:
             return detail
-        raise Missing(
+        reason = (
             f"Cannot tell why {server.people().person(vote.account)} could approve `{vote.gate.job.name}`: neither its "
-            "groups in Git nor the audit log show such a member at that time.",
-            "Check whether a group or the definition on the server was changed.",
-            vote.location.source,
+            "groups in Git nor the audit log show such a member at that time."
         )
+        hint = "Check whether a group or the definition on the server was changed."
+        values = (str(server.people().person(vote.account)), vote.gate.job.name)
+        raise Missing(reason, hint, vote.location.source, code="gate.unknown-membership", values=values)
     is_joined = all(_is_for_approval(right, vote) for right in memberships)
     return _describe(memberships[0], vote, server) if is_joined else None
 
@@ -110,6 +112,8 @@ def _find_membership(vote: Vote, group: Group, log: AuditLog, server: Server) ->
                 "log does not show when they joined.",
                 MISSING_EVENTS_HINT,
                 removed.location.source,
+                code="gate.unknown-joining",
+                values=(str(server.people().person(vote.account)), group.name),
             )
     return _Right(gained, None, removed.when, removed.location)
 

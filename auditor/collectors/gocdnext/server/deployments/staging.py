@@ -89,10 +89,13 @@ class Staging:
                     "deployment of this version to staging.",
                     "Use the same `deploy.version` for staging and production, or check staging in a job before the gate.",
                     vote.gate.job.location.source,
+                    code="deployment.no-staging",
+                    values=(vote.gate.job.name,),
                 )
         certain = [evidence for evidence in pending if not evidence.is_overwritten]
         if pending and not certain:
-            raise Missing(f"gocdnext ran {pending[0].name} again after the deployment, so its first result is lost.")
+            reason = f"gocdnext ran {pending[0].name} again after the deployment, so its first result is lost."
+            raise Missing(reason, code="deployment.repeated-staging", values=(pending[0].name,))
         return certain[-1] if certain else None
 
     def _release_evidence(self, environment: str, attempt: Attempt, deployment: PastDeployment) -> Iterator[_Evidence]:

@@ -22,6 +22,7 @@ from auditor.collectors.kubernetes.manifests.kustomize.building import Build, Cl
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.yaml import Node, TextError
+from auditor.words import list_quoted
 
 MARKS = (b"toolkit.fluxcd.io/", b"argoproj.io/")
 """Texts in files that may contain objects of Argo CD or Flux."""
@@ -149,7 +150,15 @@ class AppliedFolders:
                     self._missing_paths[len(manifests.unread)] = {way.root for way in ways}
                 reason = f"{document.uri}: {change.reason}"
                 manifests.unread.append(
-                    ManifestGap(reason, document.source, change.line, hides=change.hides, only_remote=True)
+                    ManifestGap(
+                        reason,
+                        document.source,
+                        change.line,
+                        code="kubernetes.unread-objects",
+                        values=(document.uri, *change.names, *list_quoted(change.reason)),
+                        hides=change.hides,
+                        only_remote=True,
+                    )
                 )
 
     def limit_missing_paths(self, objects: Mapping[Path, list[Object]]) -> None:

@@ -71,6 +71,9 @@ def _gap(delivery: AppliedSource, file: Path, context: CollectContext, *, other_
         by.node.line,
         f"Add `{context.uri(delivery.folder)}/` to `sources.kubernetes.manifests`.",
         _ADMISSION,
+        code="delivery.unconfigured-file",
+        values=(by.kind, by.name, context.uri(file)),
+        hint_type="source",
         other_environment=other_environment,
         whole_file=True,
     )

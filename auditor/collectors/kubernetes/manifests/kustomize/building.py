@@ -5,7 +5,7 @@ from functools import cache
 from os.path import isfile, normpath
 from pathlib import Path
 
-from msgspec import Struct
+from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.applied.environments import Environments
@@ -80,6 +80,8 @@ def parse_file(
             ManifestGap(
                 f"{context.uri(path)} could not be read: {failure.reason}",
                 context.mention(path, failure.reason).source,
+                code="file.unreadable",
+                values=(context.uri(path),),
                 hides=None if is_kustomization(path) else facts_hidden_by_file(path, context.root),
                 whole_file=True,
             )
@@ -99,7 +101,19 @@ def parse_file(
             reason = f"{document.uri} contains several JSON documents, which `auditor` cannot read from one file"
             hint = "Put the objects in the `items` of a `List`, or each in its own file."
         hides = None if is_kustomization(path) else facts_hidden_by_text(document.data)
-        manifests.unread.append(ManifestGap(reason, document.source, error.line, hint, hides, whole_file=not template))
+        manifests.unread.append(
+            ManifestGap(
+                reason,
+                document.source,
+                error.line,
+                hint,
+                hides,
+                code="file.unreadable",
+                values=(document.uri,),
+                hint_type="source" if template else UNSET,
+                whole_file=not template,
+            )
+        )
         return None
 
 
@@ -183,7 +197,10 @@ class Build(Struct, dict=True):
                 document, nodes = contents
                 if all(node.is_null for node in nodes):
                     reason = f"{document.uri} is empty, so kustomize does not build it"
-                    self.lost.setdefault(path.parent, ManifestGap(reason, document.source))
+                    self.lost.setdefault(
+                        path.parent,
+                        ManifestGap(reason, document.source, code="kustomize.empty", values=(document.uri,)),
+                    )
                 kustomization = kustomize.read_kustomization(path, document, nodes, self.context)
                 self._loaded[path] = document, kustomization
                 kustomization.nodes = nodes
@@ -206,7 +223,11 @@ class Build(Struct, dict=True):
         if len(names) > 1 and path.parent not in self.lost:
             reason = f"{self.context.uri(path.parent)}/ contains several kustomizations, so kustomize builds none: {', '.join(names)}"
             source = self.context.mention(path).source
-            self.lost[path.parent] = ManifestGap(reason, source, hint="Delete all but one of them.", whole_file=True)
+            values = (self.context.uri(path.parent), *names)
+            hint = "Delete all but one of them."
+            self.lost[path.parent] = ManifestGap(
+                reason, source, code="kustomize.ambiguous", values=values, hint=hint, whole_file=True
+            )
             self.found.unread.append(self.lost[path.parent])
         return len(names) > 1
 
@@ -257,9 +278,8 @@ class Build(Struct, dict=True):
     def _build_nested(self, path: Path, outer: Steps) -> None:
         """Build a kustomization. `outer`: changes that the kustomizations around it make afterwards."""
         if len(self._open) > MAX_NESTED:
-            self.found.unread.append(
-                ManifestGap(f"{self.context.uri(path)} has more than {MAX_NESTED} nested kustomizations")
-            )
+            reason = f"{self.context.uri(path)} has more than {MAX_NESTED} nested kustomizations"
+            self.found.unread.append(ManifestGap(reason, code="kustomize.too-deep", values=(self.context.uri(path),)))
             return
         self._open.append(path)
         aside, root = self._aside(), self._open[0].parent
@@ -306,7 +326,11 @@ class Build(Struct, dict=True):
         loaded = self.load(path)
         if self._visits > MAX_KUSTOMIZATIONS:
             self.found.unread.append(
-                ManifestGap(f"{self.context.uri(path)} has more than {MAX_KUSTOMIZATIONS} kustomizations")
+                ManifestGap(
+                    f"{self.context.uri(path)} has more than {MAX_KUSTOMIZATIONS} kustomizations",
+                    code="kustomize.too-many",
+                    values=(self.context.uri(path),),
+                )
             )
         elif loaded is not None:
             document, kustomization = loaded
@@ -315,7 +339,15 @@ class Build(Struct, dict=True):
                 reason = (
                     f"{document.uri} lists Component {self.context.uri(folder)} in `resources`, which kustomize rejects"
                 )
-                self.found.unread.append(ManifestGap(reason, document.source, other_environment=self._aside()))
+                self.found.unread.append(
+                    ManifestGap(
+                        reason,
+                        document.source,
+                        code="kustomize.misplaced-component",
+                        values=(document.uri, self.context.uri(folder)),
+                        other_environment=self._aside(),
+                    )
+                )
             yield from (
                 Object("", "", generated_objects.INFLATED, "", node.text_at("name"), node, document)
                 for node in kustomization.charts
@@ -329,13 +361,23 @@ class Build(Struct, dict=True):
                         ManifestGap(
                             f"{document.uri} lists {self.context.uri(folder)} in `components`, but it is not a Component",
                             document.source,
+                            code="kustomize.no-component",
+                            values=(document.uri, self.context.uri(folder)),
                         )
                     )
                 elif inner not in self._open:
                     yield from self._steps(inner, parts)
                 else:
                     reason = f"{document.uri} includes itself through `components`, which kustomize rejects"
-                    self.found.unread.append(ManifestGap(reason, document.source, other_environment=self._aside()))
+                    self.found.unread.append(
+                        ManifestGap(
+                            reason,
+                            document.source,
+                            code="kustomize.cycle",
+                            values=(document.uri,),
+                            other_environment=self._aside(),
+                        )
+                    )
             self._open.pop()
             yield from ((document, change) for change in kustomization.changes if not change.adds_objects)
 

@@ -66,6 +66,8 @@ class Change(Struct, frozen=True):
     """It only affects values that contain one of these texts."""
     substitution: flux_variables.Variables | None = None
     """Variables that Flux replaces."""
+    names: tuple[str, ...] = ()
+    """Paths and URLs that the reason contains outside of backticks."""
 
     def apply(self, obj: Object, history: History) -> Object | None:
         """Return the object after the change, None if the change deletes it. Raises UnknownResult if the value of an

@@ -63,6 +63,7 @@ def read_generators(node: Node, files: ListedFiles) -> Iterator[Change | Node]:
             yield Change(
                 f"{reason} with {missing[0]}, which does not exist" if missing else reason,
                 chart.line,
+                names=tuple(missing[:1]),
                 adds_objects=True,
                 hides=hides or None,
                 unrelated=hides == frozenset(),

@@ -108,6 +108,7 @@ def _local_paths(
                 Change(
                     f"the kustomization lists {item.text}, which does not exist",
                     item.line,
+                    names=(item.text,),
                     adds_objects=True,
                     lists_missing_path=True,
                 )
@@ -117,6 +118,7 @@ def _local_paths(
                 Change(
                     f"the kustomization fetches {item.text}",
                     item.line,
+                    names=(item.text,),
                     adds_objects=True,
                     unrelated=not is_related and _is_unrelated(item.text, path, context),
                 )
@@ -126,6 +128,7 @@ def _local_paths(
                 Change(
                     f"the kustomization lists {item.text}, which is outside the folder of auditor.yaml",
                     item.line,
+                    names=(item.text,),
                     adds_objects=True,
                 )
             )

@@ -35,10 +35,9 @@ def find_rejections(build: Build, objects: Mapping[Path, list[Object]]) -> Itera
         if manifest_gap is None and root not in incomplete and root not in build.components and not build.lost:
             manifest_gap = _find_unused_patch(content)
         if manifest_gap is not None:
-            yield (
-                root,
-                replace(manifest_gap, reason=f"kustomize rejects {build.context.uri(root)}/: {manifest_gap.reason}"),
-            )
+            uri = build.context.uri(root)
+            reason = f"kustomize rejects {uri}/: {manifest_gap.reason}"
+            yield root, replace(manifest_gap, reason=reason, values=(uri, *manifest_gap.values))
 
 
 def _find_duplicate(members: list[_Member]) -> ManifestGap | None:
@@ -54,7 +53,11 @@ def _find_duplicate(members: list[_Member]) -> ManifestGap | None:
                 continue
             if (identity := (end.history.namespaces[-1], end.name)) in seen:
                 reason = f"it contains {obj.kind} `{obj.name}` twice"
-                return ManifestGap(reason, obj.document.source, obj.node.line, "Remove one, or make it a patch.")
+                hint = "Remove one, or make it a patch."
+                values = (obj.kind, obj.name)
+                return ManifestGap(
+                    reason, obj.document.source, obj.node.line, hint, code="kustomize.duplicate-object", values=values
+                )
             seen.add(identity)
     return None
 
@@ -69,9 +72,9 @@ def _find_unused_patch(members: list[_Member]) -> ManifestGap | None:
         candidates = sorted((item for item in members if item[0].kind == kind), key=lambda item: item[0].name != name)
         if kind not in _NOT_READ and not any(_may_select(target, obj, way) for obj, way in candidates):
             reason = f"{document.uri} patches {kind} `{name}`, which it does not contain"
-            return ManifestGap(
-                reason, document.source, change.line, "Correct `apiVersion` and `metadata` in the patch."
-            )
+            hint = "Correct `apiVersion` and `metadata` in the patch."
+            values = (document.uri, str(kind), str(name))
+            return ManifestGap(reason, document.source, change.line, hint, code="kustomize.unused-patch", values=values)
     return None
 
 
