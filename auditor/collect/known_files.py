@@ -33,7 +33,7 @@ class KnownFiles(Struct):
         file, ledger = self.known.get(key) or self._request(key, context.separate())
         context.ledger.merge(ledger)
         if isinstance(file, Unreadable):
-            raise Unreadable(file.reason, file.hint)
+            raise Unreadable(file.reason, file.hint, hint_type=file.hint_type)
         return file
 
     def _request(
@@ -46,7 +46,7 @@ class KnownFiles(Struct):
         try:
             file = self.server.read(*key[1:], context)
         except Unreadable as error:
-            file = Unreadable(error.reason, error.hint)
+            file = Unreadable(error.reason, error.hint, hint_type=error.hint_type)
         size = _ENTRY_BYTES + (2 * len(file.data) if isinstance(file, HostedFile) else 0)
         if self.size + size <= MAX_BYTES:
             self.known[key], self.size = (file, context.ledger), self.size + size

@@ -62,7 +62,7 @@ def declare_job(identity: str, key: str, *others: str) -> str:
 class Assumed(Record, frozen=True, kw_only=True):
     """An assumption that `auditor` made because a setting is missing."""
 
-    code: str = ""
+    code: str
     """Stable name of the assumption, such as `migrations.released-branch`."""
     subject: str = ""
     """What it is about, such as a job or a repository. With the code, it gives the ID of the question."""

@@ -9,7 +9,7 @@ from auditor.model.question import AnswerType, Topic
 from auditor.model.record import Record
 
 
-class Gap(Record, frozen=True, kw_only=True):
+class Gap(Record, frozen=True):
     """Evidence that could not be read, with the reason."""
 
     kind: str
@@ -18,7 +18,7 @@ class Gap(Record, frozen=True, kw_only=True):
     """ID of the fact. If facts may be missing completely, the ID of their folder, repository or cluster."""
     reason: str
     """Reason, as a sentence. Its words can change in each version."""
-    code: str = ""
+    code: str
     """Stable name of the reason, such as `helm.missing-dependency`."""
     values: tuple[str, ...] = ()
     """The names and refs that the reason quotes. A confirmation lapses if they or the code change."""
@@ -62,7 +62,7 @@ class Gap(Record, frozen=True, kw_only=True):
     """Question that the gap belongs to. Missing if `kind` and `path` identify it."""
 
 
-def gap_at(at: At, kind: str, path: str, reason: str, *, code: str = "", **fields: Any) -> Gap:
+def gap_at(at: At, kind: str, path: str, reason: str, code: str, **fields: Any) -> Gap:
     """Return a gap with the source and line of a location."""
     return Gap(kind=kind, path=path, reason=reason, code=code, source=at.source, line=at.line, **fields)
 

@@ -94,11 +94,6 @@ class Topic(Record, frozen=True, kw_only=True):
     """IDs of the questions whose confirmations have no effect while this question is open."""
 
 
-def with_values(*values: object) -> Topic:
-    """Return the topic of an assumption that is a sentence. Its fingerprint covers these values instead of the words."""
-    return Topic(id="", known="\n".join(map(str, values)))
-
-
 class Assumption(Record, frozen=True, kw_only=True):
     """A statement that the number of people rests on. Nothing suggests a path, but nothing excludes it."""
 

@@ -175,7 +175,7 @@ def _read_file(file: LeaversFile, context: CollectContext) -> Iterator[Leaver | 
             hint=hint,
             code="file.unreadable",
             values=(context.uri(path),),
-            hint_type=UNSET if error.hint else "declaration",
+            hint_type=error.hint_type if error.hint else "declaration",
         )
         return
     rows, problems = read_leavers(document.data, file)

@@ -1,5 +1,6 @@
 """Follow each running image through its trusted provenance to a production branch."""
 
+from typing import Any
 from collections.abc import Iterator
 
 from msgspec import UNSET
@@ -93,7 +94,7 @@ def _describe(identity: str, image: Image, build: _Build) -> Iterator[tuple[str,
         text = f"It is unknown whether the running code of {place.repository} was merged, because {place.reason}."
         answers = (Answer(type="source", text=place.hint),)
         topic = Topic(id=join_id(place.repository, "running-commits"), known=commit, answers=answers)
-        details = {"hint": place.hint, "origin": "live", "unconfigured": not place.is_read, "topic": topic}
+        details: dict[str, Any] = {"hint": place.hint, "origin": "live", "unconfigured": not place.is_read, "topic": topic}
         yield gap_at(
             provenance.at, f"{RUNNING_COMMIT}.branch", identity, text, code="running-commit.unknown-branch", **details
         )

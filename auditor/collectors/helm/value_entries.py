@@ -19,7 +19,7 @@ REFERENCED = ", which `valuesFrom` names"
 """End of an entry with UNREAD_VALUES for a ConfigMap or Secret of a HelmRelease."""
 PATCHED = ", which patches the release"
 """End of an entry with UNREAD_VALUES for a file whose change to a HelmRelease or an Application is not understood."""
-ONE_OF = "one of "  # frozen
+ONE_OF = "one of "
 """Prefix of an entry in `values` that represents several files, separated by `, `, if it is unknown which of them
 production uses."""
 

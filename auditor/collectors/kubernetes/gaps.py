@@ -36,7 +36,7 @@ def cluster_gaps(cluster: str, manifests: Manifests, engines: Engines, context: 
     if not manifests.complete:
         first = next(manifest_gap for manifest_gap in manifests.unread if manifest_gap.policies)
         reason = f"Something that may replace or change a policy could not be read: {sentence(first.reason)}"
-        yield replace(first.gap("cluster.whole", cluster), reason=reason)
+        yield replace(first.gap("cluster.whole", cluster), reason=reason, derived=True)
     for name, installer in (
         (KYVERNO, kyverno.installer),
         (POLICY_CONTROLLER, find_installer(manifests, POLICY_CONTROLLER)),

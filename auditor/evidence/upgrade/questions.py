@@ -48,6 +48,8 @@ def _join_as_name(text: str) -> str:
 def _upgrade_gaps(document: Json) -> None:
     for gap in document.get("gaps", ()):
         gap.update(code=RECORDED, values=[_remove_lines(gap["reason"])])
+        if gap["reason"] == (document.get("world") or {}).get("unread"):
+            gap["code"] = "earlier-evidence.unusable"
         if gap["reason"].startswith("Internal error"):
             gap["cause"] = "internal_error"
         if "`sources" in (hint := gap.get("hint", "")) or "GITHUB_TOKEN" in hint:
@@ -116,6 +118,8 @@ def _upgrade_assumed(document: Json) -> None:
         known = topic.get("known", "") if topic else _remove_lines(assumed["value"])
         assumed.setdefault("values", known.split("\n") if known else [])
         assumed.update(code=code, subject=subject)
+        if code == "job.deployment" and ". " in assumed["value"]:
+            assumed["value"], assumed["hint"] = assumed["value"].split(". ", 1)
         assumed["line_type"] = "declaration" if _DECLARATION.fullmatch(assumed["line"]) else "edit"
         if not code.startswith(("job.", "service.")) and not (topic and topic["id"]):
             identity = f"organization#assumed/{_join_as_name(what.partition(', ')[0])}"

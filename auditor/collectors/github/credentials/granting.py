@@ -13,8 +13,8 @@ APPS_ONLY = "Checks: read"
 access tokens")."""
 STATUSES = "Commit statuses: read"
 ADMINISTRATION = "Administration: read"
-OF_ORGANIZATION = "(of the organization)"  # frozen
-MEMBERS = "Members: read (of the organization)"  # frozen
+OF_ORGANIZATION = "(of the organization)"
+MEMBERS = "Members: read (of the organization)"
 HINT_GITHUB_APP = "Use a GitHub App, or a classic token with the scope `repo`."
 _WORKFLOW_PERMISSIONS = (
     "Actions",
