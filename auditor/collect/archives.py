@@ -369,6 +369,7 @@ class UnpackedRepositories:
                 error.hint,
                 code="archive.unreadable",
                 values=list_quoted(error.reason),
+                hint_type=error.hint_type,
             )
         return {task.name: task for task in tasks}
 

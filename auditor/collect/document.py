@@ -143,11 +143,7 @@ def _gaps_of_named_repositories(
     hint = "Make it readable for the user who runs the audit, or audit a clone."
     new_gaps = [
         Gap(
-            kind=k,
-            path=n,
-            reason=sentence(f"The name of the repository is unknown: {p.nameless}"),
-            hint=hint,
-            code="repository.unknown-name",
+            k, n, sentence(f"The name of the repository is unknown: {p.nameless}"), "repository.unknown-name", hint=hint
         )
         for n, p in nameless.items()
         for k in kinds
@@ -161,25 +157,26 @@ def _scope_gaps(configuration: Configuration, assumed: Sequence[Assumed]) -> lis
         if not getattr(configuration.scope, name):
             gaps.append(
                 Gap(
-                    kind=f"scope.{name}",
-                    path=ORGANIZATION,
-                    reason=f"No trusted {name} are declared.",
+                    f"scope.{name}",
+                    ORGANIZATION,
+                    f"No trusted {name} are declared.",
+                    f"scope.no-{name}",
                     hint=f"List them in `scope.{name}` in auditor.yaml.",
                     origin="any",
-                    code=f"scope.no-{name}",
                     hint_type="declaration",
                 )
             )
     if not configuration.scope.production.images and "scope.production.images" not in list_assumed_keys(assumed):
         hint = "List the production images in `scope.production.images` in auditor.yaml."
+        reason = "No production images are declared, and no pipeline publishes one."
         gaps.append(
             Gap(
-                kind="scope.images",
-                path=ORGANIZATION,
-                reason="No production images are declared, and no pipeline publishes one.",
+                "scope.images",
+                ORGANIZATION,
+                reason,
+                "scope.no-images",
                 hint=hint,
                 origin="any",
-                code="scope.no-images",
                 hint_type="declaration",
             )
         )

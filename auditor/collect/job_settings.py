@@ -187,12 +187,7 @@ def _explain_new_needs(wanted: Mapping[str, WantedSettings], plan: Plan, gathere
         lists += [("actions_setting", join_id(name, "actions/forks"))] if settings.forks > old.forks else []
         for kind, path in lists:
             if path not in gathered.facts[kind]:
+                values = (plan.earlier.reference.name,)
                 yield Gap(
-                    kind=kind,
-                    path=path,
-                    reason=reason,
-                    hint=hint,
-                    origin="live",
-                    code="earlier-evidence.missing-setting",
-                    values=(plan.earlier.reference.name,),
+                    kind, path, reason, "earlier-evidence.missing-setting", hint=hint, origin="live", values=values
                 )

@@ -37,16 +37,7 @@ def mark_outages(gaps: list[Gap], outages: Outages) -> list[Gap]:
 def list_unanswered(outages: Outages) -> list[Gap]:
     """Return a gap for each request without a response, even if its collector continued without one."""
     return [
-        _as_outage(
-            Gap(
-                kind="service",
-                path=place,
-                reason=remove_secrets(reason),
-                hint=hint,
-                origin="live",
-                code="request.failed",
-            )
-        )
+        _as_outage(Gap("service", place, remove_secrets(reason), "request.failed", hint=hint, origin="live"))
         for place, reason, hint in sorted(set(outages.unanswered.values()))
     ]
 

@@ -29,14 +29,8 @@ def list_assumptions(redirected: Mapping[str, str]) -> Iterator[Assumed]:
     """Yield the new name of each repository for the report."""
     for former, current in sorted(redirected.items()):
         what = f"new name of {former}, which was renamed or transferred"
-        yield Assumed(
-            what=what,
-            value=current,
-            line=f"sources: {{github: {{repositories: [{current}]}}}}",
-            code="repository.renamed",
-            subject=former,
-            values=(current,),
-        )
+        line = f"sources: {{github: {{repositories: [{current}]}}}}"
+        yield Assumed(what=what, value=current, line=line, code="repository.renamed", subject=former, values=(current,))
 
 
 def describe(places: list[RepositoryRoot], redirected: Mapping[str, str]) -> Iterator[str]:

@@ -348,7 +348,7 @@ class EvidenceBuilder(Struct):
             facts = self.live if live and can_be_in_files(kind) else self.facts
             facts[kind].discard(where)  # a fact is not known and unread at once
             origin: Literal["live", "any", "file"] = ("live" if can_be_in_files(kind) else "any") if live else "file"
-            self.gaps.append(Gap(kind=kind, path=where, reason=sentence(reason), hint=hint, origin=origin, **fields))
+            self.gaps.append(Gap(kind, where, sentence(reason), hint=hint, origin=origin, **fields))
 
     def _add_fact(self, identity: str, fact: Fact, context: CollectContext) -> None:
         facts = self._same_type(fact)

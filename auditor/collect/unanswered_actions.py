@@ -19,14 +19,7 @@ def list_unanswered_actions(jobs: Mapping[str, Job], responses: ResponseStore) -
         names = [image.name for image in job.images if image.role in {"action", "workflow"}]
         names += [each.repository for each in job.inputs or () if each.repository]
         for reason, hint in sorted({failures[name] for name in map(_name_repository, names) if name in failures}):
-            yield Gap(
-                kind="job.images",
-                path=identity,
-                reason=reason,
-                hint=hint,
-                code="request.failed",
-                values=list_quoted(reason),
-            )
+            yield Gap("job.images", identity, reason, "request.failed", hint=hint, values=list_quoted(reason))
 
 
 def _list_failures(responses: ResponseStore) -> Iterator[tuple[str, tuple[str, str]]]:

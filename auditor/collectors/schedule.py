@@ -35,10 +35,10 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
     elapsed = seconds_between(run.as_of, context.as_of)
     if elapsed < 0:
         yield Gap(
-            kind="schedule.missed",
-            path=IDENTITY,
-            reason=f"Run {run.number} has a later date than this run: {run.as_of}.",
-            code="schedule.later-run",
+            "schedule.missed",
+            IDENTITY,
+            f"Run {run.number} has a later date than this run: {run.as_of}.",
+            "schedule.later-run",
             values=(str(run.number), run.as_of),
             hint="Correct the clock of the machine that runs the audit. If you use `--as-of`, also use `--no-store`.",
             source=recorded.source,

@@ -65,10 +65,10 @@ def find_gap(
             kind,
             identity,
             reason,
+            "file.placeholder",
             hint=hint,
             unapplied=True,
             origin=fact.origin,
-            code="file.placeholder",
             values=(name,),
         )
     return None

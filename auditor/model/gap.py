@@ -64,7 +64,7 @@ class Gap(Record, frozen=True):
 
 def gap_at(at: At, kind: str, path: str, reason: str, code: str, **fields: Any) -> Gap:
     """Return a gap with the source and line of a location."""
-    return Gap(kind=kind, path=path, reason=reason, code=code, source=at.source, line=at.line, **fields)
+    return Gap(kind, path, reason, code, source=at.source, line=at.line, **fields)
 
 
 def inherit_cause(cause: Gap, *values: str) -> dict[str, Any]:

@@ -320,11 +320,11 @@ def _with_waivers(evidence: Evidence, waivers: list[tuple[WaiverSpec, str, list[
     }
     unjudged = [
         Gap(
-            kind="waiver.matched",
-            path=identity,
-            reason=_unknown_matches_reason(fact),
+            "waiver.matched",
+            identity,
+            _unknown_matches_reason(fact),
+            "waiver.unknown-matches",
             origin="any",
-            code="waiver.unknown-matches",
             values=(fact.control,),
         )
         for identity, fact in facts.items()

@@ -76,7 +76,7 @@ def test_a_collector_that_breaks_leaves_gaps_and_the_run_goes_on(tmp_path, monke
     folder = auditing.lay(BASE, None, tmp_path / "tree")
 
     def collect(_config, _reading):
-        yield Gap(kind="job", path="organization", reason="before", code="test.unread")
+        yield Gap("job", "organization", "before", "test.unread")
         raise RuntimeError("boom")
 
     monkeypatch.setattr(broken, "collect", collect)

@@ -55,15 +55,13 @@ def test_a_null_needs_its_gap():
     fact = {"o/a": Repository(at=AT, path=".", remote=None)}
     assert "repository o/a: repository.remote is null, but there is no gap for it" in refusal(document(repository=fact))
     assert documents.decode(
-        documents.encode(
-            document(repository=fact, gaps=[Gap(kind="repository.remote", path="o/a", reason="r", code="test.unread")])
-        )
+        documents.encode(document(repository=fact, gaps=[Gap("repository.remote", "o/a", "r", "test.unread")]))
     )
 
 
 @pytest.mark.parametrize("kind", ["repository.remote", "repository"])
 def test_a_gap_beside_a_known_value_is_a_fault_of_the_collector_that_does_not_prevent_loading(kind):
-    evidence = document(gaps=[Gap(kind=kind, path="o/a", reason="r", code="test.unread")])
+    evidence = document(gaps=[Gap(kind, "o/a", "r", "test.unread")])
     assert list(documents.inconsistencies(evidence)) == [
         f"repository o/a: there is a gap for {kind}, but its value is known"
     ]
@@ -121,13 +119,13 @@ def test_a_key_that_stands_twice_is_refused():
 def test_a_gap_of_a_field_is_of_a_fact_or_a_container():
     """A field that is unread belongs to something that is there: the fold relies on it."""
     assert "no fact or container with this ID" in refusal(
-        document(gaps=[Gap(kind="repository.remote", path="o/b", reason="r", code="test.unread")])
+        document(gaps=[Gap("repository.remote", "o/b", "r", "test.unread")])
     )
 
 
 def test_a_gap_may_lie_in_a_fact_whose_field_is_known():
     """A list that was read may have more entries in a place that was not."""
-    gap = Gap(kind="repository.remote", path="o/a/charts", reason="r", code="test.unread")
+    gap = Gap("repository.remote", "o/a/charts", "r", "test.unread")
     assert documents.decode(documents.encode(document(gaps=[gap]))).gaps == [gap]
 
 

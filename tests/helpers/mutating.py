@@ -155,13 +155,7 @@ def mutants(evidence: Evidence, kind: str, name: str) -> Iterator[Mutant]:
             value = getattr(fact, name)
             if value is not None:
                 if nullable(annotation):
-                    gap = Gap(
-                        kind=f"{kind}.{name}",
-                        path=identity,
-                        reason="taken away",
-                        origin=fact.origin,
-                        code="test.unread",
-                    )
+                    gap = Gap(f"{kind}.{name}", identity, "taken away", "test.unread", origin=fact.origin)
                     yield Mutant(identity, live, LOST, msgspec.structs.replace(fact, **{name: None}), [gap])
                 for how, other in itertools.chain(broken(value, annotation), _others(facts, identity, name)):
                     yield Mutant(identity, live, how, msgspec.structs.replace(fact, **{name: other}), [])
@@ -186,7 +180,7 @@ def unnoticed(evidence: Evidence, kind: str) -> list[str]:
     }
     found = []
     for live, identity, fact in [(live, *item) for live, facts in _halves(evidence, kind) for item in facts.items()]:
-        gap = Gap(kind=kind, path=identity, reason="taken away", origin=fact.origin, code="test.unread")
+        gap = Gap(kind, identity, "taken away", "test.unread", origin=fact.origin)
         after = rows(_with(evidence, kind, [Mutant(identity, live, LOST, None, [gap])]), kind)
         changed = {row[0] for row, status in after.items() if before.get(row) != status}
         if not changed and kind == "actions_setting":

@@ -24,7 +24,7 @@ def without(evidence: Evidence, kind: str, identity: str, replacement: Any, gap:
     return msgspec.structs.replace(
         evidence,
         **{kind: facts},
-        gaps=[*gaps, Gap(kind=gap, path=identity, reason="knocked out", origin=origin, code="test.unread")],
+        gaps=[*gaps, Gap(gap, identity, "knocked out", "test.unread", origin=origin)],
     )
 
 
@@ -76,13 +76,7 @@ def together(evidence: Evidence, kind: str) -> Iterator[tuple[str, Evidence]]:
         if there:
             lost = {identity: msgspec.structs.replace(fact, **{field: None}) for identity, fact in facts.items()}
             gaps = [
-                Gap(
-                    kind=f"{kind}.{field}",
-                    path=identity,
-                    reason="knocked out",
-                    origin=facts[identity].origin,
-                    code="test.unread",
-                )
+                Gap(f"{kind}.{field}", identity, "knocked out", "test.unread", origin=facts[identity].origin)
                 for identity in there
             ]
             yield f"{kind}.{field}", msgspec.structs.replace(evidence, **{kind: lost}, gaps=[*evidence.gaps, *gaps])

@@ -196,7 +196,7 @@ def test_public_evidence_has_no_names_and_keeps_the_states(action, hidden):
 
 def test_a_confirmation_outlasts_the_removal_of_a_name_from_its_question(hidden):
     topic = Topic(id=f"{PAY}#account/ana", known="ana can push", answers=(Answer(type="edit", text="Remove ana."),))
-    gap = Gap(kind="service.exact", path=PAY, reason="The access of ana is unknown.", topic=topic, code="test.unread")
+    gap = Gap("service.exact", PAY, "The access of ana is unknown.", "test.unread", topic=topic)
     evidence = msgspec.structs.replace(hidden.evidence, gaps=[gap])
     entry = confirm(list_open(auditing.judge(evidence))[0])
 

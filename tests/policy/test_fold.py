@@ -115,10 +115,10 @@ def lose(facts, draw):
             how = draw(st.sampled_from(["keep", "keep", "keep", "fact", *FIELDS[kind]]))
             if how == "fact":
                 del facts[kind][identity]
-                gaps.append(Gap(kind=kind, path=identity, reason="lost", code="test.unread"))
+                gaps.append(Gap(kind, identity, "lost", "test.unread"))
             elif how != "keep":
                 facts[kind][identity][how] = None
-                gaps.append(Gap(kind=f"{kind}.{how}", path=identity, reason="lost", code="test.unread"))
+                gaps.append(Gap(f"{kind}.{how}", identity, "lost", "test.unread"))
     return facts, gaps
 
 
@@ -170,9 +170,7 @@ def rows(asked, subjects, failures=(), gaps=(), errors=None, readable=KINDS):
 
 def test_a_gap_of_the_population_is_a_row_of_its_own():
     """What may be a subject and could not be read is unknown under its own path, beside the readable subjects."""
-    got = rows(
-        control(), {"o/a#p/j"}, gaps=[Gap(kind="job", path="o/a/.gocdnext/x.yaml", reason="r", code="test.unread")]
-    )
+    got = rows(control(), {"o/a#p/j"}, gaps=[Gap("job", "o/a/.gocdnext/x.yaml", "r", "test.unread")])
     assert {path: row.status for path, row in got.items()} == {"o/a#p/j": "pass", "o/a/.gocdnext/x.yaml": "unknown"}
 
 
@@ -181,7 +179,7 @@ def test_a_gap_elsewhere_taints_only_its_container():
     got = rows(
         control(looks_up=["gate"]),
         {"o/a#p/j", "o/b#p/j"},
-        gaps=[Gap(kind="gate", path="o/a#p/g", reason="r", code="test.unread")],
+        gaps=[Gap("gate", "o/a#p/g", "r", "test.unread")],
     )
     assert {path: row.status for path, row in got.items()} == {"o/a#p/j": "unknown", "o/b#p/j": "pass"}
 
@@ -191,9 +189,7 @@ def test_a_field_of_what_is_no_subject_is_required_of_none():
     asked = control(subjects=["job.digest"], reads=["job.chart", "gate.votes"])
 
     def status(kind: str, path: str) -> str:
-        return rows(asked, {"o/a#p/j"}, gaps=[Gap(kind=kind, path=path, reason="r", code="test.unread")])[
-            "o/a#p/j"
-        ].status
+        return rows(asked, {"o/a#p/j"}, gaps=[Gap(kind, path, "r", "test.unread")])["o/a#p/j"].status
 
     assert [status("job.chart", "o/a#q/k"), status("gate.votes", "o/a#p"), status("gate", "o/a#q/g")] == [
         "pass",
@@ -207,7 +203,7 @@ def test_a_field_affects_only_the_resources_in_its_fact():
     got = rows(
         asked,
         {"o/a#p/j#KEY", "o/a#p/k#KEY"},
-        gaps=[Gap(kind="job.chart", path="o/a#p/j", reason="r", code="test.unread")],
+        gaps=[Gap("job.chart", "o/a#p/j", "r", "test.unread")],
     )
     assert {path: row.status for path, row in got.items()} == {"o/a#p/j#KEY": "unknown", "o/a#p/k#KEY": "pass"}
 
@@ -220,7 +216,7 @@ def test_in_pipeline_limits_unread_fields_but_not_unread_jobs(kind, other):
         asked,
         {"o/a#p/j", "o/a#q/j"},
         failures,
-        gaps=[Gap(kind=kind, path="o/a#p/call/k", reason="r", code="test.unread")],
+        gaps=[Gap(kind, "o/a#p/call/k", "r", "test.unread")],
     )
     assert {path: row.status for path, row in got.items()} == {"o/a#p/j": "unknown", "o/a#q/j": other}
 
@@ -230,7 +226,7 @@ def test_a_gap_in_a_container_of_another_sort_taints_all():
     got = rows(
         control(looks_up=["policy"]),
         {"o/a#p/j", "o/b#p/j"},
-        gaps=[Gap(kind="policy", path="c1/Policy/k", reason="r", code="test.unread")],
+        gaps=[Gap("policy", "c1/Policy/k", "r", "test.unread")],
     )
     assert {row.status for row in got.values()} == {"unknown"}
 
@@ -238,7 +234,7 @@ def test_a_gap_in_a_container_of_another_sort_taints_all():
 def test_what_a_subject_holds_counts_whatever_else_is_lost_in_it():
     """Found, it passes; not found, a gap in the subject makes it unknown, and one in another leaves the failure."""
     asked = control(reads=["absent gate"])
-    gap = Gap(kind="gate", path="o/a#p/g", reason="r", code="test.unread")
+    gap = Gap("gate", "o/a#p/g", "r", "test.unread")
     failures = [Failure(subject, "m", AT, ("gate",)) for subject in ("o/a#p", "o/a#q")]
     assert {row.status for row in rows(asked, {"o/a#p", "o/a#q"}, gaps=[gap]).values()} == {"pass"}
     got = rows(asked, {"o/a#p", "o/a#q"}, failures, gaps=[gap])
@@ -250,7 +246,7 @@ def test_a_sought_gap_alone_leaves_a_pass():
     got = rows(
         control(looks_up=["absent gate"]),
         {"o/a#p/j"},
-        gaps=[Gap(kind="gate", path="o/a#p/g", reason="r", code="test.unread")],
+        gaps=[Gap("gate", "o/a#p/g", "r", "test.unread")],
     )
     assert got["o/a#p/j"].status == "pass"
 
@@ -271,7 +267,7 @@ def test_a_failure_that_stands_beats_every_gap():
         control(reads=["job.chart"]),
         {"o/a#p/j"},
         [Failure("o/a#p/j", "m", AT)],
-        gaps=[Gap(kind="job.chart", path="o/a#p/j", reason="r", code="test.unread")],
+        gaps=[Gap("job.chart", "o/a#p/j", "r", "test.unread")],
     )
     assert got["o/a#p/j"].status == "fail"
 
@@ -285,10 +281,7 @@ def test_an_engine_error_is_an_error_row_of_its_shard():
 def test_a_pass_that_leans_on_what_is_not_in_force_is_unknown():
     """Its reason is the file that it lies in, else those of its container; a failure stands, and what passes without
     those facts does too."""
-    refused = [
-        Gap(kind="pipeline", path=path, reason="r", unapplied=True, code="test.unread")
-        for path in ("o/a#p", "o/a#q", "o/b#p")
-    ]
+    refused = [Gap("pipeline", path, "r", "test.unread", unapplied=True) for path in ("o/a#p", "o/a#q", "o/b#p")]
     subjects = {"o/a#p/lean", "o/a#r/lean", "o/a#p/bad", "o/a#r/own"}
     answer = ControlOutput(
         subjects, [Failure("o/a#p/bad", "m", AT)], uncertain_passes={"o/a#p/lean", "o/a#r/lean", "o/a#p/bad"}
@@ -318,7 +311,7 @@ def test_subjects_in_either_see_their_own_container_and_the_clusters():
     def unknown(kind: str, path: str) -> set[str]:
         world = EvidenceIndex(
             {**CONTAINERS, "c2": "cluster"},
-            enumerate([Gap(kind=kind, path=path, reason="r", code="test.unread")]),
+            enumerate([Gap(kind, path, "r", "test.unread")]),
             KINDS,
         )
         return {row.subject for row in fold(asked, ControlOutput(set(subjects)), world) if row.status == "unknown"}

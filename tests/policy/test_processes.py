@@ -48,10 +48,7 @@ def test_one_audit_has_both_processes(mixed):
 
 
 def test_a_gap_affects_only_services_that_the_control_applies_to(mixed):
-    gaps = [
-        Gap(kind="pipeline", path=f"{name}#other", reason="Unread.", code="test.unread")
-        for name in (PAY, SHOP, "elsewhere/api")
-    ]
+    gaps = [Gap("pipeline", f"{name}#other", "Unread.", "test.unread") for name in (PAY, SHOP, "elsewhere/api")]
     found = statuses(auditing.judge(replace(mixed, gaps=[*mixed.gaps, *gaps])))
     assert [found[gap.path] for gap in gaps] == ["not_applicable", "unknown", "unknown"]
 

@@ -193,14 +193,7 @@ def test_an_outage_does_not_fix_an_existing_finding(team):
     assert command("baseline") == 0
     team.write(f"{CLUSTER}/rollouts.yaml", (BASE / "cluster/rollouts.yaml").read_text())
     evidence = collect(team.folder)
-    outage = Gap(
-        kind="leaver",
-        path="organization",
-        reason="The server failed.",
-        transient=True,
-        origin="any",
-        code="test.unread",
-    )
+    outage = Gap("leaver", "organization", "The server failed.", "test.unread", transient=True, origin="any")
     found = (judge(each).known for each in (evidence, replace(evidence, gaps=[*evidence.gaps, outage])))
     assert [each.state for known in found for each in known if each.control == CONTROL] == ["mended", "open"]
 

@@ -88,7 +88,7 @@ def report(*names: str) -> Report:
         sources={"configuration": minimal.SOURCES["configuration"]}
         | {_source(name): minimal.changed(minimal.source(name), uri=value) for name, value in tried.items()},
         gaps=[
-            Gap(kind="gate", path=value, reason=value, hint=value, source=_source(name), line=3, code="test.unread")
+            Gap("gate", value, value, "test.unread", hint=value, source=_source(name), line=3)
             for name, value in tried.items()
         ],
         waivers=[

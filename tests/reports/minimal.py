@@ -115,13 +115,13 @@ CONTROLS = {
 
 GAPS = [
     Gap(
-        kind="gate.votes",
-        path="my-org/app#prod/approve",
-        reason="the file is not valid YAML",
+        "gate.votes",
+        "my-org/app#prod/approve",
+        "the file is not valid YAML",
+        "test.unread",
         source="prod",
         line=4,
         hint="mend it",
-        code="test.unread",
     )
 ]
 

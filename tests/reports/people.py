@@ -52,15 +52,7 @@ def report(services: dict[str, Service], minimum: int = 2) -> Report:
     gaps: list[Gap] = []
     for name, entry in services.items():
         if not entry.exact:
-            gaps.append(
-                Gap(
-                    kind="service.exact",
-                    path=name,
-                    reason="The team was not read.",
-                    hint="Grant Members.",
-                    code="test.unread",
-                )
-            )
+            gaps.append(Gap("service.exact", name, "The team was not read.", "test.unread", hint="Grant Members."))
         if 0 < entry.most < minimum:
             number = "1 person is" if entry.most == 1 else f"{entry.most} people are"
             finding = minimal.finding(f"{number} enough. {entry.paths[0].summary}", "prod", 41)

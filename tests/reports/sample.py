@@ -65,30 +65,30 @@ def finding(message: str, uri: str, line: int = 0, excerpt: str = "", start: int
 
 GAPS = [
     Gap(
-        kind="chart",
-        path="my-org/pay/charts/pay",
-        reason="Helm is not installed",
+        "chart",
+        "my-org/pay/charts/pay",
+        "Helm is not installed",
+        "test.unread",
         source=source_id("pay/charts/pay/Chart.yaml"),
         line=1,
         hint="pip install 'auditor[helm]', or put helm on the PATH, and run again",
-        code="test.unread",
     ),
     Gap(
-        kind="gate.author_excluded",
-        path="my-org/shop#prod/approve",
-        reason="gocdnext 0.93 can say it only through the approver groups, and the server is not read",
+        "gate.author_excluded",
+        "my-org/shop#prod/approve",
+        "gocdnext 0.93 can say it only through the approver groups, and the server is not read",
+        "test.unread",
         source=source_id(PROD),
         line=9,
         hint="add sources.gocdnext.url and set GOCDNEXT_TOKEN",
-        code="test.unread",
     ),
     Gap(
-        kind="admission_policy",
-        path="default/ClusterPolicy/require-attestations",
-        reason="the document is 41 levels deep, the limit is 40",
+        "admission_policy",
+        "default/ClusterPolicy/require-attestations",
+        "the document is 41 levels deep, the limit is 40",
+        "test.unread",
         source=source_id("prod-cluster/attestations.yaml"),
         line=118,
-        code="test.unread",
     ),
 ]
 
@@ -474,13 +474,13 @@ def many(count: int = 1000) -> Report:
             elif lot > 97:
                 gaps.append(
                     Gap(
-                        kind="job",
-                        path=row["subject"],
-                        reason="the file is not valid YAML: found a tab",
+                        "job",
+                        row["subject"],
+                        "the file is not valid YAML: found a tab",
+                        "test.unread",
                         source=source_id(uri),
                         line=7,
                         hint="replace the tab by spaces",
-                        code="test.unread",
                     )
                 )
                 row |= {"status": "unknown", "reasons": [Reason(gap=len(gaps) - 1)]}
@@ -548,6 +548,6 @@ def hostile() -> Report:
         organization=evil,
         containers={evil: "repository"},
         sources=dict([source(uri, query=evil)]),
-        gaps=[Gap(kind="job", path=evil, reason=evil, source=source_id(uri), hint=evil, code="test.unread")],
+        gaps=[Gap("job", evil, evil, "test.unread", source=source_id(uri), hint=evil)],
         assumed=[Assumed(what=evil, value=evil, line=evil, code="test.assumed", subject=evil)],
     )

@@ -126,9 +126,7 @@ def test_each_format_names_the_questions_of_its_services(name):
 
 def test_a_repository_that_was_not_read_makes_the_list_incomplete():
     assert api.list_access(small()).incomplete == []
-    report = replace(
-        small(), gaps=[Gap(kind="service", path="my-org/mail", reason="It cannot be cloned.", code="test.unread")]
-    )
+    report = replace(small(), gaps=[Gap("service", "my-org/mail", "It cannot be cloned.", "test.unread")])
     assert "my-org/mail" in api.list_access(report).incomplete[0]
     assert api.list_access(report, "dana").incomplete
     assert api.list_access(report, "pay").incomplete == []

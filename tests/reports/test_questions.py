@@ -45,10 +45,7 @@ def passing(count):
 def unknown(reason="The action is not described."):
     """Return a report in which one cause makes three results unknown."""
     topic = Topic(id=ID, answers=(Answer(type="tool", text="Describe the action.", example="tools: [build]"),))
-    gaps = [
-        Gap(kind="job.builds", path=f"my-org/pay#{name}", reason=reason, topic=topic, code="test.unread")
-        for name in "abc"
-    ]
+    gaps = [Gap("job.builds", f"my-org/pay#{name}", reason, "test.unread", topic=topic) for name in "abc"]
     results = [
         minimal.result(PEOPLE_CONTROL, "unknown", gap.path, reasons=[Reason(gap=n)]) for n, gap in enumerate(gaps)
     ]

@@ -114,10 +114,7 @@ def test_one_location():
 
 
 def test_unknown_reasons_that_name_their_repository():
-    gaps = [
-        Gap(kind="gate", path=f"my-org/{n}", reason=f"my-org/{n} was not read.", hint=f"Add {n}.", code="test.unread")
-        for n in NAMES
-    ]
+    gaps = [Gap("gate", f"my-org/{n}", f"my-org/{n} was not read.", "test.unread", hint=f"Add {n}.") for n in NAMES]
     results = [failed(name, status="unknown", findings=[], reasons=[Reason(gap=NAMES.index(name))]) for name in NAMES]
     report = organization(results, gaps=gaps)
     short = "\n".join(line.plain for line in lines.lay_out(summary.lines(report, 100, "explain"), 100))

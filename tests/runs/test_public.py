@@ -146,15 +146,7 @@ def test_names_in_ids_and_messages_are_removed():
             applied={"default/ClusterPolicy/signed": other},
             bypass={"my-org/pay@main#user zoe": let},
             hosted_code_owners={"my-org/pay/CODEOWNERS": msgspec.structs.replace(errors, errors=[remark])},
-            gaps=[
-                Gap(
-                    kind="bypass.name",
-                    path="my-org/pay@main#user zoe",
-                    reason="zoe is gone",
-                    origin="live",
-                    code="test.unread",
-                )
-            ],
+            gaps=[Gap("bypass.name", "my-org/pay@main#user zoe", "zoe is gone", "test.unread", origin="live")],
         )
     )
     assert not re.search(r"\b(zoe|ghost|yan)\b", text(result))

@@ -47,7 +47,7 @@ def resolve_admitted_digests(facts: Facts, live: Facts, scope: Scope) -> Iterato
                 "workload.containers.digest_source",
                 identity,
                 reason,
-                code="kubernetes.admitted-digest",
+                "kubernetes.admitted-digest",
                 values=(container.tag, workload.kind, workload.name),
                 hint=_HINT,
                 hint_type="source",

@@ -110,7 +110,7 @@ class Object(Struct, frozen=True):
 
     def gap(self, kind: str, path: str, reason: str, *, code: str, **fields: Any) -> Gap:
         """Return a gap at the first line of the object."""
-        return gap_at(At(source=self.document.source, line=self.node.line), kind, path, reason, code=code, **fields)
+        return gap_at(At(source=self.document.source, line=self.node.line), kind, path, reason, code, **fields)
 
     def is_a(self, group: str, *kinds: str) -> bool:
         """Return whether the object has this API group and one of these kinds."""
@@ -135,7 +135,7 @@ class Object(Struct, frozen=True):
 def doubt_gap(kind: str, path: str, doubt: str, **fields: Any) -> Gap:
     """Return the gap for a doubt about objects or admission policies."""
     reason = sentence(doubt)
-    return Gap(kind=kind, path=path, reason=reason, code="kubernetes.doubt", values=list_quoted(doubt), **fields)
+    return Gap(kind, path, reason, "kubernetes.doubt", values=list_quoted(doubt), **fields)
 
 
 class ManifestGap(Struct, frozen=True):
@@ -184,10 +184,10 @@ class ManifestGap(Struct, frozen=True):
         reason, source, line = sentence(self.reason), self.source, self.line
         is_rendered = kind == "workload" and not self.whole_file and self.unlisted_resource == ("", "")
         return Gap(
-            kind=kind,
-            path=self.delivery or path,
-            reason=reason,
-            code=self.code,
+            kind,
+            self.delivery or path,
+            reason,
+            self.code,
             values=self.values,
             source=source,
             line=line,

@@ -70,10 +70,10 @@ def _collect_repository(
         for kind in MADE:
             identity = reader.identify(path)
             yield Gap(
-                kind=kind,
-                path=identity,
-                reason=describe_read_error(identity, reason),
-                code="file.unreadable",
+                kind,
+                identity,
+                describe_read_error(identity, reason),
+                "file.unreadable",
                 source=source,
                 hint=HINT_READABLE,
             )
@@ -94,10 +94,5 @@ def _list_folder_gaps(place: RepositoryRoot, reasons: Mapping[str, str]) -> Iter
         path = f"{place.name}/{folder}" if folder else place.name
         for kind in KINDS:
             yield Gap(
-                kind=kind,
-                path=path,
-                reason=describe_read_error(path, reason),
-                code="file.unreadable",
-                values=(path,),
-                hint=HINT_READABLE,
+                kind, path, describe_read_error(path, reason), "file.unreadable", values=(path,), hint=HINT_READABLE
             )

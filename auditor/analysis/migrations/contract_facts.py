@@ -110,10 +110,10 @@ class Contracts:
         if removal.loss.unsure:
             released = None
             yield Gap(
-                kind="schema_change.released",
-                path=identity,
-                reason=removal.loss.unsure,
-                code="migration.uncertain-loss",
+                "schema_change.released",
+                identity,
+                removal.loss.unsure,
+                "migration.uncertain-loss",
                 values=list_quoted(removal.loss.unsure),
                 source=source,
                 line=line,
@@ -131,7 +131,7 @@ class Contracts:
                     "schema_change.doubts",
                     identity,
                     claim.unsure,
-                    code="migration.unchecked-contract",
+                    "migration.unchecked-contract",
                     values=list_quoted(claim.unsure),
                 )
             if claim.target is not None and not claim.doubts:

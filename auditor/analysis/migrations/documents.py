@@ -41,14 +41,7 @@ def read_contracts(reader: RepositoryReader, paths: list[str]) -> Iterator[tuple
             mark_search(error, path, "migration_contract")
             source = reader.context.mention(reader.place.root / path, status=error.reason).source
             reason = describe_read_error(identity, error.reason)
-            yield Gap(
-                kind="migration_contract",
-                path=identity,
-                reason=reason,
-                code="file.unreadable",
-                source=source,
-                hint=HINT_READABLE,
-            )
+            yield Gap("migration_contract", identity, reason, "file.unreadable", source=source, hint=HINT_READABLE)
 
 
 def _search_once(data: bytes) -> tuple[list[str], int]:

@@ -148,10 +148,10 @@ def _changes(
             if _needs_releases(folder.steps) or (isinstance(past, ShallowClone) and _is_unclear(folder)):
                 at = reader.context.mention(reader.place.root / folder.path)
                 yield Gap(
-                    kind="schema_change",
-                    path=_identity(folder, reader),
-                    reason=sentence(past.reason),
-                    code="migration.unknown-releases",
+                    "schema_change",
+                    _identity(folder, reader),
+                    sentence(past.reason),
+                    "migration.unknown-releases",
                     values=list_quoted(past.reason),
                     source=at.source,
                     hint=past.hint or _HINT,
@@ -283,14 +283,7 @@ def _folder(
         source = context.mention(place.root / file).source
         for kind in ("migration", "schema_change"):
             unread = reader.identify(file)
-            yield Gap(
-                kind=kind,
-                path=unread,
-                reason=describe_read_error(unread, reason),
-                code="file.unreadable",
-                source=source,
-                line=line,
-            )
+            yield Gap(kind, unread, describe_read_error(unread, reason), "file.unreadable", source=source, line=line)
     for order, step in enumerate(folder.steps):
         yield from _migration(identity, order, step, known=step.content in known_contents)
 
@@ -301,10 +294,10 @@ def _migration(folder: str, order: int, step: Step, *, known: bool) -> Iterator[
     at = step.document.at(line=step.line, column=1)
     if step.key is None:
         yield Gap(
-            kind="migration.order",
-            path=step.identity,
-            reason="The migration has no number, or the same number as another one.",
-            code="migration.unknown-order",
+            "migration.order",
+            step.identity,
+            "The migration has no number, or the same number as another one.",
+            "migration.unknown-order",
             source=at.source,
             hint="Give each migration its own number.",
         )
@@ -312,16 +305,18 @@ def _migration(folder: str, order: int, step: Step, *, known: bool) -> Iterator[
         reason, line = step.errors[0]
         others = f" ({and_more(len(step.errors) - 1, '', commas=False)})" if len(step.errors) > 1 else ""
         yield Gap(
-            kind="schema_change",
-            path=step.identity,
-            reason=sentence(reason + others),
-            code="migration.unread-statement",
+            "schema_change",
+            step.identity,
+            sentence(reason + others),
+            "migration.unread-statement",
             values=list_quoted(reason),
             source=at.source,
             line=line,
-            hint="Add `-- +goose Up` before the first statement."
-            if reason == scripts.NO_GOOSE_UP
-            else "Write the statements explicitly.",
+            hint=(
+                "Add `-- +goose Up` before the first statement."
+                if reason == scripts.NO_GOOSE_UP
+                else "Write the statements explicitly."
+            ),
         )
     disabled = [
         Remark(message=f"`{name}` is disabled.", at=step.document.at(line=line, column=1))
@@ -331,10 +326,10 @@ def _migration(folder: str, order: int, step: Step, *, known: bool) -> Iterator[
         reason, line = unread
         kind = "migration.disabled_timeouts"
         yield Gap(
-            kind=kind,
-            path=step.identity,
-            reason=sentence(reason),
-            code="migration.unread-statement",
+            kind,
+            step.identity,
+            sentence(reason),
+            "migration.unread-statement",
             values=list_quoted(reason),
             source=at.source,
             line=line,
@@ -376,10 +371,10 @@ def _code(
         for kind, unread in (("migration", file), ("schema_change", newer)):
             if unread:
                 yield Gap(
-                    kind=kind,
-                    path=reader.identify(unread),
-                    reason=f"Migrations written {written} are not supported.",
-                    code="migration.unsupported-language",
+                    kind,
+                    reader.identify(unread),
+                    f"Migrations written {written} are not supported.",
+                    "migration.unsupported-language",
                     values=(language,),
                     source=reader.context.mention(place.root / unread).source,
                     unsupported=True,

@@ -16,13 +16,13 @@ TOO_MANY = MOST_PEOPLE + 1
 """The number for a route that does not exist, or needs more people than are searched for."""
 UNFINISHED: Unread = (
     Gap(
-        kind="service.exact",
-        path="",
-        reason="There are too many combinations of accounts to find the smallest number of people.",
+        "service.exact",
+        "",
+        "There are too many combinations of accounts to find the smallest number of people.",
+        "people.too-many-combinations",
         hint="Remove the permissions of machine accounts that several people share.",
         origin="any",
         topic=Topic(id="#paths/combinations", can_confirm=False),
-        code="people.too-many-combinations",
     ),
 )
 """A search ended before it ruled out a number."""

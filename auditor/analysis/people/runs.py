@@ -17,13 +17,13 @@ _DECLARE = Answer(
 )
 UNDECLARED: Unread = (
     Gap(
-        kind="service.exact",
-        path="",
-        reason="Accounts in different systems may belong to the same person.",
+        "service.exact",
+        "",
+        "Accounts in different systems may belong to the same person.",
+        "people.undeclared",
         hint=_DECLARE.text,
         origin="any",
         topic=Topic(id=join_id(ORGANIZATION, "people"), is_hidden=True, answers=(_DECLARE,)),
-        code="people.undeclared",
     ),
 )
 """It is unknown which undeclared accounts belong together."""

@@ -138,10 +138,10 @@ class TableFacts:
             MISSING_MARK,
             identity,
             fact.reason,
+            "readiness.missing-mark",
             hint=answers[0].text,
             origin="any",
             topic=topic,
-            code="readiness.missing-mark",
         )
         self.gaps.append(gap)
         self.questions[identity] = list(questions)

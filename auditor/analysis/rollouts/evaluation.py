@@ -70,7 +70,7 @@ def _add_run_results(
             "analysis.undecided",
             identity,
             reason,
-            code="request.failed",
+            "request.failed",
             values=list_quoted(reason),
             hint=past.hint,
             topic=past.topic,
@@ -105,5 +105,5 @@ def _unknown_metric_gaps(kind: str, identity: str, metrics: list[Metric]) -> Ite
         reason = f"Metric `{unknown.name}`: {UNKNOWN_ARGUMENT}"
         values = (unknown.name,)
         yield gap_at(
-            unknown.at, f"{kind}.metrics.harmless", identity, reason, code="rollout.unknown-argument", values=values
+            unknown.at, f"{kind}.metrics.harmless", identity, reason, "rollout.unknown-argument", values=values
         )

@@ -30,7 +30,7 @@ def mark_uncertain_fields(
     causes = dict(_find_uncertain_fields(item, fact, scaling))
     for field, cause in causes.items():
         reason = sentence(f"{cause} may be in a file that could not be read: {unread.reason}")
-        yield gap_at(fact.at, f"rollout.{field}", item.id, reason, code=unread.code, values=unread.values)
+        yield gap_at(fact.at, f"rollout.{field}", item.id, reason, unread.code, values=unread.values)
     yield item.id, msgspec.structs.replace(fact, **dict.fromkeys(causes))
 
 

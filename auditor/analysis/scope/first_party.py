@@ -119,7 +119,7 @@ def unknown_publishers_gap(
     )
     values = (split(images[0])[0],)
     hint_type = "declaration"
-    return gap_at(at, kind, path, reason, code="scope.unknown-images", values=values, hint=hint, hint_type=hint_type)
+    return gap_at(at, kind, path, reason, "scope.unknown-images", values=values, hint=hint, hint_type=hint_type)
 
 
 def derive_publishers(references: Iterable[str], owner: str, built: Iterable[str]) -> list[str]:

@@ -162,9 +162,7 @@ def job_gap(
 ) -> Gap:
     """Return a gap for a field of a job. Without `values`, they are the code that the reason quotes."""
     values = list_quoted(reason) if values is None else values
-    return gap_at(
-        at, f"job.{field}", identity, sentence(reason), code=code, values=values, hint=hint, hint_type=hint_type
-    )
+    return gap_at(at, f"job.{field}", identity, sentence(reason), code, values=values, hint=hint, hint_type=hint_type)
 
 
 def _find_detail_gaps(actions: Actions, identity: str) -> Iterator[Gap]:

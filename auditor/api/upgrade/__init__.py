@@ -25,9 +25,11 @@ from auditor.evidence.upgrade import read_format
 from auditor.model.evidence import Evidence
 from auditor.model.formats import FORMAT
 from auditor.model.report import Report
+from auditor.policy.former_subjects import FormerSubjects
 from auditor.readers.text.encoding import decode_text
 from auditor.reports.common.words import one_line
 from auditor.runs.store import Store
+from auditor.runs.store.objects import BUCKETS
 from auditor.runs.store.origin import select_official
 from auditor.words import plural
 
@@ -50,10 +52,14 @@ def upgrade(folder: Path | None, runtime: Runtime, *, report: Path | None, store
 def _read_last_runs(project: Project, store_option: str | None, runtime: Runtime) -> _Reports:
     """Return the last run of each format in the run store. A run of the scheduled job comes before any other."""
     settings = lookup.configured_store(project.configuration, store_option)
-    if settings is None or (runtime.offline and lookup.is_bucket(settings.place) and not store_option):
+    if settings is None or (runtime.offline and settings.place.startswith(BUCKETS) and not store_option):
         return {}
     try:
-        store = lookup.open_store(store_option, runtime, project.configuration.root) if store_option else Store(settings.place)
+        store = (
+            lookup.open_store(store_option, runtime, project.configuration.root)
+            if store_option
+            else Store(settings.place)
+        )
         pruned, runs = store.pruned_months(), store.runs()
         last = {run.format == FORMAT: run for run in (*runs, *select_official(runs)) if run.month not in pruned}
         return {is_current: store.report(run) for is_current, run in last.items()}
@@ -82,7 +88,9 @@ def _upgrade_confirmations(project: Project, evidence: Evidence, saved: _Reports
     declared = without_secrets(configuration.resolved)
     settings = replace(evidence.configuration, waivers=declared.waivers, confirmations=declared.confirmations)
     audit = run_policies(replace(evidence, configuration=settings), project.library, runtime)
-    conversions = Conversions(audit, earlier=saved.get(False), later=saved.get(True))
+    conversions = Conversions(
+        audit, FormerSubjects(evidence).spell_question, earlier=saved.get(False), later=saved.get(True)
+    )
     changed = []
     if converted := conversions.converted:
         file = read_configuration(configuration)
@@ -90,5 +98,5 @@ def _upgrade_confirmations(project: Project, evidence: Evidence, saved: _Reports
         config.load_text(path, decode_text(data).text)
         file.write(data)
         changed = [f"Converted {plural(len(converted), 'confirmation')} in {path}:"]
-        changed += [f"  {one_line(question.id)}" for question in converted.values()]
+        changed += [f"  {one_line(identity)}" for identity, _ in converted.values()]
     return Outcome(changed, conversions.describe_rest())

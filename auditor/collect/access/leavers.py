@@ -3,7 +3,6 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.collect.access.removals import UNREAD_HINT
@@ -133,8 +132,8 @@ def _describe_future(
                 "leaver",
                 f"{PREFIX}s",
                 reason,
+                "leaver.distant-day",
                 hint="Correct the year, or remove the entry.",
-                code="leaver.distant-day",
                 values=(day,),
             )
         else:
@@ -172,8 +171,8 @@ def _read_file(file: LeaversFile, context: CollectContext) -> Iterator[Leaver | 
             "leaver",
             PREFIX,
             f"{context.uri(path)}: {error.reason}.",
+            "file.unreadable",
             hint=hint,
-            code="file.unreadable",
             values=(context.uri(path),),
             hint_type=error.hint_type if error.hint else "declaration",
         )
@@ -185,8 +184,8 @@ def _read_file(file: LeaversFile, context: CollectContext) -> Iterator[Leaver | 
             "leaver",
             _FILE,
             f"{document.uri}:{line}: {message}.",
+            "leaver.invalid-row",
             hint=hint,
-            code="leaver.invalid-row",
             values=(document.uri, *list_quoted(message)),
         )
     declared = {name.lower() for name in context.scope.people}

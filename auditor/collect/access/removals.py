@@ -46,8 +46,8 @@ def describe_removals(
                 "access_removal.complete",
                 identity,
                 doubt,
+                "access-removal.unverified",
                 hint=UNREAD_HINT,
-                code="access-removal.unverified",
                 values=list_quoted(doubt),
             )
 

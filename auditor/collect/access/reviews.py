@@ -103,9 +103,9 @@ def read_reviews(
                     "access_review.state",
                     identity,
                     reason,
+                    "access-review.unchecked",
                     hint=hint,
                     unconfigured=optional,
-                    code="access-review.unchecked",
                     values=(str(review.run), *list_quoted(reason)),
                     hint_type="declaration" if hint == STORE_HINT else "edit",
                 )

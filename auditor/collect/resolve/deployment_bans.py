@@ -40,8 +40,8 @@ def resolve_deployment_bans(
                 "workload_refusal.escapes",
                 identity,
                 doubt,
+                "workload.uncertain-ban",
                 hint=_HINT if contents.unread else "",
-                code="workload.uncertain-ban",
                 values=list_quoted(doubt),
                 hint_type="source",
             )

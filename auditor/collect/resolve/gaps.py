@@ -42,7 +42,7 @@ class GapIndex:
 
 def build_gap(kind: str, path: str, at: At, reason: str, hint: str, *, code: str, **fields: Any) -> Gap:
     """Return a gap at a location."""
-    return gap_at(at, kind, path, reason, code=code, hint=hint, **fields)
+    return gap_at(at, kind, path, reason, code, hint=hint, **fields)
 
 
 def hides_steps(gap: Gap, jobs: Mapping[str, Job]) -> bool:

@@ -37,9 +37,9 @@ class Hosting(Struct, frozen=True):
                 f"because its settings on GitHub could not be read: {gap.reason}"
             )
             return Gap(
-                kind="",
-                path="",
-                reason=reason,
+                "",
+                "",
+                reason,
                 hint=gap.hint,
                 unconfigured=gap.unconfigured,
                 topic=gap.topic,
@@ -52,13 +52,13 @@ class Hosting(Struct, frozen=True):
         )
         hint = self.how_to_read(repository)
         return Gap(
-            kind="",
-            path="",
-            reason=reason,
+            "",
+            "",
+            reason,
+            "environment.unread",
             hint=hint,
             unconfigured=True,
             topic=self.build_topic(repository),
-            code="environment.unread",
             values=(name,),
             hint_type="source",
         )

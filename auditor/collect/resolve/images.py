@@ -101,8 +101,8 @@ def _doubt_namespaces(workloads: Mapping[str, Workload], jobs: Mapping[str, Job]
             "workload",
             identity.partition("/")[0],
             reason,
+            "workload.unknown-namespace",
             hint=hint,
-            code="workload.unknown-namespace",
             values=(job.name, touch.namespace),
         )
 
@@ -266,14 +266,7 @@ def _with_unknown_image(
 ) -> tuple[WorkloadContainer, Gap]:
     reason = sentence(f"The image of container `{container.name}` is unknown: {why}")
     return msgspec.structs.replace(container, digest=None), Gap(
-        kind="",
-        path="",
-        reason=reason,
-        source=source,
-        line=line,
-        hint=hint,
-        code=code,
-        values=(container.name, *values),
+        "", "", reason, code, source=source, line=line, hint=hint, values=(container.name, *values)
     )
 
 

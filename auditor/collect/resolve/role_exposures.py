@@ -76,7 +76,7 @@ class _Environments:
             return (
                 replace(gap, reason=f"{reason} {gap.reason}", values=(*gap.values, name))
                 if gap
-                else Gap(kind=KIND, path="", reason=reason, code="environment.unknown-branches", values=(name,))
+                else Gap(KIND, "", reason, "environment.unknown-branches", values=(name,))
             )
         return environment is None or bool(environment.unrestricted)
 
@@ -154,9 +154,7 @@ def _check_use(role: Role, tokens: AcceptedTokens, use: Use, environments: _Envi
         if isinstance(access, _Access) and use.match == "possible":
             reason = f"{_describe(access, role)}. It is unknown whether job `{use.job.name}` uses it for production."
             hint = "Write the name of the role in the workflow and in Terraform. It is not a secret."
-            access = Gap(
-                kind=KIND, path="", reason=reason, hint=hint, code="role.uncertain-use", values=list_quoted(reason)
-            )
+            access = Gap(KIND, "", reason, "role.uncertain-use", hint=hint, values=list_quoted(reason))
     if isinstance(access, Gap):
         yield access
     elif access is not None:
@@ -249,14 +247,8 @@ def _find_unapproved(
 
 
 def _doubt_condition(who: str) -> Gap:
-    return Gap(
-        kind=KIND,
-        path="",
-        reason=f"{who} may match a condition that cannot be evaluated.",
-        hint=EXACT_HINT,
-        code="role.unknown-condition",
-        values=list_quoted(who),
-    )
+    reason = f"{who} may match a condition that cannot be evaluated."
+    return Gap(KIND, "", reason, "role.unknown-condition", hint=EXACT_HINT, values=list_quoted(who))
 
 
 def _list_other_jobs(tokens: AcceptedTokens, token: Token, gate: str) -> Iterator[tuple[Token, str]]:

@@ -39,13 +39,13 @@ def find_unread_attestations(facts: Mapping[str, Any], gaps: Collection[Gap], sc
         if jobs:
             reason = f"Job `{jobs[0]}` stores attestations only at GitHub, and they were not read."
             yield Gap(
-                kind="image_attestation",
-                path=identity,
-                reason=reason,
+                "image_attestation",
+                identity,
+                reason,
+                "attestation.only-on-github",
                 hint=HINT,
                 origin="live",
                 unconfigured=True,
-                code="attestation.only-on-github",
                 values=(jobs[0],),
                 hint_type="source",
             )

@@ -26,17 +26,11 @@ def ask_for_unread_charts(facts: Mapping[str, Mapping[str, Any]]) -> Iterator[Ga
                 "workload",
                 identity,
                 reason,
+                "delivery.unread-chart",
                 hint=hint,
                 topic=topic,
                 in_cluster="unread",
-                code="delivery.unread-chart",
             )
             yield gap_at(
-                delivery.at,
-                "workload_migration",
-                identity,
-                reason,
-                hint=hint,
-                topic=topic,
-                code="delivery.unread-chart",
+                delivery.at, "workload_migration", identity, reason, "delivery.unread-chart", hint=hint, topic=topic
             )

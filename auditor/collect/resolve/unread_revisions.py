@@ -30,9 +30,9 @@ def doubt_unread_revisions(facts: Mapping[str, Mapping[str, Any]]) -> Iterator[G
                     kind,
                     identity,
                     reason,
+                    "delivery.unread-revision",
                     hint=hint,
                     topic=topic,
                     unapplied=True,
-                    code="delivery.unread-revision",
                     values=list_quoted(reason),
                 )

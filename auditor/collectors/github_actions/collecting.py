@@ -66,10 +66,10 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
         for kind in KINDS:
             reason = f"There is no folder at {config.path}."
             yield Gap(
-                kind=kind,
-                path=context.place_of(context.root).name,
-                reason=reason,
-                code="file.missing",
+                kind,
+                context.place_of(context.root).name,
+                reason,
+                "file.missing",
                 values=(config.path,),
                 hint=HINT,
                 hint_type="source",
@@ -80,10 +80,10 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
             source = context.mention(path, status="does not exist").source
             for kind in KINDS:
                 yield Gap(
-                    kind=kind,
-                    path=name,
-                    reason=f"{context.uri(path)} does not exist.",
-                    code="file.missing",
+                    kind,
+                    name,
+                    f"{context.uri(path)} does not exist.",
+                    "file.missing",
                     values=(context.uri(path),),
                     source=source,
                     hint=HINT,
@@ -338,15 +338,7 @@ def _limit_gaps(path: Path, source: str, reason: str, context: CollectContext) -
 
 def _file_gaps(identity: str, reason: str, code: str, source: str, hint: str) -> Iterator[Gap]:
     """Yield the gaps for a workflow file whose jobs are unknown."""
-    gap = Gap(
-        kind="deployment",
-        path=identity,
-        reason=reason,
-        code=code,
-        source=source,
-        hint=hint,
-        topic=build_file_topic(identity),
-    )
+    gap = Gap("deployment", identity, reason, code, source=source, hint=hint, topic=build_file_topic(identity))
     yield from (replace(gap, kind=kind) for kind in KINDS)
     yield replace(gap, origin="history")  # its jobs may have `deployment: false`
 
@@ -365,14 +357,11 @@ def _file_facts(
     if file.unclear and not refused:
         refused = None
         unclear = file.unclear[0]
+        reason = sentence(f"It is unknown whether GitHub accepts this setting: {unclear.message}")
+        values = list_quoted(unclear.message)
+        hint = "Check the run history of the workflow on GitHub."
         yield gap_at(
-            unclear.at,
-            "pipeline_file.refused",
-            identity,
-            sentence(f"It is unknown whether GitHub accepts this setting: {unclear.message}"),
-            code="pipeline.unknown-syntax",
-            values=list_quoted(unclear.message),
-            hint="Check the run history of the workflow on GitHub.",
+            unclear.at, "pipeline_file.refused", identity, reason, "pipeline.unknown-syntax", values=values, hint=hint
         )
     fact = facts.PipelineFile(
         at=document.at(),
@@ -403,7 +392,7 @@ def _notification_gaps(identity: str, jobs: list[AnalyzedJob]) -> Iterator[Gap]:
             "pipeline.notifications",
             identity,
             reason,
-            code="pipeline.unread-notification",
+            "pipeline.unread-notification",
             values=(code.command,),
             hint=hint,
         )

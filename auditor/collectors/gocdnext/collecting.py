@@ -52,10 +52,10 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
         for kind in FILE_KINDS:
             reason = f"There is no file or folder at {config.path}."
             yield Gap(
-                kind=kind,
-                path=context.place_of(context.root).name,
-                reason=reason,
-                code="file.missing",
+                kind,
+                context.place_of(context.root).name,
+                reason,
+                "file.missing",
                 values=(config.path,),
                 hint=hint,
                 hint_type="source",
@@ -66,10 +66,10 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
             source = context.mention(path, status="does not exist").source
             for kind in FILE_KINDS:
                 yield Gap(
-                    kind=kind,
-                    path=name,
-                    reason=f"{context.uri(path)} does not exist.",
-                    code="file.missing",
+                    kind,
+                    name,
+                    f"{context.uri(path)} does not exist.",
+                    "file.missing",
                     values=(context.uri(path),),
                     source=source,
                     hint=hint,
@@ -142,10 +142,10 @@ def _ignored_file_facts(
         source = context.mention(path, status=reason).source
         for kind in FILE_KINDS:
             yield Gap(
-                kind=kind,
-                path=context.fact_id(path),
-                reason=sentence(f"{context.uri(path)} could not be read: {reason}"),
-                code="file.unreadable",
+                kind,
+                context.fact_id(path),
+                sentence(f"{context.uri(path)} could not be read: {reason}"),
+                "file.unreadable",
                 source=source,
                 hint="Make it readable for the user who runs the audit.",
             )
@@ -183,9 +183,7 @@ def _file_facts(
             reason = (
                 "Another file in the folder could not be read. It may define this pipeline or one that it refers to."
             )
-            yield Gap(
-                kind=kind, path=identity, reason=reason, code="pipeline.incomplete-folder", source=document.source
-            )
+            yield Gap(kind, identity, reason, "pipeline.incomplete-folder", source=document.source)
     yield (
         identity,
         facts.PipelineFile(
@@ -206,10 +204,10 @@ def _rejected_folder_gaps(problem: str, identity: str, pipeline: str, document: 
     reason = f"gocdnext loads no pipeline of this folder: {problem}."
     hint = "Correct the folder first (pipelines.honoured_keys)."
     gap = Gap(
-        kind="pipeline_file.refused",
-        path=identity,
-        reason=reason,
-        code="pipeline.rejected-folder",
+        "pipeline_file.refused",
+        identity,
+        reason,
+        "pipeline.rejected-folder",
         values=list_quoted(problem),
         hint=hint,
         source=document.source,
@@ -228,7 +226,7 @@ def _unclear_file_gaps(file: PipelineFile, identity: str, pipeline: str, documen
     reason = sentence(f"It is unknown whether gocdnext supports this: {'; '.join(messages)}")
     hint = f"Correct the file, unless a version of gocdnext after {file.version} has added this syntax."
     topic = Topic(id=build_id(identity, "unknown-syntax"), known="\n".join(list_quoted(reason)))
-    gap = gap_at(at, "pipeline_file.refused", identity, reason, code="pipeline.unknown-syntax", hint=hint, topic=topic)
+    gap = gap_at(at, "pipeline_file.refused", identity, reason, "pipeline.unknown-syntax", hint=hint, topic=topic)
     yield gap
     if pipeline:
         yield replace(gap, kind="pipeline", path=pipeline, unapplied=True)
@@ -259,7 +257,7 @@ def _rejected_file_gaps(refused: list[Remark], identity: str, pipeline: str) -> 
             kind,
             pipeline or identity,
             reason,
-            code="pipeline.rejected-file",
+            "pipeline.rejected-file",
             hint=hint,
             unapplied=bool(pipeline),
             topic=topic,
@@ -273,12 +271,7 @@ def _pipeline_facts(pipeline_context: PipelineContext, jobs: dict[str, JobSigns]
         reason = "The file contains no `notifications`, so those of the project on the gocdnext server apply."
         hint = "Add `notifications` to the file: a list, or `[]` for none."
         yield gap_at(
-            locate(pipeline.at),
-            "pipeline.notifications",
-            identity,
-            reason,
-            code="pipeline.server-notifications",
-            hint=hint,
+            locate(pipeline.at), "pipeline.notifications", identity, reason, "pipeline.server-notifications", hint=hint
         )
     # Manual starts are always possible, and materials start the pipeline independently of `when`.
     doubtful = [
@@ -290,7 +283,7 @@ def _pipeline_facts(pipeline_context: PipelineContext, jobs: dict[str, JobSigns]
         reason = "The URL of this repository is unknown, so it is unclear which events start the pipeline."
         hint = "Add the remote `origin` to the checkout."
         yield gap_at(
-            locate(pipeline.at), "pipeline.starts.cause", identity, reason, code="repository.unknown-url", hint=hint
+            locate(pipeline.at), "pipeline.starts.cause", identity, reason, "repository.unknown-url", hint=hint
         )
     yield (
         identity,

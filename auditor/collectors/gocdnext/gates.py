@@ -22,13 +22,13 @@ def gate_facts(job: Job, approval: Approval, context: PipelineContext) -> Iterat
     if approval.required is None:
         at, reason = locate(approval.required_at or approval.at), "`approval.required` is not an integer."
         yield gap_at(
-            at, "gate.required", identity, reason, code="gate.invalid-required", hint="Set `required` to an integer."
+            at, "gate.required", identity, reason, "gate.invalid-required", hint="Set `required` to an integer."
         )
     excluded, exclusion = _author_exclusion(approval, version)
     if excluded is None:
         at = locate(approval.author_excluded_at or approval.at)
         reason, hint = "`exclude_pr_author` is neither true nor false.", "Set `exclude_pr_author` to true."
-        gap = gap_at(at, "gate.author_excluded", identity, reason, code="gate.invalid-exclusion", hint=hint)
+        gap = gap_at(at, "gate.author_excluded", identity, reason, "gate.invalid-exclusion", hint=hint)
         if version != "documented":
             gap = replace(
                 gap,
@@ -67,20 +67,14 @@ def _override_facts(
     for override_id, override in overrides.items():
         if override.required is None:
             reason = "The required approvals for this label are not an integer."
-            yield gap_at(
-                locate(override.at), "quorum_override.quorum", override_id, reason, code="gate.invalid-override"
-            )
+            yield gap_at(locate(override.at), "quorum_override.quorum", override_id, reason, "gate.invalid-override")
         if approval.required is None:
             reason = "`approval.required` of the gate is not an integer."
-            yield gap_at(locate(approval.at), "quorum_override.base", override_id, reason, code="gate.invalid-required")
+            yield gap_at(locate(approval.at), "quorum_override.base", override_id, reason, "gate.invalid-required")
         if applies is None:
             reason = "The URL of this repository is unknown, so it is unclear which events start the pipeline."
             yield gap_at(
-                locate(context.pipeline.at),
-                "quorum_override.applies",
-                override_id,
-                reason,
-                code="repository.unknown-url",
+                locate(context.pipeline.at), "quorum_override.applies", override_id, reason, "repository.unknown-url"
             )
         yield (
             override_id,

@@ -47,15 +47,7 @@ def ask_for_missing_values(folders: Iterable[Path], context: CollectContext) -> 
             )
             for repository in sorted({context.place_of(folder).name for folder in folders}):
                 yield from (
-                    Gap(
-                        kind=kind,
-                        path=repository,
-                        reason=reason,
-                        code="file.missing",
-                        values=(pattern,),
-                        hint=hint,
-                        hint_type="declaration",
-                    )
+                    Gap(kind, repository, reason, "file.missing", values=(pattern,), hint=hint, hint_type="declaration")
                     for kind in KINDS
                 )
 
@@ -69,7 +61,7 @@ def clear_exposure(facts: Iterable[tuple[str, Fact] | Gap]) -> Iterator[tuple[st
         identity, rollout = item
         reason = "The chart is deployed with values that are not read here and that may change the number of replicas."
         hint = "Use values files from this repository."
-        yield gap_at(rollout.at, "rollout.exposure", identity, reason, code="helm.unread-replicas", hint=hint)
+        yield gap_at(rollout.at, "rollout.exposure", identity, reason, "helm.unread-replicas", hint=hint)
         yield identity, replace(rollout, exposure=None)
 
 
@@ -100,7 +92,7 @@ def ask_for_other_deliveries(item: PlannedChart, loaded: LoadedChart, context: C
                 kind,
                 place.name,
                 reason,
-                code="helm.unread-deliveries",
+                "helm.unread-deliveries",
                 values=(step.job, context.uri(item.folder)),
                 hint=hint,
                 hint_type="source",
@@ -118,7 +110,7 @@ def ask_for_variables(containers: Iterable[ChartContainer], identity: str) -> It
             "chart.containers",
             f"{identity}/templates",
             reason,
-            code="helm.image-variable",
+            "helm.image-variable",
             values=(item.image, item.object),
             hint=HINT_VARIABLE,
             hint_type="source",
@@ -130,15 +122,7 @@ def list_unreadable_gaps(error: Unreadable, folder: Path, identity: str, context
     reason = sentence(f"Chart {context.uri(folder)} could not be read: {error.reason}")
     hint = "" if folder.exists() else HINT_PATH
     for kind in KINDS:
-        yield Gap(
-            kind=kind,
-            path=identity,
-            reason=reason,
-            code="file.unreadable",
-            hint=hint,
-            hint_type="source",
-            source=source,
-        )
+        yield Gap(kind, identity, reason, "file.unreadable", hint=hint, hint_type="source", source=source)
 
 
 def list_rendering_gaps(

@@ -61,14 +61,9 @@ def collect(config: Config, context: CollectContext) -> Iterator[Yielded | Assum
     """Return the facts and gaps of a cluster's manifests."""
     if not config.manifests:
         for kind in (kind for kind in KINDS if kind not in excluded_kinds(config)):
-            yield Gap(
-                kind=kind,
-                path=config.cluster,
-                reason="No manifests are configured.",
-                code="kubernetes.no-manifests",
-                hint="Add them to `sources.kubernetes.manifests`.",
-                hint_type="source",
-            )
+            reason = "No manifests are configured."
+            hint = "Add them to `sources.kubernetes.manifests`."
+            yield Gap(kind, config.cluster, reason, "kubernetes.no-manifests", hint=hint, hint_type="source")
         return
     manifests, (without_charts, deliveries), context = read_files(config, context)
     if deliveries is not None:
@@ -232,15 +227,7 @@ def _signer_facts(context: CollectContext) -> Iterator[Yielded]:
             '`issuer: "https://token.actions.githubusercontent.com"` and the workflow that signs: '
             '`identity: "https://github.com/OWNER/REPO/.github/workflows/FILE@refs/heads/BRANCH"`.'
         )
-        yield Gap(
-            kind="signer",
-            path=ORGANIZATION,
-            reason=reason,
-            code="signer.missing",
-            hint=hint,
-            hint_type="declaration",
-            origin="any",
-        )
+        yield Gap("signer", ORGANIZATION, reason, "signer.missing", hint=hint, hint_type="declaration", origin="any")
 
 
 def is_production(cluster: str, scope: Scope) -> bool:

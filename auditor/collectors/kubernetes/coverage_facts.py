@@ -139,10 +139,10 @@ class CoverageFacts:
             reason = (self.hidden if any(map(self.own.get, names)) else "") or NO_IMAGES
             path = f"{self.cluster}/{names[0]}" if len(names) == 1 else self.cluster
             yield Gap(
-                kind=kind,
-                path=path,
-                reason=reason,
-                code="scope.no-images" if reason == NO_IMAGES else "kubernetes.doubt",
+                kind,
+                path,
+                reason,
+                "scope.no-images" if reason == NO_IMAGES else "kubernetes.doubt",
                 values=list_quoted(reason),
                 hint="Set `scope.production.images`.",
             )

@@ -80,7 +80,7 @@ def select_images(references: Iterable[NamedImage], registries: Iterable[str]) -
                     "image",
                     path,
                     sentence(reason),
-                    code="registry.unknown-image",
+                    "registry.unknown-image",
                     values=(reference.reference,),
                     hint=hint,
                     hint_type="source",

@@ -67,7 +67,7 @@ class Releases:
                     "image_attestation.released",
                     identity,
                     f"The commit of tag {image.tag} in {attestation.source} is unknown. {sentence(error.reason)}",
-                    code="registry.unknown-release",
+                    "registry.unknown-release",
                     values=(image.tag, attestation.source),
                     hint=error.hint,
                     hint_type=error.hint_type,

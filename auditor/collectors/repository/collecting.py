@@ -110,10 +110,10 @@ def _collect_part(part: Part, context: CollectContext) -> Iterator[tuple[str, Fa
         hint = "Correct `sources.repository.path`, or remove the source."
         yield from (
             Gap(
-                kind=kind,
-                path=name,
-                reason=f"There is no folder at {path}.",
-                code="file.missing",
+                kind,
+                name,
+                f"There is no folder at {path}.",
+                "file.missing",
                 values=(path,),
                 hint=hint,
                 hint_type="source",
@@ -179,10 +179,10 @@ def _missing_migration_gaps(declaration: Declaration, repository: RepositoryRoot
     tool = f"{declaration.tool} " if declaration.tool not in {None, "sql", "code"} else ""
     return [
         Gap(
-            kind=kind,
-            path=posixpath.normpath(f"{repository.name}/{declaration.path}"),
-            reason=f"There is no {tool}migration at {declaration.path}.",
-            code="migration.missing",
+            kind,
+            posixpath.normpath(f"{repository.name}/{declaration.path}"),
+            f"There is no {tool}migration at {declaration.path}.",
+            "migration.missing",
             values=(declaration.path,),
             hint="Correct `sources.repository.migrations`, or remove the entry.",
             hint_type="source",
@@ -268,10 +268,10 @@ def _repository_facts(
             if value is None:
                 hint = repository.git_hint or _HINT_READABLE
                 yield Gap(
-                    kind=kind,
-                    path=repository.name,
-                    reason=sentence(repository.git_error),
-                    code="git.unreadable",
+                    kind,
+                    repository.name,
+                    sentence(repository.git_error),
+                    "git.unreadable",
                     hint=hint,
                     hint_type="declaration" if repository.git_hint else UNSET,
                 )
@@ -319,13 +319,7 @@ def _unsupported_pipeline_gaps(
             reason, source = f"{system} pipelines are not supported: {files}.", context.mention(root / names[0]).source
             topic = Topic(id=build_product_id(product), known=files, is_hidden=True)
             gap = Gap(
-                kind=kind,
-                path=repository.name,
-                reason=reason,
-                code="pipeline.unsupported",
-                source=source,
-                unsupported=True,
-                topic=topic,
+                kind, repository.name, reason, "pipeline.unsupported", source=source, unsupported=True, topic=topic
             )
             is_declared = product in PLATFORMS and names_system(deployed_by, product)
             if product == "GitHub Actions":
@@ -338,10 +332,10 @@ def _unsupported_pipeline_gaps(
                 yield structs.replace(gap, hint=_HINT_REVIEW, hint_type="declaration")
         for folder, reason in unreadable.items():
             yield Gap(
-                kind=kind,
-                path=repository.name,
-                reason=sentence(f"{folder or 'the repository'} could not be read: {reason}"),
-                code="file.unreadable",
+                kind,
+                repository.name,
+                sentence(f"{folder or 'the repository'} could not be read: {reason}"),
+                "file.unreadable",
                 values=(folder,),
                 hint=_HINT_READABLE,
             )
@@ -378,10 +372,10 @@ def _code_owners_facts(tree: _RepositoryFiles, owned: RepositoryOwners) -> Itera
             for name in fields:
                 reason = sentence(error.reason)
                 yield Gap(
-                    kind=f"code_owners.{name}",
-                    path=item[0],
-                    reason=reason,
-                    code="code-owners.unknown",
+                    f"code_owners.{name}",
+                    item[0],
+                    reason,
+                    "code-owners.unknown",
                     values=list_quoted(reason),
                     source=owned.location.source,
                 )
@@ -404,10 +398,10 @@ def _risk_path_facts(
     for folder, reason in tree.unreadable.items():
         path = f"{name}/{folder}" if folder else name
         yield Gap(
-            kind="risk_path",
-            path=path,
-            reason=f"{path} could not be read: {reason}.",
-            code="file.unreadable",
+            "risk_path",
+            path,
+            f"{path} could not be read: {reason}.",
+            "file.unreadable",
             values=(path,),
             hint=_HINT_READABLE,
         )
@@ -419,10 +413,10 @@ def _risk_path_facts(
         by_content = find_by_content(context.risk_paths, tree.files, path_hits, tree.repository.root)
     except PatternError as error:
         yield Gap(
-            kind="risk_path",
-            path=name,
-            reason=f"A risk path is invalid: {error.reason}.",
-            code="risk-path.invalid",
+            "risk_path",
+            name,
+            f"A risk path is invalid: {error.reason}.",
+            "risk-path.invalid",
             values=list_quoted(error.reason),
         )
         return
@@ -434,19 +428,19 @@ def _risk_path_facts(
         else:
             at = context.mention(tree.repository.root / link, "a link")
             yield Gap(
-                kind="risk_path",
-                path=f"{name}/{link}/",
-                reason="This is a symbolic link to a folder, whose owners are unknown.",
-                code="risk-path.link",
+                "risk_path",
+                f"{name}/{link}/",
+                "This is a symbolic link to a folder, whose owners are unknown.",
+                "risk-path.link",
                 source=at.source,
             )
     for path, reason in by_content.unreadable.items():
         source = context.mention(tree.repository.root / path, reason).source
         yield Gap(
-            kind="risk_path",
-            path=f"{name}/{path}",
-            reason=f"{path} could not be read: {reason}.",
-            code="file.unreadable",
+            "risk_path",
+            f"{name}/{path}",
+            f"{path} could not be read: {reason}.",
+            "file.unreadable",
             hint=_HINT_READABLE,
             source=source,
         )
@@ -463,10 +457,10 @@ def _risk_path_facts(
             ownerships = _find_ownerships(tree, owned, hit)
         except Unreadable as error:
             yield Gap(
-                kind="risk_path.ownerships",
-                path=identity,
-                reason=sentence(error.reason),
-                code="code-owners.unknown",
+                "risk_path.ownerships",
+                identity,
+                sentence(error.reason),
+                "code-owners.unknown",
                 values=list_quoted(error.reason),
                 source=owned.location.source,
             )
@@ -516,10 +510,10 @@ def _rule_file_facts(
             except Unreadable as error:
                 values[field_] = None
                 yield Gap(
-                    kind=f"rule_file.{field_}",
-                    path=identity,
-                    reason=sentence(error.reason),
-                    code="code-owners.unknown",
+                    f"rule_file.{field_}",
+                    identity,
+                    sentence(error.reason),
+                    "code-owners.unknown",
                     values=list_quoted(error.reason),
                     source=owned.location.source,
                 )

@@ -58,10 +58,10 @@ def read_file(
         reason = f"Not all files could be compared with the paths in CODEOWNERS: {error.reason}."
         owned.facts.append(
             Gap(
-                kind="code_owners.idle",
-                path=f"{repository.name}/{path}",
-                reason=reason,
-                code="code-owners.uncompared-files",
+                "code_owners.idle",
+                f"{repository.name}/{path}",
+                reason,
+                "code-owners.uncompared-files",
                 source=document.source,
                 hint=HINT_READABLE,
             )
@@ -77,7 +77,7 @@ def read_file(
                 "code_owners.foreign_teams",
                 identity,
                 reason,
-                code="code-owners.foreign-team",
+                "code-owners.foreign-team",
                 values=list_quoted(foreign[0].message),
                 hint=_HINT_FORK,
             )

@@ -16,10 +16,10 @@ def read_owners(repository: RepositoryRoot, context: CollectContext) -> Reposito
         reason = f"the rules for code owners of {host} are not supported"
         hint = "To exclude these controls, add `controls: {ignore: [duties.code_owners_*]}` to auditor.yaml."
         gap = Gap(
-            kind="code_owners",
-            path=repository.name,
-            reason=sentence(reason),
-            code="code-owners.unsupported-host",
+            "code_owners",
+            repository.name,
+            sentence(reason),
+            "code-owners.unsupported-host",
             values=(host,),
             hint=hint,
             hint_type="declaration",
@@ -29,10 +29,10 @@ def read_owners(repository: RepositoryRoot, context: CollectContext) -> Reposito
         candidates = locations.classify_candidates(locations.list_candidates(root))
     except Unreadable as error:
         gap = Gap(
-            kind="code_owners",
-            path=repository.name,
-            reason=f"The folders that can contain CODEOWNERS could not be read: {error.reason}.",
-            code="code-owners.unreadable-folders",
+            "code_owners",
+            repository.name,
+            f"The folders that can contain CODEOWNERS could not be read: {error.reason}.",
+            "code-owners.unreadable-folders",
             hint=HINT_READABLE,
         )
         return RepositoryOwners(
@@ -47,14 +47,7 @@ def read_owners(repository: RepositoryRoot, context: CollectContext) -> Reposito
             source = context.mention(root / path, status=error.reason).source
             reason = f"{identity} could not be read: {error.reason}."
             owned.facts.append(
-                Gap(
-                    kind="code_owners",
-                    path=identity,
-                    reason=reason,
-                    code="file.unreadable",
-                    source=source,
-                    hint=HINT_READABLE,
-                )
+                Gap("code_owners", identity, reason, "file.unreadable", source=source, hint=HINT_READABLE)
             )
             if standing == "in force":
                 owned.error = f"{path} could not be read: {error.reason}"

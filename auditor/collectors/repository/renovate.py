@@ -23,15 +23,7 @@ def find_automerge(
     except Unreadable as error:
         reason = sentence(f"The configuration of Renovate could not be read: {error.reason}")
         source = context.mention(path, error.reason).source
-        gaps.append(
-            Gap(
-                kind="repository.renovate_merges",
-                path=repository.name,
-                reason=reason,
-                code="file.unreadable",
-                source=source,
-            )
-        )
+        gaps.append(Gap("repository.renovate_merges", repository.name, reason, "file.unreadable", source=source))
         return None
     lines = enumerate(document.data.decode(errors="replace").split("\n"), 1)
     found = (number for number, line in lines if _AUTOMERGE.search(line) and not line.lstrip().startswith("//"))

@@ -49,10 +49,10 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
             else "Make it readable for the user who runs the audit."
         )
         yield Gap(
-            kind=KINDS[0],
-            path=context.fact_id(path),
-            reason=f"{context.uri(path)} {reason}.",
-            code="file.missing" if reason == modules.MISSING else "file.unreadable",
+            KINDS[0],
+            context.fact_id(path),
+            f"{context.uri(path)} {reason}.",
+            "file.missing" if reason == modules.MISSING else "file.unreadable",
             source=source,
             hint=hint,
             hint_type="source" if reason == modules.MISSING else "edit",
@@ -66,10 +66,10 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
             incomplete[path] = f"{context.uri(file)} could not be read: {reason}"
             source = context.mention(file, status=reason).source
             yield Gap(
-                kind=KINDS[0],
-                path=context.fact_id(file),
-                reason=f"{context.uri(file)} could not be read: {reason}.",
-                code="file.unreadable",
+                KINDS[0],
+                context.fact_id(file),
+                f"{context.uri(file)} could not be read: {reason}.",
+                "file.unreadable",
                 source=source,
                 line=line,
             )
@@ -122,7 +122,7 @@ def _find_unread_modules(folder: Folder, folders: dict[Path, Folder], context: C
                 KINDS[0],
                 join_id(context.fact_id(call.path), f"module.{call.name}"),
                 f"The files of module {name[:120]} are not read.",
-                code="terraform.unread-module",
+                "terraform.unread-module",
                 values=(name[:120],),
                 hint=hint,
                 hint_type="source" if name.startswith(".") else "edit",
@@ -235,9 +235,7 @@ def _build_gap(name: str, value: Unknown, at: At) -> Gap:
     hint = "Write the value directly, as a local value, or in a `.tfvars` file of the repository."
     reason = sentence(f"The {subject} is unknown: {value.reason}")
     values = list_quoted(value.reason)
-    return gap_at(
-        location, f"{KINDS[0]}.{name}", "", reason, code=f"terraform.unknown-{subject}", values=values, hint=hint
-    )
+    return gap_at(location, f"{KINDS[0]}.{name}", "", reason, f"terraform.unknown-{subject}", values=values, hint=hint)
 
 
 def _describe_alternatives(requirements: Iterable[tuple[str, At]]) -> list[Remark]:

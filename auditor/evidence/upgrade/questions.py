@@ -169,3 +169,24 @@ STEPS = (
     _upgrade_services,
     _upgrade_reasons,
 )
+
+
+def remove_hash(question: str) -> str:
+    """Return an ID of format 1 without the hash that made it unique."""
+    return re.sub(r"/[0-9a-f]{8}$", "", question)
+
+
+def restore_sentences(report: Json) -> Json:
+    """Give a report of the current format the IDs and fingerprints of format 1, and return it. These match the stored
+    ones as long as the words of a message are the same."""
+    for gap in (each for each in report["gaps"] if each.get("topic", {}).get("id")):
+        named = "\n".join([gap["code"], *gap["values"]])
+        if gap["topic"]["known"].startswith(named):
+            gap["topic"]["known"] = _remove_lines(gap["reason"]) + gap["topic"]["known"].removeprefix(named)
+    for result in (each for each in report["results"] if each["status"] == "unknown"):
+        for reason in result["reasons"]:
+            if reason.get("code") != result["control"]:
+                reason.pop("values", None)
+    for step in (_upgrade_gaps, _give_gaps_topics, _upgrade_assumed, _upgrade_reasons):
+        step(report)
+    return report

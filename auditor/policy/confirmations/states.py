@@ -13,7 +13,6 @@ assumption. It repeats the *fingerprint* of the question: a hash of what the aud
    or it `matches nothing`.
 """
 
-from auditor.evidence.upgrade import has_earlier_form
 from collections.abc import Callable, Sequence
 from functools import cached_property
 
@@ -24,6 +23,7 @@ from auditor.analysis.questions.accepted_bypasses import find_waived, is_upper_b
 from auditor.analysis.questions.hidden_settings import find_app, is_about_hidden_settings
 from auditor.analysis.questions.identities import MISSING_PERMISSION, is_about_unread_setting, select_id
 from auditor.analysis.questions.unknown_results import find_topics
+from auditor.evidence.upgrade import has_earlier_form
 from auditor.model.configuration import ConfirmationSpec
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.organization import CONFIRMATIONS, Confirmed, Waiver

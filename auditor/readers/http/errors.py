@@ -83,5 +83,5 @@ class RequestError(Exception):
 
     def gap(self, kind: str, path: str, **fields: Any) -> Gap:
         """Return the gap that the error causes in a live system. `fields` replace its fields."""
-        gap = Gap(kind=kind, path=path, reason=self.reason, code=self.code, values=self.values, origin="live")
+        gap = Gap(kind, path, self.reason, self.code, values=self.values, origin="live")
         return replace(gap, **{"hint": self.hint, "hint_type": self.hint_type, **fields})

@@ -80,10 +80,10 @@ def attachment_facts(
             gaps["also_by"] = f"It is unknown whether another signer also created it: {trust.key_errors[0]}."
         for field, reason in gaps.items():
             yield Gap(
-                kind=f"image_{kind}.{field}",
-                path=identity,
-                reason=reason,
-                code="registry.unverified" if field == "verified" else "registry.unknown-signers",
+                f"image_{kind}.{field}",
+                identity,
+                reason,
+                "registry.unverified" if field == "verified" else "registry.unknown-signers",
                 values=list_quoted(reason),
                 hint=HINT,
                 hint_type="source",

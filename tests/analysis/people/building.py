@@ -21,7 +21,7 @@ STRICT = {"approvals": 1, "dismisses_stale": True, "last_push": True}
 
 
 def unread(name):
-    return (Gap(kind="team", path=name, reason=f"`{name}` could not be read.", code="test.unread"),)
+    return (Gap("team", name, f"`{name}` could not be read.", "test.unread"),)
 
 
 def group(names, system="github", name="a member of the team", gap=""):

@@ -52,7 +52,7 @@ def ask(*gaps):
 def gap(
     kind="job.scans", path="my-org/pay#ci.yml/build", reason="Line 7 is unknown.", line=7, code="scan.unknown", **fields
 ):
-    return Gap(kind=kind, path=path, reason=reason, code=code, source="s1", line=line, **fields)
+    return Gap(kind, path, reason, code, source="s1", line=line, **fields)
 
 
 def audit(folder, **files):

@@ -56,7 +56,7 @@ def test_a_job_hands_a_digest_over(setting, expected):
     assert joined(workload(), job(*setting))[0] == expected
 
 
-LOST = Gap(kind="job", path="o/r#p", reason="permission denied", code="test.unread")
+LOST = Gap("job", "o/r#p", "permission denied", "test.unread")
 
 
 @pytest.mark.parametrize(
@@ -112,7 +112,7 @@ def test_the_reason_names_the_pipeline():
 
 
 def test_the_hint_for_an_unreadable_pipeline_is_about_the_pipeline():
-    lost = Gap(kind="job", path="o/r#p", reason="Invalid YAML.", code="test.unread")
+    lost = Gap("job", "o/r#p", "Invalid YAML.", "test.unread")
     hints = [
         item.hint
         for gaps, texts in (([lost], []), ([], [("s", "Jenkinsfile", None)]))

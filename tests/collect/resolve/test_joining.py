@@ -162,7 +162,7 @@ def test_a_pull_request_from_a_branch_of_that_name(claims, cause, gap, expected)
     ]
     trust = FederationTrust(at=AT, cloud="gcp", resource="r", issuer="i", product="gocdnext", pins=pins)
     pipeline = Pipeline(at=AT, name="live", file="f", starts=[Start(cause=cause, at=AT)], stages=[], notifications=None)
-    gaps = [Gap(kind="pipeline", path=gap, reason="no YAML", code="test.unread")] if gap else []
+    gaps = [Gap("pipeline", gap, "no YAML", "test.unread")] if gap else []
     found = list(
         resolve_pull_request_trusts({"o/r/infra/main.tf#r": trust}, {"o/r#live": pipeline}, gaps, {"o/r", "o/x"})
     )

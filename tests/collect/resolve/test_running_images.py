@@ -65,10 +65,7 @@ def test_a_tag_that_a_pipeline_sets_takes_the_place_of_the_file_s(kind, text, im
 
 def test_what_was_not_read_may_name_more():
     """A lost manifest or chart is said once; a field that is lost, or a file of another kind, is not."""
-    gaps = [
-        Gap(kind=kind, path="o/r", reason=kind, code="test.unread")
-        for kind in ("job", "chart.production", "chart", "workload")
-    ]
+    gaps = [Gap(kind, "o/r", kind, "test.unread") for kind in ("job", "chart.production", "chart", "workload")]
     assert named(chart("x", production=False), gaps=gaps) == [
         ("", "More images may be in a file that could not be read: chart")
     ]

@@ -102,7 +102,7 @@ def test_what_a_role_is_for(collect, subjects, names, expected):
 def test_a_pipeline_that_is_not_read_may_act_on_production(collect, gap, expected):
     """Then nobody can tell whether a branch for one change does harm; what another pipeline does says nothing."""
     trusts, _ = collect({"infra/main.tf": ROLE % '"project:shop:pipeline:live:ref_type:branch:ref:feature/x"'})
-    gaps = [Gap(kind="job", path=gap, reason="no YAML", code="test.unread")] if gap else []
+    gaps = [Gap("job", gap, "no YAML", "test.unread")] if gap else []
     found = resolve_unprotected_branches(
         {"federation_trust": trusts, "hosted_repository": {}, "repository": {}, "job": {}}, gaps, SCOPE, {"my-org"}
     )

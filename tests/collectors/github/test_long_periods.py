@@ -200,7 +200,7 @@ def test_evidence_of_earlier_versions_matches_its_responses(world, made, collect
         patch.setattr(access, "RECENT_DAYS", 400)
         earlier = collect(github, since="365d", repositories=[PAY])
     reason = "GitHub keeps records of bypassed rules for one month, so those before 2026-10-27 are missing."
-    gaps = [*earlier.gaps, Gap(kind="bypass_use", path=PAY, reason=reason, code="recorded", origin="history")]
+    gaps = [*earlier.gaps, Gap("bypass_use", PAY, reason, "recorded", origin="history")]
     next(tmp_path.glob("answers-*")).rename(tmp_path / replay.ANSWERS)
     (tmp_path / replay.FILES).mkdir()
     (tmp_path / "auditor.yaml").rename(tmp_path / replay.FILES / "auditor.yaml")

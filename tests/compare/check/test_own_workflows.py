@@ -212,9 +212,7 @@ def test_a_code_owner_excuses_a_change_only_if_the_branch_requires_the_review(is
     assert review is is_required
     assert weakens(SettingChange(file="a", change="", owners=["@a"], switches_off=["b"], owner_review=review)) == code
     assert requires_owner_review(evidence, "feature") is UNSET
-    unread = replace(
-        evidence, gaps=[Gap(kind="branch_rule", path="my-org/pay@main", reason="Unread.", code="test.unread")]
-    )
+    unread = replace(evidence, gaps=[Gap("branch_rule", "my-org/pay@main", "Unread.", "test.unread")])
     assert requires_owner_review(unread, "main") is (is_required or UNSET)
 
 

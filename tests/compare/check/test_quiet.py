@@ -14,14 +14,7 @@ FILE = ".github/workflows/release.yml"
 
 
 def side(line, text):
-    gap = Gap(
-        kind="service.exact",
-        path=PAY,
-        reason="It is unknown who can publish the image.",
-        source="s",
-        line=line,
-        code="test.unread",
-    )
+    gap = Gap("service.exact", PAY, "It is unknown who can publish the image.", "test.unread", source="s", line=line)
     source = SimpleNamespace(kind="file", uri=FILE, collector="github_actions", lines={str(line): text})
     result = SimpleNamespace(status="unknown", reasons=[SimpleNamespace(gap=0)])
     return SimpleNamespace(gaps=[gap], sources={"s": source}, results=[result], questions=[], delivery={})

@@ -133,7 +133,7 @@ def test_a_lock_file_is_no_input_of_a_pipeline(tmp_path):
 def test_a_changed_template_of_an_unrendered_chart_is_always_unevaluated(tmp_path, folder, parts):
     template = f"{folder}/templates/a.yaml"
     old, new = (Tree(tmp_path, {template: Entry(FILE, version)}) for version in "12")
-    gaps = [Gap(kind="chart.containers", path=f"c/{part}", reason="Unknown.", code="test.unread") for part in parts]
+    gaps = [Gap("chart.containers", f"c/{part}", "Unknown.", "test.unread") for part in parts]
     chart = SimpleNamespace(production=True, values=[], at=SimpleNamespace(source="s"))
     sources = {"s": SimpleNamespace(uri=f"{folder}/Chart.yaml")}
     audit = SimpleNamespace(gaps=gaps, chart={"c": chart}, sources=sources, results=[], delivery={})

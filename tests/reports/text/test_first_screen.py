@@ -75,9 +75,9 @@ def random_report(seed: int) -> Report:
     sources = base.sources | {"file": minimal.source(f"{name()}/{name()}.yml", collector="github_actions")}
     gaps = [
         *base.gaps,
-        Gap(kind="job", path=name(), reason=prose(), hint=prose(), source="file", line=3, code="test.unread"),
+        Gap("job", name(), prose(), "test.unread", hint=prose(), source="file", line=3),
     ]
-    gaps.append(Gap(kind="job.gates", path=name(), reason=prose(), hint=prose(), unconfigured=True, code="test.unread"))
+    gaps.append(Gap("job.gates", name(), prose(), "test.unread", hint=prose(), unconfigured=True))
 
     def result() -> Result:
         control, subject = choose.choice([each for each in controls if each not in base.controls]), f"a/b#{name()}"
@@ -180,14 +180,7 @@ def test_an_outsider_is_not_shown_as_a_number() -> None:
 
 def test_without_a_token_the_deployments_and_the_command_are_shown() -> None:
     base = people.report({"my-org/app": people.service(1, 0)})
-    gap = Gap(
-        kind="job.gates",
-        path="my-org/app#main/deploy",
-        reason="Not read.",
-        hint=TOKEN,
-        unconfigured=True,
-        code="test.unread",
-    )
+    gap = Gap("job.gates", "my-org/app#main/deploy", "Not read.", "test.unread", hint=TOKEN, unconfigured=True)
     jobs = [
         minimal.result(GATED, "unknown", gap.path, reasons=[Reason(gap=len(base.gaps))]),
         minimal.result(GATED, "fail", "my-org/app#main/migrate", findings=[minimal.finding()]),
@@ -314,10 +307,7 @@ def test_a_command_in_a_fix_stays_in_one_row() -> None:
 def test_causes_with_the_same_root_are_one_paragraph() -> None:
     root = "`--offline` prevents requests to servers."
     reasons = [f"Environment `a` was not read: {root}", root, f"Environment `b` was not read: {root}"]
-    gaps = [
-        Gap(kind="job", path="a", reason=reason, hint="Omit it.", code="test.unread", derived=reason != root)
-        for reason in reasons
-    ]
+    gaps = [Gap("job", "a", reason, "test.unread", hint="Omit it.", derived=reason != root) for reason in reasons]
     unread = [minimal.result("duties.gate_quorum", "unknown", f"a#{n}", reasons=[Reason(gap=n % 3)]) for n in range(9)]
     page = flat(screen(minimal.make(unread, gaps=gaps)))
     assert f"Q1: {root} Omit it. a (9 results)" in page

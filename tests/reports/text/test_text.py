@@ -306,7 +306,7 @@ def test_unknown_results_with_the_same_cause_are_grouped() -> None:
     """A missing permission affects every deployment. The complete report lists them all, but explains it once."""
     subjects = [f"my-org/app#deployments/production/prod-{number}" for number in range(4)]
     gaps = [
-        Gap(kind="deployment.approvals", path=subject, reason=reason, hint="Use another token.", code="test.unread")
+        Gap("deployment.approvals", subject, reason, "test.unread", hint="Use another token.")
         for subject, reason in zip(subjects, [*["The role is too low."] * 3, "The log has a hole."], strict=True)
     ]
     results = [

@@ -85,9 +85,7 @@ def evidence(number: int) -> Evidence:
     resolved = demo.configuration
     if number >= 2:
         resolved = msgspec.structs.replace(resolved, waivers=[*resolved.waivers, WAIVER])
-    gaps = [
-        Gap(kind="change.approvals", path=UNREAD, reason="GitHub did not answer", origin="live", code="test.unread")
-    ] * (number == 1)
+    gaps = [Gap("change.approvals", UNREAD, "GitHub did not answer", "test.unread", origin="live")] * (number == 1)
     return msgspec.structs.replace(
         demo,
         gaps=[*demo.gaps, *gaps],

@@ -135,7 +135,7 @@ def test_a_gap_that_can_hide_a_service_is_shown(tmp_path):
         3,
         "pass",
         access=access("ada"),
-        gaps=[Gap(kind="service", path="my-org/new", reason="It is unread.", code="test.unread")],
+        gaps=[Gap("service", "my-org/new", "It is unread.", "test.unread")],
     )
     assert ("incomplete", "2026-11-03") in select(story.files(), "access", "Status", "First seen")
 

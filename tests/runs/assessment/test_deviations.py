@@ -159,11 +159,7 @@ def with_control(**fields):
 
 UNLISTED = with_control(reads={"population": ["gate"]}) | {
     "results": [gate("unknown", f"{APP}/prod.yaml")],
-    "gaps": [
-        Gap(
-            kind="gate", path=f"{APP}/prod.yaml", reason="the file is not valid YAML", source="prod", code="test.unread"
-        )
-    ],
+    "gaps": [Gap("gate", f"{APP}/prod.yaml", "the file is not valid YAML", "test.unread", source="prod")],
 }
 
 
@@ -239,10 +235,7 @@ READ = {"environment": {f"{APP}#environments/production": Environment(at=AT, nam
         ({"facts": READ, "reach": 2}, "unknown", "not read for 2026-11-02 02:00 UTC to 2026-11-03 02:00 UTC"),
         ({"facts": READ, "status": "fail"}, "unknown", "may have continued"),
         (
-            {
-                "facts": READ
-                | {"gaps": [Gap(kind="deployment", path=APP, reason="HTTP 403", origin="history", code="test.unread")]}
-            },
+            {"facts": READ | {"gaps": [Gap("deployment", APP, "HTTP 403", "test.unread", origin="history")]}},
             "unknown",
             "HTTP 403",
         ),

@@ -147,7 +147,7 @@ def test_everything_but_the_texts_is_compared(difference):
 def test_texts_that_a_release_words_itself_can_differ():
     report = stored_run(RELEASE).report
     population = report.controls[report.results[0].control].population
-    gap = Gap(kind="waiver.matched", path="organization/waiver/a", reason="It was not assessed.")
+    gap = Gap("waiver.matched", "organization/waiver/a", "It was not assessed.", "test")
     old = with_control(replace(report, gaps=[gap]), population=replace(population, how="facts of the kind job"))
     new = replace(report, gaps=[replace(gap, reason="It was not evaluated.")])
     assert list(earlier_releases.find_differences(old, new)) == []

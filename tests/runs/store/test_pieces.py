@@ -31,7 +31,7 @@ def _save(report):
 
 def test_new_gap_changes_one_part(report):
     """Results refer to gaps by number, and all numbers change."""
-    first = Gap(kind="a", path="my-org/shop", reason="a new one", code="test.unread")
+    first = Gap("a", "my-org/shop", "a new one", "test.unread")
     results = [
         msgspec.structs.replace(
             result,

@@ -59,7 +59,7 @@ def test_images_of_other_ci_systems_have_no_such_section():
     ],
 )
 def test_the_state_follows_the_controls(fields, state, ending):
-    gap = Gap(kind="deployment.approvals", path=DEPLOYMENT, reason="The run was deleted.", code="test.unread")
+    gap = Gap("deployment.approvals", DEPLOYMENT, "The run was deleted.", "test.unread")
     [line] = section(changed(gap, **fields))
     assert (line.state, line.text[-len(ending) :]) == (state, ending)
 
@@ -77,17 +77,7 @@ def test_a_later_commit_brought_the_commit_to_production():
         ({"hosted_repository": {}}, "`sources.github.repositories`"),
         ({"readable": []}, "`github` source"),
         (
-            {
-                "gaps": [
-                    Gap(
-                        kind="deployment",
-                        path="my-org/mail",
-                        reason="Status 403.",
-                        hint="Grant it.",
-                        code="test.unread",
-                    )
-                ]
-            },
+            {"gaps": [Gap("deployment", "my-org/mail", "Status 403.", "test.unread", hint="Grant it.")]},
             "Grant it.",
         ),
     ],

@@ -55,9 +55,7 @@ def test_image_that_only_files_refer_to():
 )
 def test_tag_that_moved(tagged, state):
     """Deleted and moved tags are known. If the tag could not be read, the page has a gap with the reason."""
-    gap = Gap(
-        kind="image.tagged", path=images.ID, reason="the registry did not answer", hint="ask again", code="test.unread"
-    )
+    gap = Gap("image.tagged", images.ID, "the registry did not answer", "test.unread", hint="ask again")
     [line] = sections(images.evidence(tagged=tagged, gaps=(gap,)))["Tag"]
     assert line[0] == state
     assert ("the registry did not answer" in line[1], line[2] == "ask again") == (tagged is None, tagged is None)
@@ -85,9 +83,7 @@ def test_invalid_signatures_and_attestations():
 def test_missing_and_unreadable_signatures():
     """If the registry has none, this is known. If a location could not be read, it is a gap."""
     assert sections(images.evidence())["Signatures"] == [("fail", "There is no signature", "")]
-    gap = Gap(
-        kind="image_signature", path=images.ID, reason="403 Forbidden", hint="a token that may read", code="test.unread"
-    )
+    gap = Gap("image_signature", images.ID, "403 Forbidden", "test.unread", hint="a token that may read")
     assert sections(images.evidence(gaps=(gap,)))["Signatures"] == [
         ("unknown", "It is unknown whether there are signatures: 403 Forbidden", "a token that may read")
     ]
@@ -97,13 +93,7 @@ def test_missing_and_unreadable_signatures():
 def test_signature_that_could_not_be_verified():
     """The gap says what is needed."""
     name = f"{images.ID}/ImageSignature/0"
-    gap = Gap(
-        kind="image_signature.verified",
-        path=name,
-        reason="nobody declares who signs",
-        hint="declare its signer",
-        code="test.unread",
-    )
+    gap = Gap("image_signature.verified", name, "nobody declares who signs", "test.unread", hint="declare its signer")
     signature = images.signature(verified=None, fault="nobody declares who signs", signer="")
     [line] = sections(images.evidence(signature, gaps=(gap,)))["Signatures"]
     assert line == (
@@ -128,7 +118,7 @@ def test_deployment_without_known_gates():
     evidence = images.evidence(*GOOD)
     jobs = dict(evidence.job) | {job: msgspec.structs.replace(evidence.job[job], gates=[])}
     assert sections(msgspec.structs.replace(evidence, job=jobs))["Released by"][1][0] == "fail"
-    gap = Gap(kind="gate", path="my-org/pay#prod", reason="the file cannot be read", code="test.unread")
+    gap = Gap("gate", "my-org/pay#prod", "the file cannot be read", "test.unread")
     lost = msgspec.structs.replace(evidence, job=jobs, gaps=[gap])
     assert sections(lost)["Released by"][1][0] == "unknown"
 

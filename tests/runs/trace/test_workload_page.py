@@ -90,7 +90,7 @@ def test_what_updates_the_workload():
     document, web = evidence("R01-live"), "default/prod/Deployment/web"
     text = "No Rollout or Canary updates it, so that a change affects all users at once"
     assert sections(document, web)["Workload"][1:] == [("", "No available manifest contains it"), ("fail", text)]
-    gap = Gap(kind="rollout", path="default", reason="the right is missing", origin="live", code="test.unread")
+    gap = Gap("rollout", "default", "the right is missing", "test.unread", origin="live")
     lost = msgspec.structs.replace(document, gaps=[*document.gaps, gap])
     assert sections(lost, web)["Workload"][-1] == ("unknown", "It is unknown how it is updated: the right is missing")
 
@@ -100,7 +100,7 @@ def test_without_a_running_cluster():
     document = evidence("digest-live-tag")
     files = msgspec.structs.replace(document, live=type(document.live)(), observed={})
     assert sections(files)["Containers"][1] == ("unknown", "The digest that app runs is unknown")
-    gap = Gap(kind="workload", path="default", reason="403", origin="live", code="test.unread")
+    gap = Gap("workload", "default", "403", "test.unread", origin="live")
     lost = msgspec.structs.replace(document, live=type(document.live)(), gaps=[gap])
     assert sections(lost)["Containers"][1] == ("unknown", "The digest that app runs is unknown: 403")
     gone = msgspec.structs.replace(document, live=type(document.live)(), gaps=[])

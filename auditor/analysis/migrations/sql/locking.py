@@ -79,7 +79,7 @@ def locks(folder: Folder, past: list[Past], since: int) -> Iterator[tuple[str, S
                         "schema_change.holds",
                         identity,
                         _UNKNOWN_DATABASE,
-                        code="migration.unknown-database",
+                        "migration.unknown-database",
                         hint=_DECLARE,
                         hint_type="source",
                     )
@@ -90,7 +90,7 @@ def locks(folder: Folder, past: list[Past], since: int) -> Iterator[tuple[str, S
                         "schema_change.holds",
                         identity,
                         _UNKNOWN_BOUNDS,
-                        code="migration.unknown-bounds",
+                        "migration.unknown-bounds",
                         hint=_REPEAT_BOUNDS,
                     )
                 elif scans.get(position) is False:
@@ -100,7 +100,7 @@ def locks(folder: Folder, past: list[Past], since: int) -> Iterator[tuple[str, S
                         "schema_change.holds",
                         identity,
                         _UNKNOWN_TRANSACTION,
-                        code="migration.unknown-transaction",
+                        "migration.unknown-transaction",
                         hint=_SPLIT_MIGRATION,
                     )
                 yield identity, fact

@@ -109,4 +109,4 @@ def _build_gap(scope: Scope, repository: str, fact: str, setting: str, otherwise
     hint, answer = f"{text}: `{line}`", Answer(type="declaration", text=f"{text}.", example=line)
     topic = Topic(id=join_id(repository, "production"), can_confirm=False, answers=(answer,))
     at = (service and service.at) or At(source="", line=0)
-    return gap_at(at, "service", repository, reason, code="entry.changes-production", hint=hint, topic=topic)
+    return gap_at(at, "service", repository, reason, "entry.changes-production", hint=hint, topic=topic)

@@ -29,7 +29,7 @@ def list_gaps(
     reason, answers = _ask_about_job(item) if item.job else _ask_about_object(item)
     topic = Topic(id=_name_question(identity, item), known=_describe(item), answers=answers)
     for kind, path in _list_affected(identity, item, facts):
-        gap = gap_at(item.at, kind, path, reason, hint=answers[0].text, topic=topic, code="reconciliation.unaccounted")
+        gap = gap_at(item.at, kind, path, reason, "reconciliation.unaccounted", hint=answers[0].text, topic=topic)
         yield replace(gap, in_cluster="unread") if READ_CLUSTER in answers else gap
 
 

@@ -212,16 +212,7 @@ def doubt(
     if hint and not topic.answers:
         topic = replace(topic, answers=(Answer(type=by, text=hint, example=example, needs=needs),))
     source, line = (at.source, at.line) if at is not None else ("", 0)
-    gap = Gap(
-        kind="service",
-        path="",
-        reason=reason,
-        hint=hint,
-        source=source,
-        line=line,
-        topic=topic,
-        code="service.unknown-permission",
-    )
+    gap = Gap("service", "", reason, "service.unknown-permission", hint=hint, source=source, line=line, topic=topic)
     return (replace(gap, unconfigured=unconfigured),)
 
 

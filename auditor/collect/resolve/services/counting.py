@@ -104,13 +104,13 @@ def _count_service(
         reason = f"Internal error while counting people ({type(error).__name__})."
         hint = "Run the command again with `-vv` and report the output."
         yield Gap(
-            kind="service",
-            path=paths.repository,
-            reason=reason,
+            "service",
+            paths.repository,
+            reason,
+            "service.internal-error",
             hint=hint,
             cause="internal_error",
             topic=ask("paths", "error", of=paths.repository, can_confirm=False),
-            code="service.internal-error",
         )
         return
     if not count.has_path:  # a service that is in use has a path, so people or permissions are missing

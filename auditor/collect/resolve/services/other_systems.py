@@ -81,7 +81,9 @@ class OtherSystems:
         settled = [gap for gap in gaps if gap.kind == "repository.other_pipelines" and gap.unsupported]
         settled = [gap for gap in settled if WORKFLOWS not in uri(gap.source)]
         if self._service is None:
-            return tuple(replace(gap, hint=_DECLARE, hint_type="declaration") if gap in settled else gap for gap in gaps), set()
+            return tuple(
+                replace(gap, hint=_DECLARE, hint_type="declaration") if gap in settled else gap for gap in gaps
+            ), set()
         limits = {OTHER_CI_KEYS} if settled else set()
         return tuple(gap for gap in gaps if gap not in settled), limits
 

@@ -42,10 +42,10 @@ def bypass_facts(
             for possible in item.possible_actors
         ):
             yield Gap(
-                kind=_FACT_TYPES[record],
-                path=target,
-                reason=item.reason,
-                code=item.code,
+                _FACT_TYPES[record],
+                target,
+                item.reason,
+                item.code,
                 values=item.values,
                 hint=item.hint,
                 origin="live",

@@ -44,10 +44,10 @@ def read(repository: GithubRepository) -> Iterator[Item]:
                 "start of the audit period."
             )
             yield Gap(
-                kind="change",
-                path=branch,
-                reason=reason,
-                code="github.short-activity-log",
+                "change",
+                branch,
+                reason,
+                "github.short-activity-log",
                 values=(log.start[:10],),
                 hint="Set a shorter period in `sources.github.since`.",
                 hint_type="source",
@@ -77,13 +77,7 @@ def _branch_facts(repository: GithubRepository, branches: history.Branches, log:
             if created is None:
                 extent = "is too long to be read" if log.others_start else "does not go"
                 reason = f"The activity log of GitHub {extent} back to the creation of the branch."
-                yield Gap(
-                    kind="branch.created",
-                    path=identity,
-                    reason=reason,
-                    code="github.unknown-branch-creation",
-                    origin="history",
-                )
+                yield Gap("branch.created", identity, reason, "github.unknown-branch-creation", origin="history")
             yield (
                 identity,
                 Branch(at=tip.at, origin="history", name=name, production=False, created=created, changed=tip.changed),

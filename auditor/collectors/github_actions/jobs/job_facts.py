@@ -319,7 +319,7 @@ def _list_unrecorded_deployments(job: AnalyzedJob) -> Iterator[Gap]:
         reason = "GitHub does not record the deployments of this job, because it has `deployment: false`."
         hint = "Remove `deployment: false` from its `environment`."
         yield gap_at(
-            environment.name.at, "deployment", job.id, reason, code="deployment.unrecorded", hint=hint, origin="history"
+            environment.name.at, "deployment", job.id, reason, "deployment.unrecorded", hint=hint, origin="history"
         )
 
 

@@ -42,7 +42,7 @@ class Missing(Exception):
     def gap(self, kind: str, path: str) -> Gap:
         """Return the gap for a fact type or field."""
         origin: Literal["history", "live"] = "history" if kind.partition(".")[0] == "deployment" else "live"
-        gap = Gap(kind=kind, path=path, reason=self.reason, code=self.code, values=self.values, source=self.source)
+        gap = Gap(kind, path, self.reason, self.code, values=self.values, source=self.source)
         return replace(gap, hint=self.hint, hint_type=self.hint_type, origin=origin)
 
 

@@ -70,7 +70,7 @@ def admission_policy(
             "admission_policy",
             policy.id,
             reason,
-            code="admission.rejected-policy",
+            "admission.rejected-policy",
             values=list_quoted(first.message),
             unapplied=True,
         )
@@ -144,10 +144,10 @@ def attestor_fact(policy: AnyPolicy, rule: str, trusted: TrustedAttestor) -> Ite
     if trusted.unread:
         fingerprint = None
         yield Gap(
-            kind="attestor.fingerprint",
-            path=identity,
-            reason=sentence(trusted.unread),
-            code="admission.unread-key",
+            "attestor.fingerprint",
+            identity,
+            sentence(trusted.unread),
+            "admission.unread-key",
             values=list_quoted(trusted.unread),
             source=policy.object.document.source,
             line=policy.at(trusted.node).line,
@@ -156,10 +156,10 @@ def attestor_fact(policy: AnyPolicy, rule: str, trusted: TrustedAttestor) -> Ite
     unclear = next((signer for signer in trusted.identities if signer.wide is None), None)
     if unclear is not None:
         yield Gap(
-            kind="attestor.identities.wide",
-            path=identity,
-            reason=f"`auditor` does not support the expression `{unclear.subject_regexp or unclear.issuer_regexp}`.",
-            code="admission.unsupported-expression",
+            "attestor.identities.wide",
+            identity,
+            f"`auditor` does not support the expression `{unclear.subject_regexp or unclear.issuer_regexp}`.",
+            "admission.unsupported-expression",
             values=(unclear.subject_regexp or unclear.issuer_regexp,),
             source=policy.object.document.source,
             line=policy.at(trusted.node).line,

@@ -25,10 +25,10 @@ def signers(context: CollectContext) -> Iterator[tuple[str, Fact] | Gap]:
         fingerprint, reason = _fingerprint(spec, context) if spec.public_key else ("", "")
         if fingerprint is None:
             yield Gap(
-                kind="signer.fingerprint",
-                path=identity,
-                reason=reason,
-                code="signer.unreadable-key",
+                "signer.fingerprint",
+                identity,
+                reason,
+                "signer.unreadable-key",
                 values=(spec.public_key,),
                 source=at.source,
             )

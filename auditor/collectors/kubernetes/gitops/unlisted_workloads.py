@@ -40,7 +40,7 @@ def ask_for_unlisted_workloads(cluster: str, workloads: Iterable[Workload], scop
             "workload",
             f"{cluster}/{namespace}",
             reason,
-            code="scope.unlisted-namespace",
+            "scope.unlisted-namespace",
             hint=topic.answers[0].text,
             topic=topic,
         )

@@ -31,11 +31,5 @@ def list_chart_gaps(
         for image in images:
             path = build_image_id(cluster, image, join_as_name(name))
             yield gap_at(
-                source.by.at(),
-                "workload_migration",
-                path,
-                reason,
-                code="delivery.unread-chart",
-                hint=_HINT,
-                topic=topic,
+                source.by.at(), "workload_migration", path, reason, "delivery.unread-chart", hint=_HINT, topic=topic
             )

@@ -186,14 +186,7 @@ class Updates:
             else ("image_update.image", self._cluster)
         )
         gap = gap_at(
-            update.at,
-            kind,
-            path,
-            doubt.reason,
-            code="delivery.unknown-update",
-            values=(name,),
-            hint=doubt.hint,
-            topic=topic,
+            update.at, kind, path, doubt.reason, "delivery.unknown-update", values=(name,), hint=doubt.hint, topic=topic
         )
         self._gaps.setdefault(f"{path} {name}", gap)
         return topic.id

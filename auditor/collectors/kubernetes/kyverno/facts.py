@@ -60,10 +60,10 @@ def rule_fact(policy: Policy, rule: Rule, identity: str, reaches: Applicability,
     for field, candidates in (("action", actions), ("overrides", overrides)):
         if len(candidates) > 1:
             yield Gap(
-                kind=f"verify_rule.{field}",
-                path=identity,
-                reason=f"The effective action {_VERSION}",
-                code="kyverno.version-dependent-action",
+                f"verify_rule.{field}",
+                identity,
+                f"The effective action {_VERSION}",
+                "kyverno.version-dependent-action",
                 source=policy.object.document.source,
             )
     mutates = any(entry.mutate_digest for entry in rule.entries)
@@ -71,10 +71,10 @@ def rule_fact(policy: Policy, rule: Rule, identity: str, reaches: Applicability,
     if any(entry.references is None for entry in entries):
         reason = "A variable sets which images are verified."
         yield Gap(
-            kind="verify_rule.entries.references",
-            path=identity,
-            reason=reason,
-            code="kyverno.variable-images",
+            "verify_rule.entries.references",
+            identity,
+            reason,
+            "kyverno.variable-images",
             source=policy.object.document.source,
         )
     yield from verify_rule(
@@ -136,21 +136,13 @@ def image_rule_fact(policy: ImagePolicy, identity: str, reaches: Applicability, 
     source = policy.object.document.source
     for field, value in (("required", required), ("mutate_digest", mutate), ("verify_digest", verify)):
         if value is None:
+            reason = f"Whether Kyverno applies this setting {_VERSION}"
             yield Gap(
-                kind=f"verify_rule.entries.{field}",
-                path=identity,
-                reason=f"Whether Kyverno applies this setting {_VERSION}",
-                code="kyverno.version-dependent-setting",
-                source=source,
+                f"verify_rule.entries.{field}", identity, reason, "kyverno.version-dependent-setting", source=source
             )
     if policy.by_expression is not None:
-        yield Gap(
-            kind="verify_rule.entries.references",
-            path=identity,
-            reason="A CEL expression selects which images are verified.",
-            code="kyverno.expression-images",
-            source=source,
-        )
+        reason = "A CEL expression selects which images are verified."
+        yield Gap("verify_rule.entries.references", identity, reason, "kyverno.expression-images", source=source)
     entry = VerifyEntry(
         references=None if policy.by_expression is not None else policy.references or ["*"],
         skips=[],

@@ -97,23 +97,17 @@ def _missing_manifests(config: Config) -> Iterator[Gap]:
     """Return a gap for facts that only manifests provide, if none are configured."""
     if not config.manifests:
         reason = "Only manifests show which charts and images a cluster fetches, and none are configured."
-        yield Gap(
-            kind="fetched",
-            path=config.cluster,
-            reason=reason,
-            code="kubernetes.no-manifests",
-            hint="Add them to `sources.kubernetes.manifests`.",
-            hint_type="source",
-        )
+        hint = "Add them to `sources.kubernetes.manifests`."
+        yield Gap("fetched", config.cluster, reason, "kubernetes.no-manifests", hint=hint, hint_type="source")
 
 
 def _duplicate_cluster(kind: str, cluster: str, evaluated_as: str) -> Gap:
     """Return a gap for a cluster that another configuration entry already covers."""
     return Gap(
-        kind=kind,
-        path=cluster,
-        reason=f"`{cluster}` and `{evaluated_as}` are the same cluster, which is evaluated as `{evaluated_as}`.",
-        code="kubernetes.duplicate-cluster",
+        kind,
+        cluster,
+        f"`{cluster}` and `{evaluated_as}` are the same cluster, which is evaluated as `{evaluated_as}`.",
+        "kubernetes.duplicate-cluster",
         values=(evaluated_as,),
         hint=f"Remove one of the two from `sources.kubernetes`, or correct the `context` of `{cluster}`.",
         hint_type="source",

@@ -60,7 +60,7 @@ def deployers(cluster: str, context: CollectContext, manifests: Manifests) -> It
     if roles.empty:
         if not unread:
             reason = "The cluster has no RBAC roles, so another authorizer controls permissions."
-            yield Gap(kind="deployer", path=cluster, reason=reason, code="kubernetes.no-roles")
+            yield Gap("deployer", cluster, reason, "kubernetes.no-roles")
         return
     production, release = context.scope.production.namespaces, manifests.kubernetes_release
     judge = PermissionCheck(
@@ -75,10 +75,10 @@ def deployers(cluster: str, context: CollectContext, manifests: Manifests) -> It
         reason = f"Not all workloads could be read, and any of them may use a ServiceAccount: {sentence(unread_workloads.reason)}"
         hint = "Alternatively, list the accounts that deploy in `scope.deployers`."
         yield Gap(
-            kind="deployer",
-            path=cluster,
-            reason=reason,
-            code=unread_workloads.code,
+            "deployer",
+            cluster,
+            reason,
+            unread_workloads.code,
             values=unread_workloads.values,
             source=unread_workloads.source,
             hint=hint,
@@ -105,7 +105,7 @@ def deployers(cluster: str, context: CollectContext, manifests: Manifests) -> It
         at = declared_location(context, "deployers")
         reason = "No account in `scope.deployers` has permission to change production workloads."
         hint = "Correct the names. Permissions that a cloud provider grants (IAM) are not read."
-        yield gap_at(at, "deployer", cluster, reason, code="kubernetes.idle-deployers", hint=hint)
+        yield gap_at(at, "deployer", cluster, reason, "kubernetes.idle-deployers", hint=hint)
 
 
 def namespaces(manifests: Manifests) -> set[str]:
@@ -133,7 +133,7 @@ def build_deployer(
             "deployer.too_wide",
             identity,
             reason,
-            code="kubernetes.unknown-version" if reason == _UNKNOWN_RELEASE else "kubernetes.unread-permissions",
+            "kubernetes.unknown-version" if reason == _UNKNOWN_RELEASE else "kubernetes.unread-permissions",
             topic=topic,
         )
     yield identity, Deployer(at=at, account=account, too_wide=too_wide)

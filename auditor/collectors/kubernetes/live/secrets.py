@@ -66,9 +66,7 @@ def _facts(api: Api, pages: list[ResponseDocument], namespaces: list[str]) -> It
     for page in pages:
         if page.value["kind"] == WITHHELD:
             reason = "The cluster returned more than the names and types of Secrets. The response was discarded."
-            yield Gap(
-                kind="secret", path=api.name, reason=reason, code="kubernetes.withheld-secrets", source=page.source
-            )
+            yield Gap("secret", api.name, reason, "kubernetes.withheld-secrets", source=page.source)
         for at, secret in page.each("items", show="changed"):
             if matches_any(namespaces, secret["namespace"]):
                 identity = f"{api.name}/{secret['namespace']}/Secret/{secret['name']}"

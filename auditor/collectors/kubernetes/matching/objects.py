@@ -84,15 +84,9 @@ def _compare_object(
     if pairs and not certain:
         at = obj.at(pairs[0].written)
         reason = f"A variable sets `{pairs[0].path}` of {obj.kind} `{obj.name}`."
+        values = (pairs[0].path, obj.kind, obj.name)
         return gap_at(
-            at,
-            "applied",
-            identity,
-            reason,
-            code="kubernetes.variable",
-            values=(pairs[0].path, obj.kind, obj.name),
-            hint=AS_APPLIED,
-            hint_type="source",
+            at, "applied", identity, reason, "kubernetes.variable", values=values, hint=AS_APPLIED, hint_type="source"
         )
     return identity, Applied(
         at=obj.at(obj.node.get("metadata", "name")),

@@ -36,7 +36,7 @@ def people_in_cluster(
     if roles.empty:
         if not any(_KIND in (manifest_gap.hides or ()) for manifest_gap in live.unread):
             reason = "The cluster has no RBAC roles, so another authorizer controls permissions."
-            yield Gap(kind=_KIND, path=cluster, reason=reason, code="kubernetes.no-roles")
+            yield Gap(_KIND, cluster, reason, "kubernetes.no-roles")
         return
     patterns = [] if is_hub else scope.production.namespaces
     production = frozenset(name for name in namespaces(live) if matches_any(patterns, name))

@@ -46,7 +46,7 @@ def _ask_for_hubs(clusters: Mapping[str, Manifests], running: RunningDeliveries)
                 "delivery_sync",
                 cluster,
                 reason,
-                code="argocd.unread-hub",
+                "argocd.unread-hub",
                 hint=_ADD_HUB,
                 hint_type="source",
                 unconfigured=True,

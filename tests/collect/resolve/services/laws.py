@@ -20,7 +20,7 @@ def check_lost_facts(evidence: Evidence) -> None:
     for kind in KINDS:
         facts = dict(getattr(evidence, kind))
         for identity, fact in facts.items():
-            gap = Gap(kind=kind, path=identity, reason="It was lost.", source=fact.at.source, code="test.unread")
+            gap = Gap(kind, identity, "It was lost.", "test.unread", source=fact.at.source)
             remaining = {other: value for other, value in facts.items() if other != identity}
             after, gaps = count_again(evidence, gaps=[*evidence.gaps, gap], **{kind: remaining})
             for name, service in before.items():
