@@ -1,6 +1,6 @@
-"""Keep the meaning of waivers and baseline entries that were written before findings named their objects.
+"""Decide what a waiver or baseline entry accepts if it does not name the objects of its findings.
 
-Such an entry has a `count`, or an item that now has parts. It accepts as much as before, until it is narrowed.
+Such an entry has a `count`, or an item without its parts. It also accepts other objects, until it is narrowed.
 """
 
 from collections import Counter
@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from msgspec import UnsetType
 
-from auditor.analysis.extents import PART, Extent, Measured, accepted_by, has_fields, is_listed, measure
+from auditor.analysis.extents import Extent, Measured, accepted_by, has_fields, is_listed, measure
 from auditor.model.configuration import KnownFailure
 from auditor.model.control import PEOPLE_CONTROL, is_built_in
 from auditor.model.report import Result
@@ -27,14 +27,14 @@ _NEVER_COUNTED = frozenset(
         "signatures.no_exceptions",
     }
 )
-"""Controls whose findings had their items in release 1.1.0."""
+"""Controls whose items only `items` can accept, because each of them is a different risk."""
 _PARTLY_COUNTED = {
     "attestations.running_images_attested": "invalid-attestation: ",
     "rollouts.deployments_forbidden": "weak-policy: ",
 }
-"""Control that had findings with and without items -> start of the items that the latter have now."""
-_WITH_NEW_PARTS = frozenset({"rollouts.deployments_forbidden", "signatures.no_exceptions"})
-"""Controls whose items of release 1.1.0 now have parts."""
+"""Control -> start of its only items that a `count` accepts."""
+_WITH_PARTS = frozenset({"rollouts.deployments_forbidden", "signatures.no_exceptions"})
+"""Controls for which an entry counts as unbounded if it does not name each item in full."""
 
 
 class _Unnamed(NamedTuple):
@@ -67,8 +67,8 @@ def can_be_narrowed(control: str, accepted: Extent | None, findings: Sequence[Me
     entry is unbounded."""
     if accepted is None or any(_is_counted(control, accepted, each) for each in findings):
         return True
-    items = measure(findings).items if control in _WITH_NEW_PARTS else frozenset()
-    return any(PART in item and is_listed(item, accepted.items - items) for item in items)
+    items = measure(findings).items if control in _WITH_PARTS else frozenset()
+    return any(is_listed(item, accepted.items - items) for item in items)
 
 
 def can_be_bounded(entry: KnownFailure, result: Result) -> bool:

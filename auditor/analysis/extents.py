@@ -64,8 +64,7 @@ def measure(findings: Collection[Measured]) -> Extent:
 
 
 def has_fields(findings: Iterable[Measured]) -> bool:
-    """Return whether findings can be compared without their messages. Those of earlier releases cannot, and those of
-    custom policies only if the policy sets `items` or `amount`."""
+    """Return whether findings can be compared without their messages. This requires `items` or `amount`."""
     return any(each.items is not UNSET or each.amount is not UNSET for each in findings)
 
 
@@ -119,7 +118,8 @@ def _find_growth(accepted: Extent, found: Extent) -> tuple[set[str], int, bool]:
 
 
 def is_listed(item: str, accepted: Collection[str]) -> bool:
-    """Return whether an item is accepted, also as a part of another one, or in the spelling of release 1.1.0."""
+    """Return whether an item is accepted, also as a part of another one, or as `NAMESPACE|PATTERN` like the ID of an
+    admission coverage."""
     parts = item.split(PART)
     pattern, _, namespace = parts[0].partition(" in namespace ")
     if namespace and f"{namespace}|{pattern}" in accepted:

@@ -109,9 +109,9 @@ def _is_committed(file: Path) -> bool:
     return False
 
 
-def edit_baseline(project: Project, evidence: Evidence, entries: Mapping[Key, Known], origin: Origin) -> None:
-    """Replace the content of the baseline. Entries keep their positions and comments, unless the list is not in block
-    style. Raises AuditorError."""
+def edit_baseline(project: Project, evidence: Evidence, entries: Mapping[Key, Known], origin: Origin) -> bool:
+    """Replace the content of the baseline, and return whether it changed. Entries keep their positions and comments,
+    unless the list is not in block style. Raises AuditorError."""
     configuration, file = project.configuration, project.configuration.baseline
     remaining = dict(zip(entries, _shorten(entries.values(), configuration), strict=True))
     whole = baseline.render(remaining.values(), origin).encode()
@@ -123,11 +123,13 @@ def edit_baseline(project: Project, evidence: Evidence, entries: Mapping[Key, Kn
     edited = read_baseline(configuration)
     old = edited.data or b""
     others = None if baseline.decode(old).origin == origin else baseline.render_origin(origin)
-    if changed or remaining or others is not None:
-        data = replace_entries(old, "known", changed, others)
-        if data and remaining:
-            data = extend_list(file, data, "known", baseline.render_entries(remaining.values()))
-        edited.write(data or whole)
+    if not (changed or remaining or others is not None):
+        return False
+    data = replace_entries(old, "known", changed, others)
+    if data and remaining:
+        data = extend_list(file, data, "known", baseline.render_entries(remaining.values()))
+    edited.write(data or whole)
+    return True
 
 
 def add_problem(folder: Path | None, name: str, runtime: Runtime, *, probe: bool) -> list[str]:

@@ -66,14 +66,11 @@ def narrow_waivers(selection: Selection, runtime: Runtime) -> list[str]:
     project = selection.load_project(runtime)
     report, _ = selection.open_audit(project, runtime).evaluate()
 
-    covered = _group_by_waiver(report)
-    too_wide = _find_too_wide(report, covered)
-    _refuse_outage(report, too_wide, covered)
-    partly_read = _find_partly_read(report, too_wide)
-    bounds: dict[int, dict[str, Any]] = {}
-    for index in too_wide:
-        if index not in partly_read and (keys := find_bounds(covered[index])):
-            bounds[index] = keys
+    covered = group_by_waiver(report)
+    narrower = find_narrower_bounds(report, covered)
+    _refuse_outage(report, narrower, covered)
+    partly_read = _find_partly_read(report, narrower)
+    bounds = {index: keys for index, keys in narrower.items() if index not in partly_read}
     notes = _describe_still_unbounded(report, covered, partly_read)
     path = project.configuration.path
     if path is None or not bounds:
@@ -111,7 +108,8 @@ def _select_declared(configuration: config.Configuration, indexes: Iterable[int]
     return {index: configuration.resolved.waivers[index] for index in indexes}
 
 
-def _group_by_waiver(report: Report) -> _CoveredResults:
+def group_by_waiver(report: Report) -> _CoveredResults:
+    """Return the results that each waiver covers."""
     covered: dict[int, list[Result]] = {}
     for result in report.results:
         if result.waiver is not None:
@@ -119,14 +117,15 @@ def _group_by_waiver(report: Report) -> _CoveredResults:
     return covered
 
 
-def _find_too_wide(report: Report, covered: _CoveredResults) -> list[int]:
-    """Return the indexes of the waivers that cover findings, and would also accept other ones."""
-    indexes = []
-    for index, waiver in enumerate(report.waivers):
-        results = covered.get(index, ())
-        if any(can_be_narrowed(result.control, accepted_by(waiver), result.findings) for result in results):
-            indexes.append(index)
-    return indexes
+def find_narrower_bounds(report: Report, covered: _CoveredResults) -> dict[int, dict[str, Any]]:
+    """Return the index of each waiver that would also accept other findings -> the bounds of those that it covers."""
+    bounds = {}
+    for index, results in sorted(covered.items()):
+        accepted = accepted_by(report.waivers[index])
+        is_too_wide = any(can_be_narrowed(result.control, accepted, result.findings) for result in results)
+        if is_too_wide and (keys := find_bounds(results)):
+            bounds[index] = keys
+    return bounds
 
 
 def _refuse_outage(report: Report, indexes: Iterable[int], covered: _CoveredResults) -> None:

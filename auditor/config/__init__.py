@@ -70,6 +70,7 @@ from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.yaml import Node, decode_own_file, parse, split_lines
 
 __all__ = [
+    "EMPTY_IMAGES",
     "NAME",
     "NAMES",
     "OTHER_NAME",
@@ -97,10 +98,10 @@ REVIEWS_FOLDER = "access-reviews"
 _MAX_FILE_SIZE = 1024 * 1024
 _MAX_QUOTED_LINE = 400
 """Number of characters of each line that the evidence keeps."""
-_EMPTY_IMAGES = re.compile(
-    r"(?m)^ +images: \[\] +# (?:images that production can run, such as|such as ghcr\.io/my-org/\*: the images)"
+EMPTY_IMAGES = re.compile(
+    r"(?m)^ +images: \[\] +# (?:images that production can run, such as|such as ghcr\.io/my-org/\*: the images).*\n?"
 )
-"""Matches the line that `auditor init` of earlier releases writes if it finds no first-party image."""
+"""Matches a placeholder for the images. It must not count as the statement that there are no first-party images."""
 
 
 class SourceEntry(Struct, frozen=True):
@@ -475,7 +476,7 @@ def _locate_settings(scope: _Scope, data: bytes, document: Node, file_id: str) -
     # The keys below `leavers` are the names of people.
     places = {key: at for key, at in _locate_scope_keys(document, file_id) if not key.startswith("leavers.")}
     has_empty_images = "production.images" in places and not scope.production.images
-    if has_empty_images and _EMPTY_IMAGES.search(decode_text(data).text):
+    if has_empty_images and EMPTY_IMAGES.search(decode_text(data).text):
         places[UNEDITED_IMAGES] = places["production.images"]
     places.update(locate_services(document, file_id))
     return places

@@ -146,6 +146,25 @@ def renew_entries(path: Path, data: bytes, waivers: Mapping[int, WaiverSpec], ap
     return replace_acceptances(path, data, _WAIVERS, partial.values(), entries) if entries else data
 
 
+def rename_entry(path: Path, data: bytes, index: int, old: WaiverSpec, new: WaiverSpec) -> bytes:
+    """Return the content of a file in which a waiver has the control and the resources of `new`. Raises
+    ConfigurationError."""
+    positions = _Positions(data, _WAIVERS)
+    positions.divide(path, _WAIVERS, [index])
+    entry, number = positions.all[index]
+    if number is not None:
+        members = {(entry, number): _render_finding(new)}
+        return editing.replace_members(path, data, _WAIVERS, FORMS[_WAIVERS].inner, members)
+    if new.subjects != old.subjects:
+        data = editing.extend_entries(
+            path, data, _WAIVERS, {entry: f"subjects: [{', '.join(map(quote, new.subjects))}]\n"}
+        )
+    keys = [key for key in ("control", "subject") if getattr(new, key) != getattr(old, key)]
+    return editing.set_values(
+        path, data, _WAIVERS, [entry], {key: _render_value(key, getattr(new, key)) for key in keys}
+    )
+
+
 def narrow_entries(
     path: Path, data: bytes, waivers: Mapping[int, WaiverSpec], bounds: Mapping[int, Mapping[str, Any]]
 ) -> bytes:

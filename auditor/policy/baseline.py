@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 def with_current_ids(
     entries: Iterable[Known], evidence: Evidence, library: Library, marks: Mapping[str, str] | None = None
 ) -> list[Known]:
-    """Return the entries with the IDs that their controls and resources have in this version and this evidence.
+    """Return the entries with the IDs that their controls and resources have in this library and this evidence.
     `marks`: see `FormerSubjects`."""
     from auditor.policy.former_subjects import FormerSubjects
     from auditor.policy.library import aliases
@@ -154,7 +154,7 @@ def _with_excess(result: Result, excess: Excess) -> Result:
 
 
 def _combine_entries(variants: list[Known], current: Result | None, report: Report) -> Known:
-    """Return one entry for a result. A baseline can have one for each variant of a resource.
+    """Return one entry for a result. Several can name it, such as those of pipelines that became one, or of variants.
 
     The variants of a chart repeat the findings of its templates. A repetition is removed, because it would count as a
     fixed finding that a new one can replace.

@@ -8,7 +8,6 @@ from typing import Literal
 from auditor.analysis.counted_findings import hide_counted_items, select_counted
 from auditor.analysis.extents import Excess, Extent, Measured, accepts_more, find_excess, has_fields, measure
 from auditor.model.control import PEOPLE_CONTROL
-from auditor.model.earlier_messages import count_people
 from auditor.model.report import Result
 
 _LIST = re.compile(r"(`[^`]*`(?:(?:,|,? and|,? or) `[^`]*`)*)(?: and (\d{1,9}) more)?")
@@ -77,10 +76,12 @@ def _compare_messages(
     paths can prove the same number.
     """
     if current.control == PEOPLE_CONTROL and len(previous.findings) == len(current.findings) == 1:
-        now, before = count_people(current.findings[0]), count_people(previous.findings[0])
+        now, before = current.findings[0].people, previous.findings[0].people
         is_opened = (current.findings[0].outsider_paths or 0) > (previous.findings[0].outsider_paths or 0)
         if now and before:
             return "worse" if now < before or is_opened else None
+        if now and new and not previous.findings[0].outsider_paths:
+            return "worse"  # without `people`, an entry accepts only its own message
     if len(new) > len(fixed):
         return "worse"
     new_messages = [set(current.findings[number].message.split()) for number in new]

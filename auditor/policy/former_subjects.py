@@ -1,7 +1,7 @@
 """Find the resources whose IDs were different before, so that waivers and baselines with the former IDs remain valid.
 
-An ID can be from an earlier version of `auditor`, from before a workflow got or lost an event, or from before a rename
-in `store.renamed`. It can also name one variant of a resource (`model/ids.py`).
+An ID can be from before a workflow got or lost an event, from before the image of a service was known, or from before a
+rename in `store.renamed`. It can also name one variant of a resource (`model/ids.py`).
 """
 
 import re
@@ -46,6 +46,13 @@ def current_ids(evidence: Evidence) -> dict[str, str]:
     return ids
 
 
+def with_ids[T: WaiverSpec](waiver: T, ids: Mapping[str, str]) -> T:
+    """Return a waiver that names its resources by their current IDs. `ids`: former ID -> current ID."""
+    subjects = [ids.get(subject, subject) for subject in waiver.subjects]
+    subjects += [new for old, new in ids.items() if matches_any(subjects, old) and not matches_any(subjects, new)]
+    return replace(waiver, subject=ids.get(waiver.subject, waiver.subject), subjects=subjects)
+
+
 def _completed_renames(evidence: Evidence) -> dict[str, str]:
     """Return the declared renames whose former name no longer exists. Otherwise, a rename would extend a waiver to a
     second resource."""
@@ -65,7 +72,7 @@ class FormerSubjects:
 
     def __init__(self, evidence: Evidence, marks: Mapping[str, str] | None = None) -> None:
         self._renamed_workflows = RenamedWorkflows(evidence)
-        self._ids = {**current_ids(evidence), **(marks or {})}
+        self._ids = marks or {}
         self._renames = _completed_renames(evidence)
         self._evidence = evidence
         self._pipelines = evidence.pipeline
@@ -112,8 +119,8 @@ class FormerSubjects:
     def _with_current_ids(self, waiver: WaiverSpec, subjects: list[str]) -> WaiverSpec:
         if waiver.subject:
             return replace(waiver, subject=self._current_id(waiver.subject))
-        covered = [current for former, current in self._ids.items() if matches_any(waiver.subjects, former)]
-        covered += [
+        waiver = with_ids(waiver, self._ids)
+        covered = [
             subject
             for subject in (subjects if self._renames else ())
             for former, current in self._renames.items()

@@ -76,15 +76,13 @@ def test_waivers_cover_a_chart_or_one_of_its_variants(
     assert findings(audit(tmp_path, more | {"auditor.yaml": configuration}), RENDERS) == {chart: expected}
 
 
-def test_baselines_and_reports_with_an_entry_for_each_variant(tmp_path: Path) -> None:
+def test_a_baseline_with_an_entry_for_each_variant(tmp_path: Path) -> None:
     report = audit(tmp_path, SHOP | SECOND)
     (result,) = [row for row in report.results if row.control == RENDERS]
     variants = [
         replace(result, subject=result.subject + suffix, findings=[finding])
         for suffix, finding in zip(("", " (us.yaml)"), result.findings, strict=True)
     ]
-    earlier = replace(report, results=[*(row for row in report.results if row is not result), *variants])
-    assert not compare(Sides(earlier, report, "before")).differences
     known = [
         {"control": RENDERS, "subject": row.subject, "since": "2026-01-01", "findings": [row.findings[0].message]}
         for row in variants
@@ -106,8 +104,6 @@ def test_a_finding_that_variants_repeat_does_not_hide_a_new_one(tmp_path: Path) 
     ]
     later = audit(tmp_path, SECOND | {"auditor-baseline.yaml": json.dumps({"known": known})})
     assert [line.state for line in later.known] == ["worse"]
-    differences = compare(Sides(replace(report, results=[*report.results, repeated]), later, "before")).differences
-    assert [row.change for row in differences if row.control == RENDERS] == ["worse"]
 
 
 def test_values_that_the_configuration_does_not_list_are_evaluated(tmp_path: Path) -> None:

@@ -1,4 +1,4 @@
-"""Waivers and baselines with only a count keep their meaning for a control whose findings now have items."""
+"""A count in a waiver or baseline also accepts findings that have items, except those of some controls."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Waivers and baselines with resource names of earlier versions."""
+"""Waivers and baselines with former resource names apply after `auditor upgrade`."""
 
 import json
 
@@ -6,6 +6,7 @@ import pytest
 
 from auditor.cli import run
 from auditor.readers import git_example
+from tests.helpers.upgrades import upgrade
 
 HEAD = "from django.db import migrations, models\nclass Migration(migrations.Migration):\n    operations = ["
 ID = '("id", models.AutoField(primary_key=True))'
@@ -32,6 +33,7 @@ def statuses(tmp_path, monkeypatch):
             (folder / path).write_text(text)
         git_example.create_histories(folder)
         monkeypatch.chdir(folder)
+        upgrade(offline=True, as_of="2026-11-24T14:30:00Z")
         run(["audit", "--offline", "-q", "--as-of", "2026-11-24T14:30:00Z", "--format", "json=report.json"])
         report = json.loads((folder / "report.json").read_text())
         results = [result for result in report["results"] if "#drop" in result["subject"]]
@@ -56,7 +58,7 @@ def statuses(tmp_path, monkeypatch):
     ],
 )
 def test_waiver_with_former_name(statuses, covered, expected):
-    """Earlier versions reported `parcel.label` for the column `depot_parcel.label` of a Django model."""
+    """`parcel.label` is the former name of the column `depot_parcel.label` of a Django model."""
     text = f"organization: my-org\nsources: {{repository: {{path: .}}}}\nwaivers:\n  - {{control: {CONTROL}, {covered}, {DATES}}}\n"
     assert statuses({"auditor.yaml": text}) == expected
 

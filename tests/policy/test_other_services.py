@@ -3,10 +3,8 @@
 import pytest
 from msgspec.structs import replace
 
-from auditor import releases
 from auditor.compare import Sides, compare
-from auditor.policy import evaluation
-from tests import auditing
+from tests.helpers.upgrades import upgrade
 from tests.policy.guide_policies import CLUSTER, ReadyTeam, command, statuses
 
 CONTROL = "readiness.required"
@@ -57,10 +55,21 @@ def test_an_entry_without_the_image_covers_only_an_only_service(team, file):
     assert len(list_unaccepted(team.audit())) == 2
 
 
-def test_a_run_of_an_earlier_release_keeps_its_ids_and_continues_under_the_new_ones(team):
-    earlier = replace(auditing.library(), release=releases.find("1.2.0"))
-    old = evaluation.evaluate(auditing.collect(team.folder), earlier)
-    assert statuses(old, CONTROL) == {FORMER: "fail"}
+@pytest.mark.parametrize("file", ACCEPT)
+def test_an_upgrade_adds_the_image_to_an_entry(team, file):
+    assert command(*ACCEPT[file]) == 0
+    written = (team.folder / file).read_text()
+    team.edit(file, "#readiness/cart/", "#readiness/")
+
+    upgrade()
+
+    assert (team.folder / file).read_text() == written
+
+
+def test_a_result_without_the_image_continues_under_its_new_id(team):
+    report = team.audit()
+    results = [replace(each, subject=FORMER) if each.control == CONTROL else each for each in report.results]
+    old = replace(report, results=results)
 
     add_second_image(team)
     differences = compare(Sides(old, team.audit(), "run 1")).differences

@@ -18,13 +18,13 @@ def identify_mark(home: str, image: str, family: str) -> str:
 
 
 def find_former_ids(table: Readiness | None, current: Container[str]) -> dict[str, str]:
-    """Return the ID that release 1.2.0 had -> the current ID. It left out the image of a repository's only service.
-    `current`: the IDs that exist now."""
+    """Return the ID without an image -> the current ID, for the only service of each repository. The former applies
+    while the image is unknown. `current`: the IDs that exist now."""
     found: dict[str, str] = {}
     services = table.services if table is not None and table.services else []
     counts = Counter(row.repository for row in services)
     for row in services:
-        if not row.repository or counts[row.repository] > 1:  # with several services, the ID always had the image
+        if not row.repository or counts[row.repository] > 1:  # with several services, the ID always has the image
             continue
         for family in row.prerequisites:
             former = identify_mark(row.repository, "", family)

@@ -23,6 +23,8 @@ from auditor.config import baseline
 from auditor.errors import UsageError
 from auditor.model.configuration import Known
 from auditor.model.control import Key
+from auditor.model.evidence import Evidence
+from auditor.model.report import Report
 from auditor.policy.baseline import as_entry, is_worse, record_findings, with_baseline, with_current_ids
 from auditor.readers.text import memo
 from auditor.readers.text.files import git_root
@@ -52,12 +54,12 @@ def upgrade_baseline(folder: Path | None, runtime: Runtime, commits: Sequence[st
     history = BaselineHistory(configuration, content)
     starts = history.find_starts(commits)
     with memo.share_caches():
-        upgrade = _Upgrade(project, runtime, history, starts, probe=probe)
-        entries = with_bounds(upgrade.find_entries(is_selected=origin.selected), upgrade.report)
-    used = {start.folder: start.commit for start in starts.values()}
-    origin = replace(origin, version=full_version(), commits=origin.commits | used, uncommitted=False)
-    edit_baseline(project, upgrade.evidence, entries, origin)
-    report = with_baseline(upgrade.report, entries.values())
+        evidence = collect_completely(project, runtime, probe=probe)
+        report = run_policies(evidence, project.library, runtime)
+        upgrade = CommitComparison(project, runtime, history, starts, evidence, report)
+        entries = with_bounds(upgrade.find_entries(is_selected=origin.selected), report)
+    edit_baseline(project, evidence, entries, update_origin(origin, starts))
+    report = with_baseline(report, entries.values())
     return [
         *summary.describe_starts(configuration, history, starts, options),
         *summary.describe_changes(file, upgrade.existing, entries, report),
@@ -65,17 +67,28 @@ def upgrade_baseline(folder: Path | None, runtime: Runtime, commits: Sequence[st
     ]
 
 
-class _Upgrade:
+def update_origin(origin: baseline.Origin, starts: dict[Path, Start]) -> baseline.Origin:
+    """Return the origin of a baseline after this version has evaluated these commits."""
+    used = {start.folder: start.commit for start in starts.values()}
+    return replace(origin, version=full_version(), commits=origin.commits | used, uncommitted=False)
+
+
+class CommitComparison:
     """The findings of today, and their comparison with those of earlier commits."""
 
     def __init__(
-        self, project: Project, runtime: Runtime, history: BaselineHistory, starts: dict[Path, Start], *, probe: bool
+        self,
+        project: Project,
+        runtime: Runtime,
+        history: BaselineHistory,
+        starts: dict[Path, Start],
+        evidence: Evidence,
+        report: Report,
     ) -> None:
         self._configuration, self._library, self._runtime = project.configuration, project.library, runtime
         self._history, self._commits = history, {top: start.commit for top, start in starts.items()}
-        self.evidence = collect_completely(project, runtime, probe=probe)
-        self.report = run_policies(self.evidence, project.library, runtime)
-        self.existing = {line.key: as_entry(line) for line in self.report.known}
+        self._evidence, self._report = evidence, report
+        self.existing = {line.key: as_entry(line) for line in self._report.known}
         self._in_files: Entries = {}
         """The findings of today that follow from files alone, in the clones that have an earlier commit."""
 
@@ -84,7 +97,7 @@ class _Upgrade:
         if not self._commits:
             return self.existing
         at_start, clones = self._evaluate_commits(self._commits)
-        self._in_files, current = self._evaluate_files(clones), record_findings(self.report)
+        self._in_files, current = self._evaluate_files(clones), record_findings(self._report)
         found: Entries = {
             key: entry
             for key, entry in keep_unfixed(at_start, current).items()
@@ -122,16 +135,16 @@ class _Upgrade:
         """Return the findings of these commits with their current IDs, and the clones that were evaluated."""
         file = self._history.find_path(commits)
         entries, clones = evaluate_commits(self._configuration, commits, file, self._runtime)
-        return {entry.key: entry for entry in with_current_ids(entries, self.evidence, self._library)}, clones
+        return {entry.key: entry for entry in with_current_ids(entries, self._evidence, self._library)}, clones
 
     def _translate(self, entries: list[Known]) -> list[Known]:
         """Return entries of the file with their current IDs."""
         written = existing_findings(replace(self._configuration, known=entries))
-        return with_current_ids(written, self.evidence, self._library)
+        return with_current_ids(written, self._evidence, self._library)
 
     def _evaluate_files(self, clones: set[Path]) -> Entries:
         """Return the findings of today that only files of these clones prove."""
-        configuration, runtime, report = self._configuration, self._runtime, self.report
+        configuration, runtime, report = self._configuration, self._runtime, self._report
         if (runtime.is_replay or not runtime.offline) and any(
             task.reads_server for task in create_tasks(configuration)
         ):

@@ -27,9 +27,7 @@ from auditor.analysis.counted_findings import can_be_bounded
 from auditor.analysis.extents import Extent, accepted_by
 from auditor.model.configuration import Known
 from auditor.model.control import PEOPLE_CONTROL, Key
-from auditor.model.earlier_messages import count_people
-from auditor.model.place import At
-from auditor.model.report import Finding, Report
+from auditor.model.report import Report
 from auditor.policy.baseline import is_worse, measure_like, record_findings, with_extent, without_fixed_messages
 
 type Entries = Mapping[Key, Known]
@@ -129,7 +127,7 @@ def _with_accepted_messages(new: Known, old: Known, current: Known) -> Known:
     accepted_messages = Counter(old.findings) & Counter(current.findings)
     if new.control == PEOPLE_CONTROL:
         if accepted_messages and not is_worse(current, old):
-            return current
+            return replace(current, since=old.since)
         return new
     messages = sorted((Counter(new.findings) | accepted_messages).elements())
     if len(messages) > len(new.findings):  # the extent of `new` does not describe the added messages
@@ -151,11 +149,8 @@ def _with_lower_people_count(new: Known, old: Known) -> Known:
 
     Return the new entry if the numbers of people are equal, or if the control does not count people.
     """
-    if not new.people or not old.findings:
+    if not new.people:
         return new
-    # Without the field `people`, the number is at the start of the message.
-    old_finding = Finding(message=old.findings[0], at=At(source=""), people=old.people)
-    old_people = count_people(old_finding) or new.people
-    entry = old if old_people < new.people else new
+    entry = old if old.people and old.people < new.people else new
     outsider_paths = max(new.outsider_paths or 0, old.outsider_paths or 0)
     return replace(entry, outsider_paths=outsider_paths or UNSET)

@@ -1,17 +1,13 @@
 """Each image has its own name and marks, also if it shares a repository, a job or a chart with others."""
 
 import pytest
-from msgspec.structs import replace
 
-from auditor import releases
 from auditor.analysis.readiness import matches_results
-from auditor.analysis.readiness.identities import find_renamed_marks
 from auditor.cli import run
-from auditor.policy import evaluation
 from auditor.reports.common.readiness import name_rows
 from tests.analysis.readiness.companies import write, write_company
 from tests.analysis.readiness.teams import Team, service_signs
-from tests.auditing import audit, collect, library
+from tests.auditing import audit
 
 TWO = {"api": "none", "cart": "none"}
 RELEASE = "my-org/shop/.github/workflows/release.yml"
@@ -190,22 +186,7 @@ def test_explain_accepts_the_repository_and_the_image(tmp_path, monkeypatch, cap
     assert "billing" in capfd.readouterr().out
 
 
-def evaluate_as_earlier_release(folder):
-    return evaluation.evaluate(collect(folder), replace(library(), release=releases.find("1.2.0")))
-
-
-def test_a_run_of_an_earlier_release_keeps_its_names_and_marks(tmp_path):
-    write_one_job(tmp_path, remove_line("cosign sign"))
-    text = (tmp_path / "my-org/platform/cluster/api.yaml").read_text()
-    write(tmp_path, "platform/cluster/billing.yaml", text.replace("api\n", "billing\n").replace("/api", "/billing"))
-
-    signatures = {name: marks[0] for name, marks in service_signs(evaluate_as_earlier_release(tmp_path)).items()}
-
-    assert signatures == {"my-org/mono:api": "✕", "my-org/mono:cart": "✕", "my-org/platform": "?"}
-
-
-def test_entries_with_the_earlier_name_keep_working(tmp_path, monkeypatch):
-    """Release 1.2.0 named the service and its results after the repository alone."""
+def test_an_entry_can_name_an_only_service_by_its_repository(tmp_path, monkeypatch):
     monkeypatch.chdir(write_fleet(tmp_path, "billing"))
     manifest = tmp_path / "my-org/platform/cluster/other.yaml"
     manifest.write_text(manifest.read_text().partition("      steps:")[0] + "      steps: [{setWeight: 100}]\n")
@@ -219,7 +200,3 @@ def test_entries_with_the_earlier_name_keep_working(tmp_path, monkeypatch):
     report = audit(tmp_path)
 
     assert [each.state for each in report.known if each.control == "readiness.required"] == ["known"]
-    old = evaluate_as_earlier_release(tmp_path)
-    assert find_renamed_marks(old, report) == {
-        "my-org/platform#readiness/rollouts": "my-org/platform#readiness/billing/rollouts"
-    }

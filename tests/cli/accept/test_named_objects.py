@@ -6,11 +6,8 @@ import shutil
 from pathlib import Path
 
 import pytest
-from msgspec.structs import replace
 
-from auditor import releases
 from auditor.cli import run
-from auditor.policy import evaluation
 from tests import auditing
 from tests.helpers.repositories import git
 from tests.helpers.workflows import job, step, write
@@ -236,13 +233,3 @@ def test_a_waiver_follows_a_renamed_workflow_that_services_lists(migration, old_
     run(["audit", "--offline", "--control", FORWARD, "--format", "json=report.json"])
     results = json.loads(Path("report.json").read_text())["results"]
     assert [each["status"] for each in results if "ship.yml" in each["subject"]] == [status]
-
-
-def test_a_run_of_an_earlier_release_does_not_follow_a_renamed_workflow(migration):
-    accept(FORWARD)
-    DEPLOY.rename(DEPLOY.with_name("ship.yml"))
-    edit(FILE, "[deploy.yml/", "[ship.yml/")
-    evidence = auditing.collect(Path.cwd())
-    for release, status in ((None, "waived"), (releases.find("1.1.0"), "fail")):
-        report = evaluation.evaluate(evidence, replace(auditing.library(), release=release))
-        assert [each.status for each in report.results if each.control == FORWARD] == [status]
