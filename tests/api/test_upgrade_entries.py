@@ -19,6 +19,17 @@ FILE, BASELINE = Path("auditor.yaml"), Path("auditor-baseline.yaml")
 NIGHT = {"replay": Path("answers"), "as_of": "2026-11-25T14:30:00Z"}
 FORWARD, PUSH, RESET = "migrations.forward_only", "prisma db push --accept-data-loss", "prisma migrate reset --force"
 SERVICES = "services:\n  my-org/shop:\n    jobs: [deploy.yml/*]\n"
+POLICY = """\
+# METADATA
+# title: There are no jobs
+# description: Each job fails.
+# custom: {severity: low, aspects: [design], subjects: [job], per: repository, remediation: Fix., aliases: [custom.old]}
+package controls.custom.mine
+
+subjects contains id if some id, _ in input.job
+
+failures contains {"subject": id, "message": "It exists.", "at": job.at} if some id, job in input.job
+"""
 
 
 @pytest.fixture(autouse=True)
@@ -100,6 +111,21 @@ def test_a_narrowed_waiver_passes_the_check(keys, capfd):
     assert (PUSH in FILE.read_text(), "count" in FILE.read_text(), "# ours" in FILE.read_text()) == (True, False, True)
     assert run(["check", "--base", "main", "--offline"]) == 0
     assert "widened" not in capfd.readouterr().out
+
+
+def test_the_alias_of_a_control_is_replaced(capfd):
+    create_shop(deploy=[PUSH])
+    Path("policies/custom").mkdir(parents=True)
+    Path("policies/custom/mine.rego").write_text(POLICY)
+    write_waiver('control: custom.old  # alias\n    subjects: ["*"]')
+    FILE.write_text(f"policies: [policies]\n{FILE.read_text()}")
+    commit()
+
+    upgrade()
+
+    assert "control: custom.mine  # alias" in FILE.read_text()
+    run(["check", "--base", "main", "--offline"])
+    assert "audit.waivers_sound" not in capfd.readouterr().out
 
 
 def test_a_count_stays_if_its_items_would_cover_a_failed_resource():

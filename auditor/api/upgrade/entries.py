@@ -105,7 +105,7 @@ class _Upgrade:
             new = with_ids(old, self._ids)
             if index in covered:  # without results, `auditor check` cannot tell that an alias names the same control
                 new = replace(new, control=self._find_control(old))
-            if new != old:
+            if new != old and self._report.waivers[index].is_valid:  # an invalid one is a finding with this name
                 data = rename_entry(path, data, index, old, new)
                 renamed.append(new)
             if index in bounds:

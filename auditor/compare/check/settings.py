@@ -27,6 +27,8 @@ from auditor.policy.selection import matches_any
 from auditor.policy.status_changes import UNDETERMINED
 from auditor.words import and_more
 
+_WAIVERS = "organization/waiver/"
+
 
 def assign_relaxations(
     old_report: Report,
@@ -202,6 +204,8 @@ def _disabled_controls(old_report: Report, new_report: Report, listed: Container
         evaluated -= {name for name, control in new_report.controls.items() if control.reads_table}  # the same cause
     for result in old_report.results:
         is_listed = result.key in listed or result.subject in dropped or result.subject.startswith(CONFIRMATIONS)
+        # The ID of a waiver contains its control and resources. `list_wider_waivers` reports an edit of them.
+        is_listed |= result.status == "pass" and result.subject.startswith(_WAIVERS) and result.key not in new_results
         if result.control in evaluated and result.status != "not_applicable" and not is_listed:
             keys = ((result.control, result.aspect, prefix) for prefix in prefixes(result.subject))
             candidates = [new_results[key] for key in keys if key in new_results]
