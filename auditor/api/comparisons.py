@@ -14,7 +14,6 @@ from auditor.compare import Changes, Sides, compare
 from auditor.errors import EvidenceError, UsageError
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
-from auditor.policy.former_subjects import current_ids
 from auditor.runs.history.upgrades import with_runs
 
 
@@ -27,7 +26,7 @@ def compare_documents(old: Path, new: Path, store: str | None, runtime: Runtime)
     changes = None
     if old_side.evidence is not None and new_side.evidence is not None:
         renamed = lookup.settings(store, runtime).renamed if old_side.stored or new_side.stored else {}
-        changes = Changes(old_side.evidence, new_side.evidence, {**renamed, **current_ids(new_side.evidence)})
+        changes = Changes(old_side.evidence, new_side.evidence, renamed)
     elif old_side.report is None or new_side.report is None:
         raise UsageError(
             "Cannot compare a report with an evidence file.",

@@ -4,6 +4,7 @@ UTF-16 is written in the byte order of the machine.
 """
 
 import contextlib
+import copy
 import json
 import re
 import textwrap
@@ -69,6 +70,22 @@ def set_values(path: Path, data: bytes, key: str, indexes: Collection[int], valu
         document, changed = _Document(data, key), {name: load_values(value) for name, value in values.items()}
         expected = [entry | changed if index in indexes else entry for index, entry in enumerate(document.entries)]
         document.set_values(indexes, values)
+        return document.render(document.values | {key: expected})
+    raise refuse_layout(path, key)
+
+
+def set_member_values(
+    path: Path, data: bytes, key: str, inner: str, values: Mapping[tuple[int, int | None], Mapping[str, str]]
+) -> bytes:
+    """Like `set_values`, with values for each position: the index of an entry, and that of an item of its list `inner`
+    or None."""
+    with contextlib.suppress(yaml.YAMLError, ValueError, LookupError):
+        document = _Document(data, key)
+        expected = copy.deepcopy(document.entries)
+        for (index, number), own in values.items():
+            entry = expected[index] if number is None else expected[index][inner][number]
+            entry.update({name: load_values(value) for name, value in own.items()})
+            document.set_values([index], own, None if number is None else (inner, number))
         return document.render(document.values | {key: expected})
     raise refuse_layout(path, key)
 
@@ -232,10 +249,16 @@ class _Document:
             else:
                 self._replace_lines(name.start_mark.index, value.end_mark.index, "")
 
-    def set_values(self, indexes: Collection[int], values: Mapping[str, str]) -> None:
-        """Replace the values of existing keys in these entries."""
+    def set_values(
+        self, indexes: Collection[int], values: Mapping[str, str], member: tuple[str, int] | None = None
+    ) -> None:
+        """Replace the values of existing keys in these entries. `member`: the name of their list and the index of its
+        item that has the keys."""
         for index in indexes:
-            for name, value in self._list.value[index].value:
+            node = self._list.value[index]
+            if member is not None:
+                node = {name.value: value for name, value in node.value}[member[0]].value[member[1]]
+            for name, value in node.value:
                 if name.value in values:
                     start = value.start_mark.index
                     end = start + len(self._text[start : value.end_mark.index].rstrip())  # a block has a line end

@@ -165,6 +165,19 @@ def rename_entry(path: Path, data: bytes, index: int, old: WaiverSpec, new: Waiv
     )
 
 
+def rename_confirmations(path: Path, data: bytes, changes: Mapping[int, tuple[str, str]]) -> bytes:
+    """Return the content of a file in which these confirmations have another question and fingerprint. Raises
+    ConfigurationError."""
+    key = "confirmations"
+    positions = _Positions(data, key)
+    positions.divide(path, key, changes)
+    values = {
+        positions.all[index]: {"question": quote(question), "fingerprint": f'"{fingerprint}"'}
+        for index, (question, fingerprint) in changes.items()
+    }
+    return editing.set_member_values(path, data, key, FORMS[key].inner, values)
+
+
 def narrow_entries(
     path: Path, data: bytes, waivers: Mapping[int, WaiverSpec], bounds: Mapping[int, Mapping[str, Any]]
 ) -> bytes:

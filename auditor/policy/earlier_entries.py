@@ -13,14 +13,19 @@ from auditor.model.configuration import Known
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
-from auditor.policy.former_subjects import current_ids, with_ids
+from auditor.policy.former_subjects import with_ids
 
 _PEOPLE = re.compile(r"\d{1,3}(?= (?:person|people) )")
 
 
 def map_changed_ids(evidence: Evidence, report: Report) -> dict[str, str]:
     """Return the ID that a stored entry can have -> the ID of this resource in the report of the evidence."""
-    return current_ids(evidence) | find_former_ids(report.readiness, {result.subject for result in report.results})
+    ids = find_former_ids(report.readiness, {result.subject for result in report.results})
+    for identity, change in evidence.schema_change.items():
+        former = identity.removesuffix(change.object) + change.former_object
+        if change.former_object and former not in evidence.schema_change:
+            ids.setdefault(former, identity)
+    return ids
 
 
 def restate_entries(evidence: Evidence, report: Report) -> Evidence:

@@ -35,17 +35,6 @@ from auditor.policy.items.renamed_workflows import RenamedWorkflows
 from auditor.policy.waivers import matches_any
 
 
-def current_ids(evidence: Evidence) -> dict[str, str]:
-    """Return the current ID of each resource by the one that it had in earlier versions of `auditor`."""
-    ids: dict[str, str] = {}
-    for identity, change in evidence.schema_change.items():
-        if change.former_object:
-            former = identity.removesuffix(change.object) + change.former_object
-            if former not in evidence.schema_change:
-                ids.setdefault(former, identity)
-    return ids
-
-
 def with_ids[T: WaiverSpec](waiver: T, ids: Mapping[str, str]) -> T:
     """Return a waiver that names its resources by their current IDs. `ids`: former ID -> current ID."""
     subjects = [ids.get(subject, subject) for subject in waiver.subjects]

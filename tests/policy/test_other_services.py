@@ -4,6 +4,7 @@ import pytest
 from msgspec.structs import replace
 
 from auditor.compare import Sides, compare
+from auditor.compare.check.acceptances import list_wider_waivers
 from tests.helpers.upgrades import upgrade
 from tests.policy.guide_policies import CLUSTER, ReadyTeam, command, statuses
 
@@ -60,10 +61,12 @@ def test_an_upgrade_adds_the_image_to_an_entry(team, file):
     assert command(*ACCEPT[file]) == 0
     written = (team.folder / file).read_text()
     team.edit(file, "#readiness/cart/", "#readiness/")
+    before = team.audit()
 
     upgrade()
 
     assert (team.folder / file).read_text() == written
+    assert not list(list_wider_waivers(before, team.audit()))
 
 
 def test_a_result_without_the_image_continues_under_its_new_id(team):

@@ -35,7 +35,6 @@ lazy from auditor.api.checks import check_since
 lazy from auditor.api.store.starting_point import CompareWith, add_regressions
 lazy from auditor.compare import Changes, Sides, compare
 lazy from auditor.compare.removed_results import LOSSES, count_losses
-lazy from auditor.policy.former_subjects import current_ids
 lazy from auditor.reports.common.regressions import describe_starting_point
 lazy from auditor.runs.bundle.timestamp import stamp_run
 lazy from auditor.runs.history import Names, past, register
@@ -145,7 +144,7 @@ class Runs(Struct, frozen=True):
     ) -> tuple[Sides, Comparison]:
         """Return the comparison with an earlier run, and its sides."""
         old_evidence, old = self.store.evidence(previous), self.store.report(previous, report)
-        renamed = {**self.settings.renamed, **(evidence.configuration.redirected or {}), **current_ids(evidence)}
+        renamed = {**self.settings.renamed, **(evidence.configuration.redirected or {})}
         changes, policies = Changes(old_evidence, evidence, renamed), (self.store.policies(previous), library.modules)
         name = f"run {previous.number}"
         sides = Sides(old, report, name, renamed, changes, policies=policies, root=self.root, current=True)

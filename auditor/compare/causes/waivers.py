@@ -4,6 +4,7 @@ from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
 from auditor.analysis.extents import accepted_by
+from auditor.analysis.readiness.identities import find_former_ids
 from auditor.compare.causes.checkouts import Checkouts
 from auditor.compare.causes.context import Audits, RuleChange, format_names
 from auditor.compare.facts import rename_id
@@ -13,6 +14,7 @@ from auditor.model.record import group_by
 from auditor.model.report import Report, Result, WaiverLine
 from auditor.policy import waivers
 from auditor.policy.finding_changes import is_widened
+from auditor.policy.former_subjects import with_ids
 
 MOST_WITH_COMMIT = 50
 """Maximum number of changed waivers whose commit is searched. Each search reads all waivers."""
@@ -68,6 +70,12 @@ def _subjects(waiver: WaiverLine) -> list[str]:
     return [waiver.subject] if waiver.subject else waiver.subjects or ["*"]
 
 
+def _list_current_subjects(audits: Audits, waiver: WaiverLine) -> list[str]:
+    """Return the resources of a waiver with the IDs that they have in the newer report."""
+    marks = find_former_ids(audits.old.readiness, waiver.matched)
+    return [rename_id(subject, audits.renamed) for subject in _subjects(with_ids(waiver, marks))]
+
+
 def _entries_of(versions: list[WaiverLine]) -> Callable[[Any], object]:
     """Return a function that selects these waivers from the value of `waivers`."""
     wanted = [(version.control, version.subject, version.subjects, version.authors) for version in versions]
@@ -82,10 +90,12 @@ def _entries_of(versions: list[WaiverLine]) -> Callable[[Any], object]:
 
 def _pairs(audits: Audits) -> Iterator[tuple[WaiverLine | None, WaiverLine | None]]:
     """Yield the older and the newer version of each waiver. They have the same resources, or else the same reason."""
+    covered = (result for result in audits.old.results if result.waiver is not None)
+    controls = {audits.old.waivers[result.waiver or 0].control: result.control for result in covered}  # for aliases
     keys: list[Callable[[WaiverLine], object]] = [
         lambda waiver: (waivers.name(waiver), waiver.expires, waiver.reason),
         waivers.name,
-        lambda waiver: (waiver.control, *(rename_id(subject, audits.renamed) for subject in _subjects(waiver))),
+        lambda waiver: (controls.get(waiver.control, waiver.control), *_list_current_subjects(audits, waiver)),
         lambda waiver: (waiver.control, waiver.reason),
     ]
     old, new = audits.old.waivers, audits.new.waivers
@@ -134,7 +144,7 @@ def _list_results(audits: Audits, waiver: WaiverLine) -> Iterator[Result]:
 
 def _is_wider(audits: Audits, old: WaiverLine, new: WaiverLine) -> bool:
     """Return whether the newer waiver may cover a resource or an account that the older one did not."""
-    earlier = [*_subjects(old), *(rename_id(subject, audits.renamed) for subject in _subjects(old))]
+    earlier = [*_subjects(old), *_list_current_subjects(audits, old)]
     for subject in _subjects(new):
         is_glob = not new.subject and bool(set(subject) & {"*", "?"})
         if old.subject:

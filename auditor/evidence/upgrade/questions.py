@@ -137,7 +137,11 @@ def _upgrade_services(document: Json) -> None:
                 "is_hidden": True,
                 "answers": answers,
             }
-            assumption = {"topic": topic, "text": f"Not evaluated, and assumed to be safe: {text}."}
+            assumption = {
+                "topic": topic,
+                "at": service["at"],
+                "text": f"Not evaluated, and assumed to be safe: {text}.",
+            }
             service.setdefault("assumptions", []).append(assumption)
 
 

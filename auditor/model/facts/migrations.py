@@ -56,7 +56,7 @@ class SchemaChange(Fact, frozen=True, kw_only=True):
     object: str
     """Table, column or other object that is affected, such as `users.email`."""
     former_object: str = ""
-    """Name of the object in reports of earlier versions of `auditor`, which waivers and baselines can contain. Empty if
+    """Another name of the object, which `auditor upgrade` replaces in waivers and baselines. Empty if
     it is the same."""
     released: bool | None
     """Whether a release contains `object`, but not this change, so that running code may use the object. Always `false`

@@ -19,12 +19,16 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.readiness import TableOfServices, matches_results
+from auditor.analysis.readiness.facts import TableFacts
+from auditor.analysis.readiness.identities import identify_mark
+from auditor.config.shared_entries import APPROVAL_KEYS
 from auditor.evidence.compressed import PackedRecords, encode
 from auditor.model.control import PEOPLE_CONTROL, STATUSES, Key, Status, worst_status
 from auditor.model.evidence import KINDS, Evidence, Facts
 from auditor.model.facts.organization import CONFIRMATIONS, Confirmed, Waiver
 from auditor.model.ids import resource_id
 from auditor.model.place import At
+from auditor.model.readiness import Readiness
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result, needs_unconfigured_source
 from auditor.policy import assemble, verdict, waivers
@@ -37,7 +41,7 @@ from auditor.policy.evaluation import LoadedPolicies
 from auditor.policy.former_subjects import FormerSubjects
 from auditor.policy.library import Library
 from auditor.policy.parameters import resolve
-from auditor.policy.run_controls import ControlRun
+from auditor.policy.run_controls import ControlRun, Evaluation
 from auditor.runs.bundle.earlier_exit_code import find_exit_code
 
 _COPIED = ("as_of", "period", "organization", "scope", "containers", "sources", "assumed", "services", "access")
@@ -79,84 +83,92 @@ def with_stored_facts(evidence: Evidence, stored: Mapping[str, Any]) -> Evidence
 class Floor:
     """The best results that the policies of a run allow. Raises PolicyError, EngineError."""
 
-    def __init__(self, evidence: Evidence, library: Library, loaded: LoadedPolicies, **options: Any) -> None:
-        """`options` are those of `ControlRun`."""
-        self._evidence, self._library = evidence, library
+    def __init__(
+        self, evidence: Evidence, stored: Report, library: Library, loaded: LoadedPolicies, **options: Any
+    ) -> None:
+        """`stored` is the upgraded report of the run. `options` are those of `ControlRun`."""
+        self._declared, self._stored, self._library = evidence.configuration, stored, library
+        self._evidence = evidence = restate_entries(evidence, stored)
         self._parameters = resolve(library.controls, evidence.configuration.controls.parameters)
         _, policies = loaded.load("embedded", library, encode({"parameters": self._parameters}))
         production = controls_of_production(library.controls.values(), library.rules)
         self._run = ControlRun(
             evidence, library.controls, policies, self._parameters, in_production=production, **options
         )
-
-    def compare(self, stored: Report) -> Comparison:
-        """Return how the upgraded report of the run differs from the floor."""
-        doubts = list(_check_itself(stored))
         if self._run.needs_table and stored.readiness is not None:
-            self._evaluate_marks(stored)
-        evidence = restate_entries(self._evidence, self._assemble(self._evidence, stored))
-        floor = self._assemble(evidence, stored)
-        statuses = {result.key: result.status for result in floor.results} | self._evaluate_entries(evidence, stored)
-        accepted = self._accept(evidence, floor)
-        faults = list(_find_better_statuses(stored, statuses))
-        for key, name, is_declared in _find_unproven_exceptions(stored, accepted):
-            (doubts if is_declared else faults).append(
-                f"{', '.join(key)}: {name} in the report, but not in a new evaluation"
-            )
+            marks = TableFacts(stored, stored.readiness, evidence, (), _find_main_images(stored, stored.readiness))
+            self._run.evaluate_table(marks.facts, marks.gaps, {})
+
+    def compare(self) -> Comparison:
+        """Return how the stored report differs from the floor."""
+        stored, evaluation = self._stored, self._run.conclude()
+        floor = self._assemble(evaluation)
+        statuses = {result.key: result.status for result in floor.results} | self._evaluate_entries(evaluation)
+        faults, doubts = list(_find_better_statuses(stored, statuses)), list(_check_itself(stored))
+        for key, name, is_declared in _find_unproven_exceptions(stored, self._accept(floor)):
+            text = f"{', '.join(key)}: {name} in the report, but not in the new evaluation"
+            (doubts if is_declared else faults).append(text)
         if (code := find_exit_code(stored)) != stored.exit_code:
             is_forged = (stored.exit_code, code) == (0, 1)
             (faults if is_forged else doubts).append(f"`exit_code` is {stored.exit_code}, but the results give {code}")
         doubts += (f"{name} differs" for name in _find_different_fields(stored, floor))
         return Comparison(faults, doubts)
 
-    def _assemble(self, evidence: Evidence, stored: Report) -> Report:
+    def _assemble(self, evaluation: Evaluation) -> Report:
         """Return the results with today's waivers. If the run found no production, it has discarded some of them."""
-        evaluation, controls = self._run.conclude(evidence.configuration.waivers), self._library.controls
-        if missing := stored.no_production and missing_production.find(evidence):
-            evaluation, missing = missing_production.without_guesses(evaluation, missing, self._library.rules)
+        evidence, library = self._evidence, self._library
+        if missing := self._stored.no_production and missing_production.find(evidence):
+            evaluation, missing = missing_production.without_guesses(evaluation, missing, library.rules)
         return assemble.report(
-            evidence, evaluation, controls, self._parameters, engine={}, policies_sha256="", no_production=missing
+            evidence,
+            evaluation,
+            library.controls,
+            self._parameters,
+            engine={},
+            policies_sha256="",
+            no_production=missing,
         )
 
-    def _evaluate_marks(self, stored: Report) -> None:
-        """Run the controls that read marks. The IDs of some releases lack the image of a repository's only service."""
-        table = TableOfServices(stored, self._evidence)
-        subjects = {each.subject for each in stored.results if stored.controls[each.control].reads_table}
-        forms = (table.list_facts(stored, names_images=each) for each in (True, False))
-        marks = max(forms, key=lambda form: len(subjects & form.facts.keys()))
-        self._run.evaluate_table(marks.facts, marks.gaps)
-
-    def _evaluate_entries(self, evidence: Evidence, stored: Report) -> dict[Key, Status]:
-        """Return the statuses of the controls that evaluate the waivers and confirmations of the stored report."""
-        entries = zip(self._evidence.configuration.waivers, stored.waivers, strict=True)
-        states = [(waiver, line.state, line.matched) for waiver, line in entries]
-        facts = {}
-        for entry, line in zip(evidence.configuration.confirmations or (), stored.confirmations, strict=True):
-            approval = {name: getattr(entry, name) for name in ("reason", "requested_by", "approved_by", "expires")}
-            confirms = Confirmed(question=entry.question, fingerprint=entry.fingerprint, max_days=0)
-            facts[CONFIRMATIONS + entry.question] = Waiver(
+    def _evaluate_entries(self, evaluation: Evaluation) -> dict[Key, Status]:
+        """Return the statuses of the controls that evaluate waivers and confirmations, for their stored states."""
+        pairs = zip(self._declared.waivers, self._stored.waivers, strict=True)
+        states = [(waiver, line.state, line.matched) for waiver, line in pairs]
+        facts = {
+            CONFIRMATIONS + entry.question: Waiver(
                 at=entry.at or At(source=""),
                 control="",
                 subjects=[],
-                state=line.state,
                 matched=[],
-                confirms=confirms,
-                **approval,
+                state=line.state,
+                confirms=Confirmed(question=entry.question, fingerprint=entry.fingerprint, max_days=0),
+                **{key: getattr(entry, key) for key in APPROVAL_KEYS},
             )
-        evaluation = self._run.evaluate_confirmations(replace(self._run.conclude(), waivers=states), facts)
-        return {
-            (each.control.id, each.aspect, row.subject): row.status
-            for each in evaluation.results
-            if each.control.reads_waivers
-            for row, _ in each.rows
+            for entry, line in zip(self._declared.confirmations or (), self._stored.confirmations, strict=True)
         }
+        results = self._run.evaluate_confirmations(replace(evaluation, waivers=states), facts).results
+        own = (each for each in results if each.control.reads_waivers)
+        return {(each.control.id, each.aspect, row.subject): row.status for each in own for row, _ in each.rows}
 
-    def _accept(self, evidence: Evidence, floor: Report) -> Report:
+    def _accept(self, floor: Report) -> Report:
         """Return the floor with the confirmations and the baseline, by today's rules."""
+        evidence = self._evidence
         floor = TableOfServices(floor, evidence).add_questions(floor)
-        declared, spell = evidence.configuration.confirmations or [], FormerSubjects(evidence).spell_question
-        confirmed = Confirmations(declared, floor, spell, evidence).apply(floor)
-        return with_baseline(confirmed, with_current_ids(evidence.known, evidence, self._library))
+        confirmations = Confirmations(
+            self._declared.confirmations or [], floor, FormerSubjects(evidence).spell_question, evidence
+        )
+        return with_baseline(confirmations.apply(floor), with_current_ids(evidence.known, evidence, self._library))
+
+
+def _find_main_images(stored: Report, table: Readiness) -> dict[str, str]:
+    """Return each service -> the image that the IDs of its marks contain. Those of some releases contain none."""
+    subjects = {result.subject for result in stored.results}
+    return {
+        row.name: image
+        for row in table.shown
+        for image in row.images or ()
+        for family in row.prerequisites
+        if identify_mark(row.repository or row.name, image.rpartition("/")[2], family) in subjects
+    }
 
 
 def _identify(key: Key) -> Key:

@@ -116,11 +116,11 @@ class _Evaluator:
 
     def _check_earlier(self, run: Run, evidence: Evidence, report: Report, options: Mapping[str, Any]) -> _Match:
         """Check a run of format 1. Raises InvalidBundle if a result is better than its policy allows."""
-        faults, doubts = Floor(evidence, self._library, self.loaded, **options).compare(report)
+        faults, doubts = Floor(evidence, report, self._library, self.loaded, **options).compare()
         if faults and _custom_policies(self._library):
             with evaluation.LoadedPolicies() as unguarded:  # not every build guards the heads of custom rules
                 cast("EmbeddedEngine", unguarded.start("embedded")).guards_heads = False
-                if not Floor(evidence, self._library, unguarded, **options).compare(report).faults:
+                if not Floor(evidence, report, self._library, unguarded, **options).compare().faults:
                     return _Match("incomplete")
         if faults:
             raise _refuse(run, faults)

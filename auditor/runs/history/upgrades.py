@@ -5,7 +5,6 @@ from msgspec.structs import replace
 from auditor.compare import Changes, Sides, compare
 from auditor.model.cause import Cause
 from auditor.model.run import Run
-from auditor.policy.former_subjects import current_ids
 from auditor.runs.store import Store
 
 
@@ -28,7 +27,7 @@ def load_causes(store: Store, previous: Run | None, run: Run) -> list[Cause]:
     if (previous.tool, previous.build or run.build) == (run.tool, run.build or previous.build):
         return causes
     evidence = store.evidence(run)
-    changes = Changes(store.evidence(previous), evidence, current_ids(evidence))
+    changes = Changes(store.evidence(previous), evidence, {})
     report = store.report(run)
     sides = Sides(store.report(previous, report), report, "", changes.renamed, changes)
     return compare(with_runs(sides, store, previous, run)).causes
