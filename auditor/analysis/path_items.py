@@ -17,6 +17,8 @@ from auditor.model.ids import repository_of_branch
 _LABEL = re.compile(r" \([^()]*\)")
 """Matches the events of a workflow, or the leg of a matrix."""
 _WORKFLOW = re.compile(r"([^/]+\.ya?ml)(?:\?.*)?$")
+_PIPELINE = re.compile(r"(^| to )pipeline ([^\s/:]+)")
+"""Matches what `_name_target` returns for a pipeline."""
 _NO_REVIEW = frozenset({"checks", "linear history", "no force push", "no deletion"})
 """Requirements of a branch that need no second person."""
 _BYPASS = "bypass by "
@@ -57,6 +59,16 @@ def _name_target(path: ProductionPath) -> str:
     target = f"pipeline {_LABEL.sub('', path.name).partition('/')[0]}"
     names = [_LABEL.sub("", name).partition("@")[0] or name for name in (path.input or "").split("`")[1::2]]
     return f"{target} through {', '.join(names) or 'an input'}" if path.input else target
+
+
+def list_pipelines(items: Iterable[str]) -> set[str]:
+    """Return the pipelines that these items reach."""
+    return {match[2] for item in items for match in _PIPELINE.finditer(item)}
+
+
+def rename_pipeline(item: str, former: str, name: str) -> str:
+    """Return an item that reaches the pipeline `name` instead of `former`."""
+    return _PIPELINE.sub(lambda match: f"{match[1]}pipeline {name}" if match[2] == former else match[0], item)
 
 
 def _name_entry(path: ProductionPath, evidence: Evidence) -> str:

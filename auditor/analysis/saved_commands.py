@@ -8,7 +8,7 @@ import shlex
 from msgspec import UnsetType
 from msgspec.structs import replace
 
-from auditor.analysis.questions.commands import PRINT_TOKEN, TERMS
+from auditor.analysis.questions.commands import TERMS, list_login_commands
 from auditor.analysis.questions.safe_answers import format_command
 from auditor.model.question import Answer, Question
 from auditor.model.run import RUNS_ARTIFACT, SavedAs
@@ -55,7 +55,7 @@ def list_answers(question: Question, saved: SavedAs | UnsetType) -> list[Answer]
     command = format_command(question.id)
     with_options = f"{command} {format_options(saved)}"
     answers = [replace(each, text=each.text.replace(command, with_options)) for each in question.answers]
-    if answers and PRINT_TOKEN in answers[0].text:
+    if answers and list_login_commands(answers[0].text):
         answers.sort(key=lambda answer: answer.type != "confirmation")
     return answers
 

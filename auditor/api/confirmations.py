@@ -8,7 +8,6 @@ from typing import NamedTuple
 from msgspec.structs import replace
 
 from auditor import config
-from auditor.analysis.questions import list_questions
 from auditor.analysis.questions.identities import shorten_id
 from auditor.analysis.questions.safe_answers import Draft, format_confirmation
 from auditor.analysis.saved_commands import format_explain
@@ -146,11 +145,6 @@ class _Session:
         self.report, self._statements = self._audit.evaluate()
         self._initial = self.report
         _refuse_outage(self.report)
-        if not self.report.questions and list_questions(self.report):
-            raise UsageError(
-                "This report is from a version of `auditor` without confirmations.",
-                "Upgrade the job, and use its next run.",
-            )
 
     def list_due(self) -> list[tuple[str, Draft]]:
         """Return the drafts for the open questions and for the entries that need a renewal, each after its name."""
@@ -192,8 +186,8 @@ class _Session:
             if numbers:
                 raise UsageError(f"This audit cannot renew the confirmation of `{one_line(name)}`.", _RENEW)
         if (saved := self._audit.saved) is not None:  # each new confirmation changes the order of the questions
-            name = list_questions(saved)[find_question(saved, name) - 1].id
-        question = list_questions(report)[find_question(report, name) - 1]
+            name = saved.questions[find_question(saved, name) - 1].id
+        question = report.questions[find_question(report, name) - 1]
         if drafts := statements.draft_question(question):
             return [(question.id, each) for each in drafts]
         if question.state == "confirmed":

@@ -4,7 +4,6 @@ import difflib
 import re
 from collections.abc import Iterable, Sequence
 
-from auditor.analysis.questions import list_questions
 from auditor.analysis.questions.identities import shorten_id
 from auditor.analysis.questions.parts import find_joined
 from auditor.analysis.saved_commands import format_report
@@ -69,7 +68,7 @@ def may_name_question(name: str) -> bool:
 
 def find_question(report: Report, name: str) -> int:
     """Return the number of the question with this label or ID. Raises UsageError with the closest one."""
-    identities = [one_line(question.id) for question in list_questions(report)]
+    identities = [one_line(question.id) for question in report.questions]
     label = _LABEL.fullmatch(name)
     if label and 1 <= int(label[1]) <= len(identities):
         return int(label[1])
@@ -97,7 +96,7 @@ def describe_label(report: Report, name: str) -> str:
     """Return which question a label such as `Q1` selects in this run. Empty for an ID. Raises UsageError."""
     if not _LABEL.fullmatch(name):
         return ""
-    identity = one_line(list_questions(report)[find_question(report, name) - 1].id)
+    identity = one_line(report.questions[find_question(report, name) - 1].id)
     return (
         f"In this run, {name.upper()} is `{identity}`. Another run or token can have another {name.upper()}, "
         f"but {shorten_id(identity)} always names this question."

@@ -224,7 +224,9 @@ def _list_dropped_controls(
 
 def _find_new_questions(sides: Sides) -> list[NewQuestion]:
     """Return the open questions that the change adds, unless they affect only new, incomplete safeguards."""
-    if not sides.has_same_rules and not sides.old.questions:
+    # The questions of another version can be matched only if it gave them fingerprints.
+    is_same_version = sides.old.tool == sides.new.tool
+    if not sides.has_same_rules and not any(is_same_version or each.fingerprint for each in sides.old.questions):
         return []
     questions = find_new_questions(sides.old, sides.new, sides.lapsing, sides.harmless)
     return [
@@ -308,7 +310,7 @@ def _find_causes(
 
 def _can_replace_causes(recorded: Sequence[Cause], computed: Sequence[Cause]) -> bool:
     """Return whether recorded causes explain the same results as those that were just computed. Both must also agree
-    whether an upgrade is involved, because earlier releases did not record this."""
+    whether an upgrade is involved."""
 
     def list_results(causes: Sequence[Cause]) -> set[object]:
         return set().union(*(cause.results for cause in causes))

@@ -25,8 +25,8 @@ class ChangedCell(NamedTuple):
 
 
 def find_changed_cells(old: Report, new: Report, renamed: Mapping[str, str]) -> Iterator[ChangedCell]:
-    """Yield the cells with another mark or other states of their parts, for the services of both reports. A report of
-    an earlier release has no cells."""
+    """Yield the cells with another mark or other states of their parts, for the services of both reports. A report
+    without a table has no cells."""
     if old.readiness is None or new.readiness is None:
         return
     was_shown, shown = ([row for row in it.shown if row.kind == "service"] for it in (old.readiness, new.readiness))

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
-from auditor.analysis.questions import list_doubts, list_questions
+from auditor.analysis.questions import list_doubts
 from auditor.analysis.questions.identities import is_about_source, remove_variants
 from auditor.analysis.questions.parts import find_joined
 from auditor.model.comparison import REGRESSIONS, Difference
@@ -40,10 +40,13 @@ def find_new_questions(
     """Return the new open questions, except those that `allow_unknown` accepts, that only need another source, or that
     are about unsupported files, which a comparison names separately. `lapsing`: further ones that `new` lacks.
     `harmless`: the ID and the subject of those that stand for no new risk."""
-    opened = [each for each in list_questions(new) if each.state == "open" and not is_about_source(each.id)]
-    earlier = {each.id: (each.fingerprint, each.services) for each in list_questions(old) if each.state == "open"}
-    if old.tool != new.tool:  # another version can describe the same subject differently
-        opened = [each for each in opened if each.id not in earlier]
+    opened = [each for each in new.questions if each.state == "open" and not is_about_source(each.id)]
+    earlier = {each.id: (each.fingerprint, each.services) for each in old.questions if each.state == "open"}
+    if old.tool != new.tool:  # another version can describe the same subject differently, or give it another ID
+        current = {each.id for each in new.questions}
+        replaced = (each for each in old.questions if each.state == "open" and each.id not in current)
+        doubted = {name for each in replaced for name in _list_affected(each, old)}
+        opened = [each for each in opened if each.id not in earlier and not _list_affected(each, new) <= doubted]
     joined = find_joined(new)
     wholes = set(joined.values())  # their fingerprints do not cover their parts
     opened = [
@@ -58,6 +61,10 @@ def find_new_questions(
     opened = [*(each for each in opened if each.id in changed), *lapsing]
     found = (NewQuestion(each, _list_results(each, new, counts)) for each in opened)
     return [each for each in found if each.results]
+
+
+def _list_affected(question: Question, report: Report) -> set[Key | str]:
+    return {*question.services, *(report.results[index].key for index in question.results)}
 
 
 def _find_changed(old: Report, new: Report, harmless: Container[tuple[str, str]]) -> set[str]:
@@ -80,7 +87,7 @@ def _mask(subject: _Subject, names: set[str]) -> str:
 
 
 def _list_subjects(report: Report) -> set[_Subject]:
-    opened = {question.id for question in list_questions(report) if question.state == "open"}
+    opened = {question.id for question in report.questions if question.state == "open"}
     opened.update(find_joined(report))
     every = list_doubts(report)
     opened -= {doubt.topic.id for doubt in every if doubt.is_unsupported}

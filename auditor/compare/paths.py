@@ -25,7 +25,7 @@ def find_service_changes(
     old: Report, new: Report, renamed: Mapping[str, str], changes: Changes | None
 ) -> list[ServiceChange]:
     """Return the services with another number or other dangerous paths."""
-    if PEOPLE_CONTROL not in old.controls:  # an earlier release, which did not search for paths
+    if PEOPLE_CONTROL not in old.controls:  # its policies did not search for paths
         return []
     former = {rename_id(name, renamed): name for name in old.services}
     required = services.minimum(new)

@@ -337,7 +337,7 @@ class ServiceState(Record, frozen=True, kw_only=True):
     not_evaluated: list[str] = []
     """Paths that no configured source covers."""
     assumptions: list[str] = []
-    """What the number assumes, as sentences. They include `not_evaluated`. Empty in runs of earlier releases."""
+    """What the number assumes, as sentences. They include `not_evaluated`."""
     other_systems: list[str] = []
     """What is assumed or known about each other system that deploys the service, as sentences."""
     unread: list[str] = []
@@ -514,6 +514,21 @@ class Criterion(Record, frozen=True, kw_only=True):
 AccessRow = tuple[str | int | date, ...]
 
 
+type Removal = Literal["proven", "still has access", "secrets not changed", "unknown"]
+
+
+class LeaverState(Record, frozen=True, kw_only=True):
+    """A person who has left, in the last run that names them."""
+
+    name: str
+    left_on: str
+    days_kept: int
+    """Days from `left_on` to the last run in which they had access, at least 0."""
+    removal: Removal
+    removed_by: str
+    """Day by which their known access was removed. Empty if no run shows this."""
+
+
 class RunReadiness(Record, frozen=True, kw_only=True):
     """The table of services of one run."""
 
@@ -559,7 +574,7 @@ class Assessment(Record, frozen=True, kw_only=True):
     thresholds: list[Threshold] = []
     """Values of `fail_on` in the period, the oldest first."""
     earlier_runs: int = 0
-    """Number of runs of earlier releases, in which each finding of an enforced control is a deviation."""
+    """Number of runs without a threshold, in which each finding of an enforced control is a deviation."""
     bare: list[int] = []
     """Numbers of the runs whose contents the store has removed. Only their records are left."""
     unofficial: list[int] = []
@@ -594,6 +609,8 @@ class Assessment(Record, frozen=True, kw_only=True):
     """Statements about who can change production, each with its label."""
     access_count: str = ""
     """How many people and accounts can change production in the last run that recorded it, such as `6 people`."""
+    leavers: list[LeaverState] = []
+    """The people who have left."""
     access_tables: dict[str, list[AccessRow]] = {}
     """Name of a table about access -> its rows. Empty if no run recorded access."""
     register: list[tuple[str, str]] = []

@@ -63,6 +63,10 @@ class Cause(Record, frozen=True, kw_only=True):
     """Whether the rules now accept something that they rejected, or may do so. It is true if the direction is
     unknown, as for changed logic of a policy or a parameter of your own control. Only for `services` and `tools` does it
     depend on the results: it is true if a finding or an open question no longer exists."""
+    setting: str | UnsetType = UNSET
+    """For `scope` and `selection`, the changed setting or option, such as `scope.releasers`. Missing if there is none."""
+    edit: Literal["addition", "removal"] | UnsetType = UNSET
+    """`addition`: a list only got entries; `removal`: a waiver or confirmation was removed. Missing otherwise."""
     declaration: str | UnsetType = UNSET
     """The changed setting, if it describes how you deploy: `services.NAME`, `services.NAME.process`, `process` or
     `tools`. Such a change fixes no finding. Missing for other causes."""
@@ -82,7 +86,7 @@ class Cause(Record, frozen=True, kw_only=True):
     """Changed results that it explains: control, aspect and resource."""
     upgrade: UpgradeRole = UNSET
     """`only`: this cause is another version of `auditor`, and nothing else explains its results. `possibly`: the
-    version changed too, and may explain the results instead. Missing otherwise, and in runs of earlier releases."""
+    version changed too, and may explain the results instead. Missing otherwise."""
     renamed: list[tuple[Key, str]] | UnsetType = UNSET
     """For another version of `auditor`: each result whose resource has another ID, with the former ID. Missing if there
     are none."""

@@ -296,7 +296,7 @@ class Past(Record, frozen=True, kw_only=True):
     controls: dict[str, Line]
     """Days of each evaluated control."""
     trend: list[RunTotals] | UnsetType = UNSET
-    """Runs of the last 30 days, the oldest first. If there are more than 30, the last one of each day. Missing in
-    reports of earlier releases."""
+    """Runs of the last 30 days, the oldest first. If there are more than 30, the last one of each day. Missing if
+    the report has no trend."""
     register: list[RegisterMonth] | UnsetType = UNSET
     """Months of the register of changes, the oldest first. Missing if the store has no register."""

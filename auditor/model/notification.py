@@ -48,7 +48,7 @@ class ResultLine(Record, frozen=True, kw_only=True):
     link: str = ""
     """URL of the resource or source line. Empty if there is none."""
     aspect: Aspect | UnsetType = UNSET
-    """Evidence of the finding; `operation` for a past event. Missing in delayed messages of earlier releases."""
+    """Evidence of the finding; `operation` for a past event. Missing if unknown."""
     upgrade: UpgradeRole = UNSET
     """`only` or `possibly` if another version of `auditor` is or may be the cause. Missing otherwise."""
 

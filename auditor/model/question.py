@@ -5,6 +5,7 @@ from typing import Literal, get_args
 
 from msgspec import UNSET, UnsetType
 
+from auditor.model.configuration import ConfirmedQuestion
 from auditor.model.ids import join_id
 from auditor.model.place import At
 from auditor.model.plans import Feature, PlanLimit
@@ -128,6 +129,8 @@ class Question(Record, frozen=True, kw_only=True):
     """Location where the question arises. null if there is none."""
     answers: list[Answer] = []
     """Ways to settle the question, best first."""
+    offered: list[ConfirmedQuestion] | UnsetType = UNSET
+    """The confirmations that `auditor confirm` writes for it. Missing if this audit offers none."""
     results: list[int] = []
     """Indexes in `results` of the report of the results that it affects."""
     services: list[str] = []

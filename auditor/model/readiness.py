@@ -159,21 +159,20 @@ class Readiness(Record, frozen=True, kw_only=True):
     """Prerequisite -> the worst mark of all rows."""
     postponed: list[str] = []
     """Prerequisites whose controls only give advice."""
-    services: list[ReadinessRow] | UnsetType = UNSET
+    services: list[ReadinessRow]
     """One row for each service, and then the repositories and clusters that have results or people of their own. A
-    service is a first-party image that runs in production. Missing in reports of release 1.1.0."""
+    service is a first-party image that runs in production."""
     unlisted: list[Unlisted] | UnsetType = UNSET
     """What seems to deploy, but has no row. Missing if there is nothing."""
 
     @property
     def shown(self) -> list[ReadinessRow]:
-        """Return the rows that reports show: `services`, or `rows` if an earlier release wrote the report."""
-        return self.rows if self.services is UNSET else self.services
+        """Return the rows that reports show, which are `services`."""
+        return self.services
 
     def with_rows(self, change: Callable[[ReadinessRow], ReadinessRow]) -> Readiness:
         """Return the table with `change` applied to each entry of `rows` and `services`."""
-        services = self.services if self.services is UNSET else list(map(change, self.services))
-        return replace(self, rows=list(map(change, self.rows)), services=services)
+        return replace(self, rows=list(map(change, self.rows)), services=list(map(change, self.services)))
 
     def with_cells(self, change: Callable[[ReadinessCell], ReadinessCell]) -> Readiness:
         """Return the table with `change` applied to each cell."""

@@ -71,9 +71,10 @@ class TestResult(Record, frozen=True, kw_only=True):
     """How the values of this test are known. `null` if they are unknown."""
     waiver: str = ""
     """For `waived`: the reason, who requested the waiver, and who approved it."""
-    cause: Literal["review", "outside"] | UnsetType = UNSET
+    cause: Literal["review", "outside", "standard"] | UnsetType = UNSET
     """For the test of the deployment. `review`: the result repeats that of `approved` or `approved_as_merged`, so lists
-    of deviations omit it. `outside`: the deployed commit is on no production branch or protected release tag."""
+    of deviations omit it. `outside`: the deployed commit is on no production branch or protected release tag.
+    For the test of the ticket, `standard`: it passes only because a standard change needs none."""
     is_imported: bool | UnsetType = UNSET
     """`true` if the test has another status without the readings in `Register.imports`."""
 

@@ -67,7 +67,7 @@ class Regressions(Record, frozen=True, kw_only=True):
     existing: list[Existing] = []
     """What remains of the starting point, and what another token, version or scope has shown for the first time."""
     taken_from: int | UnsetType = UNSET
-    """Number of the run whose starting point this run took over from another job or account. Only 1.3.0 wrote it."""
+    """Number of the run whose starting point this run took over from another job or account. Missing otherwise."""
     replaces: int | UnsetType = UNSET
     """If this run begins another starting point, the number of the last run with the former one, which was pruned.
     Missing otherwise."""

@@ -65,8 +65,7 @@ class Finding(Record, frozen=True, kw_only=True):
     risk: str = ""
     """What can happen because of this finding. Empty if the `risk` of the control describes it."""
     fix: str = ""
-    """How to fix this finding. Empty if the remediation of the control describes it. In reports of older versions, it
-    also contains the text to paste, indented after an empty line."""
+    """How to fix this finding. Empty if the remediation of the control describes it."""
     example: str = ""
     """Text to paste."""
     object_id: str = ""
@@ -571,7 +570,8 @@ class Report(Record, frozen=True, kw_only=True):
     prerequisites: dict[str, Prerequisite]
     """Totals of the controls of each prerequisite, by its number. Use `readiness` to see whether it is met."""
     readiness: Readiness | None = None
-    """Whether each service is ready for production. null, and missing in the JSON, in reports of earlier releases."""
+    """Whether each service is ready for production. null, and missing in the JSON, if no control names an essential
+    part."""
     frameworks: dict[str, Framework] = {}
     """Frameworks that the controls refer to, with their clauses."""
     checkout: Checkout | None = None

@@ -217,7 +217,7 @@ def _wrong_cells(report: Report) -> Iterator[str]:
     families = set(PREREQUISITE_FAMILIES.values())
     if report.readiness.overall.keys() != families:
         yield "readiness.overall does not have the five prerequisites"
-    for field, rows in (("rows", report.readiness.rows), ("services", report.readiness.services or [])):
+    for field, rows in (("rows", report.readiness.rows), ("services", report.readiness.services)):
         for number, row in enumerate(rows):
             if row.prerequisites.keys() != families:
                 yield f"readiness.{field}[{number}] does not have the five prerequisites"

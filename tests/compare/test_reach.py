@@ -3,6 +3,7 @@
 import re
 
 import pytest
+from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.compare.causes import reach
@@ -21,7 +22,8 @@ def controls():
 
 
 def edit(setting, added=("a",), removed=()):
-    return Cause(kind="scope", text=describe_entries(setting, added, removed), weakens=True)
+    text = describe_entries(setting, added, removed)
+    return Cause(kind="scope", text=text, setting=setting, edit=UNSET if removed else "addition", weakens=True)
 
 
 @pytest.mark.parametrize(
@@ -34,7 +36,6 @@ def edit(setting, added=("a",), removed=()):
         (edit("scope.production.namespaces"), [GATED, "branches.no_long_lived"], ["branches.no_force_push"]),
         (edit("sources.github"), [OWNERS, GATED], []),
         (edit("sources.registry"), ["signatures.running_images_signed"], [OWNERS]),
-        (edit("scope.people", added=["scope.releasers"]), [GATED], []),
         (Cause(kind="scope", text="The process changed", declaration="process"), [GATED], [OWNERS]),
         (Cause(kind="policy", text="The policies changed"), [OWNERS], []),
     ],

@@ -41,7 +41,6 @@ FOR_READERS = {
         "delivery.unread_revision.is_range",
     },
     "what the table of services is built from": {
-        "chart.containers.unsafe_migration",
         "pipeline_file.skipped_deployments",
         "workload.containers.unsafe_migration",
     },

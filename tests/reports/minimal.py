@@ -5,6 +5,7 @@ from typing import Any
 
 import msgspec
 
+from auditor.analysis.questions import build_questions
 from auditor.model.configuration import Scope
 from auditor.model.control import STATUSES, Aspect, Link, Severity, Status
 from auditor.model.evidence import Assumed
@@ -217,7 +218,8 @@ def make(results: list[Result], **fields: Any) -> Report:
         "checkout": Checkout(uri="https://github.com/my-org/app", revision="3f2a9c1b7d10", branch="main"),
         "summary": summary,
     }
-    return Report(**(values | fields))
+    report = Report(**(values | fields))
+    return report if "questions" in fields else changed(report, questions=build_questions(report))
 
 
 def _prerequisite(title: str, number: int, results: list[Result], controls: dict[str, AskedControl]) -> Prerequisite:

@@ -7,6 +7,7 @@ from typing import Any
 
 import msgspec
 
+from auditor.analysis.questions import build_questions
 from auditor.model.configuration import Production, Scope, SignerSpec
 from auditor.model.control import STATUSES
 from auditor.model.evidence import Assumed, Period
@@ -380,7 +381,8 @@ def assemble(results: list[Result], controls: dict[str, AskedControl], **fields:
             builders=["https://gocdnext.example.com/builders/gocdnext-agent"],
         ),
     }
-    return Report(**(defaults | fields), controls=controls, results=results, prerequisites=tops, summary=summary)
+    report = Report(**(defaults | fields), controls=controls, results=results, prerequisites=tops, summary=summary)
+    return report if "questions" in fields else msgspec.structs.replace(report, questions=build_questions(report))
 
 
 def report() -> Report:

@@ -41,7 +41,7 @@ def with_marks(marks, name=APP):
     cells = {key: replace(row.prerequisites[key], mark=mark) for key, mark in zip(COLUMNS, marks, strict=True)}
     row = replace(row, prerequisites=dict(sorted(cells.items())))
     overall = {key: cell.mark for key, cell in row.prerequisites.items()}
-    return replace(report, readiness=replace(table, rows=[row], overall=overall))
+    return replace(report, readiness=replace(table, rows=[row], services=[row], overall=overall))
 
 
 @pytest.mark.parametrize("marks", [MARKS[:5], MARKS[1:]])

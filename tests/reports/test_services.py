@@ -116,7 +116,7 @@ def test_steps_are_related_locations_in_sarif():
 
 def test_json_has_services_only_if_there_are_any():
     assert json.decode(json.render(THREE).encode()) == THREE
-    assert '"services"' not in json.render(minimal.full())
+    assert '"services"' not in json.render(minimal.changed(minimal.full(), questions=[]))
 
 
 def test_a_step_without_a_source_is_rejected():

@@ -51,8 +51,8 @@ GENERAL_ASSUMPTIONS = (
 
 
 def list_questions(report: Report) -> list[Question]:
-    """Return the questions of a report, also if an earlier version wrote it without them. `Q1` is the first."""
-    return report.questions or build_questions(report)
+    """Return the questions of a report. `Q1` is the first."""
+    return report.questions
 
 
 def build_questions(report: Report) -> list[Question]:
@@ -88,7 +88,7 @@ def with_results(report: Report, results: list[Result]) -> Report:
     def move(former: list[int]) -> list[int]:
         return [indexes[key] for key in (report.results[index].key for index in former) if key in indexes]
 
-    questions = [replace(each, results=sorted(move(each.results))) for each in list_questions(report)]
+    questions = [replace(each, results=sorted(move(each.results))) for each in report.questions]
     table = report.readiness and report.readiness.with_cells(lambda cell: replace(cell, results=move(cell.results)))
     return replace(report, results=results, questions=questions, readiness=table)
 

@@ -7,12 +7,11 @@ from shlex import quote
 
 AUDIT = "GITHUB_TOKEN=$(gh auth token -h github.com) auditor audit"
 """For a run without a token. It reads the settings of the current repository as well, if there is no `auditor.yaml`."""
-PRINT_TOKEN = "gh auth token"  # noqa: S105
-"""What all these commands contain, also in the reports of earlier releases."""
-ENTERPRISE_OWNER = "an owner of the enterprise"
-"""A role that a request needs if no permission is sufficient."""
+_PRINT_TOKEN = "gh auth token"  # noqa: S105
 REFRESH = "gh auth refresh"
 """What only the commands for an owner of the organization contain."""
+ENTERPRISE_OWNER = "an owner of the enterprise"
+"""A role that a request needs if no permission is sufficient."""
 PEOPLE = "--requested-by REQUESTER --approved-by APPROVER"
 TERMS = f"--reason REASON {PEOPLE}"
 """The options of a command that writes waivers or confirmations. These placeholders are not accepted as values."""
@@ -22,7 +21,7 @@ CONFIRM = f"auditor confirm {TERMS}"
 
 def format_token(host: str) -> str:
     """Return the command that prints the token of a person's login. If GITHUB_TOKEN is set, `gh` prints this instead."""
-    return f"GITHUB_TOKEN= {PRINT_TOKEN} -h {_name_server(host)}"
+    return f"GITHUB_TOKEN= {_PRINT_TOKEN} -h {_name_server(host)}"
 
 
 def format_audit(host: str) -> str:
@@ -41,11 +40,15 @@ def describe_owner_audit(host: str) -> str:
     return f"`{format_refresh(host)}`, then `{format_audit(host)}`"
 
 
+def list_login_commands(answer: str) -> list[str]:
+    """Return the commands that an answer quotes for an audit with a person's own login, [] if it quotes no such audit."""
+    commands = [each for each in answer.split("`")[1::2] if _PRINT_TOKEN in each or REFRESH in each]
+    return commands if any(_PRINT_TOKEN in each for each in commands) else []
+
+
 def find_audit_commands(answer: str) -> str:
     """Return the commands in the text of an answer with which an owner of the organization can audit, or ""."""
-    quoted = [] if ENTERPRISE_OWNER in answer else answer.split("`")[1::2]
-    commands = [f"`{each}`" for each in quoted if PRINT_TOKEN in each or REFRESH in each]
-    return ", then ".join(commands) if any(PRINT_TOKEN in each for each in quoted) else ""
+    return "" if ENTERPRISE_OWNER in answer else ", then ".join(f"`{each}`" for each in list_login_commands(answer))
 
 
 def ask_administrator(host: str) -> str:

@@ -9,7 +9,6 @@ from collections.abc import Mapping, Sequence
 
 from msgspec.structs import replace
 
-from auditor.analysis.questions import list_questions
 from auditor.analysis.questions.identities import is_about_role, is_about_step_or_secret
 from auditor.analysis.questions.unknown_results import find_step, find_topics, identify_result
 from auditor.model.question import Question
@@ -44,7 +43,7 @@ def _has_only_parts(whole: str) -> bool:
 
 def find_joined(report: Report) -> dict[str, str]:
     """Return the ID of each part that a finished report does not list -> the ID of its open question."""
-    questions = list_questions(report)
+    questions = report.questions
     listed = {question.id for question in questions}
     return {part: lead for part, lead in _find_leads(questions, find_wholes(report)).items() if part not in listed}
 

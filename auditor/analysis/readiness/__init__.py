@@ -140,8 +140,8 @@ def _name_assumptions(cell: ReadinessCell, report: Report, controllers: Controll
 
 
 def readiness_of(report: Report) -> Readiness:
-    """Return the table of services. A report of an earlier release does not link its results to services, so its rows
-    have the findings of their own repository or cluster, and no `pass`."""
+    """Return the table of services. If no control names an essential part, the report has none. The rows then have the
+    findings of their own repository or cluster, and no `pass`."""
     if report.readiness is not None:
         return report.readiness
     footprints, rows = Footprint.for_containers(report.containers, report.services), Rows(report)
@@ -152,7 +152,7 @@ def matches_results(report: Report) -> bool:
     """Return whether the stored table agrees with itself, and has no ✓ beside a result of its own that prevents it."""
     if report.readiness is None:
         return True
-    rows = [*report.readiness.rows, *(report.readiness.services or ())]
+    rows = [*report.readiness.rows, *report.readiness.services]
     failed = {index for index, mark in Cells(report).not_passed.items() if mark != "pass"}
     passed = (cell for row in rows for cell in row.prerequisites.values() if cell.mark == "pass")
     return (
@@ -170,4 +170,6 @@ def _list_worst_marks(rows: list[ReadinessRow]) -> dict[str, Mark]:
 
 
 def _complete(found: list[ReadinessRow], rows: Rows) -> Readiness:
-    return Readiness(rows=found, overall=_list_worst_marks(found), postponed=rows.cells.list_postponed())
+    return Readiness(
+        rows=found, services=found, overall=_list_worst_marks(found), postponed=rows.cells.list_postponed()
+    )

@@ -106,7 +106,7 @@ class Cells:
 
     def _lacks_only_approvals(self, result: Result) -> bool:
         """Return whether a result is unknown only because GitHub is no source, so that its approval gates were not read.
-        The mark for people shows this. Releases without safeguards counted it twice."""
+        The mark for people shows this."""
         control, gaps = self._report.controls[result.control], self._report.gaps
         causes = [gaps[reason.gap] for reason in result.reasons if reason.gap is not None]
         is_open = result.status == "unknown" and not control.essential and control.safeguard is not UNSET

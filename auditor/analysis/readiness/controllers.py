@@ -4,8 +4,6 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
-from msgspec import UNSET
-
 from auditor.analysis.vocabulary.controllers import CONTROLLERS
 from auditor.model.control import PARTS
 from auditor.model.evidence import Evidence
@@ -78,8 +76,6 @@ class Controllers:
 
     def assume(self, results: Iterable[Result]) -> list[str]:
         """Return a sentence for each controller of the results that no source installs, and keep its question."""
-        if any(fact.installations is UNSET for fact in self._evidence.cluster.values()):  # of an earlier release
-            return []
         needed = {each: at for result in results for each, at in self.find_needed(result).items()}
         assumed = [each for each in sorted(needed) if self.find_installation(each, with_live=True) is None]
         for each in assumed:

@@ -62,8 +62,8 @@ def list_requirements(footprint: Footprint, inventory: Inventory, *, has_no_data
 
 
 def list_unrecorded() -> Requirements:
-    """Return the requirements of a row in the report of an earlier release."""
-    reason = "This report is from an earlier version, which did not record the evidence of each service."
+    """Return the requirements of a row in a report without a table."""
+    reason = "This report does not contain the evidence of each service."
     return {part: [Requirement((), "unread", reason, "Run the audit again.")] for part in PARTS}
 
 

@@ -95,6 +95,5 @@ def _list_in_charts(evidence: Evidence, is_own: IsOwn) -> Iterator[Workload]:
                 main_image=next(iter(own), ""),
                 injected_images={image for image, digest in images if image and digest == chart.given_digest != ""},
                 missing_digest="" if chart.digest_in_values else chart.digest_value,
-                unsafe_migrations={each.unsafe_migration for each in containers if each.unsafe_migration},
                 is_stepwise=(kind, name) in stepwise,
             )

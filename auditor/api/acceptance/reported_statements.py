@@ -1,22 +1,18 @@
 """Draft confirmations for a report whose evidence is not available.
 
-Only the evidence shows which questions a token can confirm, and with which actors. The audit has recorded this in the
-entries that its answers offer to paste, so the drafts are these entries.
+Only the evidence shows which questions a token can confirm, and with which actors. The audit has recorded this in
+`Question.offered`.
 """
 
-from msgspec.structs import asdict, replace
+from msgspec.structs import asdict
 
 from auditor.analysis.questions import build_questions
 from auditor.analysis.questions.safe_answers import Draft
 from auditor.analysis.questions.statements import find_statements
-from auditor.errors import EvidenceError
-from auditor.model.configuration import ConfirmationSpec, DeclaredConfirmation
+from auditor.model.configuration import ConfirmationSpec
 from auditor.model.question import Question
 from auditor.model.report import Report
 from auditor.policy.confirmations import word_draft
-from auditor.readers.text.decode import Mismatch, decode_node
-from auditor.readers.text.yaml import TextError, parse
-from auditor.reports.common.words import one_line
 
 
 class ReportedStatements:
@@ -33,7 +29,8 @@ class ReportedStatements:
         if question.state == "confirmed":
             return [each for number in question.confirmations for each in self.draft_renewal(number)]
         other = next((each.text for each in question.answers if each.type != "confirmation"), "")
-        drafts = [self._draft(entry, self._questions.get(entry.question, question)) for entry in _read_offer(question)]
+        entries = (ConfirmationSpec(**asdict(each)) for each in question.offered or () if question.fingerprint)
+        drafts = [self._draft(entry, self._questions.get(entry.question, question)) for entry in entries]
         return [
             each._replace(doubt=each.doubt or question.text, alternative=each.alternative or other) for each in drafts
         ]
@@ -56,18 +53,3 @@ class ReportedStatements:
     def _draft(self, entry: ConfirmationSpec, question: Question) -> Draft:
         days = min(question.max_days, self._max_days)
         return word_draft(entry, question, self._report, days, is_narrower=question.id in self._narrower)
-
-
-def _read_offer(question: Question) -> list[ConfirmationSpec]:
-    """Return the entries of the first answer that has any. Raises EvidenceError if the report was edited."""
-    text = next((each.example for each in question.answers if each.type == "confirmation" and each.example), "")
-    if not (text and question.fingerprint):
-        return []
-    try:
-        root = parse(text)[0]
-        entries = decode_node(list[DeclaredConfirmation], root.get("confirmations") or root)
-    except TextError, Mismatch, IndexError:
-        raise EvidenceError(
-            f"The report has an invalid answer to `{one_line(question.id)}`.", "Download or create the report again."
-        ) from None
-    return [replace(ConfirmationSpec(**asdict(entry)), reason="") for entry in entries]

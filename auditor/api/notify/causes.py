@@ -1,7 +1,6 @@
 """Decide which changes since the previous run need a notification, and describe them: one line for each problem,
 each new question, and each cause of other changes."""
 
-import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import cached_property
@@ -12,7 +11,6 @@ from msgspec.structs import replace
 
 from auditor.analysis.questions import accepted_bypasses
 from auditor.api.notify.cleaning import MAX_SENTENCE, clean_text, valid_link
-from auditor.compare.causes.waivers import REMOVED
 from auditor.model.cause import RULE_KINDS, Cause
 from auditor.model.comparison import FAILING, Difference
 from auditor.model.control import PEOPLE_CONTROL, SCHEDULE_CONTROL, SEVERITIES, Key
@@ -23,7 +21,6 @@ from auditor.reports.common.problems import list_problems
 from auditor.words import and_more, plural
 
 UNDETERMINED = frozenset({"unknown", "error"})
-_SETTING = re.compile(r"`((?:scope|sources|controls)\.[\w.]+|fail_on|fail_for|allow_unknown|--control)`")
 Outcome = Literal[
     "new", "worse", "unknown", "not evaluated", "hidden", "accepted", "fixed", "known", "continues", "detected",
     "undetected", "doubted",
@@ -271,11 +268,11 @@ class Changes(Struct, frozen=True, dict=True):
 
     def _restores_rules(self, cause: Cause) -> bool:
         """Return whether a cause tightens a rule that an earlier run weakened."""
-        if cause.kind not in RULE_KINDS - {"policy"} or (cause.kind == "waiver" and not cause.text.endswith(REMOVED)):
+        if cause.kind not in RULE_KINDS - {"policy"} or (cause.kind == "waiver" and cause.edit != "removal"):
             return False
         return any(
             old.kind == cause.kind
-            and _setting(old) == _setting(cause)
+            and (old.declaration or old.setting) == (cause.declaration or cause.setting)
             and (not old.controls or not cause.controls or set(old.controls) & set(cause.controls))
             for old in self.earlier.weakened
         )
@@ -342,13 +339,6 @@ def _describe_answer(numbered: questions.Numbered) -> str:
     answers = numbered.question.answers[:1]
     paste = ["The report has the text to paste." for each in answers if each.example]
     return " ".join([f"Open question {numbered.short_id}.", *(each.text for each in answers), *paste])
-
-
-def _setting(cause: Cause) -> list[str]:
-    """Return the setting of `auditor.yaml` that a change of the scope or the selection names."""
-    if cause.declaration:
-        return [cause.declaration]
-    return _SETTING.findall(cause.text)[-1:] if cause.kind in {"scope", "selection"} else []
 
 
 def _describe(counts: Counter[Outcome]) -> str:

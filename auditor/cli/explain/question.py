@@ -4,7 +4,6 @@ from collections.abc import Iterator
 
 from rich.text import Text
 
-from auditor.analysis.questions import list_questions
 from auditor.analysis.questions.identities import shorten_id
 from auditor.analysis.saved_commands import list_answers
 from auditor.cli import terminal
@@ -22,7 +21,7 @@ _MOST_CONTROLS = 12
 
 def print_question(report: Report, number: int, note: str) -> None:
     """Print the question with this number, and a note below it."""
-    content = list(_describe(report, list_questions(report)[number - 1], number))
+    content = list(_describe(report, report.questions[number - 1], number))
     content += [EMPTY, Line(Text(note, "yellow"), keeps_code=True)] if note else []
     with terminal.console() as console:
         lines.show(content, console, lines.width_of(console))
@@ -33,7 +32,7 @@ def print_references(report: Report, results: list[Result]) -> None:
     keys = {result.key for result in results if result.status == "unknown"}
     found = [
         (number, question)
-        for number, question in enumerate(list_questions(report) if keys else (), 1)
+        for number, question in enumerate(report.questions if keys else (), 1)
         if question.state != "assumed" and any(report.results[index].key in keys for index in question.results)
     ]
     if found:

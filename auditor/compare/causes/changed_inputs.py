@@ -14,6 +14,7 @@ from msgspec import Struct
 from auditor.compare.causes.origins import Origin, Origins
 from auditor.compare.facts import Changes
 from auditor.compare.renames import leaves
+from auditor.evidence.upgrade.facts import UNRECORDED_FIELDS
 from auditor.model.comparison import FactChange
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.evidence import AUDIT_KINDS, KINDS, Evidence
@@ -26,11 +27,6 @@ from auditor.model.record import ORGANIZATION, Fact, group_by
 from auditor.model.report import AskedControl, Report, Result
 from auditor.sources import readers
 
-_LATER_FIELDS = {
-    "hosted_repository": {"closed_to", "personal", "plan", "visibility"},
-    "branch": {"pushing_jobs", "questions", "read_only_token", "writers"},
-}
-"""Fields that earlier releases left empty, in facts whose responses change with each push."""
 _ACTIVITY_FIELDS = frozenset({("branch", "changed"), ("branch", "created")})
 """Fields of settings that only show when a branch was used."""
 _ACCOUNT_KINDS = frozenset({*LIST_KINDS, "team"})
@@ -135,7 +131,7 @@ class ChangedInputs(Struct, frozen=True, dict=True):
             return False
         if (fact.kind in changes.old.readable) != (fact.kind in changes.new.readable):
             return False  # if the reason is not the version, `sources` changed
-        if fact.field in _LATER_FIELDS.get(fact.kind, ()) and not {*_MISSING, "[]"}.isdisjoint(
+        if fact.field in UNRECORDED_FIELDS.get(fact.kind, ()) and not {*_MISSING, "[]"}.isdisjoint(
             (fact.before, fact.after)
         ):
             return False

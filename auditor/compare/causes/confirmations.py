@@ -3,8 +3,10 @@
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
+from msgspec.structs import replace
+
 from auditor.compare.causes.context import Audits, RuleChange, format_names
-from auditor.compare.causes.waivers import MOST_WITH_COMMIT, REMOVED
+from auditor.compare.causes.waivers import MOST_WITH_COMMIT
 from auditor.compare.facts import rename_id
 from auditor.config.shared_entries import expand_values
 from auditor.model.cause import Cause
@@ -25,6 +27,7 @@ def confirmation_changes(audits: Audits) -> Iterator[RuleChange]:
             cause = audits.setting_cause("waiver", text, ["confirmations"], weakens=weakens, line=line, select=select)
         else:
             cause = Cause(kind="waiver", text=text, weakens=weakens, file=audits.configuration_file, line=line)
+        cause = replace(cause, edit="removal") if new is None else cause
         yield RuleChange(cause, waivers=[CONFIRMATIONS + identity])
 
 
@@ -84,7 +87,7 @@ def _pair(
 def _describe(old: ConfirmationLine | None, new: ConfirmationLine | None) -> tuple[str, bool]:
     """Return what happened to a confirmation, "" if nothing did, and whether it accepts more."""
     if new is None:
-        return REMOVED, False
+        return "was removed", False
     may_apply = _may_apply(new)
     if old is None:
         added = f"with the expiry date {new.expires} was added"

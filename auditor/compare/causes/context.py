@@ -6,6 +6,7 @@ from functools import cached_property
 from typing import Any
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.compare.causes.checkouts import Checkouts
 from auditor.compare.declarations import HiddenResults
@@ -171,6 +172,8 @@ class Audits(Struct, frozen=True, dict=True):
         """Return the cause for a changed setting, with its line and commit. `select` returns the relevant part of the
         value."""
         cause = Cause(kind=kind, text=text, weakens=weakens, controls=sorted(controls))
+        if kind in {"scope", "selection"}:
+            cause = replace(cause, setting=".".join(setting))
         before, after = (select(value_of(node, setting)) for node in self.settings)
         if self.has_same_settings or (any(self.settings) and before == after):
             return cause  # a default, an option of the command line, or an assumption

@@ -87,7 +87,7 @@ def selection_changes(audits: Audits) -> Iterator[RuleChange]:
         yield RuleChange(cause, selects=before ^ after if key in {"select", "ignore", "require"} else ())
     if old.only != new.only:
         text = describe_entries("--control", *compare_lists(old.only, new.only))
-        cause = Cause(kind="selection", text=text, weakens=bool(new.only))
+        cause = Cause(kind="selection", text=text, weakens=bool(new.only), setting="--control")
         yield RuleChange(cause, selects=old.controls.keys() ^ new.controls.keys())
     if old.fail_on != new.fail_on:
         text = f"`fail_on` changed from {old.fail_on} to {new.fail_on}"

@@ -4,7 +4,6 @@ An added bypass actor cannot repair a CODEOWNERS file, so it must not cast doubt
 facts that depend on a setting, and METADATA names the facts that a control reads. In doubt, an edit reaches a control.
 """
 
-import re
 from collections.abc import Mapping, Sequence
 
 from auditor.model.cause import Cause
@@ -50,19 +49,14 @@ _FACTS_OF_ADDITIONS: Mapping[str, Sequence[str]] = {"scope.credentials": _PEOPLE
 _REPOSITORY_RULES = frozenset({"branch_rule", "code_owners", "hosted_code_owners"})
 """Facts that no setting describes. Settings select only their repositories and branches."""
 _SELECTED = frozenset({"repository", "hosted_repository", "branch"})
-_SETTING = re.compile(r"(added to )?`((?:scope|changes|sources)\.[\w.]+)`")
-"""A setting in the text of a cause. Stored causes name it nowhere else."""
 
 
 def can_change(cause: Cause, control: AskedControl) -> bool:
     """Return whether a cause can make a resource of a control pass. It is false only for a change of the scope."""
     if cause.kind != "scope":
         return True
-    if cause.declaration:
-        return can_setting_change(cause.declaration, control)
-    # An entry can look like a setting, so each match counts.
-    edits = _SETTING.findall(cause.text) or [("", "scope")]
-    return any(can_setting_change(name, control, only_adds=bool(added)) for added, name in edits)
+    setting = cause.declaration or cause.setting or "scope"
+    return can_setting_change(setting, control, only_adds=cause.edit == "addition")
 
 
 def can_setting_change(setting: str, control: AskedControl, *, only_adds: bool = False) -> bool:

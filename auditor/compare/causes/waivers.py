@@ -3,6 +3,8 @@
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
+from msgspec.structs import replace
+
 from auditor.analysis.extents import accepted_by
 from auditor.compare.causes.checkouts import Checkouts
 from auditor.compare.causes.context import Audits, RuleChange, format_names
@@ -16,7 +18,6 @@ from auditor.policy.finding_changes import is_widened
 
 MOST_WITH_COMMIT = 50
 """Maximum number of changed waivers whose commit is searched. Each search reads all waivers."""
-REMOVED = "was removed"
 _INVALID = frozenset({"expired", "approved by its requester", "incomplete", "too long"})
 """States in which a waiver accepts nothing."""
 _DETAILS = ("reason", "requested_by", "approved_by", "items", "count", "amount")
@@ -36,6 +37,7 @@ def waiver_changes(audits: Audits) -> Iterator[RuleChange]:
         else:
             file = audits.configuration_file
             cause = Cause(kind="waiver", text=text, weakens=weakens, controls=controls, file=file, line=line)
+        cause = replace(cause, edit="removal") if new is None else cause
         yield RuleChange(cause, waivers=[waivers.name(version) for version in versions])
 
 
@@ -105,7 +107,7 @@ def _pairs(audits: Audits) -> Iterator[tuple[WaiverLine | None, WaiverLine | Non
 def _describe(audits: Audits, old: WaiverLine | None, new: WaiverLine | None) -> tuple[str, bool]:
     """Return what happened to a waiver, "" if nothing did, and whether it accepts more."""
     if new is None:
-        return REMOVED, False
+        return "was removed", False
     is_valid = new.state not in _INVALID
     if old is None:
         return (

@@ -8,6 +8,11 @@ type Json = dict[str, Any]
 type _Causes = Mapping[str, tuple[str, ...]]
 """Cause -> how its messages begin."""
 
+UNRECORDED_FIELDS = {
+    "hosted_repository": {"closed_to", "personal", "plan", "visibility"},
+    "branch": {"pushing_jobs", "questions", "read_only_token", "writers"},
+}
+"""Fields that can be empty in format 1, although the server had a value. No step can add it."""
 _OF_JOBS: dict[str, _Causes] = {
     "scans": {
         "exit_code": ("no exit code is ", "the exit code for findings is 0", "the exit code is ", "exit code 0: "),
@@ -72,4 +77,15 @@ def _upgrade_admission(evidence: Json) -> None:
                 miss["cause"] = "attestations_only"
 
 
-STEPS = (_upgrade_pipelines, _upgrade_code_owners, _upgrade_admission)
+def _replace_chart_migrations(evidence: Json) -> None:
+    """Replace `unsafe_migration`, which the containers of charts had in 1.1.0, with a gap. It also prevents a ✓."""
+    for identity, chart in evidence.get("chart", {}).items():
+        for container in chart.get("containers") or ():
+            if command := container.pop("unsafe_migration", ""):
+                reason = f"`{container['object']}` runs `{command}`, which is not known to migrate only forward."
+                gap = {"kind": "workload_migration", "path": identity, "reason": reason, "code": "recorded"}
+                evidence.setdefault("gaps", []).append(gap | {"values": [reason], "source": container["at"]["source"]})
+                evidence["readable"] = sorted({*evidence["readable"], "workload_migration"})
+
+
+STEPS = (_upgrade_pipelines, _upgrade_code_owners, _upgrade_admission, _replace_chart_migrations)

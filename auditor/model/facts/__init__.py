@@ -2,5 +2,5 @@
 
 Each fact belongs to one container: a repository, a cluster or the organization. Its ID is a path below the container.
 
-The evidence of earlier releases lacks newer fields: see docs/contributing/controls.md#add-a-field.
+To add a field, see docs/contributing/controls.md#add-a-field.
 """

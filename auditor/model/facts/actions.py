@@ -348,8 +348,7 @@ class Touch(Record, frozen=True, kw_only=True):
     failure_script: str | UnsetType = UNSET
     """Such a script that runs only after a failure."""
     production_reason: ProductionReason | UnsetType = UNSET
-    """Why the action is a change of production or not. It only explains the other fields. Missing in the evidence of
-    earlier versions."""
+    """Why the action is a change of production or not. It only explains the other fields. Missing if unknown."""
     folder: str | UnsetType = UNSET
     """Folder that Terraform applies, relative to the repository. It ends with `*` if the folders below it are included.
     Missing for other actions."""

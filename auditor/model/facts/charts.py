@@ -28,9 +28,6 @@ class ChartContainer(Record, frozen=True, kw_only=True):
     """Location in the template."""
     namespace: str | UnsetType = UNSET
     """`metadata.namespace` of the workload. Missing if it is the namespace of the release."""
-    unsafe_migration: str | UnsetType = UNSET
-    """Tool and subcommand of a migration in `command` and `args` that is not known to go forward, such as `goose down`.
-    Only evidence of release 1.1 has this field. Use the fact `workload_migration`."""
 
 
 class RenderedObject(Record, frozen=True, kw_only=True):

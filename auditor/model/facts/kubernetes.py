@@ -38,7 +38,7 @@ class Cluster(Fact, frozen=True, kw_only=True):
     admission: bool = True
     """Whether the admission policies of the cluster are evaluated. `false` if they are kept in another place."""
     installations: list[InstalledController] | UnsetType = UNSET
-    """Controllers that are installed wherever production needs them. Missing in the evidence of earlier releases."""
+    """Controllers that are installed wherever production needs them. Missing if unknown."""
     destinations: list[str] | UnsetType = UNSET
     """Names of the production clusters, if the manifests describe several. `*` stands for those that an ApplicationSet
     selects. Missing otherwise."""
@@ -82,7 +82,7 @@ class WorkloadContainer(Record, frozen=True, kw_only=True):
     manifest, chart or job shows how the image is deployed; `null`: no such file was read."""
     unsafe_migration: str | UnsetType = UNSET
     """Tool and subcommand of a migration in `command` and `args` that is not known to go forward, such as `goose down`.
-    Missing if there is none. Manifests have the fact `workload_migration` instead, except in evidence of release 1.1."""
+    Missing if there is none. Manifests have the fact `workload_migration` instead."""
 
 
 RolledOut = Literal["", "stepwise", "at_once"]

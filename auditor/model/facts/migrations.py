@@ -56,8 +56,7 @@ class SchemaChange(Fact, frozen=True, kw_only=True):
     object: str
     """Table, column or other object that is affected, such as `users.email`."""
     former_object: str = ""
-    """Name of the object in reports of earlier versions of `auditor`, which waivers and baselines can contain. Empty if
-    it is the same."""
+    """Another name of the object, which waivers and baselines can contain. Empty if there is none."""
     released: bool | None
     """Whether a release contains `object`, but not this change, so that running code may use the object. Always `false`
     for `lock`. `null` if the Git history or the order of migrations does not show it."""

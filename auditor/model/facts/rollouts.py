@@ -186,7 +186,7 @@ class WorkloadRefusal(Fact, frozen=True, kw_only=True):
     driven: list[str]
     """Workloads of this kind that a Rollout or Canary controls. Policies may admit them."""
     bans: list[Ban] | UnsetType = UNSET
-    """What the policies reject. Missing in the evidence of earlier releases, like the following fields."""
+    """What the policies reject. Missing if unknown, like the following fields."""
     blocked: list[BlockedDeployment] | UnsetType = UNSET
     """Managed and third-party Deployments that the policies reject."""
     own_images: list[str] | UnsetType = UNSET

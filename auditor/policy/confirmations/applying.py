@@ -26,7 +26,7 @@ from msgspec.structs import replace
 from auditor.analysis.questions import list_general, with_results
 from auditor.analysis.questions.parts import find_wholes, group_parts, join_parts
 from auditor.analysis.questions.safe_answers import find_safe_answer, format_command, format_confirmation
-from auditor.model.configuration import ConfirmationSpec
+from auditor.model.configuration import ConfirmationSpec, ConfirmedQuestion
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.question import Answer, Question
 from auditor.model.report import Reason, Report, Result
@@ -127,10 +127,20 @@ class _QuestionEditor:
             return replace(question, other_confirmations=other_indexes or UNSET)
         answers = self._offer_statements(question)
         question = replace(question, answers=answers)
+        has_statements = any(answer.type == "confirmation" for answer in answers)
         confirmable_parts = [part for part in parts if not self._confirmable.rules.needs_administrator(part.id)]
+        offered = self._confirmable.statements[question.id] if has_statements else confirmable_parts
+        if question.fingerprint and offered:
+            question = replace(question, offered=list(map(self._draft_offer, offered)))
         if question.fingerprint and confirmable_parts:
             return replace(question, answers=[*answers, self._offer_confirmation(question, confirmable_parts)])
         return question if answers else replace(question, answers=[_TRY_AGAIN])
+
+    def _draft_offer(self, question: Question) -> ConfirmedQuestion:
+        entry = self._confirmable.draft_entry(question, "")
+        return ConfirmedQuestion(
+            question=entry.question, fingerprint=entry.fingerprint, bypass_actors=entry.bypass_actors
+        )
 
     def _offer_statements(self, question: Question) -> list[Answer]:
         """Return the answers of a question. If statements settle it for all services, its first answer of the type

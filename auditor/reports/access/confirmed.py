@@ -5,7 +5,6 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
-from auditor.analysis.questions import list_questions
 from auditor.analysis.questions.hidden_settings import find_app
 from auditor.model.access import AccessRecord
 from auditor.model.accounts import APP_SUFFIX
@@ -41,7 +40,7 @@ def apply_confirmations(report: Report) -> tuple[AccessRecord, dict[str, Confirm
     services, groups, found = dict(record.services), dict(record.groups), {}
     held = {name for name, account in record.accounts.items() if account.type == "person" or account.holders}
     stated: dict[str, set[str]] = {}
-    for question in (each for each in list_questions(report) if each.state == "confirmed"):
+    for question in (each for each in report.questions if each.state == "confirmed"):
         for name in question.services:
             stated.setdefault(name, set()).add(question.id)
 

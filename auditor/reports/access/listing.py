@@ -10,7 +10,7 @@ from typing import Literal, NamedTuple, get_args
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from auditor.analysis.questions import accepted_bypasses, list_questions
+from auditor.analysis.questions import accepted_bypasses
 from auditor.analysis.scope.services import describe_assumption
 from auditor.model.access import (
     AccessEntry,
@@ -101,7 +101,7 @@ def list_access(report: Report, *, person: str = "", service: str = "") -> Acces
 
 def add_questions(access: AccessList, report: Report) -> AccessList:
     """Return the list with the questions of its services."""
-    found = (each for each in list_questions(report) if each.services and access.service in {"", *each.services})
+    found = (each for each in report.questions if each.services and access.service in {"", *each.services})
     return replace(access, questions=[ListedQuestion(id=each.id, state=each.state, text=each.text) for each in found])
 
 

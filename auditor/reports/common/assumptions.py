@@ -86,7 +86,7 @@ def describe_job_controls(report: Report) -> str:
 
 
 def describe_bases(service: Service) -> str:
-    """Return what deploys a service: "`deploy.yml/ship` (assumed), Vercel (declared)". Empty for earlier reports."""
+    """Return what deploys a service: "`deploy.yml/ship` (assumed), Vercel (declared)"."""
     parts = [
         *(f"`{name}` ({basis})" for name, basis in (service.bases or {}).items()),
         *(f"{system.name} ({system.basis})" for system in service.deployed_by or ()),

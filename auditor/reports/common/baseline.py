@@ -8,7 +8,6 @@ from msgspec.structs import replace
 
 from auditor.analysis.counted_findings import can_be_bounded, can_be_narrowed
 from auditor.analysis.extents import accepted_by
-from auditor.analysis.questions import list_questions
 from auditor.analysis.questions.accepted_bypasses import describe_number
 from auditor.model.comparison import Difference
 from auditor.model.control import Key, Status
@@ -24,8 +23,6 @@ from auditor.words import inflect, join_quoted, join_words, plural, shorten_line
 def mark_existing(report: Report) -> Report:
     """Return the report with the status `known` for existing findings, the status `confirmed`, and adjusted counts. The
     reason of an existing finding is its date in the baseline. Findings that a comparison lists as different stay failed."""
-    if not report.questions and (questions := list_questions(report)):  # a report of an earlier version
-        report = replace(report, questions=questions)
     report = _with_excess_in_messages(report)
     deciding = without_previous_run(report).comparison
     differences = deciding.differences if deciding is not None else []

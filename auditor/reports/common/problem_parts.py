@@ -170,9 +170,8 @@ def _wording(report: Report, result: Result) -> Hashable:
 
 
 def _adds_rules(finding: Finding) -> bool:
-    """Return whether a finding has a command that adds rules. Those of earlier releases have no `settings`."""
-    adds = any(each.type in REQUIREMENT_TYPES for each in finding.settings or ())
-    return bool(finding.example) if adds else finding.example.startswith("gh api -X POST")
+    """Return whether a finding has a command that adds rules."""
+    return bool(finding.example) and any(each.type in REQUIREMENT_TYPES for each in finding.settings or ())
 
 
 def join_parts(cause: same_fix.Cause, parts: list[Problem]) -> Problem:
@@ -205,7 +204,7 @@ def _describe(report: Report, tiers: Tiers, names: Names, group: _Part) -> Probl
     findings = sorted(result.findings, key=lambda each: (is_missing(each.plan_limit), not each.risk))
     findings = findings or [Finding(message="", at=At(source=""))]
     limited = dict.fromkeys((_plain_fix(each) or control.remediation, each.plan_limit) for each in findings)
-    # In reports of older versions, the text to paste is a part of the fix.
+    # The text of a custom control can contain its example.
     fixes = [split_code(text) for text, _ in limited]
     texts = [next((text.removesuffix(":") for kind, text in blocks if kind == "prose"), "") for blocks in fixes]
     example = findings[0].example or next((text for kind, text in fixes[0] if kind == "code"), "")

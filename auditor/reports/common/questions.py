@@ -6,7 +6,7 @@ from typing import NamedTuple
 from msgspec.structs import replace
 
 from auditor.analysis.postponed import find_omitted_controls, omit_results
-from auditor.analysis.questions import GENERAL_ASSUMPTIONS, list_questions
+from auditor.analysis.questions import GENERAL_ASSUMPTIONS
 from auditor.analysis.questions.identities import shorten_id
 from auditor.model.control import Key
 from auditor.model.question import Question
@@ -32,7 +32,7 @@ class Numbered(NamedTuple):
 def number(report: Report) -> list[Numbered]:
     """Return the questions with their labels. If a caller has removed results, the indexes of the others are wrong, so
     the questions get none."""
-    found = list_questions(report)
+    found = report.questions
     if any(index >= len(report.results) for question in found for index in question.results):
         found = [replace(question, results=[]) for question in found]
     return [Numbered(f"Q{position}", question) for position, question in enumerate(found, 1)]
@@ -67,7 +67,7 @@ def list_ids(report: Report) -> dict[Key, list[str]]:
 def count_basis(report: Report, services: Collection[str]) -> tuple[int, int]:
     """Return the number of assumptions, and of confirmations, that these services rest on."""
     names = set(services)
-    own = [question for question in list_questions(report) if not names.isdisjoint(question.services)]
+    own = [question for question in report.questions if not names.isdisjoint(question.services)]
     return sum(each.state == "assumed" for each in own), len({it for each in own for it in each.confirmations})
 
 

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.questions import accepted_bypasses, list_questions
+from auditor.analysis.questions import accepted_bypasses
 from auditor.model.comparison import FewerPeople
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.services import MOST_PEOPLE, UNREAD_FILES, Administrators, ProductionPath, ProvenFix, Service
@@ -78,7 +78,7 @@ def rows(report: Report) -> list[Row]:
     """Return the services by number: those that outsiders can change, those with too few people, the unknown ones,
     and the others."""
     required = minimum(report)
-    assumed = Counter(name for each in list_questions(report) if each.state == "assumed" for name in each.services)
+    assumed = Counter(name for each in report.questions if each.state == "assumed" for name in each.services)
     found = [
         _build_row(result, service, required, assumed[result.subject], list_update_bots(report, result.subject))
         for result in (report.results if report.services else ())

@@ -114,7 +114,7 @@ def rank_in_control(result: Result) -> tuple[bool, int, bool, str, str, str]:
 
 def has_drift(result: Result) -> bool:
     """Return whether the manifests and the cluster have different results for the resource."""
-    return result.about.startswith((DRIFT_PREFIX, "as written: "))  # older versions wrote the second text
+    return result.about.startswith(DRIFT_PREFIX)
 
 
 def worst_first(report: Report, statuses: Collection[str] = ALL_STATUSES) -> list[Result]:

@@ -122,7 +122,7 @@ def format_time(time: str) -> str:
 
 
 def sentences(texts: Iterable[str]) -> str:
-    """Join sentences, each once. If the full stop is missing, as in older reports, it is added."""
+    """Join sentences, each once. A missing full stop is added."""
     return " ".join(
         text if text.endswith((".", "!", "?", "…")) else f"{text}." for text in dict.fromkeys(texts) if text
     )

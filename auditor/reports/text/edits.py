@@ -332,7 +332,7 @@ def _build_finding_edit(report: Report, result: Result, finding: Finding) -> Edi
     """Return the edit of a finding. Without its own fix, it has the general remediation of its control."""
     control = report.controls[result.control]
     fix = remove_limit(finding.fix, finding.plan_limit) or control.remediation
-    blocks = split_code(fix)  # reports of earlier releases have the example in the fix
+    blocks = split_code(fix)  # the text of a custom control can contain its example
     text = next((block for kind, block in blocks if kind == "prose"), "")
     example = finding.example or next((block for kind, block in blocks if kind == "code"), "")
     if not finding.fix and len(control.remediation_examples) == 1:

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 from msgspec.structs import replace
 from rich.text import Text
 
-from auditor.analysis.questions.commands import CONFIRM, PRINT_TOKEN
+from auditor.analysis.questions.commands import CONFIRM, list_login_commands
 from auditor.analysis.questions.safe_answers import format_confirmation
 from auditor.model.record import group_by
 from auditor.model.report import Report
@@ -101,7 +101,7 @@ def _open(report: Report, entries: list[Entry], rows: list[services.Row], width:
     printed = token_step if unread_settings.are_decisive(report) else None
 
     def weigh(entry: Entry) -> Need:
-        if entry.is_setup or PRINT_TOKEN in entry.instruction:
+        if entry.is_setup or list_login_commands(entry.instruction):
             return Need.SETUP
         if entry.is_essential:
             return Need.ANSWER

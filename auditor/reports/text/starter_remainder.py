@@ -13,7 +13,7 @@ _AFTER_ENFORCING = ("signatures.", "attestations.admission_requires", "rollouts.
 
 def list_remaining(report: Report) -> list[str]:
     """Return the locations and the text of each fix or answer that a mark needs, and that the starter does not make."""
-    rows = (report.readiness.services if report.readiness else None) or []
+    rows = report.readiness.services if report.readiness else []
     numbers = {number for row in rows for cell in row.prerequisites.values() for number in cell.results}
     remaining = {number for number in numbers if _is_left_to_team(report, report.results[number])}
     places: dict[str, dict[str, None]] = {}

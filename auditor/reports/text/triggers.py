@@ -12,7 +12,7 @@ def describe_triggers(report: Report, job: Result) -> str:
     service, name = report.services.get(job.container), local_name(job.subject)
     if service is None:
         return ""
-    # Reports of earlier versions have only paths, in which one job stands for the similar ones of its pipeline.
+    # A job that only has a path, such as one that publishes, has no entry in `triggers`.
     of_paths = (path.trigger for path in service.paths if path.type == "job" and path.name == name)
     triggers = list(dict.fromkeys((service.triggers or {}).get(name) or of_paths))
     automatic = sorted(set(triggers) - {_MANUALLY}, key=lambda text: (text != _PUSH, not text.startswith(_ON), text))

@@ -20,10 +20,8 @@ from auditor.words import inflect, join_words, plural, shorten_list
 UNCERTAIN_JOBS = Line(Text.assemble(("? ", "bold yellow"), ("It is not certain which jobs deploy production.", "bold")))
 """The headline in place of one that would rest on a guessed job."""
 _LONGEST_NAME = 50
-_ENVIRONMENT = re.compile(r"[Ee]nvironment `([^`]+)`")
-"""Only for the wording of a question, which has a form without the name."""
 _BRANCH = re.compile(r"^[^`]*(?<!tag )`([^`]+)`")
-"""Also only for the wording. The pattern of a tag is no branch."""
+"""Only for the wording of a question, which has a form without the name. The pattern of a tag is no branch."""
 
 
 def are_decisive(report: Report) -> bool:
@@ -112,10 +110,9 @@ def _ask(report: Report, service: Service, jobs: list[Result]) -> Iterator[str]:
     branches = sorted({name for path in service.paths if path.type == "job" for name in _name_branch(path)})
     subject = f"{inflect(len(branches), 'Does', 'Do')} {_quote(branches)}" if branches else "Does the deployed code"
     yield f"{subject} need a review that no one can skip?"
-    names = sorted(
-        {name for gap in report.gaps if gap.kind == "job.gates" for name in _ENVIRONMENT.findall(gap.reason)}
-    )
-    if not any(gap.kind == "job.gates" for gap in report.gaps):
+    gaps = [gap for gap in report.gaps if gap.kind == "job.gates"]
+    names = sorted({gap.values[0] for gap in gaps if gap.code == "environment.unread"})
+    if not gaps:
         return
     where = f"the {inflect(len(names), 'environment')} {_quote(names)}" if names else "the production environment"
     has_gate = unverified.name_approval(report, jobs) == "an approval"

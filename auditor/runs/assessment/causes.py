@@ -1,6 +1,5 @@
 """Find what began and what ended a deviation, and which rules were weakened, from the causes that the runs store."""
 
-import re
 from collections.abc import Container, Iterator, Mapping, Sequence
 
 from msgspec import UNSET
@@ -10,13 +9,11 @@ from auditor.compare.causes.reach import can_change, can_setting_change
 from auditor.model.assessment import RuleChange
 from auditor.model.cause import RULE_KINDS, Cause, CauseKind
 from auditor.model.control import SEVERITIES, Key
-from auditor.model.fact_names import KIND_NAMES, name_field, name_kind
 from auditor.model.history import Redefined
 from auditor.model.record import group_by
 from auditor.model.report import AskedControl
 from auditor.runs.history.timeline import Timeline
 from auditor.runs.history.wording import describe_change
-from auditor.words import capitalize
 
 _NO_EXPLANATION: frozenset[CauseKind] = frozenset({"source", "waiver", "unknown"})
 """Causes that explain why the status of a result changed, but not why a resource began or ceased to deviate."""
@@ -31,8 +28,6 @@ _KINDS: Mapping[str, CauseKind] = {
     "enforced": "selection",
 }
 """Type of a change in the timeline -> type of its cause."""
-_CHANGED_FACT = re.compile(r"([A-Z][a-z ]+)( `[^`]+` (?:was |changed \())((?<=\()[a-z ]+)?")
-"""The beginning of a stored cause with a fact type and a field."""
 
 
 class StoredCauses:
@@ -51,7 +46,7 @@ class StoredCauses:
             is_upgrade = timeline.find_upgrade(index) is not None
             for stored in causes:
                 affected = [aliases.get(name, name) for name in stored.controls]
-                cause = replace(stored, text=_reword(stored), results=[], controls=affected, renamed=UNSET)
+                cause = replace(stored, results=[], controls=affected, renamed=UNSET)
                 self._rules[index] += (
                     [replace(cause, upgrade=UNSET)] if cause.weakens or cause.kind in RULE_KINDS else []
                 )
@@ -64,7 +59,7 @@ class StoredCauses:
         """Return the causes in these runs that explain a result. `keys` are its current and its former keys. An upgrade
         is the only cause if it is in the only run: across several runs, some could not evaluate the result."""
         causes = [cause for index in runs for key in keys for cause in self._explaining.get((index, key), ())]
-        # Earlier releases name a change of the scope for each result that nothing else explains.
+        # A stored change of the scope can list results that it cannot change.
         causes = [cause for cause in causes if can_change(cause, self._controls[keys[0][0]])]
         if len(runs) == 1:
             is_upgrade = runs[0] in self._upgrades and self._timeline.has_all_causes(runs[0])
@@ -123,16 +118,6 @@ class StoredCauses:
                 controls = [control] if control in self._timeline.controls else []
                 causes.append(Cause(kind=_KINDS[change.what], text=describe_change(change), controls=controls))
         return causes
-
-
-def _reword(cause: Cause) -> str:
-    """Return the text of a stored cause without the internal names of facts, which earlier releases wrote."""
-    match = _CHANGED_FACT.match(cause.text) if cause.kind in {"file", "setting", "event"} else None
-    if match is None:
-        return cause.text
-    kind, field = (name.lower().replace(" ", "_") for name in (match[1], match[3] or ""))
-    named = capitalize(name_kind(kind)) if kind in KIND_NAMES else match[1]
-    return f"{named}{match[2]}{name_field(field)}{cause.text[match.end() :]}"
 
 
 def _raises_fail_on(change: Redefined) -> bool:

@@ -12,7 +12,6 @@ from auditor.reports.common.register import marks, services, summary, wording
 from auditor.reports.common.shared import web_url
 from auditor.reports.common.words import sentences
 from auditor.runs.assessment.responses import find_change_responses
-from auditor.runs.register.requests import is_exempt
 from auditor.words import plural, shorten_list
 
 _SAME_REQUIREMENT: Mapping[TestName, tuple[str, ...]] = {
@@ -61,7 +60,7 @@ def _count_changes(register: Register) -> ChangeTotals:
         deviating=counts["fail"] + counts["waived"],
         unknown=counts["unknown"],
         tested={name: sum(_is_tested(wording.result_of(row, name)) for row in register.rows) for name in wording.TESTS},
-        standard=sum(is_exempt(wording.result_of(row, "requested")) for row in register.rows),
+        standard=sum(wording.result_of(row, "requested").cause == "standard" for row in register.rows),
         imported=summary.count_imported(register),
         is_whole=_is_whole(register),
         has_all_evidence=not any(source.missing for source in register.sources),
@@ -69,7 +68,7 @@ def _count_changes(register: Register) -> ChangeTotals:
 
 
 def _is_tested(result: TestResult) -> bool:
-    return result.status not in {"not_applicable", "pending"} and not is_exempt(result)
+    return result.status not in {"not_applicable", "pending"} and result.cause != "standard"
 
 
 def _is_whole(register: Register) -> bool:

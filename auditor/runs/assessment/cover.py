@@ -112,7 +112,7 @@ def _describe_access(assessment: Assessment) -> Iterator[str]:
         if who
         else "No account is known to have access to production"
     )
-    yield from describe_leavers(assessment.access_tables)
+    yield from describe_leavers(assessment.leavers)
 
 
 def _count_deviations(assessment: Assessment) -> str:

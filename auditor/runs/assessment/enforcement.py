@@ -8,6 +8,7 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import groupby
 
+from auditor.evidence.upgrade.runs import lacks_threshold
 from auditor.model.assessment import AdvisedPeriod, Deviation, Standing, Threshold
 from auditor.model.control import SEVERITIES, Severity
 from auditor.model.report import AskedControl
@@ -16,10 +17,6 @@ from auditor.runs.assessment.findings import CHANGES_AND_ACCESS
 from auditor.runs.history.reading import RunEntry, StoredControl, load_member
 from auditor.runs.history.timeline import run_reference
 from auditor.runs.store import Store
-from auditor.version import parse_version
-
-THRESHOLD_SINCE = (1, 1, 0)
-"""The first version whose findings must reach `fail_on`. Bundles may already report those of earlier runs."""
 
 
 class Enforcement:
@@ -43,7 +40,7 @@ class Enforcement:
             next((severity for severity in SEVERITIES if severity == value), "high")
             for _, value in load_member(store, kept, "fail_on", str)
         ]
-        self._is_earlier = [parse_version(entry.run.tool.get("version", "")) < THRESHOLD_SINCE for entry in kept]
+        self._lacks_threshold = [lacks_threshold(entry.run) for entry in kept]
         self._follows_pruned = entries[0].pieces is None
         self._weakened_at_start = [
             {aliases.get(name, name) for name in cause.controls}
@@ -54,8 +51,8 @@ class Enforcement:
 
     @property
     def earlier_runs(self) -> int:
-        """The number of runs from before `THRESHOLD_SINCE`."""
-        return sum(self._is_earlier)
+        """The number of runs without a threshold."""
+        return sum(self._lacks_threshold)
 
     def thresholds(self) -> Iterator[Threshold]:
         """Yield each value of `fail_on` with its first run."""
@@ -86,7 +83,8 @@ class Enforcement:
         is_severe = any(self._reaches_threshold(index, name) for index in (*around, *found)) or (
             is_before and (self._follows_pruned or not all(self._weakened_at_start))
         )
-        if is_enforced and (is_severe or matches_any(name, self._always) or any(self._is_earlier[at] for at in found)):
+        always_counts = matches_any(name, self._always) or any(self._lacks_threshold[index] for index in found)
+        if is_enforced and (is_severe or always_counts):
             return "deviation"
         if control.reads.get("population") == ["waiver"]:
             return "upkeep"

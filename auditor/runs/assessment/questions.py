@@ -4,7 +4,6 @@ from collections.abc import Iterator, Sequence
 
 from msgspec.structs import replace
 
-from auditor.analysis.questions import list_questions
 from auditor.model.assessment import Assessment, ConfirmedPeriod, Unsettled
 from auditor.model.question import Question
 from auditor.model.report import ConfirmationLine, Report
@@ -58,7 +57,7 @@ def list_unsettled(report: Report) -> list[Unsettled]:
             services=each.services,
             controls=sorted({report.results[index].control for index in each.results}),
         )
-        for each in list_questions(report)
+        for each in report.questions
         if each.state != "confirmed"
     ]
 

@@ -14,8 +14,7 @@ from auditor.reports.common.words import one_line
 
 
 def find_readiness(report: Report, run: Seen, names: Mapping[str, str]) -> RunReadiness | None:
-    """Return the table that a run recorded, with the current names. A run of an earlier release gives None, so that the
-    pages of its bundle can still be derived."""
+    """Return the table that a run recorded, with the current names. None if it recorded none."""
     if report.readiness is None or not report.readiness.rows:
         return None
     people = readiness_layout.count_people(services.rows(mark_existing(report)))

@@ -176,7 +176,7 @@ def lowest_states(states: Sequence[ServiceState]) -> list[ServiceState]:
 
 
 def describe_limits(states: Sequence[ServiceState]) -> str:
-    """Return what at least one of these states assumes, as sentences. Earlier releases recorded only `not_evaluated`."""
+    """Return what at least one of these states assumes, or else did not evaluate, as sentences."""
     assumed = dict.fromkeys(one_line(text).removesuffix(".") for state in states for text in state.assumptions)
     unread = dict.fromkeys(one_line(text) for state in states if not state.assumptions for text in state.not_evaluated)
     lists = {"Assumed": list(assumed), "Not evaluated": list(unread)}

@@ -10,14 +10,14 @@ from typing import Protocol
 
 import msgspec
 from msgspec import UNSET, Struct, UnsetType
-from msgspec.structs import replace
 
 from auditor.compare.facts import rename_id
 from auditor.errors import StoreError
 from auditor.evidence.chunks import hash_content, hash_gap
-from auditor.model.control import STATUSES, Aspect, Key, Severity, Status
+from auditor.evidence.upgrade.runs import combine_variants
+from auditor.model.control import Aspect, Key, Severity, Status
 from auditor.model.facts.services import AcceptedBypass
-from auditor.model.ids import resource_id
+from auditor.model.formats import FORMAT
 from auditor.model.run import Run
 from auditor.reports.common.words import CONFIRMED
 from auditor.runs.store import CONTENTS, Store
@@ -75,19 +75,6 @@ def show_status(result: _Outcome) -> Status:
 def record_state[T](state: T) -> T | Status:
     """Return a state as JSON has it. A confirmation is no evidence, so `confirmed` is `unknown` there."""
     return "unknown" if state == CONFIRMED else state
-
-
-def _combine_variants(results: list[StoredResult]) -> Iterable[StoredResult]:
-    """Return the most severe result of each resource. Runs of earlier releases have one for each of its variants."""
-    if all(resource_id(result.subject) == result.subject for result in results):
-        return results
-    combined: dict[Key, StoredResult] = {}
-    for result in sorted(results, key=lambda result: STATUSES.index(result.status)):
-        key = (result.control, result.aspect, resource_id(result.subject))
-        first = combined.setdefault(key, replace(result, subject=key[2], findings=[]))
-        if first.status == result.status:
-            combined[key] = replace(first, findings=[*first.findings, *result.findings])
-    return combined.values()
 
 
 class StoredControl(Struct, frozen=True):
@@ -210,21 +197,21 @@ class Reader:
     def load(self, entries: list[RunEntry]) -> None:
         """Read the contents of these runs, which must be of the same month, and remove the others from memory. Raises
         StoreError."""
-        pieces = {name: None for entry in entries if entry.pieces is not None for name in entry.pieces.values()}
+        formats = {name: entry.run.format for entry in entries for name in (entry.pieces or {}).values()}
         members = {entry.members[name]: None for entry in entries for name in ("", *MEMBERS) if name in entry.members}
-        self._pieces = {name: results for name, results in self._pieces.items() if name in pieces}
+        self._pieces = {name: results for name, results in self._pieces.items() if name in formats}
         needed = set(self._pieces.values())
         self._results = {name: data for name, data in self._results.items() if name in needed}
         self._by_key = {key: results for key, results in self._by_key.items() if key[0] in needed}
         self._members = {name: data for name, data in self._members.items() if name in members}
         self._small_members.clear()
-        missing = [name for name in pieces if name not in self._pieces]
+        missing = [name for name in formats if name not in self._pieces]
         others = [name for name in members if name not in self._members]
         contents = self.store.contents(entries[0].run.month, [*missing, *others])
         decoder = msgspec.json.Decoder(_Piece)
         for name in missing:
             piece = decoder.decode(next(contents))
-            results = bytes(piece.results)
+            results = bytes(piece.results) if formats[name] == FORMAT else combine_variants(bytes(piece.results))
             self._pieces[name] = hash_content(results)
             self._results[self._pieces[name]] = results
             self.gaps |= {hash_gap(gap): msgspec.json.decode(gap, type=_Gap).reason for gap in piece.gaps}
@@ -264,7 +251,7 @@ class Reader:
         if key not in self._by_key:
             by_key: dict[Key, StoredResult] = {}
             renamed: list[tuple[Key, StoredResult]] = []
-            for result in _combine_variants(_DECODER.decode(self._results[digest])):
+            for result in _DECODER.decode(self._results[digest]):
                 control = self.aliases.get(result.control, result.control)
                 if (subject := rename_id(result.subject, names)) == result.subject:
                     by_key[control, result.aspect, subject] = result

@@ -20,8 +20,8 @@ def with_runs(sides: Sides, store: Store, old: Run, new: Run) -> Sides:
 
 
 def load_causes(store: Store, previous: Run | None, run: Run) -> list[Cause]:
-    """Return why a run differs from the one before it. If an earlier release wrote the first run after an upgrade,
-    it did not record what the upgrade explains, and both runs are compared again. Raises StoreError."""
+    """Return why a run differs from the one before it. If the version changed, but no stored cause states what this
+    explains, both runs are compared again. Raises StoreError."""
     causes = store.causes(run)
     if previous is None or previous.number + 1 != run.number or any(cause.upgrade for cause in causes):
         return causes

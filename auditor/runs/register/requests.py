@@ -14,12 +14,6 @@ _NOT_CONFIGURED = TestResult(
     status="not_applicable",
     detail=r"No ticket pattern is configured. Add one to auditor.yaml, such as `changes: {ticket: 'PAY-\d+'}`.",
 )
-_STANDARD = "A standard change by"
-
-
-def is_exempt(result: TestResult) -> bool:
-    """Return whether a change passes the test for a ticket only because it is a standard change."""
-    return result.status == "pass" and result.detail.startswith(_STANDARD)
 
 
 class Tickets:
@@ -67,8 +61,8 @@ class Tickets:
                 detail = f"The {place} refers to {join_names(tickets)}."
                 return TestResult(status="pass", detail=detail, origin=change.origin("request"))
         if names := self._standard_authors(record):
-            detail = f"{_STANDARD} {join_names(names)} needs no ticket."
-            return TestResult(status="pass", detail=detail, origin=change.origin("approvals"))
+            detail = f"A standard change by {join_names(names)} needs no ticket."
+            return TestResult(status="pass", detail=detail, origin=change.origin("approvals"), cause="standard")
         if request is None:
             return unknown(explain(record.unread.get("request")))
         for place, tickets in found.items():

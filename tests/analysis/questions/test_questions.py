@@ -4,11 +4,10 @@ import functools
 import json
 
 import pytest
-from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor import api
-from auditor.analysis.questions import build_questions, list_questions, with_results
+from auditor.analysis.questions import build_questions, with_results
 from auditor.collectors.github.repository import build_gap
 from auditor.model.gap import Gap
 from auditor.model.question import Topic
@@ -123,17 +122,6 @@ def test_a_service_counts_only_the_assumptions_of_its_number():
     assert "organization#other-namespaces" in {each.id for each in demo().questions} - counted
 
 
-def test_a_report_of_an_earlier_version_has_questions():
-    service = replace(demo().services["my-org/pay"], assumptions=UNSET, not_evaluated=["cloud trust policies"])
-    gaps = [replace(each, topic=UNSET) for each in demo().gaps]
-    questions = list_questions(replace(demo(), questions=[], gaps=gaps, services={"my-org/pay": service}))
-    assert questions[0].state == "open"
-    assert [each.id for each in questions if each.state == "assumed" and "my-org/pay" in each.services] == [
-        "my-org/pay#not-evaluated/cloud-trust-policies"
-    ]
-
-
-@pytest.mark.parametrize("step", [1, 2])
 def test_questions_follow_their_results(step):
     report = demo()
     selected = with_results(report, report.results[::-step])

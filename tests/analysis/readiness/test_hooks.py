@@ -372,7 +372,7 @@ def test_deployment_repository_needs_the_migration_files_of_its_hook(tmp_path):
     assert list_marks(tmp_path, "gitops", "pay") == ["unknown", "pass"]
 
 
-def test_field_of_earlier_evidence_takes_away_the_mark(tmp_path):
+def test_an_unsafe_migration_in_a_container_takes_away_the_mark(tmp_path):
     Team(tmp_path)
     evidence = auditing.collect(tmp_path)
     workloads = {

@@ -9,6 +9,7 @@ from unittest import mock
 import msgspec
 import pytest
 
+from auditor.analysis.questions import build_questions
 from auditor.model.evidence import Unsupported
 from auditor.model.report import Finding, Reason
 from auditor.reports import html
@@ -175,7 +176,8 @@ def test_not_applicable_is_not_passed() -> None:
 def test_scope_at_the_top() -> None:
     """The page lists the production scope, other deployment targets, the configuration, and unsupported products."""
     unread = [Unsupported(product="GitHub Actions", files=[".github/workflows/ci.yml"])]
-    report = minimal.changed(sample.report(), other_namespaces=["shop-stage"], unsupported=unread, questions=[])
+    report = minimal.changed(sample.report(), other_namespaces=["shop-stage"], unsupported=unread)
+    report = minimal.changed(report, questions=build_questions(report))
     assert "receives deployments, but is not production" in html.render(report)
     head = html.render(report).partition('<section id="findings"')[0]
     for text in (

@@ -10,6 +10,7 @@ import pytest
 from rich.cells import cell_len
 from rich.console import Console
 
+from auditor.analysis.questions import build_questions
 from auditor.model.evidence import PRODUCTION_JOB, Assumed, Unsupported
 from auditor.model.gap import Gap
 from auditor.model.report import ImportedFinding, ImportedRun, KnownLine, MissingProduction, Reason, Report, Result
@@ -324,7 +325,8 @@ def test_a_report_without_deployments_states_this() -> None:
     limit = "who can change production, because no job was found that deploys there"
     report = people.report({"my-org/shop": people.service(1, 1)})
     assert limit not in flat(screen(report))
-    assert limit in flat(screen(minimal.changed(report, results=[], services={})))
+    report = minimal.changed(report, results=[], services={})
+    assert limit in flat(screen(minimal.changed(report, questions=build_questions(report))))
 
 
 def test_the_most_severe_problems_follow_the_plan() -> None:

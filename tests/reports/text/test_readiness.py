@@ -32,7 +32,7 @@ def row(name, kind="service", **cells):
 def report_of(*rows, base=None):
     base = base or people.report({each.name: people.service(2, 2) for each in rows if each.kind == "service"})
     overall = {family: worst_mark(each.prerequisites[family].mark for each in rows) for family in COLUMNS}
-    return changed(base, readiness=Readiness(rows=list(rows), overall=overall))
+    return changed(base, readiness=Readiness(rows=list(rows), services=list(rows), overall=overall))
 
 
 def two():

@@ -120,6 +120,17 @@ def test_a_later_run_can_undo_the_proof(tmp_path, state, expected):
         assert select(files, table, "Removal", "Proven on") == [expected]
 
 
+@pytest.mark.parametrize(
+    ("people", "expected"),
+    [("ada", "The known access was removed by 2026-11-06"), ("ada ben", "No run shows its removal")],
+)
+def test_the_cover_agrees_with_the_access_list_about_a_removal(tmp_path, people, expected):
+    state = reviewed(complete=None)
+    state["leavers"]["ben"] = replace(state["leavers"]["ben"], left_on="2026-11-01", last_seen=moment(5))
+    files = tell(tmp_path, {5: access("ada ben"), 6: access(people, **state)}).files()
+    assert expected in text_of(files["index.html"])
+
+
 def test_editing_a_review_does_not_hide_an_ordered_removal(tmp_path):
     edited = replace(REVIEW, decisions=[replace(REMOVE, decision="keep")])
     records = {4: access("ada ben", **reviewed(remaining=STILL)), 5: access("ada ben", reviews={"r": edited})}

@@ -7,13 +7,12 @@ import openpyxl
 import pytest
 from msgspec.structs import replace
 
-from auditor.model.assessment import Assessment
+from auditor.model.assessment import Assessment, LeaverState
 from auditor.model.configuration import WaiverSpec
 from auditor.model.register import TestResult as Result
 from auditor.model.report import WaiverLine
 from auditor.runs.assessment import cover
-from auditor.runs.assessment.access.columns import ACCESS, LEAVERS
-from auditor.runs.assessment.access.periods import create_row, to_day
+from auditor.runs.assessment.access.columns import LEAVERS
 from auditor.runs.assessment.assessing import Options, assess
 from auditor.runs.register.waivers import describe_waiver
 from tests.reports import minimal
@@ -121,45 +120,25 @@ def test_a_change_is_accepted_on_the_day_of_the_first_run_with_its_waiver(story,
 
 
 @pytest.mark.parametrize(
-    ("seen", "removal", "proven", "expected"),
+    ("days", "removal", "removed_by", "expected"),
     [
-        ("2026-11-30", "still has access", "", "leo left on 2026-11-20, and kept access for at least 10 days. No run"),
-        ("2026-11-30", "proven", "2026-12-01", "at least 10 days. It was removed by 2026-12-01."),
-        ("2026-11-30", "secrets not changed", "2026-12-01", "removed by 2026-12-01, but secrets that the person"),
-        ("2026-11-20", "secrets not changed", "2026-11-21", "1 leaver could read secrets that were not changed."),
-        ("2026-11-20", "proven", "2026-11-21", "The access of 1 leaver is removed."),
-        ("", "unknown", "", "For 1 leaver, no run shows that all access is removed."),
+        (10, "still has access", "", "leo left on 2026-11-20, and kept access for at least 10 days. No run"),
+        (10, "proven", "2026-12-01", "at least 10 days. It was removed by 2026-12-01."),
+        (10, "secrets not changed", "2026-12-01", "removed by 2026-12-01, but secrets that the person"),
+        (10, "unknown", "2026-12-01", "The known access was removed by 2026-12-01, but no run rules out other access."),
+        (0, "secrets not changed", "2026-11-21", "1 leaver could read secrets that were not changed."),
+        (0, "proven", "2026-11-21", "The access of 1 leaver is removed."),
+        (0, "unknown", "", "For 1 leaver, no run shows that all access is removed."),
     ],
 )
-def test_the_cover_names_a_leaver_who_kept_access(story, seen, removal, proven, expected):
+def test_the_cover_names_a_leaver_who_kept_access(story, days, removal, removed_by, expected):
     add_passed_run(story, 1)
-    days = {"Left on": to_day("2026-11-20"), "Last seen": to_day(seen), "Proven on": to_day(proven)}
-    tables = {LEAVERS: [create_row(LEAVERS, {"Name": "leo", "Removal": removal, **days})]}
+    leaver = LeaverState(name="leo", left_on="2026-11-20", days_kept=days, removal=removal, removed_by=removed_by)
     found: Assessment = assess(story.store, story.store.runs(), Options(framework=SOC2))
-    text = cover.list_rows(replace(found, access_count="3 people", access_tables=tables))[1].text
+    found = replace(found, access_count="3 people", leavers=[leaver], access_tables={LEAVERS: []})
+    text = cover.list_rows(found)[1].text
     assert text.startswith("3 people can take part in changing production. ")
     assert expected in text
-
-
-@pytest.mark.parametrize(
-    ("accounts", "expected"),
-    [
-        ("github:leo", "The known access was removed by 2026-12-01, but no run rules out other access."),
-        ("github:leo, key:deploy", "No run shows its removal."),
-    ],
-)
-def test_the_cover_agrees_with_the_access_list_about_a_removal(story, accounts, expected):
-    add_passed_run(story, 1)
-    seen = {"Last seen": to_day("2026-11-30")}
-    leaver = {"Name": "leo", "Left on": to_day("2026-11-20"), "Removal": "unknown", "Accounts": accounts, **seen}
-    access = [
-        {"Accounts": "github:leo", "Afterwards": "changed", "Last seen": to_day("2026-11-10")},
-        {"Accounts": "github:leo", "Afterwards": "removed", "Possibly until": to_day("2026-12-01"), **seen},
-        {"Accounts": "key:deploy", "Afterwards": "unknown", "Possibly until": to_day("2026-12-01"), **seen},
-    ]
-    tables = {LEAVERS: [create_row(LEAVERS, leaver)], ACCESS: [create_row(ACCESS, row) for row in access]}
-    found = assess(story.store, story.store.runs(), Options(framework=SOC2))
-    assert cover.list_rows(replace(found, access_tables=tables))[1].text.endswith(expected)
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,6 @@ from typing import Any
 
 import sarif_om
 
-from auditor.analysis.questions import list_questions
 from auditor.model.place import At
 from auditor.model.question import Question
 from auditor.model.report import Report, Result
@@ -60,7 +59,7 @@ def run(report: Report, results: list[sarif_om.Result], *, complete: bool, left_
         properties=_properties(report),
     )
     if complete:
-        sarif_run.properties["questions"] = [_describe_question(report, each) for each in list_questions(report)]
+        sarif_run.properties["questions"] = [_describe_question(report, each) for each in report.questions]
         taxonomies.relate(report, described)
         driver.supported_taxonomies = taxonomies.taxonomy_references(report) or None
         sarif_run.taxonomies = taxonomies.taxonomies(report) or None

@@ -66,7 +66,8 @@ def add_access(
         **log.tables(),
     }
     statements = _summarize(latest, tables, recorded, timeline.limits())
-    return replace(assessment, access=[*statements], access_count=wording.count_active(latest), access_tables=tables)
+    leavers, count = list(log.list_leavers(periods.find_removals(changes))), wording.count_active(latest)
+    return replace(assessment, access=[*statements], access_count=count, leavers=leavers, access_tables=tables)
 
 
 def _list_stated(report: Report) -> object:

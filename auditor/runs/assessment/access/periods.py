@@ -103,6 +103,15 @@ class AccessPeriods:
                 rows.append(create_row(ACCESS, {**further, **span.cells}))
         return rows
 
+    def find_removals(self, changes: Sequence[AccessChange]) -> dict[str, str]:
+        """Return each account -> the day by which its last row shows it as removed, "" if it does not."""
+        by_account, days = group_by(changes, lambda change: change.account), dict[str, str]()
+        for span in sorted((spans[-1] for spans in self._spans.values()), key=lambda span: span.last.as_of):
+            afterwards, end = self._find_end(span, None, by_account)
+            for account in span.entry.accounts if span.entry else ():
+                days[account] = end.as_of[:10] if end and afterwards == "removed" else ""
+        return days
+
     def _find_end(
         self, span: _Span, following: _Span | None, changes: Mapping[str, Sequence[AccessChange]]
     ) -> tuple[str, Run | None]:

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from datetime import date
 
 from auditor.model.access import AccessRecord
-from auditor.model.assessment import AccessRow
+from auditor.model.assessment import AccessRow, LeaverState, Removal
 from auditor.model.facts.reviews import AccessRemoval, AccessReview, Decision, Leaver
 from auditor.model.record import Remark
 from auditor.model.run import Run
@@ -45,6 +45,20 @@ class ReviewLog:
     def tables(self) -> dict[str, list[AccessRow]]:
         """Return the rows of the reviews, the decisions and the leavers."""
         return {REVIEWS: [*self._review_rows()], DECISIONS: [*self._decision_rows()], LEAVERS: [*self._leaver_rows()]}
+
+    def list_leavers(self, removed_on: Mapping[str, str]) -> Iterator[LeaverState]:
+        """Yield the state of each leaver. `removed_on`: the result of `AccessPeriods.find_removals`."""
+        for _, (_, leaver) in sorted(self._leavers.items()):
+            removal, gone_at = _find_removal(leaver)
+            days = [removed_on.get(held.account, "") for held in leaver.accounts]
+            left, seen = to_day(leaver.left_on), to_day(leaver.last_seen)
+            yield LeaverState(
+                name=leaver.name,
+                left_on=str(left),
+                days_kept=max((seen - left).days, 0) if isinstance(left, date) and isinstance(seen, date) else 0,
+                removal=removal,
+                removed_by=gone_at[:10] or (max(days, default="") if all(days) else ""),
+            )
 
     def _review_rows(self) -> Iterator[AccessRow]:
         for name, (run, review) in sorted(self._reviews.items()):
@@ -98,10 +112,7 @@ class ReviewLog:
             yield create_row(LEAVERS, {**cells, **self._describe_removal(run, leaver)})
 
     def _describe_removal(self, run: Run, fact: AccessRemoval | Leaver) -> dict[str, str | int | date]:
-        gone_at = fact.gone_at if fact.complete and not fact.remaining else ""
-        state = "still has access" if fact.remaining else "proven" if gone_at else "unknown"
-        if isinstance(fact, Leaver) and fact.secrets and not fact.remaining:
-            state = "secrets not changed"
+        state, gone_at = _find_removal(fact)
         return {
             "Removal": state,
             "Proven on": to_day(gone_at),
@@ -109,6 +120,16 @@ class ReviewLog:
             "Details": "\n".join(_explain(fact)),
             "Last run": run.number,
         }
+
+
+def _find_removal(fact: AccessRemoval | Leaver) -> tuple[Removal, str]:
+    """Return the state of a removal, and the time of the run that proves it, if any."""
+    if fact.remaining:
+        return "still has access", ""
+    gone_at = fact.gone_at if fact.complete else ""
+    if isinstance(fact, Leaver) and fact.secrets:
+        return "secrets not changed", gone_at
+    return "proven" if gone_at else "unknown", gone_at
 
 
 def _explain(fact: AccessRemoval | Leaver) -> Iterator[str]:
