@@ -20,6 +20,7 @@ MODULES = (
     "auditor.evidence.upgrade.policies",
     "auditor.evidence.upgrade.questions",
     "auditor.evidence.upgrade.reports",
+    "auditor.evidence.upgrade.runs",
     "auditor.policy.assemble",
     "auditor.policy.baseline",
     "auditor.policy.texts.change_text",

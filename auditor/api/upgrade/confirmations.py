@@ -8,7 +8,8 @@ A confirmation is converted only if exactly one current question is proven to be
 A question that only the token of the scheduled job has comes from the job's last run in the current format.
 """
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Container, Iterator, Sequence
+from functools import cached_property
 
 import msgspec
 
@@ -59,21 +60,26 @@ class _Audit(_Questions):
 
     def __init__(self, report: Report) -> None:
         super().__init__(report)
-        self._as_earlier = _Questions(msgspec.convert(restore_sentences(msgspec.to_builtins(report)), Report))
         pairs = zip(report.gaps, find_topics(report), strict=True)
         self._with_topic = {topic.id for gap, topic in pairs if gap.topic and gap.topic.id}
 
-    def list_earlier_ids(self) -> set[str]:
+    @cached_property
+    def _as_earlier(self) -> list[_Questions]:
+        """The questions of the same audit in the two forms that format 1 can have given them."""
+        forms = (restore_sentences(msgspec.to_builtins(self.report), with_values=each) for each in (True, False))
+        return [_Questions(msgspec.convert(form, Report)) for form in forms]
+
+    def list_earlier_ids(self) -> Container[str]:
         """Return the IDs that the questions would have had in format 1."""
-        return set(self._as_earlier.by_id)
+        return self._as_earlier[0].by_id
 
     def reproduce(self, identity: str, fingerprint: str) -> list[Question]:
         """Return the questions to which the rules of format 1 give this ID and fingerprint."""
-        earlier = self._as_earlier.by_id.get(identity)
-        if earlier is None or earlier.fingerprint != fingerprint:
-            return []
-        confirmed = set(map(_locate, self._as_earlier.doubts[identity]))
-        return [self.by_id[name] for name, own in self.doubts.items() if confirmed.issuperset(map(_locate, own))]
+        for earlier in self._as_earlier:
+            if identity in earlier.by_id and earlier.by_id[identity].fingerprint == fingerprint:
+                checked = set(map(_locate, earlier.doubts[identity]))
+                return [self.by_id[name] for name, own in self.doubts.items() if checked.issuperset(map(_locate, own))]
+        return []
 
     def find_unchanged(self, identity: str, earlier: _Questions) -> Iterator[Question]:
         """Yield the questions with the resource, the kind and the sources of a question in an earlier report."""

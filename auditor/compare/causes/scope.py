@@ -95,6 +95,8 @@ def scope_changes(audits: Audits) -> Iterator[RuleChange]:
         renamed = [rename_id(entry, audits.renamed) if isinstance(entry, str) else entry for entry in before[name]]
         weakens = _weakens(name, before[name], new) and _weakens(name, renamed, new)
         cause = audits.setting_cause("scope", text, setting, weakens=weakens)
+        if not removed:
+            cause = msgspec.structs.replace(cause, edit="addition")
         if name == "tools":
             cause = msgspec.structs.replace(cause, weakens=_loses_results(audits), declaration=name)
         readers = _readers(audits.new, ".".join(setting))

@@ -8,6 +8,7 @@ Format 1 is that of all releases up to 1.3.0. If you change a stored record, add
 - `facts`: the facts in the evidence
 - `questions`: gaps, assumptions and uncertain findings, in both the evidence and the report
 - `reports`: the rest of the report
+- `runs`: the causes and the register, which are read without the report
 - `policies`: the METADATA of the policies that a run contains
 
 The records of runs, stores and bundles need no step. They keep their `format`, which shows how to verify a run.
@@ -20,6 +21,7 @@ import msgspec
 
 from auditor import __version__
 from auditor.errors import EvidenceError
+from auditor.model.evidence import KINDS
 from auditor.model.formats import FORMAT
 from auditor.version import parse_version
 
@@ -81,7 +83,8 @@ def upgrade(document: dict[str, Any]) -> dict[str, Any]:
 
 def has_earlier_form(question: str) -> bool:
     """Return whether only format 1 had a question with this ID."""
-    return re.search(r"#assumed/|\.[\w.]+/[0-9a-f]{8}$", question) is not None
+    ambiguous = re.search(r"[#/](\w+)[\w.]*/[0-9a-f]{8}$", question)
+    return "#assumed/" in question or (ambiguous is not None and ambiguous[1] in KINDS)
 
 
 def upgrade_json(data: bytes) -> bytes:

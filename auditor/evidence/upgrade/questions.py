@@ -180,9 +180,12 @@ def remove_hash(question: str) -> str:
     return re.sub(r"/[0-9a-f]{8}$", "", question)
 
 
-def restore_sentences(report: Json) -> Json:
+def restore_sentences(report: Json, *, with_values: bool) -> Json:
     """Give a report of the current format the IDs and fingerprints of format 1, and return it. These match the stored
-    ones as long as the words of a message are the same."""
+    ones as long as the words of a message are the same. `with_values`: whether assumptions keep their values. Format 1
+    had these for only some of them."""
+    for assumed in () if with_values else report["assumed"]:
+        del assumed["values"]
     for gap in (each for each in report["gaps"] if each.get("topic", {}).get("id")):
         named = "\n".join([gap["code"], *gap["values"]])
         if gap["topic"]["known"].startswith(named):

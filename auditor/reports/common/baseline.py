@@ -8,7 +8,6 @@ from msgspec.structs import replace
 
 from auditor.analysis.counted_findings import can_be_bounded, can_be_narrowed
 from auditor.analysis.extents import accepted_by
-from auditor.analysis.questions import list_questions
 from auditor.analysis.questions.accepted_bypasses import describe_number
 from auditor.model.comparison import Difference
 from auditor.model.control import Key, Status
@@ -24,8 +23,6 @@ from auditor.words import inflect, join_quoted, join_words, plural, shorten_line
 def mark_existing(report: Report) -> Report:
     """Return the report with the status `known` for existing findings, the status `confirmed`, and adjusted counts. The
     reason of an existing finding is its date in the baseline. Findings that a comparison lists as different stay failed."""
-    if not report.questions and (questions := list_questions(report)):  # a report of an earlier version
-        report = replace(report, questions=questions)
     report = _with_excess_in_messages(report)
     deciding = without_previous_run(report).comparison
     differences = deciding.differences if deciding is not None else []
@@ -84,16 +81,15 @@ def _advise_upgrade(report: Report) -> list[str]:
     another version."""
     written = report.baseline_version
     is_old = written and report.exit_code == 1 and not is_same_version(written, report.tool.get("version", ""))
-    advice = ["The baseline is from another version. Run `auditor baseline --upgrade`."] if is_old else []
+    reasons = ["The baseline is from another version."] if is_old else []
     waivers, entries = _count_unbounded(report)
-    counts = {"`auditor waive --narrow`": (waivers, "waiver", "waivers")} if waivers else {}
-    if entries and not is_old:
-        counts["`auditor baseline --upgrade`"] = entries, "baseline entry", "baseline entries"
-    if counts:
-        names = join_words([plural(*each) for each in counts.values()])
-        verb = inflect(sum(each[0] for each in counts.values()), "is", "are")
-        advice.append(f"{names} {verb} unbounded, so worse findings can go unnoticed. Run {join_words(list(counts))}.")
-    return advice
+    if waivers or entries:
+        counts = [(waivers, "waiver", "waivers"), (entries, "baseline entry", "baseline entries")]
+        names = join_words([plural(*each) for each in counts if each[0]])
+        reasons.append(
+            f"{names} {inflect(waivers + entries, 'is', 'are')} unbounded, so worse findings can go unnoticed."
+        )
+    return [" ".join([*reasons, "Run `auditor upgrade`."])] if reasons else []
 
 
 def _count_unbounded(report: Report) -> tuple[int, int]:

@@ -22,7 +22,7 @@ _REASONS = {
     "duplicate": "is replaced by a later entry for the same question",
     "expired": "has expired",
     "incomplete": "is incomplete, or has a placeholder",
-    "lapsed": "has lapsed, because its subject has changed",
+    "lapsed": "has lapsed. If you have upgraded `auditor`, run `auditor upgrade`. Otherwise, its subject has changed",
     "matches nothing": "matches no question",
     "not confirmable": "names a question that cannot be confirmed",
     "too long": "expires too late",

@@ -32,7 +32,10 @@ def parts(report: Report) -> Iterator[Part]:
         )
         yield [(Need.ALWAYS, [counted]), (Need.LIMITS if report.unsupported else Need.DETAIL, [named])]
     if summary := unapplied.summarize(report):
-        line = Line(Text.assemble((f"{unapplied.TITLE}: ", "yellow"), f"{summary}. For details, add -v."), 0, 2)
+        has_lapsed = any(each.state == "lapsed" for each in report.confirmations)
+        step = "After an upgrade, run `auditor upgrade`. " if has_lapsed else ""
+        step += "For details, add -v."
+        line = Line(Text.assemble((f"{unapplied.TITLE}: ", "yellow"), f"{summary}. {step}"), 0, 2)
         yield [(Need.ALWAYS if unapplied.list_unreported(report) else Need.LIMITS, [line])]
 
 

@@ -8,8 +8,10 @@ from msgspec.structs import replace
 
 from auditor import __version__, package_data
 from auditor.errors import StoreError
+from auditor.evidence.upgrade.runs import mark_standard_changes
 from auditor.model.assessment import Sample
 from auditor.model.bundle import Check, ExportInputs, Manifest, RegisterInputs
+from auditor.model.formats import FORMAT
 from auditor.model.readings import Reading, StoredReading
 from auditor.model.register import Register, RegisterSettings, Row
 from auditor.model.run import Run
@@ -133,7 +135,10 @@ def check(
     try:
         readings = _load_readings(archive, manifest, sizes)
         inputs = msgspec.json.decode(archive.content(INPUTS), type=RegisterInputs)
-        packed = msgspec.json.decode(archive.content(PATHS["json"]), type=Register)
+        stored = msgspec.json.decode(archive.content(PATHS["json"]))
+        if manifest.format != FORMAT:
+            mark_standard_changes(stored)
+        packed = msgspec.convert(stored, Register)
         is_earlier = has_earlier_rules(manifest.tool, inputs.build)
         requested = Period.parse(export.period)
         period = _complete_period(requested, Store(archive).runs(), readings)
@@ -143,7 +148,7 @@ def check(
             derived = _derive(readings, inputs, manifest.organization, lacks, with_agents=False)
     except StoreError as error:
         raise InvalidBundle(str(error)) from None
-    except (*MALFORMED, re.error, OverflowError) as error:
+    except (*MALFORMED, AttributeError, re.error, OverflowError) as error:
         raise InvalidBundle(f"The register of changes cannot be derived from its readings: {error}") from None
     # earlier builds leave a date empty that was not requested
     has_period = Period(inputs.start, inputs.end) in {period, requested}

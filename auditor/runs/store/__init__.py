@@ -32,6 +32,7 @@ from auditor.evidence import decode_records
 from auditor.evidence.chunks import Read, divide, hash_content, join_evidence, join_json, join_report
 from auditor.evidence.compressed import encode
 from auditor.evidence.upgrade import read_format, upgrade
+from auditor.evidence.upgrade.runs import upgrade_causes
 from auditor.model.cause import Cause
 from auditor.model.evidence import Evidence
 from auditor.model.formats import FORMAT
@@ -350,8 +351,9 @@ class Store:
     def causes(self, run: Run) -> list[Cause]:
         """Return why a run differs from the previous one. Empty if nothing was recorded. Raises StoreError."""
         try:
-            return msgspec.json.decode(self.content(run.month, run.causes), type=list[Cause]) if run.causes else []
-        except msgspec.MsgspecError as error:
+            causes = msgspec.json.decode(self.content(run.month, run.causes)) if run.causes else []
+            return msgspec.convert(causes if run.format == FORMAT else upgrade_causes(causes), list[Cause])
+        except (msgspec.MsgspecError, AttributeError, LookupError, TypeError) as error:
             raise self._unreadable(run, error) from None
 
     def answers(self, run: Run) -> Iterator[StoredResponse]:

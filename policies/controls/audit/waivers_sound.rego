@@ -88,7 +88,7 @@ _confirmation_fault(entry) := sprintf("expires in more than %v", [_days(entry)])
 	_contradicted_by_merge(entry)
 } else := object.union(_faults, {
 	"matches nothing": "matches no question",
-	"lapsed": "has lapsed, because the subject of the question has changed",
+	"lapsed": "has lapsed, because its question has changed",
 	"contradicted": "has no effect: the question no longer exists, and the evidence shows a path to production",
 	"duplicate": "has no effect, because a later entry names the same question",
 	"not confirmable": "has no effect, because this question cannot be confirmed",
