@@ -165,14 +165,8 @@ def _remove_earlier_sentences(value: object) -> None:
             _remove_earlier_sentences(each)
 
 
-STEPS = (
-    _remove_earlier_sentences,
-    _upgrade_gaps,
-    _give_gaps_topics,
-    _upgrade_assumed,
-    _upgrade_services,
-    _upgrade_reasons,
-)
+SERVICE_STEPS = (_remove_earlier_sentences, _upgrade_services)
+STEPS = (*SERVICE_STEPS, _upgrade_gaps, _give_gaps_topics, _upgrade_assumed, _upgrade_reasons)
 
 
 def remove_hash(question: str) -> str:

@@ -5,6 +5,7 @@ import re
 import msgspec
 
 from auditor.evidence.upgrade.facts import Json
+from auditor.evidence.upgrade.questions import SERVICE_STEPS
 from auditor.model.control import STATUSES
 from auditor.model.fact_names import KIND_NAMES, name_field, name_kind
 from auditor.model.ids import resource_id
@@ -41,6 +42,16 @@ def _name_fact(cause: Json) -> str:
     kind, field = (name.lower().replace(" ", "_") for name in (match[1], match[3] or ""))
     named = capitalize(name_kind(kind)) if kind in KIND_NAMES else match[1]
     return f"{named}{match[2]}{name_field(field)}{text[match.end() :]}"
+
+
+def upgrade_member(name: str, data: bytes) -> bytes:
+    """Return one member of a report, such as `services`, as JSON."""
+    if name != "services":
+        return data
+    report = {name: msgspec.json.decode(data)}
+    for step in SERVICE_STEPS:
+        step(report)
+    return msgspec.json.encode(report[name])
 
 
 def combine_variants(data: bytes) -> bytes:

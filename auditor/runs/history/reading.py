@@ -14,7 +14,7 @@ from msgspec import UNSET, Struct, UnsetType
 from auditor.compare.facts import rename_id
 from auditor.errors import StoreError
 from auditor.evidence.chunks import hash_content, hash_gap
-from auditor.evidence.upgrade.runs import combine_variants
+from auditor.evidence.upgrade.runs import combine_variants, upgrade_member
 from auditor.model.control import Aspect, Key, Severity, Status
 from auditor.model.facts.services import AcceptedBypass
 from auditor.model.formats import FORMAT
@@ -174,6 +174,8 @@ def load_member[T](
         if content != loaded:
             loaded, data = content, store.content(entry.run.month, content)
             raw = data if name in entry.members else msgspec.json.decode(data, type=dict[str, msgspec.Raw]).get(name)
+            if raw is not None and entry.run.format != FORMAT:
+                raw = upgrade_member(name, bytes(raw))
             found = None if raw is None else msgspec.json.decode(raw, type=kind)
         yield entry, found
 

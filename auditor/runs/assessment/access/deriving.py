@@ -9,7 +9,6 @@ from msgspec.structs import replace
 from auditor.model.access import AccessChange, AccessList
 from auditor.model.assessment import AccessRow, Assessment
 from auditor.model.control import PEOPLE_CONTROL
-from auditor.model.gap import Gap
 from auditor.model.report import Report
 from auditor.model.run import Run
 from auditor.reports.access import wording
@@ -79,8 +78,12 @@ def _list_stated(report: Report) -> object:
     return questions, waivers, [each.bypass_actors for each in report.confirmations]
 
 
+type _Gap = dict[str, object]
+"""A gap as it is stored, in any format. It is only compared with others."""
+
+
 class _Piece(Struct):
-    gaps: list[Gap] = []
+    gaps: list[_Gap] = []
 
 
 class _ServiceGaps:
@@ -88,14 +91,14 @@ class _ServiceGaps:
 
     def __init__(self, store: Store) -> None:
         self._store = store
-        self._gaps: dict[str, list[Gap]] = {}
+        self._gaps: dict[str, list[_Gap]] = {}
 
-    def read(self, entry: RunEntry) -> list[Gap]:
+    def read(self, entry: RunEntry) -> list[_Gap]:
         """Return the gaps of a run. Raises StoreError."""
         names = list((entry.pieces or {}).values())
         new = [name for name in names if name not in self._gaps]
         for name, data in zip(new, self._store.contents(entry.run.month, new), strict=True):
-            self._gaps[name] = [gap for gap in json.decode(data, type=_Piece).gaps if gap.kind == "service"]
+            self._gaps[name] = [gap for gap in json.decode(data, type=_Piece).gaps if gap["kind"] == "service"]
         return [gap for name in names for gap in self._gaps[name]]
 
 
