@@ -122,26 +122,16 @@ def read(context: CollectContext, gathered: EvidenceBuilder, tasks: list[Task], 
                 what, folder = f"files of {archive.name}", context.uri(checkout.root)
                 line = "to read them from GitHub, remove this folder from the sources"
                 value = f"the checkout in {folder}"
-                gathered.assumed.append(
-                    Assumed(
-                        what=what,
-                        value=value,
-                        line=line,
-                        code="archive.replaced-by-checkout",
-                        subject=archive.name,
-                        values=(folder,),
-                        line_type="edit",
-                    )
-                )
+                code = "archive.replaced-by-checkout"
+                assumed = Assumed(code=code, subject=archive.name, values=(folder,), what=what, value=value, line=line)
+                gathered.assumed.append(msgspec.structs.replace(assumed, line_type="edit"))
                 continue
             try:
                 done |= trees.read_repository(archive) if output is None else trees.add(archive, output)
             except Exception as error:  # an internal error does not prevent reading the other repositories
                 log.debug("files of %s", archive.name, exc_info=True)
-                failure = Unreadable(
-                    f"internal error while reading its files ({type(error).__name__})",
-                    "Run the command again with `-vv` and report the output.",
-                )
+                reason = f"internal error while reading its files ({type(error).__name__})"
+                failure = Unreadable(reason, "Run the command again with `-vv` and report the output.")
                 done |= trees.add_gaps(archive, failure)
         done |= trees.read_joint_sources()
     return list(done.values())
@@ -361,16 +351,10 @@ class UnpackedRepositories:
             for name, collector in file_collectors().items()
             if name not in self.declared and (not archive.empty or "repository" in collector.KINDS)
         ]
+        values = list_quoted(error.reason)
+        add_gaps = partial(self.gathered.add_gaps, code="archive.unreadable", values=values, hint_type=error.hint_type)
         for task in tasks:
-            self.gathered.add_gaps(
-                task,
-                archive.name,
-                error.reason,
-                error.hint,
-                code="archive.unreadable",
-                values=list_quoted(error.reason),
-                hint_type=error.hint_type,
-            )
+            add_gaps(task, archive.name, error.reason, error.hint)
         return {task.name: task for task in tasks}
 
 

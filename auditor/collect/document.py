@@ -155,31 +155,12 @@ def _scope_gaps(configuration: Configuration, assumed: Sequence[Assumed]) -> lis
     gaps = []
     for name in ("signers", "builders"):
         if not getattr(configuration.scope, name):
-            gaps.append(
-                Gap(
-                    f"scope.{name}",
-                    ORGANIZATION,
-                    f"No trusted {name} are declared.",
-                    f"scope.no-{name}",
-                    hint=f"List them in `scope.{name}` in auditor.yaml.",
-                    origin="any",
-                    hint_type="declaration",
-                )
-            )
+            hint = f"List them in `scope.{name}` in auditor.yaml."
+            gaps.append(_undeclared_gap(name, f"No trusted {name} are declared.", hint))
     if not configuration.scope.production.images and "scope.production.images" not in list_assumed_keys(assumed):
         hint = "List the production images in `scope.production.images` in auditor.yaml."
         reason = "No production images are declared, and no pipeline publishes one."
-        gaps.append(
-            Gap(
-                "scope.images",
-                ORGANIZATION,
-                reason,
-                "scope.no-images",
-                hint=hint,
-                origin="any",
-                hint_type="declaration",
-            )
-        )
+        gaps.append(_undeclared_gap("images", reason, hint))
     return gaps
 
 
@@ -220,3 +201,8 @@ def repository_folders(context: CollectContext) -> dict[Path, str]:
         return (root.name in {top.name, "", ".."} or root.is_symlink()) and root.resolve() == top
 
     return {root: "" if is_top(root) else f"{context.uri(root)}/" for root in sorted(roots)}
+
+
+def _undeclared_gap(key: str, reason: str, hint: str) -> Gap:
+    code = f"scope.no-{key}"
+    return Gap(f"scope.{key}", ORGANIZATION, reason, code, hint=hint, hint_type="declaration", origin="any")

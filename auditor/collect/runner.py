@@ -276,14 +276,10 @@ class EvidenceBuilder(Struct):
         except Exception as error:  # an internal error of one collector does not stop the audit
             log.debug("collector %s", task.name, exc_info=True)
             self.stopped = True
+            reason = f"Internal error in the collector {task.name} ({type(error).__name__})."
+            hint = "Run the command again with `-vv` and report the output."
             self.add_gaps(
-                task,
-                where,
-                f"Internal error in the collector {task.name} ({type(error).__name__}).",
-                "Run the command again with `-vv` and report the output.",
-                cause="internal_error",
-                code="collector.internal-error",
-                values=(task.name,),
+                task, where, reason, hint, cause="internal_error", code="collector.internal-error", values=(task.name,)
             )
 
     def _prepare(self, task: Task, context: CollectContext, where: str) -> CollectContext:

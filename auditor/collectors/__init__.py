@@ -281,3 +281,11 @@ def object_patcher() -> ObjectPatcher:
 def pipeline_folders() -> list[str]:
     """Return the folders in a repository that contain pipelines of a supported source."""
     return [source.pipelines for source in describe().values() if source.pipelines]
+
+
+def list_missing_path_gaps(
+    kinds: Iterable[str], repository: str, reason: str, path: str, hint: str, source: str = ""
+) -> Iterator[Gap]:
+    """Yield the gaps for a path in `sources` that does not exist."""
+    for kind in kinds:
+        yield Gap(kind, repository, reason, "file.missing", (path,), source=source, hint=hint, hint_type="source")

@@ -108,7 +108,7 @@ class Object(Struct, frozen=True):
         """Return the location of a node of the object, or of the object itself."""
         return self.document.at(node if node is not None else self.node)
 
-    def gap(self, kind: str, path: str, reason: str, *, code: str, **fields: Any) -> Gap:
+    def gap(self, kind: str, path: str, reason: str, code: str, **fields: Any) -> Gap:
         """Return a gap at the first line of the object."""
         return gap_at(At(source=self.document.source, line=self.node.line), kind, path, reason, code, **fields)
 

@@ -5,6 +5,7 @@ import posixpath
 import re
 from collections.abc import Collection, Iterable, Iterator
 from datetime import UTC, datetime
+from functools import partial
 from itertools import groupby
 from typing import TYPE_CHECKING
 
@@ -75,26 +76,13 @@ def assume_tag_running(place: RepositoryRoot, tag: Release) -> Assumed:
 def assume_merges_released(place: RepositoryRoot, branch: str, entry: ServiceEntry) -> Assumed:
     """Return the assumption that each merge is a release, because a pipeline or another system deploys it."""
     what = f"what counts as a release of {place.name}"
+    assume = partial(Assumed, code="migration.released-merges", subject=place.name, what=what)
     if entry.deployed_by and (entry.branch == branch or not (entry.branch or entry.tags)):
         value = f"each commit on {branch}, because {entry.deployed_by} deploys this branch"
         line = "if it deploys only tags, set `tags` in the entry of `services`"
-        return Assumed(
-            code="migration.released-merges",
-            subject=place.name,
-            values=(branch, entry.deployed_by),
-            what=what,
-            value=value,
-            line=line,
-            line_type="edit",
-        )
-    return Assumed(
-        code="migration.released-merges",
-        subject=place.name,
-        values=(branch,),
-        what=what,
-        value=f"each commit on {branch}, because a pipeline deploys each merge to production",
-        line='scope: {production: {excluded_jobs: ["PIPELINE/JOB"]}}',
-    )
+        return assume(values=(branch, entry.deployed_by), value=value, line=line, line_type="edit")
+    value = f"each commit on {branch}, because a pipeline deploys each merge to production"
+    return assume(values=(branch,), value=value, line='scope: {production: {excluded_jobs: ["PIPELINE/JOB"]}}')
 
 
 def assume_objects_unused(

@@ -69,14 +69,8 @@ def _collect_repository(
         source = context.mention(place.root / path, status=reason).source
         for kind in MADE:
             identity = reader.identify(path)
-            yield Gap(
-                kind,
-                identity,
-                describe_read_error(identity, reason),
-                "file.unreadable",
-                source=source,
-                hint=HINT_READABLE,
-            )
+            message = describe_read_error(identity, reason)
+            yield Gap(kind, identity, message, "file.unreadable", source=source, hint=HINT_READABLE)
     schema_dumps: set[str] = set()
     if locations.folders or locations.changelogs or locations.code:
         from auditor.analysis.migrations.folder_facts import folder_facts  # with the parsers, which are slow to import

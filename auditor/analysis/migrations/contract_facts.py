@@ -109,15 +109,8 @@ class Contracts:
         apart: int | None = 0
         if removal.loss.unsure:
             released = None
-            yield Gap(
-                "schema_change.released",
-                identity,
-                removal.loss.unsure,
-                "migration.uncertain-loss",
-                values=list_quoted(removal.loss.unsure),
-                source=source,
-                line=line,
-            )
+            reason, code = removal.loss.unsure, "migration.uncertain-loss"
+            yield Gap("schema_change.released", identity, reason, code, list_quoted(reason), source=source, line=line)
         doubts: list[Remark] | None = []
         expand = ""
         if claim is not None:
@@ -125,14 +118,9 @@ class Contracts:
             doubts = [Remark(message=text, at=claim.at) for text in claim.doubts]
             if claim.unsure and not doubts:
                 doubts = None
-                at = claim.at
+                at, reason, values = claim.at, claim.unsure, list_quoted(claim.unsure)
                 yield gap_at(
-                    at,
-                    "schema_change.doubts",
-                    identity,
-                    claim.unsure,
-                    "migration.unchecked-contract",
-                    values=list_quoted(claim.unsure),
+                    at, "schema_change.doubts", identity, reason, "migration.unchecked-contract", values=values
                 )
             if claim.target is not None and not claim.doubts:
                 apart = self._count_releases_between(removal, adds(claim.target, removal.loss))

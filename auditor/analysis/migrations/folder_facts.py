@@ -3,6 +3,7 @@
 import os
 from collections import Counter
 from collections.abc import Callable, Collection, Generator, Iterator
+from functools import partial
 from pathlib import Path
 
 from auditor.analysis.migrations import assumptions, scripts
@@ -293,31 +294,17 @@ def _migration(folder: str, order: int, step: Step, *, known: bool) -> Iterator[
     that could not be read are not reported as missing schema changes."""
     at = step.document.at(line=step.line, column=1)
     if step.key is None:
-        yield Gap(
-            "migration.order",
-            step.identity,
-            "The migration has no number, or the same number as another one.",
-            "migration.unknown-order",
-            source=at.source,
-            hint="Give each migration its own number.",
-        )
+        reason = "The migration has no number, or the same number as another one."
+        hint = "Give each migration its own number."
+        yield Gap("migration.order", step.identity, reason, "migration.unknown-order", source=at.source, hint=hint)
+    explain = partial(Gap, code="migration.unread-statement", source=at.source)
     if step.errors and not known:
         reason, line = step.errors[0]
         others = f" ({and_more(len(step.errors) - 1, '', commas=False)})" if len(step.errors) > 1 else ""
-        yield Gap(
-            "schema_change",
-            step.identity,
-            sentence(reason + others),
-            "migration.unread-statement",
-            values=list_quoted(reason),
-            source=at.source,
-            line=line,
-            hint=(
-                "Add `-- +goose Up` before the first statement."
-                if reason == scripts.NO_GOOSE_UP
-                else "Write the statements explicitly."
-            ),
-        )
+        is_goose = reason == scripts.NO_GOOSE_UP
+        hint = "Add `-- +goose Up` before the first statement." if is_goose else "Write the statements explicitly."
+        message = sentence(reason + others)
+        yield explain("schema_change", step.identity, message, values=list_quoted(reason), line=line, hint=hint)
     disabled = [
         Remark(message=f"`{name}` is disabled.", at=step.document.at(line=line, column=1))
         for name, line in step.timeouts[:50]
@@ -325,15 +312,7 @@ def _migration(folder: str, order: int, step: Step, *, known: bool) -> Iterator[
     if unread := None if disabled else find_unread_part(step):
         reason, line = unread
         kind = "migration.disabled_timeouts"
-        yield Gap(
-            kind,
-            step.identity,
-            sentence(reason),
-            "migration.unread-statement",
-            values=list_quoted(reason),
-            source=at.source,
-            line=line,
-        )
+        yield explain(kind, step.identity, sentence(reason), values=list_quoted(reason), line=line)
     yield (
         step.identity,
         Migration(
@@ -370,14 +349,8 @@ def _code(
         written = f"{'for' if language == 'pgroll' else 'in'} {language}{framework}"
         for kind, unread in (("migration", file), ("schema_change", newer)):
             if unread:
-                yield Gap(
-                    kind,
-                    reader.identify(unread),
-                    f"Migrations written {written} are not supported.",
-                    "migration.unsupported-language",
-                    values=(language,),
-                    source=reader.context.mention(place.root / unread).source,
-                    unsupported=True,
-                )
+                path, source = reader.identify(unread), reader.context.mention(place.root / unread).source
+                reason, code = f"Migrations written {written} are not supported.", "migration.unsupported-language"
+                yield Gap(kind, path, reason, code, values=(language,), source=source, unsupported=True)
     if older:
         yield assumptions.assume_older_code_irrelevant(place, older)

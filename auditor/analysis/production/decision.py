@@ -5,6 +5,7 @@ what remains unknown. `unread_records.py` has added the deployments of unknown c
 """
 
 from collections.abc import Iterator, Sequence
+from functools import partial
 
 from msgspec import UNSET
 from msgspec.structs import replace
@@ -119,40 +120,20 @@ def _list_assumptions(match: Match) -> Iterator[Assumed]:
     """Yield what the report must state about a result."""
     change, rule, word = match
     job, touch = change.job, change.touch
-    values = (rule.name, str(word.text))
+    assume = partial(Assumed, subject=job.identity, values=(rule.name, str(word.text)))
     if rule.result == "assumed_no":
         value = f"it is assumed not to change production, because {rule.describe(word.text)}"
-        yield Assumed(
-            what=f"other stage in {job.identity}",
-            value=value,
-            line=job.setting("jobs"),
-            code="job.other-stage",
-            subject=job.identity,
-            values=values,
-        )
+        line = job.setting("jobs")
+        yield assume(code="job.other-stage", what=f"other stage in {job.identity}", value=value, line=line)
     if rule.result == "assumed" and not change.is_in_scope:
-        value = rule.describe(word.text)
-        yield Assumed(
-            what=f"production job {job.identity}",
-            value=value,
-            line=job.setting("excluded_jobs"),
-            code=PRODUCTION_JOB,
-            subject=job.identity,
-            values=values,
-        )
+        value, line = rule.describe(word.text), job.setting("excluded_jobs")
+        yield assume(code=PRODUCTION_JOB, what=f"production job {job.identity}", value=value, line=line)
     is_guess = not (change.declaration or change.is_listed)
     if touch.unread and (change.is_in_scope or rule.result in {"named", "assumed"}) and is_guess:
         program = str(touch.program or touch.tool)
         value, line = f"{_name_program(program)} is assumed to deploy", job.setting("excluded_jobs")
-        yield Assumed(
-            what=f"deployment in {job.identity}",
-            value=value,
-            line=line,
-            code=ASSUMED_DEPLOYMENT,
-            subject=job.identity,
-            values=(program,),
-            hint=change.clues.hint.strip(". ") or UNSET,
-        )
+        what, hint = f"deployment in {job.identity}", change.clues.hint.strip(". ") or UNSET
+        yield assume(code=ASSUMED_DEPLOYMENT, values=(program,), what=what, value=value, line=line, hint=hint)
 
 
 def _name_program(name: str) -> str:

@@ -61,14 +61,12 @@ def mark_other_options(changes: Sequence[Change], scope: Scope) -> list[Assumed]
         assumed = sorted(option for option in selection.others if not names_other_environment(option))
         if assumed and not selection.is_elsewhere:
             value = f"these options are assumed not to be production: {clip(', '.join(assumed))}"
+            what = f"other options in {job.identity}"
+            line = job.setting("jobs")
+            values = tuple(map(str, assumed))
             assumptions.append(
                 Assumed(
-                    what=f"other options in {job.identity}",
-                    value=value,
-                    line=job.setting("jobs"),
-                    code="job.other-options",
-                    subject=job.identity,
-                    values=tuple(map(str, assumed)),
+                    what=what, value=value, line=line, code="job.other-options", subject=job.identity, values=values
                 )
             )
     return assumptions

@@ -65,15 +65,9 @@ def _add_run_results(
     """Yield the fact of an analysis of Argo Rollouts, with the results of its runs."""
     if past.unread:
         at, reason = analysis.at, sentence(past.unread)
+        values, hint, topic = list_quoted(reason), past.hint, past.topic
         yield gap_at(
-            at,
-            "analysis.undecided",
-            identity,
-            reason,
-            "request.failed",
-            values=list_quoted(reason),
-            hint=past.hint,
-            topic=past.topic,
+            at, "analysis.undecided", identity, reason, "request.failed", values=values, hint=hint, topic=topic
         )
     remarks = None if past.unread else find_undecided(item, analysis.part, templates, past.runs)
     yield identity, msgspec.structs.replace(analysis, undecided=remarks)

@@ -155,8 +155,8 @@ def job_gap(
     reason: str,
     hint: str,
     at: At,
-    *,
     code: str = "job.unknown-step",
+    *,
     values: tuple[str, ...] | None = None,
     hint_type: AnswerType | UnsetType = UNSET,
 ) -> Gap:
@@ -178,14 +178,9 @@ def _find_detail_gaps(actions: Actions, identity: str) -> Iterator[Gap]:
         if unknown is not None:
             hint = "Generate the predicate in the pipeline, in a job whose artifacts this job uses."
             message = reason.format(unknown.predicate or "the predicate")
+            values = (unknown.predicate,)
             yield job_gap(
-                identity,
-                f"attests.{name}",
-                message,
-                hint,
-                unknown.at,
-                code="job.unknown-predicate",
-                values=(unknown.predicate,),
+                identity, f"attests.{name}", message, hint, unknown.at, "job.unknown-predicate", values=values
             )
     untagged = (item for item in actions.publishes if not item.tag and item.tag_kind != "moving")
     unnamed = next((item for item in untagged if is_reference(item.image)), None)
@@ -197,38 +192,27 @@ def _find_detail_gaps(actions: Actions, identity: str) -> Iterator[Gap]:
             hint = "Describe the action under `tools` in auditor.yaml."
         elif unnamed.image == UNNAMED_IMAGE:
             reason = "the tag of the pushed image is not specified in the pipeline"
-        yield job_gap(
-            identity,
-            "publishes.tag",
-            reason,
-            hint,
-            unnamed.at,
-            code="job.unknown-tag",
-            hint_type="declaration" if action else UNSET,
-        )
+        hint_type: AnswerType | UnsetType = "declaration" if action else UNSET
+        yield job_gap(identity, "publishes.tag", reason, hint, unnamed.at, "job.unknown-tag", hint_type=hint_type)
     elif possible := _find_possible_tag(actions):
         yield job_gap(identity, "publishes.tag", possible.message, possible.hint, possible.at)
     script = next((touch for touch in actions.touches if touch.command is None), None)
     if script is not None:
         reason = f"`{script.tool}` runs a migration script that was not read"
         hint = "Check that the script only applies new migrations, and add a waiver."
-        yield job_gap(identity, "touches.command", reason, hint, script.at, code="job.unread-migration-script")
+        yield job_gap(identity, "touches.command", reason, hint, script.at, "job.unread-migration-script")
     sent = next((touch for touch in actions.touches if touch.fails is None), None)
     if sent is not None:
         reason = "it is unknown whether a failed migration stops the job before it deploys"
         hint = "Check that the job tests the result of the migration, and add a waiver."
-        yield job_gap(identity, "touches.fails", reason, hint, sent.at, code="job.unknown-migration-result")
+        yield job_gap(identity, "touches.fails", reason, hint, sent.at, "job.unknown-migration-result")
     uncertain = next((smoke for smoke in actions.smokes if smoke.elsewhere is None), None)
     if uncertain is not None:
         reason = f"the smoke test calls {uncertain.host}, which seems to be in staging, but the deployment is in another environment"
+        hint = "Call the service that was deployed."
+        values = (uncertain.host,)
         yield job_gap(
-            identity,
-            "smokes.elsewhere",
-            reason,
-            "Call the service that was deployed.",
-            uncertain.at,
-            code="job.uncertain-smoke-target",
-            values=(uncertain.host,),
+            identity, "smokes.elsewhere", reason, hint, uncertain.at, "job.uncertain-smoke-target", values=values
         )
 
 
@@ -236,18 +220,12 @@ def _find_setting_gaps(identity: str, fields: Mapping[str, Any]) -> Iterator[Gap
     """Yield a gap for a chart with unknown settings, and for a release that may create its tag."""
     if release := next((each for each in fields["releases"] or () if each.settings is None), None):
         reason = "the chart is deployed with values that are not read here and that may disable the Rollout"
-        yield job_gap(
-            identity,
-            "releases.settings",
-            reason,
-            "Use values files from this repository.",
-            release.at,
-            code="job.unread-chart-values",
-        )
+        hint = "Use values files from this repository."
+        yield job_gap(identity, "releases.settings", reason, hint, release.at, "job.unread-chart-values")
     if creation := next((each for each in fields["tag_creations"] or () if each.revision is None), None):
         reason = "if the tag does not exist, the release creates it at the latest commit of the default branch"
         hint = "Create the tag in an earlier job, at the commit of the run."
-        yield job_gap(identity, "tag_creations.revision", reason, hint, creation.at, code="job.release-creates-tag")
+        yield job_gap(identity, "tag_creations.revision", reason, hint, creation.at, "job.release-creates-tag")
 
 
 def _names_publication(command: str, *, is_deployment: bool) -> bool:

@@ -3,6 +3,7 @@
 import posixpath
 from collections.abc import Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
+from functools import partial
 from typing import Literal
 
 import msgspec
@@ -96,25 +97,12 @@ def list_assumptions(uses: Iterable[Use]) -> list[Assumed]:
 
 def _to_assumption(use: Use) -> Assumed:
     values = (use.location.partition(":")[0], use.rule.effect or "", str(use.target))
+    assume = partial(Assumed, subject=use.name, values=values, line_type="edit")
     if use.outcome == "ignored":
         value = f"{use.location} is ignored, because `auditor` determines the effects itself"
-        return Assumed(
-            what=f"description of `{use.name}`",
-            value=value,
-            line=f"remove the row in {use.location}",
-            code="tool.ignored-description",
-            subject=use.name,
-            values=values,
-            line_type="edit",
-        )
+        what, line = f"description of `{use.name}`", f"remove the row in {use.location}"
+        return assume(code="tool.ignored-description", what=what, value=value, line=line)
     effect = f"`{use.rule.effect}`" if use.rule.effect else "only the command that it runs"
     value = f"{effect}, as declared in {use.location}" + (f". {use.note}" if use.note else "")
-    return Assumed(
-        what=f"effect of `{use.name}`",
-        value=value,
-        line=f"edit the row in {use.location}",
-        code=DECLARED_EFFECT,
-        subject=use.name,
-        values=values,
-        line_type="edit",
-    )
+    line = f"edit the row in {use.location}"
+    return assume(code=DECLARED_EFFECT, what=f"effect of `{use.name}`", value=value, line=line)

@@ -127,24 +127,16 @@ def _describe_future(
         location = f"{file}:{at.line}"
         if day[:4] > context.as_of[:4] and count_days(context.as_of, day) > MOST_DAYS_AHEAD:
             reason = f"{location}: the last day {day} is more than nine months ahead."
-            yield gap_at(
-                at,
-                "leaver",
-                f"{PREFIX}s",
-                reason,
-                "leaver.distant-day",
-                hint="Correct the year, or remove the entry.",
-                values=(day,),
-            )
+            hint = "Correct the year, or remove the entry."
+            yield gap_at(at, "leaver", f"{PREFIX}s", reason, "leaver.distant-day", hint=hint, values=(day,))
         else:
             likely.append(f"{day} ({location})")
             values.append(f"{day} ({file})")
     if likely:
         value = f"not evaluated until after {shorten_list(likely[::-1])}"
         line = "if a person has already left, correct their last day"
-        yield Assumed(
-            what="future leavers", value=value, line=line, code="leavers.future", values=tuple(values), line_type="edit"
-        )
+        what = "future leavers"
+        yield Assumed(what=what, value=value, line=line, code="leavers.future", values=tuple(values), line_type="edit")
 
 
 def is_list_unread(gap: Gap) -> bool:
@@ -166,28 +158,15 @@ def _read_file(file: LeaversFile, context: CollectContext) -> Iterator[Leaver | 
         document = context.document(path)
     except Unreadable as error:
         hint = error.hint or "Correct `scope.leavers_file`. The path is relative to auditor.yaml."
-        yield gap_at(
-            context.mention(path),
-            "leaver",
-            PREFIX,
-            f"{context.uri(path)}: {error.reason}.",
-            "file.unreadable",
-            hint=hint,
-            values=(context.uri(path),),
-            hint_type=error.hint_type if error.hint else "declaration",
-        )
+        at, uri = context.mention(path), context.uri(path)
+        gap = gap_at(at, "leaver", PREFIX, f"{uri}: {error.reason}.", "file.unreadable", values=(uri,), hint=hint)
+        yield replace(gap, hint_type=error.hint_type if error.hint else "declaration")
         return
     rows, problems = read_leavers(document.data, file)
     for line, message, hint in problems:
-        yield gap_at(
-            document.at(line=line),
-            "leaver",
-            _FILE,
-            f"{document.uri}:{line}: {message}.",
-            "leaver.invalid-row",
-            hint=hint,
-            values=(document.uri, *list_quoted(message)),
-        )
+        reason = f"{document.uri}:{line}: {message}."
+        values = (document.uri, *list_quoted(message))
+        yield gap_at(document.at(line=line), "leaver", _FILE, reason, "leaver.invalid-row", hint=hint, values=values)
     declared = {name.lower() for name in context.scope.people}
     shared = _find_shared(rows)
     for row in rows:

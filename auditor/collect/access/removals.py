@@ -41,15 +41,8 @@ def describe_removals(
         removal, doubt = check_removal(ordered_removal, current, renamed)
         yield identity, removal
         if doubt:
-            yield gap_at(
-                removal.at,
-                "access_removal.complete",
-                identity,
-                doubt,
-                "access-removal.unverified",
-                hint=UNREAD_HINT,
-                values=list_quoted(doubt),
-            )
+            code, values = "access-removal.unverified", list_quoted(doubt)
+            yield gap_at(removal.at, "access_removal.complete", identity, doubt, code, values=values, hint=UNREAD_HINT)
 
 
 def _is_repeated(earlier: AccessRemoval, ordered: Mapping[str, AccessRemoval]) -> bool:

@@ -22,6 +22,7 @@ from auditor.model.accounts import AccountIndex
 from auditor.model.approvals import is_placeholder, person
 from auditor.model.facts.reviews import REVIEWS, AccessReview, Decision, Leaver
 from auditor.model.gap import Gap, gap_at
+from auditor.model.question import AnswerType
 from auditor.model.record import Record, Remark
 from auditor.readers.text.decode import Mismatch, decode_node
 from auditor.readers.text.document import Document
@@ -88,7 +89,7 @@ def read_reviews(
     for path in list_review_files(context.root):
         depth = len(path.relative_to(context.root / REVIEWS_FOLDER).parts)
         identity = f"{REVIEWS}/{'+'.join(context.uri(path).split('/')[-depth:])}"
-        review, reason, hint = _read_review(path, context, runs, leavers)
+        review, reason, hint, hint_type = _read_review(path, context, runs, leavers)
         if review.state == "complete" and unread_leavers is not None:
             review, hint = replace(review, state=None), unread_leavers.hint
             reason = f"A reviewer can be in the list of leavers, which was not read. {unread_leavers.reason}"
@@ -96,20 +97,10 @@ def read_reviews(
         removals = [one for one in review.decisions if one.decision == "remove"]
         context.ledger.quote(locations(replace(review, decisions=removals)))
         if review.state is None:
-            reason, optional = f"`{review.file}` cannot be checked. {reason}", runs.is_optional
-            gaps.append(
-                gap_at(
-                    review.at,
-                    "access_review.state",
-                    identity,
-                    reason,
-                    "access-review.unchecked",
-                    hint=hint,
-                    unconfigured=optional,
-                    values=(str(review.run), *list_quoted(reason)),
-                    hint_type="declaration" if hint == STORE_HINT else "edit",
-                )
-            )
+            reason = f"`{review.file}` cannot be checked. {reason}"
+            values = (str(review.run), *list_quoted(reason))
+            gap = gap_at(review.at, "access_review.state", identity, reason, "access-review.unchecked", values=values)
+            gaps.append(replace(gap, hint=hint, hint_type=hint_type, unconfigured=runs.is_optional))
     if not reviews:
         at = context.mention(context.root / REVIEWS_FOLDER)
         reviews[REVIEWS] = AccessReview(at=at, file="", state="incomplete")
@@ -118,13 +109,13 @@ def read_reviews(
 
 def _read_review(
     path: Path, context: CollectContext, runs: StoredRuns, leavers: Sequence[Leaver]
-) -> tuple[AccessReview, str, str]:
-    """Return a review. If its state is unknown, also return the reason and a hint."""
+) -> tuple[AccessReview, str, str, AnswerType]:
+    """Return a review. If its state is unknown, also return the reason, a hint and its type."""
     try:
         document = context.document(path)
     except Unreadable as error:
         review = AccessReview(at=context.mention(path), file=context.uri(path), state=None)
-        return review, f"The file is unreadable: {error.reason}.", error.hint
+        return review, f"The file is unreadable: {error.reason}.", error.hint, error.hint_type or "edit"
     review = AccessReview(at=document.at(line=1), file=document.uri, state="not accepted")
     try:
         nodes = parse(document.data)
@@ -135,9 +126,10 @@ def _read_review(
         record = None if runs.error else _read_run(review, nodes[0], runs)
     except (TextError, Mismatch) as error:
         text = f"{error.message}. {error.hint}" if isinstance(error, Mismatch) else f"invalid YAML: {error.message}."
-        return replace(review, problems=[Remark(message=text.strip(), at=document.at(line=error.line or 1))]), "", ""
+        problem = Remark(message=text.strip(), at=document.at(line=error.line or 1))
+        return replace(review, problems=[problem]), "", "", "edit"
     except StoreError as error:
-        return replace(review, state=None), str(error), error.hint
+        return replace(review, state=None), str(error), error.hint, "edit"
     reviewers = Reviewers(record or AccessRecord(), context.scope.people, leavers, review.reviewed_on)
     if record is not None:
         decisions = [_with_full_names(one, record) for one in review.decisions]
@@ -148,13 +140,13 @@ def _read_review(
         since_run = count_days(runs.times.get(review.run, context.as_of), context.as_of)
         review = replace(review, age_days=max(count_days(review.reviewed_on, context.as_of), since_run - FRESH_DAYS))
     if problems:
-        return replace(review, state="incomplete", problems=problems), "", ""
+        return replace(review, state="incomplete", problems=problems), "", "", "edit"
     if record is None:
-        return replace(review, state=None), runs.error, STORE_HINT
+        return replace(review, state=None), runs.error, STORE_HINT, "declaration"
     if reason := explain_missing_writers(record):
         hint = "Run `auditor doctor`, grant what is missing, and review a new run."
-        return replace(review, state=None), f"The list of run {review.run} can lack people. {reason}", hint
-    return replace(review, state="complete"), "", ""
+        return replace(review, state=None), f"The list of run {review.run} can lack people. {reason}", hint, "edit"
+    return replace(review, state="complete"), "", "", "edit"
 
 
 def _decode_review(review: AccessReview, node: Node, document: Document) -> AccessReview:

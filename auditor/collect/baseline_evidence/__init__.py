@@ -51,17 +51,10 @@ class BaselineSelection(Struct, frozen=True):
         is a gap.
         """
         setting = differing_setting(configuration, self.document)
-        selected = (
-            with_gaps(
-                self.selected,
-                f"{self.reference.name} was collected with a different `{setting}`.",
-                "earlier-evidence.other-setting",
-                self.reference.name,
-                setting,
-            )
-            if setting
-            else self.selected
-        )
+        selected = self.selected
+        if setting:
+            reason = f"{self.reference.name} was collected with a different `{setting}`."
+            selected = with_gaps(selected, reason, "earlier-evidence.other-setting", self.reference.name, setting)
         for current, earlier in ((gathered.facts, selected), (gathered.live, selected.live)):
             for kind, facts in current.items():
                 _add_new(facts, getattr(earlier, kind))
@@ -72,24 +65,18 @@ class BaselineSelection(Struct, frozen=True):
         repositories_read = {name for path in hosted_ids(selected) for name in prefixes(path)}
         same = configuration.resolved.sha256 == self.document.configuration.sha256
         for task in server_tasks:
+            values = (self.reference.name, task.name)
+            missing = f"{self.reference.name} contains no data from `sources.{task.name}`"
             if not any(task.name in selected.assessable.get(aspect, ()) for aspect in task.aspects):
+                reason = f"{missing}."
                 gathered.add_gaps(
-                    task,
-                    ORGANIZATION,
-                    f"{self.reference.name} contains no data from `sources.{task.name}`.",
-                    HINT,
-                    code="earlier-evidence.missing-source",
-                    values=(self.reference.name, task.name),
+                    task, ORGANIZATION, reason, HINT, code="earlier-evidence.missing-source", values=values
                 )
             elif not same and all(map(is_from_github, task.collector.KINDS)):
                 for name in sorted(self.local.repositories - repositories_read):
+                    reason = f"{missing} for this repository."
                     gathered.add_gaps(
-                        task,
-                        name,
-                        f"{self.reference.name} contains no data from `sources.{task.name}` for this repository.",
-                        HINT,
-                        code="earlier-evidence.missing-repository",
-                        values=(self.reference.name, task.name),
+                        task, name, reason, HINT, code="earlier-evidence.missing-repository", values=values
                     )
         return {name for name, sort in selected.containers.items() if sort == "repository"}
 
@@ -185,13 +172,9 @@ class BaselineEvidence:
                 evidence_sha256=documents.sha256(self.document),
                 unread=self.error,
             )
-            self._around = BaselineSelection(
-                reference,
-                self.document,
-                local,
-                with_gaps(selected, self.error, UNUSABLE_EVIDENCE) if self.error else selected,
-                wide,
-            )
+            if self.error:
+                selected = with_gaps(selected, self.error, UNUSABLE_EVIDENCE)
+            self._around = BaselineSelection(reference, self.document, local, selected, wide)
         return self._around
 
     def with_scope(self, configuration: Configuration) -> Configuration:

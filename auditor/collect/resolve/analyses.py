@@ -43,16 +43,10 @@ def resolve_analyses(
                 metrics=[*analysis.metrics, *(metric for template in elsewhere for metric in template.metrics)],
             )
         if missing_names:
-            yield build_gap(
-                "analysis.missing",
-                identity,
-                analysis.at,
-                f"No source of this audit contains {CLUSTER} `{missing_names[0]}`.",
-                "Add the manifest that contains it to `sources.kubernetes.manifests`.",
-                code="analysis.missing-template",
-                values=(missing_names[0],),
-                hint_type="source",
-            )
+            reason = f"No source of this audit contains {CLUSTER} `{missing_names[0]}`."
+            hint = "Add the manifest that contains it to `sources.kubernetes.manifests`."
+            gap = build_gap("analysis.missing", identity, analysis.at, reason, hint, "analysis.missing-template")
+            yield msgspec.structs.replace(gap, values=(missing_names[0],), hint_type="source")
             analysis = msgspec.structs.replace(analysis, missing=None)  # noqa: PLW2901
         if elsewhere or missing_names:
             yield identity, analysis

@@ -4,19 +4,19 @@ import posixpath
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from fnmatch import fnmatchcase
+from functools import partial
 
 import msgspec
 from msgspec import UNSET
 
 from auditor.analysis.scope.declared import on_production
-from auditor.collect.resolve.gaps import build_gap
 from auditor.evidence.context import ChartDeployment
 from auditor.model.configuration import Scope
 from auditor.model.evidence import Assumed
 from auditor.model.facts.charts import Chart
 from auditor.model.facts.pipelines import Job
 from auditor.model.facts.rollouts import Analysis
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, gap_at
 from auditor.model.ids import is_within, prefixes, remove_label, repository_of
 from auditor.model.installation import JobInstallation
 from auditor.model.place import At
@@ -114,29 +114,13 @@ def connect_charts(
         for number, release in enumerate(unread):
             reason = f"Chart `{release.written}`, which the job deploys, is not among the charts that were read."
             hint, hint_type = (ELSEWHERE, "edit") if _remote_path(release.written) else (HINT, "source")
+            explain = partial(gap_at, release.at, hint=hint, hint_type=hint_type)
             if not number:
-                yield build_gap(
-                    "job.releases.chart",
-                    identity,
-                    release.at,
-                    reason,
-                    hint,
-                    code="chart.unread",
-                    values=(release.written,),
-                    hint_type=hint_type,
-                )
+                yield explain("job.releases.chart", identity, reason, "chart.unread", values=(release.written,))
             if release.written and (certain := _is_to_production(release.at, job, scope)) is not False:
                 reason = f"{identity} {'deploys' if certain else 'may deploy'} the chart to production, but the chart was not read."
-                yield build_gap(
-                    "chart",
-                    f"{repository}/{release.written.removeprefix('./')}",
-                    release.at,
-                    reason,
-                    hint,
-                    code="chart.unread-in-production",
-                    values=(identity,),
-                    hint_type=hint_type,
-                )
+                path = f"{repository}/{release.written.removeprefix('./')}"
+                yield explain("chart", path, reason, "chart.unread-in-production", values=(identity,))
 
 
 def _is_to_production(at: At, job: Job, scope: Scope, namespace: str = "") -> bool | None:

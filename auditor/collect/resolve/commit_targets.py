@@ -76,14 +76,9 @@ def resolve_commit_targets(
                 is_approved = any(each.environment or each.gates != job.gates for each in applying)
                 if is_approved and not find_job_declaration(identity, repositories.scope):
                     reason = "It is unknown whether Argo CD or Flux deploys the commit before a later job applies it."
+                    kind, hint = "job.touches.production", describe_answer(identity)
                     yield build_gap(
-                        "job.touches.production",
-                        identity,
-                        touch.at,
-                        reason,
-                        describe_answer(identity),
-                        code="commit.applied-later",
-                        hint_type="declaration",
+                        kind, identity, touch.at, reason, hint, "commit.applied-later", hint_type="declaration"
                     )
             touches.append(_explain(resolved, touch, repositories.scope))
         if unknown is not None or all(touch.namespace is not None for touch in touches):
@@ -93,11 +88,8 @@ def resolve_commit_targets(
             job = replace(job, unlisted=UNSET)
         if unknown is not None:
             if not (has_manifests or find_job_declaration(identity, repositories.scope)):
-                unknown = replace(
-                    unknown,
-                    hint=f"{unknown.hint} {describe_answer(identity)}",
-                    hint_type=unknown.hint_type or "declaration",
-                )
+                hint = f"{unknown.hint} {describe_answer(identity)}"
+                unknown = replace(unknown, hint=hint, hint_type=unknown.hint_type or "declaration")
             yield unknown
         yield identity, replace(job, touches=touches)
     index.remove_taken()
@@ -227,15 +219,8 @@ def _other_branch_gap(job: str, touch: Touch, target: str) -> Gap:
         f"It is unknown whether branch `{touch.commits[0].branch}` of {target}, to which the job pushes, is deployed."
     )
     hint = "Open the pull request in the same job. If the branch is deployed, add it to `scope.production.branches`."
-    return build_gap(
-        UNKNOWN_TARGET,
-        job,
-        touch.at,
-        reason,
-        hint,
-        code="commit.other-branch",
-        values=(touch.commits[0].branch, target),
-    )
+    values = (touch.commits[0].branch, target)
+    return build_gap(UNKNOWN_TARGET, job, touch.at, reason, hint, "commit.other-branch", values=values)
 
 
 def _unknown_files_gap(job: str, touch: Touch, target: str) -> Gap:
@@ -245,13 +230,8 @@ def _unknown_files_gap(job: str, touch: Touch, target: str) -> Gap:
         f"Add the manifests of {target} to `sources.kubernetes` and their namespaces to `scope.production`, "
         "or set `environment` in the job."
     )
+    reason = f"It is unknown whether {description} changes production."
+    values = (*files[:1], target)
     return build_gap(
-        UNKNOWN_TARGET,
-        job,
-        touch.at,
-        f"It is unknown whether {description} changes production.",
-        hint,
-        code="commit.unknown-effect",
-        values=(*files[:1], target),
-        hint_type="source",
+        UNKNOWN_TARGET, job, touch.at, reason, hint, "commit.unknown-effect", values=values, hint_type="source"
     )

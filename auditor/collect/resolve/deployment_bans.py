@@ -35,17 +35,11 @@ def resolve_deployment_bans(
             escapes = None if doubt else sorted({operation for operation, _ in certain})
             misses = list({remark.message: remark for _, remark in certain}.values()) or misses
         if doubt:
+            hint, values = _HINT if contents.unread else "", list_quoted(doubt)
             gap = gap_at(
-                bans[0].at,
-                "workload_refusal.escapes",
-                identity,
-                doubt,
-                "workload.uncertain-ban",
-                hint=_HINT if contents.unread else "",
-                values=list_quoted(doubt),
-                hint_type="source",
+                bans[0].at, "workload_refusal.escapes", identity, doubt, "workload.uncertain-ban", values=values
             )
-            yield replace(gap, origin=refusal.origin)
+            yield replace(gap, hint=hint, hint_type="source", origin=refusal.origin)
         yield (
             identity,
             replace(

@@ -91,9 +91,8 @@ def resolve_dispatches(
         if not unknown and _lacks_effect(identity, job, workflows, repositories.scope):
             reason = "`services` lists the job, but the workflow that it starts shows no change of production."
             touch = _declare_dispatch(job.dispatches[-1])
-            cause = build_gap(
-                "", identity, touch.at, reason, "List the job that makes the change.", code="dispatch.no-effect"
-            )
+            hint = "List the job that makes the change."
+            cause = build_gap("", identity, touch.at, reason, hint, "dispatch.no-effect")
             yield from _assume_deployment(identity, job, touch, cause)
             continue
         if has_deployment and not targets:
@@ -177,9 +176,7 @@ class _Workflows:
         explain = partial(build_gap, "", sender, dispatch.at, values=(target,))
         if "$" in target:
             reason = "The job starts a workflow in a repository that a variable names."
-            return dispatch, explain(
-                reason, "Write the name of the repository into the pipeline.", code="dispatch.variable"
-            )
+            return dispatch, explain(reason, "Write the name of the repository into the pipeline.", "dispatch.variable")
         reason = f"The job starts a workflow in {target}, which may deploy"
         if not matches:
             hint = (
@@ -187,19 +184,18 @@ class _Workflows:
                 "below `sources` in auditor.yaml."
             )
             reason += ", but the workflows of that repository were not read."
-            return dispatch, explain(reason, hint, code="dispatch.unread-repository", hint_type="source")
+            return dispatch, explain(reason, hint, "dispatch.unread-repository", hint_type="source")
         if selected and not matches_any(selected, target):
             hint = f"Add {target} to `scope.production.repositories`."
-            return dispatch, explain(f"{reason}, but is not evaluated.", hint, code="dispatch.out-of-scope")
+            return dispatch, explain(f"{reason}, but is not evaluated.", hint, "dispatch.out-of-scope")
         if (unread := self._unread.get(target)) is not None:
-            return dispatch, explain(
-                f"{reason}: {unread.reason}", unread.hint, derived=True, **inherit_cause(unread, target)
-            )
+            reason += f": {unread.reason}"
+            return dispatch, explain(reason, unread.hint, derived=True, **inherit_cause(unread, target))
         possible = [name for name, match in matches.items() if match is None and self._deploying_jobs(name)]
         if possible and True not in matches.values():
             reason = f"It is unknown whether the job starts `{possible[0]}`, which may change production."
             hint = "Write the event type or the file name of the workflow into the step."
-            return dispatch, explain(reason, hint, code="dispatch.unknown-receiver", values=(possible[0],))
+            return dispatch, explain(reason, hint, "dispatch.unknown-receiver", values=(possible[0],))
         return None
 
     def has_receivers(self, sender: str, dispatch: Dispatch) -> bool:
@@ -296,27 +292,13 @@ class _Workflows:
         for gap in self._gaps.at(link.sender) if link.job.gates is None or link.job.approved is None else ():
             if gap.kind in {"job.gates", "job.approved"}:
                 reason = f"Job `{link.sender}` starts this workflow. {gap.reason}"
-                return build_gap(
-                    kind,
-                    receiver,
-                    at,
-                    reason,
-                    gap.hint,
-                    unconfigured=gap.unconfigured,
-                    **inherit_cause(gap, link.sender),
-                )
+                cause = inherit_cause(gap, link.sender)
+                return build_gap(kind, receiver, at, reason, gap.hint, unconfigured=gap.unconfigured, **cause)
         has_choice = any(job.name.endswith(f" ({job.environment})") for job in self._jobs_of(receiver))
         if has_choice and not names_production(link.dispatch.environment):
             reason = f"It is unknown for which environment job `{link.sender}` starts this workflow."
-            return build_gap(
-                kind,
-                receiver,
-                at,
-                reason,
-                "Write the environment into the inputs of the dispatch.",
-                code="dispatch.unknown-environment",
-                values=(link.sender,),
-            )
+            hint = "Write the environment into the inputs of the dispatch."
+            return build_gap(kind, receiver, at, reason, hint, "dispatch.unknown-environment", values=(link.sender,))
         return None
 
 
@@ -378,14 +360,9 @@ def _settle_dispatches(
         if "production" in _list_stages(dispatch):
             rule = RULES["unlisted-production-word"]
             yield identity, replace(job, unlisted=ProductionReason(rule=rule.name, at=dispatch.at))
+            kind, hint = "job.touches.production", describe_answer(identity)
             yield build_gap(
-                "job.touches.production",
-                identity,
-                dispatch.at,
-                rule.question,
-                describe_answer(identity),
-                code="dispatch.unlisted-job",
-                hint_type="declaration",
+                kind, identity, dispatch.at, rule.question, hint, "dispatch.unlisted-job", hint_type="declaration"
             )
             return
     likely = [each for each in dispatches if _suggests_deployment(job, each) and not _list_stages(each)]

@@ -40,7 +40,7 @@ class GapIndex:
         self._gaps[:] = [gap for gap in self._gaps if id(gap) not in self._taken]
 
 
-def build_gap(kind: str, path: str, at: At, reason: str, hint: str, *, code: str, **fields: Any) -> Gap:
+def build_gap(kind: str, path: str, at: At, reason: str, hint: str, code: str, **fields: Any) -> Gap:
     """Return a gap at a location."""
     return gap_at(at, kind, path, reason, code, hint=hint, **fields)
 

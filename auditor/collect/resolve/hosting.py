@@ -3,6 +3,7 @@
 from collections.abc import Collection, Mapping
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.questions.commands import AUDIT
 from auditor.analysis.questions.identities import build_source_id
@@ -36,32 +37,15 @@ class Hosting(Struct, frozen=True):
                 f"It is unknown whether environment `{name}` requires an approval, "
                 f"because its settings on GitHub could not be read: {gap.reason}"
             )
-            return Gap(
-                "",
-                "",
-                reason,
-                hint=gap.hint,
-                unconfigured=gap.unconfigured,
-                topic=gap.topic,
-                derived=True,
-                **inherit_cause(gap, name),
-            )
+            repeated = Gap("", "", reason, hint=gap.hint, derived=True, **inherit_cause(gap, name))
+            return replace(repeated, unconfigured=gap.unconfigured, topic=gap.topic)
         reason = (
             f"The settings of environment `{name}` on GitHub were not read, so it is unknown whether it requires an "
             "approval. By default, it requires none."
         )
         hint = self.how_to_read(repository)
-        return Gap(
-            "",
-            "",
-            reason,
-            "environment.unread",
-            hint=hint,
-            unconfigured=True,
-            topic=self.build_topic(repository),
-            values=(name,),
-            hint_type="source",
-        )
+        gap = Gap("", "", reason, "environment.unread", values=(name,), hint=hint, hint_type="source")
+        return replace(gap, unconfigured=True, topic=self.build_topic(repository))
 
     def build_topic(self, repository: str) -> Topic:
         """Return the question about a repository that was not read from GitHub. If none was read, all have the same."""

@@ -96,15 +96,8 @@ def _doubt_namespaces(workloads: Mapping[str, Workload], jobs: Mapping[str, Job]
         job, touch = doubts[identity]
         reason = f"Job `{job.name}` may apply manifests without a namespace to `{touch.namespace}`."
         hint = "Set `namespace` in the manifests or in a kustomization."
-        yield gap_at(
-            touch.at,
-            "workload",
-            identity.partition("/")[0],
-            reason,
-            "workload.unknown-namespace",
-            hint=hint,
-            values=(job.name, touch.namespace),
-        )
+        cluster, values = identity.partition("/")[0], (job.name, touch.namespace)
+        yield gap_at(touch.at, "workload", cluster, reason, "workload.unknown-namespace", hint=hint, values=values)
 
 
 def _may_change(touch: Touch, sources: set[str], workload: Workload) -> bool:
@@ -212,62 +205,37 @@ class _ImageSettings:
                 fields = {"image": text, "tag": "", "digest": split(text)[2], "at": setting.at}
                 return msgspec.structs.replace(container, **fields), None
             reason = f"{job} sets it to `{text}`" if is_set else f"{job} may set `{text}` only for other containers"
-            return _with_unknown_image(
-                container,
-                reason,
-                setting.at.source,
-                setting.at.line,
-                code="image.set-by-job" if is_set else "image.maybe-set-by-job",
-                values=(job, text),
-            )
+            code = "image.set-by-job" if is_set else "image.maybe-set-by-job"
+            return _with_unknown_image(container, reason, code, (job, text), setting.at.source, setting.at.line)
         for name, by_digest, file, source in self._unjudged:
             if name in _image_names(container) and by_digest is not bool(container.digest):
-                return _with_unknown_image(
-                    container,
-                    f"{file}, which is not supported, sets it",
-                    source,
-                    code="image.set-by-unsupported-file",
-                    values=(file,),
-                )
+                reason = f"{file}, which is not supported, sets it"
+                return _with_unknown_image(container, reason, "image.set-by-unsupported-file", (file,), source)
         if workload.synced and not container.digest:  # Argo CD or Flux deploys this tag, whatever a pipeline does
             return container, None
         if self._unread is not None:
-            return _with_unknown_image(
-                container,
-                f"{self._unread[0]}, which may set it, could not be read",
-                self._unread[1],
-                hint=HINT_UNREAD,
-                code="image.unread-file",
-                values=(self._unread[0],),
-            )
+            file, source = self._unread
+            reason = f"{file}, which may set it, could not be read"
+            return _with_unknown_image(container, reason, "image.unread-file", (file,), source, hint=HINT_UNREAD)
         if not container.digest and self._lost is not None and not self._is_deployed_by_tag(container, workload):
             reason = f"a pipeline that may set it could not be read: {self._lost.reason}"
-            return _with_unknown_image(
-                container,
-                reason,
-                self._lost.source,
-                self._lost.line,
-                HINT_UNREAD,
-                code="image.unread-pipeline",
-                values=(self._lost.code, *self._lost.values),
-            )
+            values, source, line = (self._lost.code, *self._lost.values), self._lost.source, self._lost.line
+            return _with_unknown_image(container, reason, "image.unread-pipeline", values, source, line, HINT_UNREAD)
         return container, None
 
 
 def _with_unknown_image(
     container: WorkloadContainer,
     why: str,
+    code: str,
+    values: tuple[str, ...],
     source: str,
     line: int = 0,
     hint: str = HINT,
-    *,
-    code: str,
-    values: tuple[str, ...],
 ) -> tuple[WorkloadContainer, Gap]:
     reason = sentence(f"The image of container `{container.name}` is unknown: {why}")
-    return msgspec.structs.replace(container, digest=None), Gap(
-        "", "", reason, code, source=source, line=line, hint=hint, values=(container.name, *values)
-    )
+    gap = Gap("", "", reason, code, source=source, line=line, hint=hint, values=(container.name, *values))
+    return msgspec.structs.replace(container, digest=None), gap
 
 
 def _list_deployments(jobs: Mapping[str, Job], scope: Scope) -> Iterator[_Deployment]:

@@ -42,14 +42,10 @@ def resolve_pull_request_trusts(
             yield identity, msgspec.structs.replace(trust, pull_requests=[Remark(message=message, at=trust.at)])
         elif lost is not None:
             reason = f"It is unknown whether pipeline `{names[0]}` runs for pull requests: {lost.reason}"
+            hint = "Compare `sub` instead of `ref`."
+            values = (*lost.values, names[0])
             yield build_gap(
-                "federation_trust.pull_requests",
-                identity,
-                trust.at,
-                reason,
-                "Compare `sub` instead of `ref`.",
-                code=lost.code,
-                values=(*lost.values, names[0]),
+                "federation_trust.pull_requests", identity, trust.at, reason, hint, lost.code, values=values
             )
             yield identity, msgspec.structs.replace(trust, pull_requests=None)
 

@@ -5,6 +5,7 @@ pipelines are not detected. The review does not protect images or releases that 
 """
 
 from collections.abc import Iterator, Mapping
+from functools import partial
 from typing import Any
 
 from msgspec import Struct
@@ -109,11 +110,8 @@ def _find_other_change(identity: str, job: Job, changes: list[Touch]) -> Gap | N
     ):
         places += [remark.at for remark in job.unread if may_deploy(remark)]
     reason = "The job opens a pull request, but this step may change production without it."
-    return (
-        build_gap("", identity, places[0], reason, "Move the step to another job.", code="review.other-change")
-        if places
-        else None
-    )
+    hint = "Move the step to another job."
+    return build_gap("", identity, places[0], reason, hint, "review.other-change") if places else None
 
 
 def _find_review(
@@ -134,14 +132,8 @@ def _find_review(
         reason = f"It is unknown whether the merge request into `{branch}` requires an approval on GitLab."
         gate = ", or run the job in an environment with required reviewers"
         hint = f"Check the approval rules on GitLab{gate * (get_process(repositories.scope, job) == 'gated')}."
-        return _Review(
-            touch,
-            target,
-            branch,
-            [],
-            0,
-            build_gap("", job, touch.at, reason, hint, code="review.on-gitlab", values=(branch,)),
-        )
+        gap = build_gap("", job, touch.at, reason, hint, "review.on-gitlab", values=(branch,))
+        return _Review(touch, target, branch, [], 0, gap)
     rules = rules_by_branch.get(branch, [])
     own = [
         merge.how
@@ -175,44 +167,20 @@ def _find_unread(
     start = f"It is unknown whether the pull request into `{branch}` requires an approval"
     kinds = {"hosted_repository", "branch_rule", "branch.team_approvals", "branch.last_push_approvals"}
     kinds |= set() if branch in facts["branch"] else {"branch"}
+    explain = partial(build_gap, "", job, touch.at, values=(branch,))
     for gap in (*gaps.at(target), *gaps.inside(branch)):
         if gap.kind in kinds:
-            return build_gap(
-                "",
-                job,
-                touch.at,
-                f"{start}: {gap.reason}",
-                gap.hint,
-                unconfigured=gap.unconfigured,
-                derived=True,
-                **inherit_cause(gap, branch),
-            )
+            reason = f"{start}: {gap.reason}"
+            return explain(reason, gap.hint, unconfigured=gap.unconfigured, derived=True, **inherit_cause(gap, branch))
     if branch in facts["branch"]:
         return None
     if "$" in branch:
         hint = "Write the names of the repository and the branch into the pipeline."
-        return build_gap(
-            "",
-            job,
-            touch.at,
-            f"{start}, because a variable names the target.",
-            hint,
-            code="review.variable-target",
-            values=(branch,),
-        )
+        return explain(f"{start}, because a variable names the target.", hint, "review.variable-target")
     reason = f"{start}, because the rules of this branch on GitHub were not read."
     if target in facts["hosted_repository"] and touch.commits[0].branch:
         line = f"`scope: {{production: {{branches: [{touch.commits[0].branch}]}}}}`"
-        return build_gap(
-            "",
-            job,
-            touch.at,
-            reason,
-            f"Add {line} to auditor.yaml.",
-            code="review.unread-branch",
-            values=(branch,),
-            hint_type="declaration",
-        )
+        return explain(reason, f"Add {line} to auditor.yaml.", "review.unread-branch", hint_type="declaration")
     declared, name = repositories.hosting.declared, touch.commits[0].repository or target
     file = "auditor.yaml" if declared else "a new auditor.yaml (`auditor init`)"
     hint = (
@@ -220,17 +188,7 @@ def _find_unread(
         if declared or touch.commits[0].repository
         else f"Run `{AUDIT}`."
     )
-    return build_gap(
-        "",
-        job,
-        touch.at,
-        reason,
-        hint,
-        unconfigured=True,
-        code="review.unread-repository",
-        values=(branch,),
-        hint_type="source",
-    )
+    return explain(reason, hint, "review.unread-repository", hint_type="source", unconfigured=True)
 
 
 def _find_owners(target: str, commit: Commit, facts: Mapping[str, Any]) -> list[str] | None:
@@ -272,17 +230,8 @@ def _unknown_owners_gap(job: str, touch: Touch, target: str, facts: Mapping[str,
         hint = f"Add {parameter}"
     else:
         hint = "Write the paths of these files into the job."
-    return build_gap(
-        "",
-        job,
-        touch.at,
-        reason,
-        hint,
-        unconfigured=True,
-        code="review.unknown-owners",
-        values=(target,),
-        hint_type=hint_type,
-    )
+    gap = build_gap("", job, touch.at, reason, hint, "review.unknown-owners", values=(target,), hint_type=hint_type)
+    return replace(gap, unconfigured=True)
 
 
 def _add_gate(

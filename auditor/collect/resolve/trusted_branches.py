@@ -73,14 +73,9 @@ def resolve_unprotected_branches(
             at = _ref_location(trust)
             yield identity, msgspec.structs.replace(trust, unprotected=None)
             reason = f"It is unknown whether branch `{others[0]}`, which may change production, is protected."
+            values = (others[0],)
             yield build_gap(
-                "federation_trust.unprotected",
-                identity,
-                at,
-                reason,
-                HINT,
-                code="trust.unknown-protection",
-                values=(others[0],),
+                "federation_trust.unprotected", identity, at, reason, HINT, "trust.unknown-protection", values=values
             )
 
 

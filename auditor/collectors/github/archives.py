@@ -120,10 +120,8 @@ def _list_files(repository: GithubRepository) -> dict[str, str]:
 def _unpack_repository(repository: GithubRepository, commit: str, file_hashes: dict[str, str], folder: Path) -> None:
     """Unpack the recorded archive. Raises Unreadable."""
     if not commit:
-        raise Unreadable(
-            f"the repository is empty: it has no branch {repository.default_branch}",
-            "Exclude the repository, or push a commit to it.",
-        )
+        reason = f"the repository is empty: it has no branch {repository.default_branch}"
+        raise Unreadable(reason, "Exclude the repository, or push a commit to it.")
     try:
         data = repository.api.archive(repository.name, commit)
     except RequestError as error:
@@ -142,9 +140,8 @@ def _unpack_and_compare(data: bytes, file_hashes: dict[str, str], folder: Path) 
                 file.unlink(missing_ok=True)
                 create_sparse_file(file, OMITTED_SIZE)
     except (OSError, ValueError) as error:
-        raise Unreadable(
-            f"the downloaded archive does not match the file list from GitHub ({type(error).__name__})", _HINT_CLONE
-        ) from None
+        reason = f"the downloaded archive does not match the file list from GitHub ({type(error).__name__})"
+        raise Unreadable(reason, _HINT_CLONE) from None
 
 
 def _matches_git(file: Path, file_hash: str) -> bool:
@@ -176,9 +173,8 @@ class _LimitedStream(io.RawIOBase):
     def read(self, size: int = -1) -> bytes:
         self._left -= size
         if size < 0 or self._left < 0:
-            raise Unreadable(
-                f"the files of the repository are larger than {MAX_TOTAL // 1024**3} GB in total", _HINT_CLONE
-            )
+            reason = f"the files of the repository are larger than {MAX_TOTAL // 1024**3} GB in total"
+            raise Unreadable(reason, _HINT_CLONE)
         return self._from.read(size)
 
 
@@ -197,9 +193,8 @@ def unpack(data: bytes, folder: Path) -> None:
                 if len(path.parts) > 1 and ".git" not in path.parts:
                     _extract_member(tar, member.replace(name=str(PurePosixPath(*path.parts[1:])), deep=False), folder)
     except (tarfile.TarError, zlib.error, EOFError, OSError, ValueError) as error:
-        raise Unreadable(
-            f"the downloaded archive cannot be unpacked ({type(error).__name__})", "Run the command again."
-        ) from None
+        reason = f"the downloaded archive cannot be unpacked ({type(error).__name__})"
+        raise Unreadable(reason, "Run the command again.") from None
 
 
 def _extract_member(tar: tarfile.TarFile, member: tarfile.TarInfo, folder: Path) -> None:

@@ -107,10 +107,8 @@ class GithubFiles:
             if stored is not None and stored.status == 200:
                 return stored
             if not self._is_audited(repository) and self._count(requested) >= MAX_REQUESTS:
-                raise Unreadable(
-                    f"this run has used its {MAX_REQUESTS} requests for files of other repositories",
-                    "Run the command again: files that were read are cached.",
-                )
+                reason = f"this run has used its {MAX_REQUESTS} requests for files of other repositories"
+                raise Unreadable(reason, "Run the command again: files that were read are cached.")
             try:
                 requested[path] = api.client.get(path)
             except RequestError as error:

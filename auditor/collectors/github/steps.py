@@ -171,7 +171,5 @@ def check_format[T](read: Callable[[], T]) -> T:
         return read()
     except (LookupError, TypeError, ValueError, AttributeError) as error:
         log.debug("an answer of GitHub", exc_info=True)
-        raise RequestError(
-            f"GitHub returned data in an unexpected format ({type(error).__name__}).",
-            "Run the command again with `-vv` and report the output.",
-        ) from None
+        reason = f"GitHub returned data in an unexpected format ({type(error).__name__})."
+        raise RequestError(reason, "Run the command again with `-vv` and report the output.") from None

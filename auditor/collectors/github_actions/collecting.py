@@ -15,6 +15,7 @@ from auditor.analysis.questions.identities import build_file_topic
 from auditor.analysis.steps.files.workspace import Workspace
 from auditor.analysis.steps.images.repository_images import find_pushed_images
 from auditor.analysis.tools.declared import DeclaredTools, list_assumptions
+from auditor.collectors import list_missing_path_gaps
 from auditor.collectors.github_actions import KINDS, PRODUCT, Config, known_actions, repository_folder
 from auditor.collectors.github_actions.budget import MAX_OPERATIONS, MAX_TEST_PAIRS, Budget, TooLargeError
 from auditor.collectors.github_actions.calls.declared_actions import translate_actions
@@ -63,32 +64,14 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
     others = OtherRepositories(context)
     paths = globs.expand_path(config.path, context.root)
     if not paths:
-        for kind in KINDS:
-            reason = f"There is no folder at {config.path}."
-            yield Gap(
-                kind,
-                context.place_of(context.root).name,
-                reason,
-                "file.missing",
-                values=(config.path,),
-                hint=HINT,
-                hint_type="source",
-            )
+        reason = f"There is no folder at {config.path}."
+        yield from list_missing_path_gaps(KINDS, context.place_of(context.root).name, reason, config.path, HINT)
     for path in paths:
         if not globs.may_exist(path):
             name = context.place_of(repository_folder(path)).name
             source = context.mention(path, status="does not exist").source
-            for kind in KINDS:
-                yield Gap(
-                    kind,
-                    name,
-                    f"{context.uri(path)} does not exist.",
-                    "file.missing",
-                    values=(context.uri(path),),
-                    source=source,
-                    hint=HINT,
-                    hint_type="source",
-                )
+            uri = context.uri(path)
+            yield from list_missing_path_gaps(KINDS, name, f"{uri} does not exist.", uri, HINT, source)
             continue
         if len(paths) == 1:
             analysis = analyze_once(config, context, partial(_analyze_only_folder, path, config, context))
@@ -387,15 +370,8 @@ def _notification_gaps(identity: str, jobs: list[AnalyzedJob]) -> Iterator[Gap]:
     for code in [code for job in jobs for code in job.reader.notifications.possible][:1]:
         reason = f"`{code.command}` was not read, and may send a notification after a failure."
         hint = "Send the message with `curl` in the workflow, or check the code and add a waiver."
-        yield gap_at(
-            code.at,
-            "pipeline.notifications",
-            identity,
-            reason,
-            "pipeline.unread-notification",
-            values=(code.command,),
-            hint=hint,
-        )
+        kind, values = "pipeline.notifications", (code.command,)
+        yield gap_at(code.at, kind, identity, reason, "pipeline.unread-notification", values=values, hint=hint)
 
 
 def _pipeline_fact(pipeline: Pipeline, jobs: list[AnalyzedJob], workflow: Workflow, repository: str) -> facts.Pipeline:

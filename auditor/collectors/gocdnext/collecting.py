@@ -14,6 +14,7 @@ from auditor.analysis.questions.identities import build_file_topic, build_id
 from auditor.analysis.steps.commands.interpreting import values_reader
 from auditor.analysis.steps.files.workspace import Workspace
 from auditor.analysis.tools.declared import list_assumptions
+from auditor.collectors import list_missing_path_gaps
 from auditor.collectors.gocdnext import FILE_KINDS, Config, Version, files
 from auditor.collectors.gocdnext.audit_runs import list_audit_runs
 from auditor.collectors.gocdnext.context import PipelineContext
@@ -49,32 +50,14 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
     paths = globs.expand_path(config.path, context.root)
     hint = "Correct `sources.gocdnext.path`, or remove the source."
     if not paths:
-        for kind in FILE_KINDS:
-            reason = f"There is no file or folder at {config.path}."
-            yield Gap(
-                kind,
-                context.place_of(context.root).name,
-                reason,
-                "file.missing",
-                values=(config.path,),
-                hint=hint,
-                hint_type="source",
-            )
+        reason = f"There is no file or folder at {config.path}."
+        yield from list_missing_path_gaps(FILE_KINDS, context.place_of(context.root).name, reason, config.path, hint)
     for path in paths:
         if not globs.may_exist(path):
             name = context.place_of(files.repository_folder(path)).name
             source = context.mention(path, status="does not exist").source
-            for kind in FILE_KINDS:
-                yield Gap(
-                    kind,
-                    name,
-                    f"{context.uri(path)} does not exist.",
-                    "file.missing",
-                    values=(context.uri(path),),
-                    source=source,
-                    hint=hint,
-                    hint_type="source",
-                )
+            uri = context.uri(path)
+            yield from list_missing_path_gaps(FILE_KINDS, name, f"{uri} does not exist.", uri, hint, source)
             continue
         yield from _collect_folder(files.read_pipeline_files(path, config.version, context), config.version, context)
 
@@ -140,15 +123,10 @@ def _ignored_file_facts(
     """Yield gaps for unreadable files, and facts for files that gocdnext does not load."""
     for path, reason in pipeline_files.unreadable:
         source = context.mention(path, status=reason).source
+        message = sentence(f"{context.uri(path)} could not be read: {reason}")
+        hint = "Make it readable for the user who runs the audit."
         for kind in FILE_KINDS:
-            yield Gap(
-                kind,
-                context.fact_id(path),
-                sentence(f"{context.uri(path)} could not be read: {reason}"),
-                "file.unreadable",
-                source=source,
-                hint="Make it readable for the user who runs the audit.",
-            )
+            yield Gap(kind, context.fact_id(path), message, "file.unreadable", source=source, hint=hint)
     for path, diagnostic in pipeline_files.ignored:
         at = context.mention(path, status="not read by gocdnext")
         remark = Remark(message=diagnostic.message, at=at)
@@ -203,15 +181,8 @@ def _rejected_folder_gaps(problem: str, identity: str, pipeline: str, document: 
     """Yield the gaps of a file without problems in a folder that gocdnext rejects."""
     reason = f"gocdnext loads no pipeline of this folder: {problem}."
     hint = "Correct the folder first (pipelines.honoured_keys)."
-    gap = Gap(
-        "pipeline_file.refused",
-        identity,
-        reason,
-        "pipeline.rejected-folder",
-        values=list_quoted(problem),
-        hint=hint,
-        source=document.source,
-    )
+    values, source = list_quoted(problem), document.source
+    gap = Gap("pipeline_file.refused", identity, reason, "pipeline.rejected-folder", values, source=source, hint=hint)
     yield gap
     if pipeline:
         yield replace(gap, kind="pipeline", path=pipeline, unapplied=True)
@@ -251,28 +222,19 @@ def _rejected_file_gaps(refused: list[Remark], identity: str, pipeline: str) -> 
     hint = f"Correct {f'line {at.line}' if at.line else 'the file'} first (pipelines.honoured_keys)."
     reason = f"gocdnext rejects {identity}, so an earlier version may still be active."
     topic = build_file_topic(identity)
+    gap = gap_at(at, "", pipeline or identity, reason, "pipeline.rejected-file", hint=hint, topic=topic)
     for kind in ("pipeline",) if pipeline else (kind for kind in FILE_KINDS if kind != "pipeline_file"):
-        yield gap_at(
-            at,
-            kind,
-            pipeline or identity,
-            reason,
-            "pipeline.rejected-file",
-            hint=hint,
-            unapplied=bool(pipeline),
-            topic=topic,
-        )
+        yield replace(gap, kind=kind, unapplied=bool(pipeline))
 
 
 def _pipeline_facts(pipeline_context: PipelineContext, jobs: dict[str, JobSigns]) -> Iterator[tuple[str, Fact] | Gap]:
     """Yield the facts of a pipeline, its jobs and approval gates."""
     pipeline, identity, locate = pipeline_context.pipeline, pipeline_context.identity, pipeline_context.locate
+    at = locate(pipeline.at)
     if pipeline.notifications is None:
         reason = "The file contains no `notifications`, so those of the project on the gocdnext server apply."
         hint = "Add `notifications` to the file: a list, or `[]` for none."
-        yield gap_at(
-            locate(pipeline.at), "pipeline.notifications", identity, reason, "pipeline.server-notifications", hint=hint
-        )
+        yield gap_at(at, "pipeline.notifications", identity, reason, "pipeline.server-notifications", hint=hint)
     # Manual starts are always possible, and materials start the pipeline independently of `when`.
     doubtful = [
         start
@@ -282,13 +244,11 @@ def _pipeline_facts(pipeline_context: PipelineContext, jobs: dict[str, JobSigns]
     if doubtful:
         reason = "The URL of this repository is unknown, so it is unclear which events start the pipeline."
         hint = "Add the remote `origin` to the checkout."
-        yield gap_at(
-            locate(pipeline.at), "pipeline.starts.cause", identity, reason, "repository.unknown-url", hint=hint
-        )
+        yield gap_at(at, "pipeline.starts.cause", identity, reason, "repository.unknown-url", hint=hint)
     yield (
         identity,
         facts.Pipeline(
-            at=locate(pipeline.at),
+            at=at,
             name=pipeline.name,
             file=pipeline_context.file_id,
             starts=[build_start(start, locate, known=start not in doubtful) for start in pipeline.starts],

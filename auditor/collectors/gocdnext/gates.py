@@ -21,9 +21,8 @@ def gate_facts(job: Job, approval: Approval, context: PipelineContext) -> Iterat
     identity, version, locate = context.job_id(job.name), context.version, context.locate
     if approval.required is None:
         at, reason = locate(approval.required_at or approval.at), "`approval.required` is not an integer."
-        yield gap_at(
-            at, "gate.required", identity, reason, "gate.invalid-required", hint="Set `required` to an integer."
-        )
+        hint = "Set `required` to an integer."
+        yield gap_at(at, "gate.required", identity, reason, "gate.invalid-required", hint=hint)
     excluded, exclusion = _author_exclusion(approval, version)
     if excluded is None:
         at = locate(approval.author_excluded_at or approval.at)

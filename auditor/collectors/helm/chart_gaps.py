@@ -46,10 +46,8 @@ def ask_for_missing_values(folders: Iterable[Path], context: CollectContext) -> 
                 "Correct this path in auditor.yaml.",
             )
             for repository in sorted({context.place_of(folder).name for folder in folders}):
-                yield from (
-                    Gap(kind, repository, reason, "file.missing", values=(pattern,), hint=hint, hint_type="declaration")
-                    for kind in KINDS
-                )
+                for kind in KINDS:
+                    yield Gap(kind, repository, reason, "file.missing", (pattern,), hint=hint, hint_type="declaration")
 
 
 def clear_exposure(facts: Iterable[tuple[str, Fact] | Gap]) -> Iterator[tuple[str, Fact] | Gap]:
@@ -86,35 +84,17 @@ def ask_for_other_deliveries(item: PlannedChart, loaded: LoadedChart, context: C
             "Add its values file to `scope.production.values`. If it passes more, add the same `values` and `set` to this "
             "chart in `sources.helm.charts`."
         )
-        yield from (
-            gap_at(
-                step.at,
-                kind,
-                place.name,
-                reason,
-                "helm.unread-deliveries",
-                values=(step.job, context.uri(item.folder)),
-                hint=hint,
-                hint_type="source",
-            )
-            for kind in KINDS
-        )
+        values = (step.job, context.uri(item.folder))
+        gap = gap_at(step.at, "", place.name, reason, "helm.unread-deliveries", values=values, hint=hint)
+        yield from (replace(gap, kind=kind, hint_type="source") for kind in KINDS)
 
 
 def ask_for_variables(containers: Iterable[ChartContainer], identity: str) -> Iterator[Gap]:
     """Yield one gap if images end with a variable, which may contain their digest."""
     for item in [each for each in containers if _LAST_VARIABLE.search(each.image)][:1]:
         reason = f"The image `{item.image}` of {item.object} ends with a variable whose value was not read."
-        yield gap_at(
-            item.at,
-            "chart.containers",
-            f"{identity}/templates",
-            reason,
-            "helm.image-variable",
-            values=(item.image, item.object),
-            hint=HINT_VARIABLE,
-            hint_type="source",
-        )
+        gap = gap_at(item.at, "chart.containers", f"{identity}/templates", reason, "helm.image-variable")
+        yield replace(gap, values=(item.image, item.object), hint=HINT_VARIABLE, hint_type="source")
 
 
 def list_unreadable_gaps(error: Unreadable, folder: Path, identity: str, context: CollectContext) -> Iterator[Gap]:

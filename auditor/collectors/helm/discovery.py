@@ -686,14 +686,10 @@ class Charts(Discovery):
         """Return the assumption that a chart is not deployed, or only as a dependency of another chart."""
         parent_chart = self._unreached[chart]
         parent_name = self.tree.relative_path(parent_chart) if parent_chart else ""
-        return Assumed(
-            code="helm.deployment",
-            subject=self.tree.relative_path(chart),
-            values=("unreached", parent_name),
-            what=f"deployment of {self.tree.relative_path(chart)} to production",
-            value=f"only as a part of {parent_name}" if parent_name else _UNREACHED,
-            line=line,
-        )
+        name, values = self.tree.relative_path(chart), ("unreached", parent_name)
+        what = f"deployment of {name} to production"
+        value = f"only as a part of {parent_name}" if parent_name else _UNREACHED
+        return Assumed(code="helm.deployment", subject=name, values=values, what=what, value=value, line=line)
 
     def _describe_deployment_by_pipelines(self, chart: Path, line: str) -> Assumed:
         """Return the assumption that a chart is in production only if a pipeline deploys it."""
@@ -725,9 +721,8 @@ class Charts(Discovery):
         if isinstance(settings, dict):
             for name, value in settings.items():
                 what = f"{name} of {chart_name}"
-                yield Assumed(
-                    code="helm.set", subject=f"{chart_name}/{name}", values=(value,), what=what, value=value, line=line
-                )
+                subject = f"{chart_name}/{name}"
+                yield Assumed(code="helm.set", subject=subject, values=(value,), what=what, value=value, line=line)
 
 
 def _is_helmfile_template(file: File) -> bool:

@@ -165,13 +165,9 @@ def _read_file(path: str, chart: ChartFiles, context: CollectContext) -> str:
         raise _ask_for_values_file(path.removeprefix(ONE_OF).split(", "), chart, context)
     if path.endswith(POST_RENDERED):
         name = path.removeprefix(UNREAD_VALUES).removesuffix(POST_RENDERED)
-        raise ChartError(
-            f"{name} changes the chart after it is rendered",
-            "If this changes no image and no rollout, set `values` and `changed_by: []` in `sources.helm.charts`.",
-            code="helm.post-rendered",
-            values=(name,),
-            hint_type="source",
-        )
+        reason = f"{name} changes the chart after it is rendered"
+        hint = "If this changes no image and no rollout, set `values` and `changed_by: []` in `sources.helm.charts`."
+        raise ChartError(reason, hint, code="helm.post-rendered", values=(name,), hint_type="source")
     resolved = resolve_path(context.root, chart.folder, path)
     try:
         within = allowed_root(context, resolved, chart)
@@ -181,12 +177,8 @@ def _read_file(path: str, chart: ChartFiles, context: CollectContext) -> str:
         name = unread.partition(", ")[0]
         reason = f"the values of {unread}, are unknown" if unread != path else f"{path} could not be read: {error}"
         if path.endswith(INVALID):
-            raise ChartError(
-                f"the inline values of {unread.removesuffix(INVALID)} are invalid",
-                _HINT_INVALID,
-                code="helm.invalid-values",
-                values=(name,),
-            ) from None
+            reason = f"the inline values of {unread.removesuffix(INVALID)} are invalid"
+            raise ChartError(reason, _HINT_INVALID, code="helm.invalid-values", values=(name,)) from None
         hint = _HINT_PATCH if path.endswith(PATCHED) else _HINT_EXTERNAL
         raise ChartError(
             reason, hint if is_unread(path) else "", code="helm.unread-values", values=(name,), hint_type="source"
@@ -228,12 +220,10 @@ def _build_requests(spec: ChartSpec, chart: ChartFiles, texts: tuple[str, ...]) 
             try:
                 sources[path] = decode_utf8(data)
             except TextError as error:
+                reason = f"{path}: {error.message}"
+                line = 0 if "!" in path else error.line
                 raise ChartError(
-                    f"{path}: {error.message}",
-                    code="file.unreadable",
-                    values=(path,),
-                    file=path.partition("!")[0],
-                    line=0 if "!" in path else error.line,
+                    reason, code="file.unreadable", values=(path,), file=path.partition("!")[0], line=line
                 ) from None
     sources |= {f"--values {number}": text for number, text in enumerate(texts)}
     known_versions = frozenset(spec.api_versions)

@@ -185,11 +185,7 @@ def check_doubts(prepared: PreparedChart, request: Request, rendering: RenderRes
             else ""
         )
         file = doubt.template.partition("!")[0]
-        raise ChartError(
-            f"{doubt.template}: {doubt.reason}",
-            hint,
-            code="helm.uncertain-template",
-            values=(doubt.template, *list_quoted(doubt.reason)),
-            file=file,
-            line=0 if "!" in doubt.template else doubt.line,
-        )
+        reason = f"{doubt.template}: {doubt.reason}"
+        values = (doubt.template, *list_quoted(doubt.reason))
+        line = 0 if "!" in doubt.template else doubt.line
+        raise ChartError(reason, hint, code="helm.uncertain-template", values=values, file=file, line=line)

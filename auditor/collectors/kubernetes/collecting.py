@@ -241,14 +241,11 @@ def _assume_sources(manifests: Manifests) -> Iterator[Assumed]:
     """Yield one assumption for each Argo CD plugin, and for each address that may be a former name or a mirror."""
     for name in sorted(manifests.plugins):
         line = "If the plugin changes images or policies, add its output to `sources.kubernetes.manifests`"
+        what = f"Argo CD plugin `{name}`"
+        value = "changes no images or policies"
+        topic = Topic(id="", answers=(READ_CLUSTER,))
         yield Assumed(
-            code="argocd.plugin",
-            subject=name,
-            what=f"Argo CD plugin `{name}`",
-            value="changes no images or policies",
-            line=line,
-            line_type="edit",
-            topic=Topic(id="", answers=(READ_CLUSTER,)),
+            code="argocd.plugin", subject=name, what=what, value=value, line=line, line_type="edit", topic=topic
         )
     for remote, paths in sorted(manifests.external_folders.items()):
         value = f"is another repository, so its Applications do not apply the local {shorten_list(sorted(paths))}"
@@ -270,13 +267,10 @@ def _assume_other_folders(cluster: str, manifests: Manifests, context: CollectCo
     folders = sorted(folder for folder, files in manifests.ignored_folders.items() if files & uris)
     if folders:
         line = _propose_folders(folders, context)
+        what = f"folders outside of production in cluster {cluster}"
+        value = ", ".join(folders)
         yield Assumed(
-            code="kubernetes.other-folders",
-            subject=cluster,
-            values=tuple(folders),
-            what=f"folders outside of production in cluster {cluster}",
-            value=", ".join(folders),
-            line=line,
+            code="kubernetes.other-folders", subject=cluster, values=tuple(folders), what=what, value=value, line=line
         )
     if excluded := sorted(uris & manifests.excluded_files.keys()):
         line = _propose_folders(sorted({manifests.excluded_files[uri] for uri in excluded}), context)

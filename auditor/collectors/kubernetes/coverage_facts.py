@@ -138,14 +138,8 @@ class CoverageFacts:
         if names:
             reason = (self.hidden if any(map(self.own.get, names)) else "") or NO_IMAGES
             path = f"{self.cluster}/{names[0]}" if len(names) == 1 else self.cluster
-            yield Gap(
-                kind,
-                path,
-                reason,
-                "scope.no-images" if reason == NO_IMAGES else "kubernetes.doubt",
-                values=list_quoted(reason),
-                hint="Set `scope.production.images`.",
-            )
+            code = "scope.no-images" if reason == NO_IMAGES else "kubernetes.doubt"
+            yield Gap(kind, path, reason, code, values=list_quoted(reason), hint="Set `scope.production.images`.")
 
     def _verified_patterns(self, demands: Sequence[Demand], idle: Sequence[NamespaceView]) -> _Images:
         """Return namespace -> patterns, for the namespaces without first-party images that meet the requirements for

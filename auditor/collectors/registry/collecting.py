@@ -170,12 +170,10 @@ class _ImageReader:
             if "*" in image.tag:
                 tag = tags.latest_release(repository.list_tags(), image.tag)
                 if not tag:
+                    reason = f"{image.name} has no version tag that matches `{image.tag}`."
+                    values = (image.name, image.tag)
                     missing = RequestError(
-                        f"{image.name} has no version tag that matches `{image.tag}`.",
-                        HINT,
-                        code="registry.no-matching-tag",
-                        values=(image.name, image.tag),
-                        hint_type="source",
+                        reason, HINT, code="registry.no-matching-tag", values=values, hint_type="source"
                     )
                     result = self._build_gaps(wanted, image, missing)
                     return msgspec.structs.replace(result, is_failed_guess=not wanted.is_stated)
@@ -189,13 +187,8 @@ class _ImageReader:
             )
             if attachments is None:
                 hint = f"Check the name of the image and the permissions of the account. {image.registry} returns status 404 for both."
-                raise RequestError(
-                    f"{image.registry} has no image {image}.",
-                    hint,
-                    code="registry.missing-image",
-                    values=(str(image),),
-                    status=404,
-                )
+                reason = f"{image.registry} has no image {image}."
+                raise RequestError(reason, hint, code="registry.missing-image", values=(str(image),), status=404)
             return self._build_facts(wanted, image, attachments, repository)
         except RequestError as failure:
             return self._build_gaps(wanted, image, failure)

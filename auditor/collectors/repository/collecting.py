@@ -15,7 +15,7 @@ from auditor.analysis.migrations import MADE, Declaration
 from auditor.analysis.migrations.presence import is_home, may_document_policies, needs_search
 from auditor.analysis.questions.identities import build_product_id
 from auditor.analysis.scope.services import get_entry, names_system
-from auditor.collectors import pipeline_folders
+from auditor.collectors import list_missing_path_gaps, pipeline_folders
 from auditor.collectors.repository import KINDS, Config, Part, renovate
 from auditor.collectors.repository.app_files import find_app_files
 from auditor.collectors.repository.build_tools import find_build_tools
@@ -34,7 +34,7 @@ from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model import At, Fact, Gap
 from auditor.model.evidence import Assumed
 from auditor.model.facts.repository import Ownership, Repository, RiskPath, RuleFile
-from auditor.model.question import Topic
+from auditor.model.question import AnswerType, Topic
 from auditor.readers.folders import walk_names
 from auditor.readers.git.missing import EMPTY_SUBMODULE, submodules
 from auditor.readers.text import memo
@@ -108,18 +108,7 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
 def _collect_part(part: Part, context: CollectContext) -> Iterator[tuple[str, Fact] | Gap | Assumed | Search]:
     for name, path in part.absent:
         hint = "Correct `sources.repository.path`, or remove the source."
-        yield from (
-            Gap(
-                kind,
-                name,
-                f"There is no folder at {path}.",
-                "file.missing",
-                values=(path,),
-                hint=hint,
-                hint_type="source",
-            )
-            for kind in KINDS
-        )
+        yield from list_missing_path_gaps(KINDS, name, f"There is no folder at {path}.", path, hint)
     repository = part.repository
     if repository is None:
         return
@@ -177,18 +166,11 @@ def _search_migrations(
 def _missing_migration_gaps(declaration: Declaration, repository: RepositoryRoot) -> list[Gap]:
     """Return the gaps of a repository if no repository contains the configured migrations."""
     tool = f"{declaration.tool} " if declaration.tool not in {None, "sql", "code"} else ""
-    return [
-        Gap(
-            kind,
-            posixpath.normpath(f"{repository.name}/{declaration.path}"),
-            f"There is no {tool}migration at {declaration.path}.",
-            "migration.missing",
-            values=(declaration.path,),
-            hint="Correct `sources.repository.migrations`, or remove the entry.",
-            hint_type="source",
-        )
-        for kind in MADE
-    ]
+    path = posixpath.normpath(f"{repository.name}/{declaration.path}")
+    reason = f"There is no {tool}migration at {declaration.path}."
+    hint = "Correct `sources.repository.migrations`, or remove the entry."
+    gap = Gap("", path, reason, "migration.missing", values=(declaration.path,), hint=hint, hint_type="source")
+    return [structs.replace(gap, kind=kind) for kind in MADE]
 
 
 def _list_files(repository: RepositoryRoot, nested_roots: Collection[Path]) -> _RepositoryFiles:
@@ -267,14 +249,9 @@ def _repository_facts(
         for value, kind in ((remote, "repository.remote"), (branch, "repository.default_branch")):
             if value is None:
                 hint = repository.git_hint or _HINT_READABLE
-                yield Gap(
-                    kind,
-                    repository.name,
-                    sentence(repository.git_error),
-                    "git.unreadable",
-                    hint=hint,
-                    hint_type="declaration" if repository.git_hint else UNSET,
-                )
+                reason = sentence(repository.git_error)
+                hint_type: AnswerType | UnsetType = "declaration" if repository.git_hint else UNSET
+                yield Gap(kind, repository.name, reason, "git.unreadable", hint=hint, hint_type=hint_type)
     deployed_by = get_entry(context.scope, repository.name).deployed_by
     others = list(_unsupported_pipeline_gaps(repository, files, context, deployed_by))
     other_scans: bool | UnsetType = UNSET
@@ -331,14 +308,8 @@ def _unsupported_pipeline_gaps(
             else:
                 yield structs.replace(gap, hint=_HINT_REVIEW, hint_type="declaration")
         for folder, reason in unreadable.items():
-            yield Gap(
-                kind,
-                repository.name,
-                sentence(f"{folder or 'the repository'} could not be read: {reason}"),
-                "file.unreadable",
-                values=(folder,),
-                hint=_HINT_READABLE,
-            )
+            message = sentence(f"{folder or 'the repository'} could not be read: {reason}")
+            yield Gap(kind, repository.name, message, "file.unreadable", values=(folder,), hint=_HINT_READABLE)
 
 
 def _code_owners_facts(tree: _RepositoryFiles, owned: RepositoryOwners) -> Iterator[tuple[str, Fact] | Gap]:
@@ -369,17 +340,13 @@ def _code_owners_facts(tree: _RepositoryFiles, owned: RepositoryOwners) -> Itera
                 fields["replaceable"] = True
         except Unreadable as error:
             fields = {"content": None, "pipelines": None}
-            for name in fields:
-                reason = sentence(error.reason)
-                yield Gap(
-                    f"code_owners.{name}",
-                    item[0],
-                    reason,
-                    "code-owners.unknown",
-                    values=list_quoted(reason),
-                    source=owned.location.source,
-                )
+            yield from (_unknown_owners_gap(f"code_owners.{name}", item[0], error, owned) for name in fields)
         yield item[0], structs.replace(item[1], **fields)
+
+
+def _unknown_owners_gap(kind: str, path: str, error: Unreadable, owned: RepositoryOwners) -> Gap:
+    reason = sentence(error.reason)
+    return Gap(kind, path, reason, "code-owners.unknown", values=list_quoted(reason), source=owned.location.source)
 
 
 def _find_hits_once(globs: list[str], paths: list[str]) -> list[Hit]:
@@ -397,14 +364,8 @@ def _risk_path_facts(
     name = tree.repository.name
     for folder, reason in tree.unreadable.items():
         path = f"{name}/{folder}" if folder else name
-        yield Gap(
-            "risk_path",
-            path,
-            f"{path} could not be read: {reason}.",
-            "file.unreadable",
-            values=(path,),
-            hint=_HINT_READABLE,
-        )
+        message = f"{path} could not be read: {reason}."
+        yield Gap("risk_path", path, message, "file.unreadable", values=(path,), hint=_HINT_READABLE)
     try:
         path_hits = _find_hits_once(context.risk_paths, tree.files)
         link_hits = (
@@ -412,13 +373,8 @@ def _risk_path_facts(
         )
         by_content = find_by_content(context.risk_paths, tree.files, path_hits, tree.repository.root)
     except PatternError as error:
-        yield Gap(
-            "risk_path",
-            name,
-            f"A risk path is invalid: {error.reason}.",
-            "risk-path.invalid",
-            values=list_quoted(error.reason),
-        )
+        values = list_quoted(error.reason)
+        yield Gap("risk_path", name, f"A risk path is invalid: {error.reason}.", "risk-path.invalid", values=values)
         return
     for hit in (hit for hit in link_hits if hit.path in tree.folder_links):
         link, target = hit.path, tree.folder_links[hit.path]
@@ -427,23 +383,12 @@ def _risk_path_facts(
             path_hits = [*path_hits, structs.replace(hit, files=[link, *files])]
         else:
             at = context.mention(tree.repository.root / link, "a link")
-            yield Gap(
-                "risk_path",
-                f"{name}/{link}/",
-                "This is a symbolic link to a folder, whose owners are unknown.",
-                "risk-path.link",
-                source=at.source,
-            )
+            message = "This is a symbolic link to a folder, whose owners are unknown."
+            yield Gap("risk_path", f"{name}/{link}/", message, "risk-path.link", source=at.source)
     for path, reason in by_content.unreadable.items():
         source = context.mention(tree.repository.root / path, reason).source
-        yield Gap(
-            "risk_path",
-            f"{name}/{path}",
-            f"{path} could not be read: {reason}.",
-            "file.unreadable",
-            hint=_HINT_READABLE,
-            source=source,
-        )
+        message = f"{path} could not be read: {reason}."
+        yield Gap("risk_path", f"{name}/{path}", message, "file.unreadable", hint=_HINT_READABLE, source=source)
     for path in (path for hit in by_content.hits for path in hit.files):
         with suppress(Unreadable):
             context.document(
@@ -456,14 +401,7 @@ def _risk_path_facts(
         try:
             ownerships = _find_ownerships(tree, owned, hit)
         except Unreadable as error:
-            yield Gap(
-                "risk_path.ownerships",
-                identity,
-                sentence(error.reason),
-                "code-owners.unknown",
-                values=list_quoted(error.reason),
-                source=owned.location.source,
-            )
+            yield _unknown_owners_gap("risk_path.ownerships", identity, error, owned)
         yield identity, RiskPath(at=at, patterns=hit.patterns, ownerships=ownerships)
 
 
@@ -509,14 +447,7 @@ def _rule_file_facts(
                 ]
             except Unreadable as error:
                 values[field_] = None
-                yield Gap(
-                    f"rule_file.{field_}",
-                    identity,
-                    sentence(error.reason),
-                    "code-owners.unknown",
-                    values=list_quoted(error.reason),
-                    source=owned.location.source,
-                )
+                yield _unknown_owners_gap(f"rule_file.{field_}", identity, error, owned)
         pipeline_owners = values["judged"]
         judged = (
             None

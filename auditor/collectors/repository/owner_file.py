@@ -56,32 +56,16 @@ def read_file(
         idle = list(_build_remarks(document, _find_idle_lines(root, parsed) if parsed.suspicious else []))
     except Unreadable as error:
         reason = f"Not all files could be compared with the paths in CODEOWNERS: {error.reason}."
-        owned.facts.append(
-            Gap(
-                "code_owners.idle",
-                f"{repository.name}/{path}",
-                reason,
-                "code-owners.uncompared-files",
-                source=document.source,
-                hint=HINT_READABLE,
-            )
-        )
+        identity, code = f"{repository.name}/{path}", "code-owners.uncompared-files"
+        owned.facts.append(Gap("code_owners.idle", identity, reason, code, source=document.source, hint=HINT_READABLE))
     teams, may_be_fork = find_foreign_teams(parsed, repository)
     foreign = list(_build_remarks(document, teams))
     if is_unknown := foreign and may_be_fork:
         reason = f"{foreign[0].message}. It is a valid code owner only in the original repository of a fork."
         identity = f"{repository.name}/{path}"
-        owned.facts.append(
-            gap_at(
-                foreign[0].at,
-                "code_owners.foreign_teams",
-                identity,
-                reason,
-                "code-owners.foreign-team",
-                values=list_quoted(foreign[0].message),
-                hint=_HINT_FORK,
-            )
-        )
+        at, code, values = foreign[0].at, "code-owners.foreign-team", list_quoted(foreign[0].message)
+        gap = gap_at(at, "code_owners.foreign_teams", identity, reason, code, values=values, hint=_HINT_FORK)
+        owned.facts.append(gap)
     return CodeOwners(
         at=document.at(),
         standing=standing,

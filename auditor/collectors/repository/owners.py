@@ -15,26 +15,14 @@ def read_owners(repository: RepositoryRoot, context: CollectContext) -> Reposito
     if locations.is_unsupported_host(host):
         reason = f"the rules for code owners of {host} are not supported"
         hint = "To exclude these controls, add `controls: {ignore: [duties.code_owners_*]}` to auditor.yaml."
-        gap = Gap(
-            "code_owners",
-            repository.name,
-            sentence(reason),
-            "code-owners.unsupported-host",
-            values=(host,),
-            hint=hint,
-            hint_type="declaration",
-        )
+        code = "code-owners.unsupported-host"
+        gap = Gap("code_owners", repository.name, sentence(reason), code, (host,), hint=hint, hint_type="declaration")
         return RepositoryOwners(context.mention(repository.root), error=reason, facts=[gap])
     try:
         candidates = locations.classify_candidates(locations.list_candidates(root))
     except Unreadable as error:
-        gap = Gap(
-            "code_owners",
-            repository.name,
-            f"The folders that can contain CODEOWNERS could not be read: {error.reason}.",
-            "code-owners.unreadable-folders",
-            hint=HINT_READABLE,
-        )
+        reason = f"The folders that can contain CODEOWNERS could not be read: {error.reason}."
+        gap = Gap("code_owners", repository.name, reason, "code-owners.unreadable-folders", hint=HINT_READABLE)
         return RepositoryOwners(
             context.mention(root), error="the folders that can contain CODEOWNERS could not be read", facts=[gap]
         )

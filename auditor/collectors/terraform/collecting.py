@@ -65,14 +65,8 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
         for file, reason, line in unreadable:
             incomplete[path] = f"{context.uri(file)} could not be read: {reason}"
             source = context.mention(file, status=reason).source
-            yield Gap(
-                KINDS[0],
-                context.fact_id(file),
-                f"{context.uri(file)} could not be read: {reason}.",
-                "file.unreadable",
-                source=source,
-                line=line,
-            )
+            message = f"{incomplete[path]}."
+            yield Gap(KINDS[0], context.fact_id(file), message, "file.unreadable", source=source, line=line)
     modules.connect_modules(folders)
     for folder in folders.values():
         folder.unread = next((reason for path, reason in (*incomplete.items(), *missing) if path != folder.path), "")

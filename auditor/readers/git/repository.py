@@ -40,9 +40,8 @@ def read_settings(common: Path) -> list[tuple[str, str, str]]:
         if section == "extensions" and key == "refstorage" and value != "files":
             raise Unreadable(REFTABLE, REFTABLE_HINT)
         if section == "extensions" and key == "objectformat" and value != "sha1":
-            raise Unreadable(
-                f"the repository uses the object format {value}, which is not supported", UNKNOWN_HINT, "declaration"
-            )
+            reason = f"the repository uses the object format {value}, which is not supported"
+            raise Unreadable(reason, UNKNOWN_HINT, "declaration")
     return settings
 
 

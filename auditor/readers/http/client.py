@@ -334,10 +334,8 @@ class Client:
             stored = stored if self.answers.replay else None  # the stored content does not match its digest
         if self.answers.replay:
             if stored is None and self.answers.is_damaged(request.key):
-                raise RequestError(
-                    f"The recorded response to {_path_of(request.key)} was changed or is incomplete.",
-                    "Record the responses again with `--record`, or restore the files.",
-                )
+                reason = f"The recorded response to {_path_of(request.key)} was changed or is incomplete."
+                raise RequestError(reason, "Record the responses again with `--record`, or restore the files.")
             if stored is None or (request.version and not request.path_has_version):
                 path = _path_of(request.key)
                 reason = f"The recorded responses do not contain {path}."
@@ -345,10 +343,8 @@ class Client:
                 raise RequestError(reason, "Record the responses again with `--record`.", unrecorded=path)
             return self._check_status(stored) if request.is_repeatable else stored
         if self.answers.offline:
-            raise RequestError(
-                "`--offline` prevents requests to servers.",
-                "Omit `--offline`, or use `--replay DIR` with responses that `--record DIR` saved.",
-            )
+            hint = "Omit `--offline`, or use `--replay DIR` with responses that `--record DIR` saved."
+            raise RequestError("`--offline` prevents requests to servers.", hint)
         return self._request_observed(request, stored)
 
     def _request_observed(self, request: _Request, stored: StoredResponse | None) -> StoredResponse:
@@ -401,9 +397,8 @@ class Client:
         if is_own:
             self.untrusted = error
         host = self.server.name if self.server.has_secret_url else error.host
-        return RequestError(
-            f"The certificate of {host} is not trusted: {error.cause}.", error.hint, is_unreachable=is_own
-        )
+        reason = f"The certificate of {host} is not trusted: {error.cause}."
+        return RequestError(reason, error.hint, is_unreachable=is_own)
 
     def _check_stopped(self) -> None:
         if reason := self._stop_reason:
@@ -439,12 +434,8 @@ class Client:
         """Return the response, or raise RequestError for a server error that persisted over all attempts."""
         if answer.status in _SERVER_ERRORS:
             path = self._describe_path(" for ", answer.request)
-            raise RequestError(
-                f"{self.server.name} repeatedly returned status {answer.status}{path}.",
-                RETRY_HINT,
-                status=answer.status,
-                too_large=_is_query_timeout(answer),
-            )
+            reason = f"{self.server.name} repeatedly returned status {answer.status}{path}."
+            raise RequestError(reason, RETRY_HINT, status=answer.status, too_large=_is_query_timeout(answer))
         if self.server.has_failed(answer):
             reason = f"{self.server.name} repeatedly returned an error{self._describe_path(' for ', answer.request)}."
             raise RequestError(reason, RETRY_HINT, too_large=_is_query_timeout(answer), is_temporary=True)

@@ -187,9 +187,8 @@ class _LimitedRepository:
             data = self._repository.get_blob(digest)
         self._count_bytes(len(data))
         if len(data) != size:
-            raise RequestError(
-                f"A signature or attestation has {len(data)} bytes, not {size} as stated in its manifest."
-            )
+            reason = f"A signature or attestation has {len(data)} bytes, not {size} as stated in its manifest."
+            raise RequestError(reason)
         attachment = replace(attachment, digest=digest, data=data)
         if self._verify is None:
             return attachment

@@ -126,9 +126,8 @@ def read(path: Path | str, *, root: Path | None = None, limit: int = MAX_BYTES, 
     if data.startswith(PLACEHOLDER):
         raise MissingObject(placeholder_id(data))
     if data.startswith(_LFS_POINTER) and len(data) < _MAX_LFS_POINTER:
-        raise Unreadable(
-            "a Git LFS pointer, because the file was not downloaded. Run `git lfs pull`", "Run `git lfs pull`."
-        )
+        reason = "a Git LFS pointer, because the file was not downloaded. Run `git lfs pull`"
+        raise Unreadable(reason, "Run `git lfs pull`.")
     return data
 
 
@@ -138,11 +137,8 @@ def _read_from_disk(path: Path | str, root: Path | None, limit: int, *, is_track
         if root is not None and not is_inside(Path(path) if isinstance(path, str) else path, root):
             if Path(os.path.relpath(path, root)).parts[:1] != ("..",):
                 raise Unreadable("a symbolic link to a file outside the audited folder")
-            raise Unreadable(
-                "outside the audited folder",
-                "Move `auditor.yaml` to a folder that contains all configured paths.",
-                "declaration",
-            )
+            hint = "Move `auditor.yaml` to a folder that contains all configured paths."
+            raise Unreadable("outside the audited folder", hint, "declaration")
     except (OSError, RuntimeError, ValueError) as error:
         raise Unreadable(describe_error(error)) from None
     return _read_regular_file(path, limit, is_tracked=is_tracked)
@@ -162,9 +158,8 @@ def _read_regular_file(path: Path | str, limit: int, *, is_tracked: bool) -> tup
         if not stat.S_ISREG(state.st_mode):
             raise Unreadable("not a regular file")
         if state.st_size == OMITTED_SIZE:
-            raise Unreadable(
-                "missing or changed in the downloaded archive (export-ignore or export-subst in .gitattributes)"
-            )
+            reason = "missing or changed in the downloaded archive (export-ignore or export-subst in .gitattributes)"
+            raise Unreadable(reason)
         if state.st_size > limit:
             raise Unreadable(f"larger than {limit // 1024} KiB")
         data = os.read(descriptor, state.st_size + 1)  # `read` allocates the requested size

@@ -2,6 +2,7 @@
 
 from collections import Counter
 from collections.abc import Iterable, Iterator
+from functools import partial
 
 from msgspec.structs import replace
 
@@ -72,37 +73,16 @@ def locks(folder: Folder, past: list[Past], since: int) -> Iterator[tuple[str, S
             ):
                 identity, fact = _fact(step, statement_action)
                 reported.add(identity)
+                explain = partial(gap_at, fact.at, "schema_change.holds", identity)
                 if fact.holds and step.converted and not folder.dialect:
                     fact = replace(fact, holds=None)
-                    yield gap_at(
-                        fact.at,
-                        "schema_change.holds",
-                        identity,
-                        _UNKNOWN_DATABASE,
-                        "migration.unknown-database",
-                        hint=_DECLARE,
-                        hint_type="source",
-                    )
+                    yield explain(_UNKNOWN_DATABASE, "migration.unknown-database", hint=_DECLARE, hint_type="source")
                 elif reads_rows is None:
                     fact = replace(fact, holds=None)
-                    yield gap_at(
-                        fact.at,
-                        "schema_change.holds",
-                        identity,
-                        _UNKNOWN_BOUNDS,
-                        "migration.unknown-bounds",
-                        hint=_REPEAT_BOUNDS,
-                    )
+                    yield explain(_UNKNOWN_BOUNDS, "migration.unknown-bounds", hint=_REPEAT_BOUNDS)
                 elif scans.get(position) is False:
                     fact = replace(fact, holds=None)
-                    yield gap_at(
-                        fact.at,
-                        "schema_change.holds",
-                        identity,
-                        _UNKNOWN_TRANSACTION,
-                        "migration.unknown-transaction",
-                        hint=_SPLIT_MIGRATION,
-                    )
+                    yield explain(_UNKNOWN_TRANSACTION, "migration.unknown-transaction", hint=_SPLIT_MIGRATION)
                 yield identity, fact
             constraints.apply(statement_action.action)
             schema.apply(step, statement_action)

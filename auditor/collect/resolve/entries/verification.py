@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Collection, Iterable, Iterator
 from difflib import get_close_matches
+from functools import partial
 from typing import Any
 
 from msgspec import Struct
@@ -80,59 +81,30 @@ def _verify_jobs(
     """Yield a gap for each pattern of an entry that matches no job. A glob can include repositories without jobs."""
     if is_glob(service.name) and is_read and not jobs:
         return
+    explain_unread = partial(_build_gap, repository, unconfigured=True, hint_type="source")
     if service.entry.production is False and not (is_read or jobs):
         reason = f"`services` declares `production: false` for {repository}, but its pipelines were not read."
-        yield _build_gap(
-            repository,
-            service.at,
-            reason,
-            _READ_PIPELINES,
-            unconfigured=True,
-            code="entry.unread-pipelines",
-            hint_type="source",
-        )
+        yield explain_unread(service.at, reason, _READ_PIPELINES, "entry.unread-pipelines")
     for pattern in service.entry.jobs:
         if any(lists_job(pattern, identity) for identity in jobs):
             continue
         at = scope.places.get(f"services.{service.name}#{pattern}") or service.at
         if not (is_read or jobs):
             reason = f"`services` lists jobs of {service.name}, but its pipelines were not read."
-            yield _build_gap(
-                repository,
-                at,
-                reason,
-                _READ_PIPELINES,
-                unconfigured=True,
-                code="entry.unread-jobs",
-                values=(service.name,),
-                hint_type="source",
-            )
+            yield explain_unread(at, reason, _READ_PIPELINES, "entry.unread-jobs", values=(service.name,))
             return
         name = remove_variants(rsplit_id(pattern).name.partition("/")[0])
         files = (file for file in audited.rejected if is_within(file, repository))
         if file := min((file for file in files if matches_any([name], file.rpartition("/")[2])), default=""):
             reason = f"`services` lists the job `{clip(pattern)}`, but {file} is invalid."
-            yield _build_gap(
-                repository,
-                at,
-                reason,
-                "Correct this file first (pipelines.honoured_keys).",
-                code="entry.invalid-file",
-                values=(pattern, file),
-            )
+            hint = "Correct this file first (pipelines.honoured_keys)."
+            yield _build_gap(repository, at, reason, hint, "entry.invalid-file", values=(pattern, file))
             continue
         reason = f"`services` lists the job `{clip(pattern)}`, which does not exist in {repository}."
         hint = _suggest_job(pattern, jobs, audited.get_title)
         hint += f" If {repository} has other jobs, give it its own entry." if is_glob(service.name) else ""
-        yield _build_gap(
-            repository,
-            at,
-            reason,
-            hint,
-            code="entry.missing-job",
-            values=(pattern,),
-            hint_type="edit" if jobs else "source",
-        )
+        hint_type = "edit" if jobs else "source"
+        yield _build_gap(repository, at, reason, hint, "entry.missing-job", values=(pattern,), hint_type=hint_type)
 
 
 def _suggest_job(pattern: str, jobs: list[str], get_title: Callable[[str], str]) -> str:
@@ -171,9 +143,7 @@ def _verify_repositories(scope: Scope, audited: Audited, found: dict[str, Declar
         if outer and not is_glob(name):
             reason = f"`services` has an entry for `{clip(name)}`, which is a folder of a repository."
             hint = f"Write one entry for `{outer}` with everything that deploys it."
-            yield _build_gap(
-                outer, scope.places.get(f"services.{name}"), reason, hint, code="entry.folder", values=(name,)
-            )
+            yield _build_gap(outer, scope.places.get(f"services.{name}"), reason, hint, "entry.folder", values=(name,))
             continue
         similar = _find_repository(name, candidates, _SIMILARITY)
         if len(entries) > 1 and (is_glob(name) or not (similar or audited.is_fixed)):
@@ -185,23 +155,13 @@ def _verify_repositories(scope: Scope, audited: Audited, found: dict[str, Declar
         hint += " the repository to `sources`, or remove the entry."
         hint += " A folder gets its full name from the Git remote `origin`." if close and "/" not in close else ""
         yield _build_gap(
-            name,
-            scope.places.get(f"services.{name}"),
-            reason,
-            hint,
-            code="entry.missing-repository",
-            hint_type="source",
+            name, scope.places.get(f"services.{name}"), reason, hint, "entry.missing-repository", hint_type="source"
         )
     if unused:
         line = "to audit these repositories, add them to `sources`"
-        yield Assumed(
-            what=UNUSED_ENTRIES,
-            value=shorten_list(unused),
-            line=line,
-            code="entry.unused",
-            values=tuple(unused),
-            line_type="edit",
-        )
+        value = shorten_list(unused)
+        values = tuple(unused)
+        yield Assumed(what=UNUSED_ENTRIES, value=value, line=line, code="entry.unused", values=values, line_type="edit")
 
 
 def _find_repository(name: str, repositories: list[str], similarity: float) -> str:
@@ -211,5 +171,5 @@ def _find_repository(name: str, repositories: list[str], similarity: float) -> s
     return by_name[close[0]] if close else ""
 
 
-def _build_gap(path: str, at: At | None, reason: str, hint: str, **fields: Any) -> Gap:
-    return gap_at(at or At(source="", line=0), "service", path, reason, hint=hint, **fields)
+def _build_gap(path: str, at: At | None, reason: str, hint: str, code: str, **fields: Any) -> Gap:
+    return gap_at(at or At(source="", line=0), "service", path, reason, code, hint=hint, **fields)

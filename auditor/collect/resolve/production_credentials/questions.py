@@ -50,9 +50,7 @@ def build_value_gap(
         reason += f" Production may also use {join_words(names)}."
     topic = _build_topic(job_id, job, uncertain, uses[0].question)
     return replace(
-        build_gap(
-            _GAP_KIND, job_id, first.at, reason, hint, code="credential.uncertain-value", values=list_quoted(reason)
-        ),
+        build_gap(_GAP_KIND, job_id, first.at, reason, hint, "credential.uncertain-value", values=list_quoted(reason)),
         topic=topic,
     )
 

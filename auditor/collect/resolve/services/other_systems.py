@@ -208,15 +208,10 @@ def list_assumptions(services: Mapping[str, Service], scope: Scope) -> Iterator[
     for name, (first, *others) in by_entry.items():
         system = replace(first, branch="") if any(other.branch != first.branch for other in others) else first
         line = f"verify this in the settings of {system.name}"
-        yield Assumed(
-            what=f"other system that deploys {name}",
-            value=describe_assumption(system),
-            line=line,
-            topic=_ask(name),
-            code=OTHER_SYSTEM,
-            subject=name,
-            line_type="edit",
-        )
+        what = f"other system that deploys {name}"
+        value = describe_assumption(system)
+        topic = _ask(name)
+        yield Assumed(what=what, value=value, line=line, topic=topic, code=OTHER_SYSTEM, subject=name, line_type="edit")
 
 
 def _ask(entry: str, system: OtherSystem | None = None) -> Topic:

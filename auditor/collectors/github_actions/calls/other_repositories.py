@@ -142,12 +142,11 @@ class OtherRepositories:
                     )
                 return files
         if context.file_server is None:
-            raise Unreadable(
-                "it is in another repository",
+            hint = (
                 f"To read it, set GITHUB_TOKEN and use the source `github`, or add a checkout of {revision.repository} to "
-                "`sources.repository`.",
-                "source",
+                "`sources.repository`."
             )
+            raise Unreadable("it is in another repository", hint, "source")
         return partial(self._request, revision)
 
     def _request(self, revision: Revision, path: str) -> Document | None:

@@ -275,17 +275,10 @@ def _complete_inputs(
     if not is_privileged or not outsiders.uncertainties:
         return []
     first = outsiders.uncertainties[0]
-    return [
-        job_gap(
-            job.id,
-            "inputs.outsiders",
-            first.reason,
-            first.hint,
-            first.at,
-            code="job.outsider-input",
-            hint_type=first.hint_type,
-        )
-    ]
+    gap = job_gap(
+        job.id, "inputs.outsiders", first.reason, first.hint, first.at, "job.outsider-input", hint_type=first.hint_type
+    )
+    return [gap]
 
 
 def _list_effect_fields(job: AnalyzedJob, runner: Runner, publication: Publication) -> tuple[dict[str, Any], list[Gap]]:
@@ -303,13 +296,13 @@ def _list_unread_actions(job: AnalyzedJob, pipeline: Pipeline, repository: Repos
     if (uses := job.reader.unread_action) is not None:
         reason = f"`{uses.text[:120]}` could not be read, so the actions that it uses are unknown"
         hint = "Add the action to this repository, and make it readable."
-        yield job_gap(job.id, "images", reason, hint, uses.at, code="job.unread-action", values=(uses.text[:120],))
+        yield job_gap(job.id, "images", reason, hint, uses.at, "job.unread-action", values=(uses.text[:120],))
     uses = job.reader.unread_scan
     if uses and any(event.cause in {"pull_request", "push"} for event in pipeline.events):
         reason = f"what `{uses.text[:120]}` scans for, and whether it can fail the job, is unknown"
         hint = "Run the scanner directly in the workflow."
         values = (uses.text[:120],)
-        yield job_gap(repository.name, "checks.of", reason, hint, uses.at, code="job.unknown-scan", values=values)
+        yield job_gap(repository.name, "checks.of", reason, hint, uses.at, "job.unknown-scan", values=values)
 
 
 def _list_unrecorded_deployments(job: AnalyzedJob) -> Iterator[Gap]:

@@ -24,15 +24,8 @@ def find_gates(
     """Return the IDs of the environments of a job and of its required jobs, or why they are unknown."""
     node, owners = job.node, [job, *required] if has_own_gate else required
     if node.problem and any(touch.verb != "observe" for touch in touches):  # a declaration shows no environments
-        return job_gap(
-            job.id,
-            "gates",
-            f"{node.problem}. Its environments are unknown",
-            node.hint,
-            node.job.at,
-            code="job.unread-environments",
-            hint_type=node.hint_type,
-        )
+        reason, at = f"{node.problem}. Its environments are unknown", node.job.at
+        return job_gap(job.id, "gates", reason, node.hint, at, "job.unread-environments", hint_type=node.hint_type)
     environments = [other.environment for other in owners]
     if None in (distinct := dict.fromkeys(environments)):
         owner = owners[environments.index(None)].node
@@ -40,20 +33,13 @@ def find_gates(
         reason = f"the environment of {name} depends on a value that the files do not contain"
         location = owner.job.environment.name.at if owner.job.environment is not None else node.job.at
         hint = "Use an input of type `choice`, or one job for each environment with its literal name."
-        return job_gap(job.id, "gates", reason, hint, location, code="job.unknown-environment", values=(owner.id,))
+        return job_gap(job.id, "gates", reason, hint, location, "job.unknown-environment", values=(owner.id,))
     names = list(filter(None, distinct))
     for call in required if not names and _changes_production(touches, repository) else ():
         if _changes_production(call.actions.touches, repository):
             reason = f"{call.node.problem}. The job waits for this deployment, which may require an approval"
-            return job_gap(
-                job.id,
-                "gates",
-                reason,
-                call.node.hint,
-                call.node.job.at,
-                code="job.unread-approval",
-                hint_type=call.node.hint_type,
-            )
+            hint, at = call.node.hint, call.node.job.at
+            return job_gap(job.id, "gates", reason, hint, at, "job.unread-approval", hint_type=call.node.hint_type)
     return [join_id(repository.name, f"environments/{name}") for name in names]
 
 

@@ -84,13 +84,9 @@ def read(path: Path, url: str, context: CollectContext) -> AdminSource:
         document = context.document(path, within=path.resolve().parent, limit=MAX_BYTES)
     except Unreadable as error:
         hint = "Correct `sources.gocdnext.admin_file`."
+        reason = sentence(f"{name} could not be read: {error.reason}")
         raise Missing(
-            sentence(f"{name} could not be read: {error.reason}"),
-            hint,
-            context.mention(path).source,
-            code="file.unreadable",
-            values=(name,),
-            hint_type="source",
+            reason, hint, context.mention(path).source, code="file.unreadable", values=(name,), hint_type="source"
         ) from None
     try:
         file = msgspec.json.decode(decode_text(document.data).text, type=AdminFile)

@@ -160,13 +160,8 @@ class Api(Responses):
             if error.is_unreachable or self._failures[kind] >= MAX_FAILURES:
                 self._errors["" if error.is_unreachable else kind] = error
         reason = error.reason.replace(self.client.server.key_prefix + ROOT, ROOT)
-        missing = Missing(
-            reason,
-            error.hint,
-            values=error.values,
-            hint_type=error.hint_type,
-            request="" if error.is_unreachable or error.is_stopped else path,
-        )
+        request = "" if error.is_unreachable or error.is_stopped else path
+        missing = Missing(reason, error.hint, values=error.values, hint_type=error.hint_type, request=request)
         if error.unrecorded:
             self.client.answers.unrecorded.add(missing.reason)
         if error.is_transient:

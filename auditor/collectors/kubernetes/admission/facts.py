@@ -65,25 +65,13 @@ def admission_policy(
     if defects:  # the cluster may still use an earlier version, which no manifest contains
         first = defects[0]
         reason = f"{ENGINES[engine]} rejects the policy because {first.message}. It is not active."
+        values = list_quoted(first.message)
         yield gap_at(
-            first.at,
-            "admission_policy",
-            policy.id,
-            reason,
-            "admission.rejected-policy",
-            values=list_quoted(first.message),
-            unapplied=True,
+            first.at, "admission_policy", policy.id, reason, "admission.rejected-policy", values=values, unapplied=True
         )
     reaches_production = reaches_production_pods(reaches)
     if reaches_production is None:
-        yield doubt_gap(
-            "admission_policy.reaches_production",
-            policy.id,
-            doubt_sentence(reaches.doubts),
-            source=obj.document.source,
-            hint=obj.hint,
-            hint_type=obj.hint_type,
-        )
+        yield _unknown_reach_gap("admission_policy", policy.id, obj, reaches)
     yield (
         policy.id,
         AdmissionPolicy(
@@ -115,14 +103,7 @@ def verify_rule(
     """Return the fact and gaps of a rule that verifies images."""
     reaches_production = reaches_production_pods(reaches)
     if reaches_production is None:
-        yield doubt_gap(
-            "verify_rule.reaches_production",
-            identity,
-            doubt_sentence(reaches.doubts),
-            source=policy.object.document.source,
-            hint=policy.object.hint,
-            hint_type=policy.object.hint_type,
-        )
+        yield _unknown_reach_gap("verify_rule", identity, policy.object, reaches)
     yield (
         identity,
         VerifyRule(
@@ -137,34 +118,27 @@ def verify_rule(
     )
 
 
+def _unknown_reach_gap(kind: str, identity: str, obj: Object, reaches: Applicability) -> Gap:
+    field, doubt = f"{kind}.reaches_production", doubt_sentence(reaches.doubts)
+    return doubt_gap(field, identity, doubt, source=obj.document.source, hint=obj.hint, hint_type=obj.hint_type)
+
+
 def attestor_fact(policy: AnyPolicy, rule: str, trusted: TrustedAttestor) -> Iterator[Yielded]:
     """Return the fact and gaps of an attestor."""
     identity = f"{rule}/attestor {trusted.path}"
     fingerprint: str | None = trusted.key.fingerprint if trusted.key is not None else ""
+    at = At(source=policy.object.document.source, line=policy.at(trusted.node).line)
     if trusted.unread:
         fingerprint = None
-        yield Gap(
-            "attestor.fingerprint",
-            identity,
-            sentence(trusted.unread),
-            "admission.unread-key",
-            values=list_quoted(trusted.unread),
-            source=policy.object.document.source,
-            line=policy.at(trusted.node).line,
-        )
+        reason, values = sentence(trusted.unread), list_quoted(trusted.unread)
+        yield gap_at(at, "attestor.fingerprint", identity, reason, "admission.unread-key", values=values)
     is_running = policy.object.document.uri.startswith("kubernetes://")  # `auditor init` then has no file to refer to
     unclear = next((signer for signer in trusted.identities if signer.wide is None), None)
     if unclear is not None:
-        yield Gap(
-            "attestor.identities.wide",
-            identity,
-            f"`auditor` does not support the expression `{unclear.subject_regexp or unclear.issuer_regexp}`.",
-            "admission.unsupported-expression",
-            values=(unclear.subject_regexp or unclear.issuer_regexp,),
-            source=policy.object.document.source,
-            line=policy.at(trusted.node).line,
-            hint="Set the full issuer and subject.",
-        )
+        expression = unclear.subject_regexp or unclear.issuer_regexp
+        reason, hint = f"`auditor` does not support the expression `{expression}`.", "Set the full issuer and subject."
+        code = "admission.unsupported-expression"
+        yield gap_at(at, "attestor.identities.wide", identity, reason, code, values=(expression,), hint=hint)
     yield (
         identity,
         Attestor(

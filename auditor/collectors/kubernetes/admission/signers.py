@@ -24,14 +24,8 @@ def signers(context: CollectContext) -> Iterator[tuple[str, Fact] | Gap]:
             identity += f" (entry {index + 1})"
         fingerprint, reason = _fingerprint(spec, context) if spec.public_key else ("", "")
         if fingerprint is None:
-            yield Gap(
-                "signer.fingerprint",
-                identity,
-                reason,
-                "signer.unreadable-key",
-                values=(spec.public_key,),
-                source=at.source,
-            )
+            values = (spec.public_key,)
+            yield Gap("signer.fingerprint", identity, reason, "signer.unreadable-key", values=values, source=at.source)
         issuer = [*listed_matches(spec.issuer), spec.issuer][0]
         yield (
             identity,

@@ -214,7 +214,7 @@ class Connaisseur:
         effective, reason, at = self.controller.failure_policy()
         for obj in self.unreadable:
             reason = "The configuration of Connaisseur is not valid YAML."
-            yield obj.gap("admission_policy", identities[id(obj)], reason, code="admission.invalid-yaml")
+            yield obj.gap("admission_policy", identities[id(obj)], reason, "admission.invalid-yaml")
         for configuration in self.configurations(identities):
             verifies = False
             for rule in configuration.rules:
@@ -223,9 +223,8 @@ class Connaisseur:
                 verifies = True
                 action = "Enforce" if detects.low == ALWAYS else "Audit" if detects.high == NEVER else None
                 if action is None:
-                    yield doubt_gap(
-                        "verify_rule.action", rule.id, detects.doubts[0], source=configuration.object.document.source
-                    )
+                    doubt = detects.doubts[0]
+                    yield doubt_gap("verify_rule.action", rule.id, doubt, source=configuration.object.document.source)
                 yield from verify_rule(
                     configuration, rule.pattern, rule.id, extent, action, [], [_entry(configuration, rule)]
                 )

@@ -35,14 +35,9 @@ def ask_for_unlisted_workloads(cluster: str, workloads: Iterable[Workload], scop
             "which is not in `scope.production.namespaces`."
         )
         # The path is the namespace, so that the services in other namespaces keep their marks.
+        path = f"{cluster}/{namespace}"
         yield gap_at(
-            workload.at,
-            "workload",
-            f"{cluster}/{namespace}",
-            reason,
-            "scope.unlisted-namespace",
-            hint=topic.answers[0].text,
-            topic=topic,
+            workload.at, "workload", path, reason, "scope.unlisted-namespace", hint=topic.answers[0].text, topic=topic
         )
 
 

@@ -59,24 +59,14 @@ def rule_fact(policy: Policy, rule: Rule, identity: str, reaches: Applicability,
     overrides = {tuple(_override(override) for override in action.overrides) for action in possible}
     for field, candidates in (("action", actions), ("overrides", overrides)):
         if len(candidates) > 1:
-            yield Gap(
-                f"verify_rule.{field}",
-                identity,
-                f"The effective action {_VERSION}",
-                "kyverno.version-dependent-action",
-                source=policy.object.document.source,
-            )
+            reason, source = f"The effective action {_VERSION}", policy.object.document.source
+            yield Gap(f"verify_rule.{field}", identity, reason, "kyverno.version-dependent-action", source=source)
     mutates = any(entry.mutate_digest for entry in rule.entries)
     entries = [_entry(policy, entry, mutates) for entry in rule.entries if not entry.only_digests]
     if any(entry.references is None for entry in entries):
         reason = "A variable sets which images are verified."
-        yield Gap(
-            "verify_rule.entries.references",
-            identity,
-            reason,
-            "kyverno.variable-images",
-            source=policy.object.document.source,
-        )
+        source = policy.object.document.source
+        yield Gap("verify_rule.entries.references", identity, reason, "kyverno.variable-images", source=source)
     yield from verify_rule(
         policy,
         rule.name,

@@ -74,15 +74,8 @@ def deployers(cluster: str, context: CollectContext, manifests: Manifests) -> It
     if not declared and unread_workloads is not None:
         reason = f"Not all workloads could be read, and any of them may use a ServiceAccount: {sentence(unread_workloads.reason)}"
         hint = "Alternatively, list the accounts that deploy in `scope.deployers`."
-        yield Gap(
-            "deployer",
-            cluster,
-            reason,
-            unread_workloads.code,
-            values=unread_workloads.values,
-            source=unread_workloads.source,
-            hint=hint,
-        )
+        code, values, source = unread_workloads.code, unread_workloads.values, unread_workloads.source
+        yield Gap("deployer", cluster, reason, code, values=values, source=source, hint=hint)
         return
     if not declared and any(manifest_gap.hides == frozenset({"deployer"}) for manifest_gap in manifests.unread):
         return  # an unread object of Flux or kapp-controller may use any ServiceAccount
@@ -128,14 +121,8 @@ def build_deployer(
         f"{cluster}/{namespace}/ServiceAccount/{name}" if slash else f"{cluster}/{kind.capitalize()}/{account_name}"
     )
     if too_wide is None:
-        yield gap_at(
-            at,
-            "deployer.too_wide",
-            identity,
-            reason,
-            "kubernetes.unknown-version" if reason == _UNKNOWN_RELEASE else "kubernetes.unread-permissions",
-            topic=topic,
-        )
+        code = "kubernetes.unknown-version" if reason == _UNKNOWN_RELEASE else "kubernetes.unread-permissions"
+        yield gap_at(at, "deployer.too_wide", identity, reason, code, topic=topic)
     yield identity, Deployer(at=at, account=account, too_wide=too_wide)
 
 

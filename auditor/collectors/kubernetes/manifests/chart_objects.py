@@ -100,16 +100,9 @@ def rendered_objects(
         if not marks <= {*DELIVERY_MARKS}:
             reason = f"chart {context.uri(folder)} contains admission policies, but cannot be rendered: {error.reason}"
             source, line = release.object.document.source, release.object.node.line
-            manifests.unread.append(
-                ManifestGap(
-                    reason,
-                    source,
-                    line,
-                    code="helm.unrendered-policies",
-                    values=(context.uri(folder), *list_quoted(error.reason)),
-                    hides=frozenset(ADMISSION_KINDS),
-                )
-            )
+            names, hides = (context.uri(folder), *list_quoted(error.reason)), frozenset(ADMISSION_KINDS)
+            gap = ManifestGap(reason, source, line, code="helm.unrendered-policies", values=names, hides=hides)
+            manifests.unread.append(gap)
         return []
     objects = [obj for document, node in documents for obj in read_objects(node, document)]
     installed = [_assign_release(obj, release, altered=not values.whole) for obj in objects if _is_kept(obj)]

@@ -163,15 +163,8 @@ class ManifestFile(Struct, frozen=True):
             reason = f"annotation `{LOCAL}` excludes {obj.kind} `{obj.name}` in {uri} from the kustomization"
         if not reason:
             return None
-        return ManifestGap(
-            reason,
-            obj.document.source,
-            obj.node.line,
-            code=code,
-            values=(obj.kind, obj.name, uri),
-            hint=LIST_IT,
-            hides=affected_facts(obj),
-        )
+        values, hides = (obj.kind, obj.name, uri), affected_facts(obj)
+        return ManifestGap(reason, obj.document.source, obj.node.line, LIST_IT, hides, code=code, values=values)
 
     def _explain_unapplied_file(self, obj: Object, exclusion: str) -> str:
         """Return why the file may not be applied, "" if there is no reason that matters for this object."""
@@ -239,26 +232,15 @@ class ManifestFile(Struct, frozen=True):
         if unknown_changes:
             changing_file, change = unknown_changes[0]
             reason = f"{changing_file.uri} may change {obj.kind} `{obj.name}` in {obj.document.uri}: {change.reason}"
-            return ManifestGap(
-                reason,
-                changing_file.source,
-                change.line,
-                code="kubernetes.unknown-change",
-                values=(changing_file.uri, obj.kind, obj.name, obj.document.uri, *list_quoted(change.reason)),
-                hint=_HINT_BUILD,
-                hint_type="source",
-                hides=affected_facts(obj),
+            values = (changing_file.uri, obj.kind, obj.name, obj.document.uri, *list_quoted(change.reason))
+            gap = ManifestGap(
+                reason, changing_file.source, change.line, code="kubernetes.unknown-change", values=values
             )
+            return replace(gap, hint=_HINT_BUILD, hint_type="source", hides=affected_facts(obj))
         if obj.suspension and obj.kind == "ConfigMap":  # the cluster may have earlier settings of a controller
-            return ManifestGap(
-                obj.unlisted,
-                obj.document.source,
-                obj.node.line,
-                values=(obj.document.uri, *list_quoted(obj.unlisted)),
-                hint=obj.hint,
-                hint_type=obj.hint_type,
-                hides=affected_facts(obj),
-            )
+            values = (obj.document.uri, *list_quoted(obj.unlisted))
+            gap = ManifestGap(obj.unlisted, obj.document.source, obj.node.line, values=values)
+            return replace(gap, hint=obj.hint, hint_type=obj.hint_type, hides=affected_facts(obj))
         return None
 
     def _add_with_unknown_images(self, obj: Object, manifest_gap: ManifestGap, manifests: Manifests) -> None:

@@ -154,15 +154,10 @@ def _dependency_charts(
     try:
         chart = layers.file(folder / CHART)
     except (Unreadable, TextError) as error:
-        manifests.unread.append(
-            ManifestGap(
-                f"{layers.context.uri(folder / CHART)}, which may install an admission controller, could not be read: {error}",
-                release.object.document.source,
-                release.object.node.line,
-                code="file.unreadable",
-                values=(layers.context.uri(folder / CHART),),
-            )
-        )
+        uri, source = layers.context.uri(folder / CHART), release.object.document.source
+        reason = f"{uri}, which may install an admission controller, could not be read: {error}"
+        gap = ManifestGap(reason, source, release.object.node.line, code="file.unreadable", values=(uri,))
+        manifests.unread.append(gap)
         return []
     chart_values: list[Layer] = (
         [("inside", build_node("values.yaml", release.object.node))] if exists(folder / "values.yaml") else []

@@ -326,30 +326,13 @@ def _add_declared_charts(path: Path, context: CollectContext, manifests: Manifes
             ManifestGap(reason, source, code="file.unreadable", values=values, hides=_ADMISSION_FACTS | {"fetched"})
         )
     except TextError as error:
+        explain = partial(ManifestGap, source=document.source, line=error.line, values=(document.uri,))
         if may_install_controller(document.data, path.name):
             reason = f"{document.uri}, which may install an admission controller, could not be read: {error.message}"
-            manifests.unread.append(
-                ManifestGap(
-                    reason,
-                    document.source,
-                    error.line,
-                    code="kubernetes.unread-installer",
-                    values=(document.uri,),
-                    hides=_ADMISSION_FACTS,
-                )
-            )
+            manifests.unread.append(explain(reason, code="kubernetes.unread-installer", hides=_ADMISSION_FACTS))
         if is_helmfile(document.data):
             reason = f"{document.uri} could not be read: {error.message}"
-            manifests.unread.append(
-                ManifestGap(
-                    reason,
-                    document.source,
-                    error.line,
-                    code="file.unreadable",
-                    values=(document.uri,),
-                    hides=frozenset({"fetched"}),
-                )
-            )
+            manifests.unread.append(explain(reason, code="file.unreadable", hides=frozenset({"fetched"})))
 
 
 # Steps 4 and 5: complete the result.

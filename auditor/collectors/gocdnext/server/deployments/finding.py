@@ -133,16 +133,9 @@ class Finder:
             return True
         if environment.total_deploys and names_production(name) and not matches_any(scope.stage.environments, name):
             hint = "Add it to `scope.production.environments`."
-            self.add_gap(
-                f"environments/{name}",
-                Missing(
-                    undeclared_reason(name),
-                    hint,
-                    environment.location.source,
-                    code="environment.undeclared",
-                    values=(name,),
-                ),
-            )
+            reason, source = undeclared_reason(name), environment.location.source
+            missing = Missing(reason, hint, source, code="environment.undeclared", values=(name,))
+            self.add_gap(f"environments/{name}", missing)
         return False
 
     def _listed(self, environment: Environment) -> Iterator[PastDeployment]:
@@ -200,33 +193,22 @@ class Finder:
                     f"Job `{min(deploying)}` of pipeline `{name}` has no `deploy` marker, so gocdnext does not record "
                     "each of its deployments."
                 )
-                self.add_gap(
-                    name,
-                    Missing(reason, ADD_MARKER, source, code="deployment.no-marker", values=(min(deploying), name)),
-                )
+                values = (min(deploying), name)
+                missing = Missing(reason, ADD_MARKER, source, code="deployment.no-marker", values=values)
+                self.add_gap(name, missing)
             elif unread:
                 reason = f"It is unknown whether job `{unread[0]}` of pipeline `{name}` deploys."
+                hint = "Add `deploy:` with its environment to each job that deploys."
                 self.add_gap(
-                    name,
-                    Missing(
-                        reason,
-                        "Add `deploy:` with its environment to each job that deploys.",
-                        source,
-                        code="deployment.unknown-job",
-                        values=(unread[0], name),
-                    ),
+                    name, Missing(reason, hint, source, code="deployment.unknown-job", values=(unread[0], name))
                 )
 
     def _check_deleted_environments(self) -> None:
         """Add a gap if an environment was deleted, because its deployments are deleted with it."""
         for event in self.project.logged_events("environment.delete")[-1:]:
             reason = f"An environment was deleted on {event.when:%Y-%m-%d}, so some deployments may be missing."
-            self.add_gap(
-                "environments",
-                Missing(
-                    reason, code="environment.deleted", values=(f"{event.when:%Y-%m-%d}",), source=event.location.source
-                ),
-            )
+            values, source = (f"{event.when:%Y-%m-%d}",), event.location.source
+            self.add_gap("environments", Missing(reason, source=source, code="environment.deleted", values=values))
 
     def _unlisted(self, listed_runs: set[str]) -> Iterator[PastDeployment]:
         """Yield the runs in which a job changed production without an entry in the list of an environment."""

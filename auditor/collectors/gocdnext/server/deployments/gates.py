@@ -155,12 +155,8 @@ def _check_label(gate: PassedGate, context: RunContext, project: Project) -> Pas
         return replace(gate, label=label, label_set=error)
     if approval is None:
         reason = f"Label `{label}` was not set when `{gate.job.name}` was approved, and no pipeline contains this gate."
-        return replace(
-            gate,
-            label=label,
-            label_set=label in labels
-            or Missing(reason, "", gate.job.location.source, code="gate.unset-label", values=(label, gate.job.name)),
-        )
+        missing = Missing(reason, "", gate.job.location.source, code="gate.unset-label", values=(label, gate.job.name))
+        return replace(gate, label=label, label_set=label in labels or missing)
     numbers = [override.required or 1 for override in approval.overrides if override.label in labels]
     required = max(gate.required, *numbers or [approval.required or 1])
     return replace(gate, required=required, label=label, label_set=label in labels)

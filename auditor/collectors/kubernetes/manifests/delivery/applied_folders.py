@@ -149,17 +149,9 @@ class AppliedFolders:
                 if change.lists_missing_path:
                     self._missing_paths[len(manifests.unread)] = {way.root for way in ways}
                 reason = f"{document.uri}: {change.reason}"
-                manifests.unread.append(
-                    ManifestGap(
-                        reason,
-                        document.source,
-                        change.line,
-                        code="kubernetes.unread-objects",
-                        values=(document.uri, *change.names, *list_quoted(change.reason)),
-                        hides=change.hides,
-                        only_remote=True,
-                    )
-                )
+                values = (document.uri, *change.names, *list_quoted(change.reason))
+                gap = ManifestGap(reason, document.source, change.line, code="kubernetes.unread-objects", values=values)
+                manifests.unread.append(replace(gap, hides=change.hides, only_remote=True))
 
     def limit_missing_paths(self, objects: Mapping[Path, list[Object]]) -> None:
         """Record that a missing path in a list of deliveries hides no Rollout or Canary for the Deployments of other

@@ -76,16 +76,10 @@ def parse_file(
     try:
         document = document or context.document(path)
     except files.Unreadable as failure:
-        manifests.unread.append(
-            ManifestGap(
-                f"{context.uri(path)} could not be read: {failure.reason}",
-                context.mention(path, failure.reason).source,
-                code="file.unreadable",
-                values=(context.uri(path),),
-                hides=None if is_kustomization(path) else facts_hidden_by_file(path, context.root),
-                whole_file=True,
-            )
-        )
+        uri, source = context.uri(path), context.mention(path, failure.reason).source
+        hides = None if is_kustomization(path) else facts_hidden_by_file(path, context.root)
+        gap = ManifestGap(f"{uri} could not be read: {failure.reason}", source, code="file.unreadable", values=(uri,))
+        manifests.unread.append(replace(gap, hides=hides, whole_file=True))
         return None
     try:
         return document, (parse_kustomization_file if is_kustomization(path) else parse_manifest)(document.data)
@@ -101,19 +95,10 @@ def parse_file(
             reason = f"{document.uri} contains several JSON documents, which `auditor` cannot read from one file"
             hint = "Put the objects in the `items` of a `List`, or each in its own file."
         hides = None if is_kustomization(path) else facts_hidden_by_text(document.data)
-        manifests.unread.append(
-            ManifestGap(
-                reason,
-                document.source,
-                error.line,
-                hint,
-                hides,
-                code="file.unreadable",
-                values=(document.uri,),
-                hint_type="source" if template else UNSET,
-                whole_file=not template,
-            )
+        gap = ManifestGap(
+            reason, document.source, error.line, hint, hides, code="file.unreadable", values=(document.uri,)
         )
+        manifests.unread.append(replace(gap, hint_type="source" if template else UNSET, whole_file=not template))
         return None
 
 
@@ -197,10 +182,8 @@ class Build(Struct, dict=True):
                 document, nodes = contents
                 if all(node.is_null for node in nodes):
                     reason = f"{document.uri} is empty, so kustomize does not build it"
-                    self.lost.setdefault(
-                        path.parent,
-                        ManifestGap(reason, document.source, code="kustomize.empty", values=(document.uri,)),
-                    )
+                    empty = ManifestGap(reason, document.source, code="kustomize.empty", values=(document.uri,))
+                    self.lost.setdefault(path.parent, empty)
                 kustomization = kustomize.read_kustomization(path, document, nodes, self.context)
                 self._loaded[path] = document, kustomization
                 kustomization.nodes = nodes
@@ -325,13 +308,8 @@ class Build(Struct, dict=True):
         self._visits += 1
         loaded = self.load(path)
         if self._visits > MAX_KUSTOMIZATIONS:
-            self.found.unread.append(
-                ManifestGap(
-                    f"{self.context.uri(path)} has more than {MAX_KUSTOMIZATIONS} kustomizations",
-                    code="kustomize.too-many",
-                    values=(self.context.uri(path),),
-                )
-            )
+            reason = f"{self.context.uri(path)} has more than {MAX_KUSTOMIZATIONS} kustomizations"
+            self.found.unread.append(ManifestGap(reason, code="kustomize.too-many", values=(self.context.uri(path),)))
         elif loaded is not None:
             document, kustomization = loaded
             yield from kustomization.listed
@@ -339,15 +317,7 @@ class Build(Struct, dict=True):
                 reason = (
                     f"{document.uri} lists Component {self.context.uri(folder)} in `resources`, which kustomize rejects"
                 )
-                self.found.unread.append(
-                    ManifestGap(
-                        reason,
-                        document.source,
-                        code="kustomize.misplaced-component",
-                        values=(document.uri, self.context.uri(folder)),
-                        other_environment=self._aside(),
-                    )
-                )
+                self._add_rejection(document, reason, "kustomize.misplaced-component", self.context.uri(folder))
             yield from (
                 Object("", "", generated_objects.INFLATED, "", node.text_at("name"), node, document)
                 for node in kustomization.charts
@@ -357,29 +327,24 @@ class Build(Struct, dict=True):
                 inner = self.kustomization_of(folder)
                 part = self.load(inner) if inner is not None else None
                 if inner is None or (part is not None and not part[1].component):
-                    self.found.unread.append(
-                        ManifestGap(
-                            f"{document.uri} lists {self.context.uri(folder)} in `components`, but it is not a Component",
-                            document.source,
-                            code="kustomize.no-component",
-                            values=(document.uri, self.context.uri(folder)),
-                        )
+                    values = (document.uri, self.context.uri(folder))
+                    reason = (
+                        f"{document.uri} lists {self.context.uri(folder)} in `components`, but it is not a Component"
                     )
+                    gap = ManifestGap(reason, document.source, code="kustomize.no-component", values=values)
+                    self.found.unread.append(gap)
                 elif inner not in self._open:
                     yield from self._steps(inner, parts)
                 else:
                     reason = f"{document.uri} includes itself through `components`, which kustomize rejects"
-                    self.found.unread.append(
-                        ManifestGap(
-                            reason,
-                            document.source,
-                            code="kustomize.cycle",
-                            values=(document.uri,),
-                            other_environment=self._aside(),
-                        )
-                    )
+                    self._add_rejection(document, reason, "kustomize.cycle")
             self._open.pop()
             yield from ((document, change) for change in kustomization.changes if not change.adds_objects)
+
+    def _add_rejection(self, document: Document, reason: str, code: str, *names: str) -> None:
+        """Record why kustomize rejects a kustomization. `names`: what the reason names, apart from this file."""
+        gap = ManifestGap(reason, document.source, code=code, values=(document.uri, *names))
+        self.found.unread.append(replace(gap, other_environment=self._aside()))
 
 
 def kustomization_of(folder: Path) -> Path | None:
