@@ -166,7 +166,5 @@ def notes(result: DiscoveryResult) -> list[Assumed]:
         relation = "may have files for" if result.by_collector[name].lists_unread_folders else "are not in"
         what = f"{result.tree.name_dependencies(left_out)}examples, tests and archives that {relation} sources.{name}"
         values = tuple(paths[:MOST_NAMED])
-        out.append(
-            Assumed(what=what, value=value, line=line, code="source.ignored-folders", subject=name, values=values)
-        )
+        out.append(Assumed(what=what, value=value, line=line, code="source.ignored-folders", values=values))
     return out

@@ -14,7 +14,7 @@ from auditor.policy import verdict
 from auditor.readers.http.response_store import ResponseStore
 from auditor.reports import formats
 from auditor.reports import json as report_json
-from auditor.runs.bundle import replay_differences, signing, verifying
+from auditor.runs.bundle import replay_differences
 from tests import auditing
 
 STORED = auditing.FIXTURES / "formats"
@@ -63,18 +63,6 @@ def test_a_file_of_the_repository_that_is_written_again_keeps_its_mode(tmp_path,
     assert (path.read_bytes(), path.stat().st_mode & 0o777) == (b"new", mode)
     write_file(path, [b"report"])
     assert path.stat().st_mode & 0o777 == 0o600
-
-
-@pytest.mark.parametrize("version", VERSIONS)
-def test_a_stored_bundle_is_verified(version):
-    """Its signature holds, and its evidence and policies give the statuses that it was written with."""
-    folder = STORED / version
-    key = signing.public_key((folder / "evidence.pub").read_bytes(), "evidence.pub")
-    found = verifying.verify(folder / "evidence.zip", verifying.TrustAnchors(key=key))
-    states = {check.what: check.state for check in found.checks}
-    assert [name for name in states if states[name] != "proven"] == ["time", "origin", "judgement", "pages"]
-    assert found.exit_code == 0
-    assert "All statuses are the same" in next(check.said for check in found.checks if check.what == "judgement")
 
 
 @pytest.mark.parametrize("version", VERSIONS)

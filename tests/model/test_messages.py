@@ -10,9 +10,9 @@ from msgspec.structs import replace
 
 from auditor import evidence as documents
 from auditor.config import baseline
+from auditor.evidence.upgrade import upgrade
 from auditor.model.configuration import Known
 from auditor.model.control import PEOPLE_CONTROL
-from auditor.model.earlier_messages import upgrade_fact
 from auditor.model.evidence import KINDS
 from auditor.policy.baseline import with_baseline
 from auditor.reports import json as report_json
@@ -91,9 +91,9 @@ def test_no_policy_searches_a_message():
 @pytest.mark.parametrize("field", CASES)
 def test_a_stored_fact_gets_its_field(field):
     kind, stored = json.loads((STORED / "facts.json").read_bytes())[re.findall(r"\w+", field)[-1]]
-    fact = msgspec.convert(stored, KINDS[kind])
-    assert field.encode() not in msgspec.json.encode(fact)
-    assert field.encode() in msgspec.json.encode(upgrade_fact(fact))
+    upgraded = upgrade({"schema_version": "1", "containers": {}, kind: {"a": stored}})[kind]["a"]
+    assert field.encode() not in msgspec.json.encode(stored)
+    assert field.encode() in msgspec.json.encode(msgspec.convert(upgraded, KINDS[kind]))
 
 
 def test_stored_documents_get_the_fields_of_new_ones():

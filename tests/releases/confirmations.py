@@ -12,13 +12,14 @@ import shutil
 import sys
 import tarfile
 import tempfile
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 import msgspec
 
 from auditor import api
 from auditor.analysis.questions.safe_answers import format_confirmation
+from auditor.api.upgrade import Outcome, upgrade
 from auditor.model.configuration import ConfirmationSpec
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
@@ -60,10 +61,22 @@ def audit_case(case: Path) -> Report:
 
 def collect_case(case: Path) -> Evidence:
     """Return the evidence of a case, without access to servers."""
+    with _enter_case(case) as runtime:
+        return api.collect(None, runtime)
+
+
+def upgrade_case(case: Path, report: Path | None = None) -> Outcome:
+    """Run `auditor upgrade` in the project of a case."""
+    with _enter_case(case) as runtime:
+        return upgrade(None, runtime, report=report, store=None, probe=False)
+
+
+@contextlib.contextmanager
+def _enter_case(case: Path) -> Iterator[api.Runtime]:
     answers = case / "answers" if (case / "answers").is_dir() else None
     runtime = api.Runtime(as_of=_read_case(case).as_of, replay=answers, offline=answers is None, jobs=1)
-    with contextlib.chdir(_find_configuration(case).parent):
-        return api.collect(None, runtime)
+    with contextlib.chdir(_find_configuration(case).parent), runtime:
+        yield runtime
 
 
 def list_states(report: Report) -> States:

@@ -2,11 +2,15 @@
 
 import gzip
 import json
+import re
 from pathlib import Path
 
 from tests import auditing
 
 STORED = auditing.FIXTURES / "formats"
+CONVERTED = re.compile(
+    r"^/schema_version|/earlier$|/reasons/\d+/known$|^/(gaps|assumed)/\d+/topic/(id|known|is_hidden)$"
+)
 
 
 def unpack(release, name):
@@ -14,6 +18,12 @@ def unpack(release, name):
     data = gzip.decompress((STORED / release / f"{name}.gz").read_bytes())
     Path(name).write_bytes(data)
     return json.loads(data)
+
+
+def list_lost(stored, again):
+    """Return the values of a stored document that its upgraded form lacks. `evidence/upgrade` moves or replaces those
+    in CONVERTED."""
+    return {(path, value) for path, value in list_values(stored) - list_values(again) if not CONVERTED.search(path)}
 
 
 def list_values(value, path=""):

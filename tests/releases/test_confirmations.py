@@ -1,26 +1,23 @@
-"""The confirmations that a release has printed stay valid when this version collects the same projects."""
+"""The confirmations that a release has printed are in force after `auditor upgrade`, unless their source has changed."""
 
-import json
-import re
+import shutil
+import tarfile
 from pathlib import Path
 
 import pytest
 
-from auditor.analysis.questions import find_earlier_fingerprints
-from auditor.analysis.vocabulary import unknown_inputs
-from auditor.model import earlier_messages
+from auditor.api.upgrade import confirmations as conversion
 from auditor.runs.anonymize import anonymize
 from tests import auditing, real
-from tests.helpers import sources
 from tests.releases import confirmations
-from tests.releases.decisions import list_decisions
 from tests.releases.documents import STORED
 
 STATES = {path.parent.name: confirmations.read_states(path.parent) for path in STORED.glob(f"*/{confirmations.STATES}")}
-CORRECTED: dict[tuple[str, str], confirmations.States] = {}
-"""Release and case -> the states that differ on purpose, such as for a question that `auditor` now answers itself."""
-ADVICE = "An upgrade would cancel confirmations. Keep accepting the earlier ID and fingerprint of these questions."
-REWORDING = "Add the new words to `REWORDED` in model/earlier_messages.py. See fixtures/formats/README.md."
+CORRECTED: dict[tuple[str, str], list[str]] = {}
+"""Release and case -> its states, if they differ on purpose, such as for a question that `auditor` now answers itself."""
+NEED_REPORT = {"branch-main-last-push"}
+"""Cases whose fingerprints cannot be reproduced, besides those that 1.0.0 printed."""
+ADVICE = "An upgrade would cancel confirmations. Convert them in auditor/api/upgrade/confirmations.py."
 
 
 @pytest.fixture(scope="module")
@@ -28,19 +25,48 @@ def cases(tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("confirmations")
     for release in STATES:
         confirmations.unpack_cases(STORED / release, folder / release)
+    with tarfile.open(STORED / "1.3.0/confirmation-reports.tar.xz") as archive:
+        archive.extractall(folder / "reports", filter="data")
     return folder
 
 
-@pytest.mark.parametrize(("release", "name"), [(each, name) for each in sorted(STATES) for name in STATES[each]])
-def test_a_stored_confirmation_does_not_lapse(cases: Path, release: str, name: str) -> None:
-    case, stored = cases / release / name, STATES[release][name]
+def list_states(case: Path) -> list[str]:
+    return list(confirmations.list_states(confirmations.audit_case(case)).values())
+
+
+def read_settings(case: Path) -> str:
+    return next(case.glob("files/*/auditor.yaml")).read_text("utf-8")
+
+
+def list_distinct_cases() -> list[tuple[str, str]]:
+    """Releases 1.1.0 to 1.3.0 have the same projects and fingerprints."""
+    return [(each, name) for each in sorted(STATES.keys() - {"1.1.0", "1.2.0"}) for name in STATES[each]]
+
+
+@pytest.mark.parametrize(("release", "name"), list_distinct_cases())
+def test_a_stored_confirmation_is_in_force_after_the_upgrade(
+    cases: Path, tmp_path: Path, release: str, name: str
+) -> None:
+    case, stored = shutil.copytree(cases / release / name, tmp_path / name), list(STATES[release][name].values())
     if any(case.rglob("Chart.yaml")):
         real.needs_helm()
-    report = confirmations.audit_case(case)
-    assert set(stored.values()) <= {"in force", "expires soon", "not judged"}
-    assert confirmations.list_states(report) == stored | CORRECTED.get((release, name), {}), ADVICE
+    if (before := list_states(case)) == stored:
+        return
+    assert set(before) <= {*stored, "lapsed"}
+    report = cases / f"reports/{name}.json" if release == "1.0.0" or name in NEED_REPORT else None
+    settings = read_settings(case).splitlines()
+    assert confirmations.upgrade_case(case, report).changed, ADVICE
+    assert list_states(case) == CORRECTED.get((release, name), stored), ADVICE
+    edited = {old for old, new in zip(settings, read_settings(case).splitlines(), strict=True) if old != new}
+    assert all("question:" in line or "fingerprint:" in line for line in edited)
 
 
+def edit_sources(case: Path, old: str, new: str) -> None:
+    for path in (each for each in case.rglob("*.y*ml") if each.name != "auditor.yaml" or old == "Vercel"):
+        path.write_text(path.read_text("utf-8").replace(old, new), "utf-8")
+
+
+@pytest.mark.parametrize("is_edited_first", [False, True])
 @pytest.mark.parametrize(
     ("name", "question", "old", "new"),
     [
@@ -51,40 +77,29 @@ def test_a_stored_confirmation_does_not_lapse(cases: Path, release: str, name: s
         ("what-counts-as-a-release", "shop#other-system", "Vercel", "Netlify"),
     ],
 )
-def test_another_value_changes_both_fingerprints(tmp_path: Path, name: str, question: str, old: str, new: str) -> None:
-    def list_fingerprints() -> set[str]:
-        report = confirmations.audit_case(tmp_path / name)
-        [current] = [each.fingerprint for each in report.questions if each.id == question]
-        return {current, find_earlier_fingerprints(report)[question]}
-
-    confirmations.unpack_cases(STORED / "1.0.0", tmp_path)
-    before = list_fingerprints()
-    for path in (tmp_path / name).rglob("*.y*ml"):
-        path.write_text(path.read_text("utf-8").replace(old, new), "utf-8")
-    assert len(before | list_fingerprints()) == 4
-
-
-def test_each_sentence_in_the_fingerprints_of_1_0_0_can_be_restored() -> None:
-    def list_texts(file: str) -> list[str]:
-        if file.endswith(".rego"):
-            return re.findall(r'"((?:[^"\\\n]|\\.)*)"', (sources.ROOT / file).read_text("utf-8"))
-        return [text for _, text in sources.parse(sources.ROOT / file).strings]
-
-    stored = json.loads(Path(__file__).with_name("earlier_sentences.json").read_bytes())
-    restored = {file: set(map(earlier_messages.restore_wording, list_texts(file))) for file in stored}
-    assert [(file, text) for file in stored for text in stored[file] if text not in restored[file]] == [], REWORDING
+def test_an_edit_of_the_source_ends_a_confirmation(
+    cases: Path, tmp_path: Path, name: str, question: str, old: str, new: str, is_edited_first: bool
+) -> None:
+    case = shutil.copytree(cases / "1.0.0" / name, tmp_path / name)
+    if is_edited_first:
+        edit_sources(case, old, new)
+    outcome = confirmations.upgrade_case(case, cases / f"reports/{name}.json")
+    edit_sources(case, old, new)
+    assert confirmations.list_states(confirmations.audit_case(case))[question] == "lapsed"
+    assert any(question in line for line in outcome.open) == is_edited_first
 
 
-def test_a_reworded_message_keeps_both_fingerprints(cases: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    case, question = cases / "1.0.0/cache-turbo", "my-org/pay#input/my-org/*-config"
-    before = list_decisions(confirmations.audit_case(case))
-    monkeypatch.setitem(unknown_inputs._REASONS, "commit", "The commit is unknown.")
-    report = confirmations.audit_case(case)
-    assert list_decisions(report).fingerprints[question] == before.fingerprints[question]
-    assert confirmations.list_states(report)[question] == "lapsed"
-    earlier = "The files do not show which commit is checked out."
-    monkeypatch.setitem(earlier_messages.REWORDED, "The commit is unknown.", earlier)
-    assert confirmations.list_states(confirmations.audit_case(case)) == STATES["1.0.0"][case.name]
+@pytest.mark.parametrize("is_edited", [False, True])
+def test_a_reworded_gap_is_converted_only_if_its_file_is_unchanged(
+    cases: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, is_edited: bool
+) -> None:
+    monkeypatch.setattr(conversion._Audit, "reproduce", lambda *_: [])  # as if all messages had other words
+    case = shutil.copytree(cases / "1.0.0/job-disclosures", tmp_path / "case")
+    edit_sources(case, "jobs:", "jobs: # edited" if is_edited else "jobs:")
+    assert "--report" in confirmations.upgrade_case(case).open[-1]
+    confirmations.upgrade_case(case, cases / "reports/job-disclosures.json")
+    assert ("lapsed" in list_states(case)) == is_edited
+    assert confirmations.upgrade_case(case, cases / "reports/job-disclosures.json").changed == []
 
 
 def test_a_stored_confirmation_stays_valid_in_public_evidence(cases: Path) -> None:

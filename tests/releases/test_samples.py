@@ -14,7 +14,7 @@ from auditor.runs.register import load_readings
 from auditor.runs.store import Store
 from tests.cli.conftest import auditor  # noqa: F401 (a fixture)
 from tests.releases import interfaces, samples
-from tests.releases.documents import STORED, list_values, unpack
+from tests.releases.documents import STORED, list_lost, list_values, unpack
 
 # ruff: noqa: F811
 
@@ -54,7 +54,7 @@ def list_lost_values(path):
     report, again = json.loads(Path(path).read_bytes()), json.loads(api.render(api.read_report(path), "json"))
     for document in (report, again):  # problems are derived whenever JSON is written, in today's order
         document["problems"] = {each["id"]: each | {"number": 0} for each in document.get("problems", ())}
-    return list_values(report) - list_values(again)
+    return list_lost(report, again)
 
 
 @pytest.mark.parametrize("release", WITH_LISTS)
@@ -63,7 +63,7 @@ def test_stored_documents_keep_every_value(monkeypatch, tmp_path, release):
     evidence = unpack(release, "evidence.json")
     unpack(release, "report.json")
     api.write_evidence(api.read_evidence("evidence.json"), "again.json")
-    assert list_values(evidence) - list_values(json.loads(Path("again.json").read_bytes())) == set()
+    assert list_lost(evidence, json.loads(Path("again.json").read_bytes())) == set()
     assert list_lost_values("report.json") == set()
 
 
@@ -148,8 +148,8 @@ def test_the_stored_documents_of_a_cluster_keep_every_value(monkeypatch, tmp_pat
     monkeypatch.chdir(tmp_path)
     shutil.unpack_archive(STORED / release / "cluster-project.zip")
     api.write_evidence(api.read_evidence("evidence.json"), "again.json")
-    stored, again = (list_values(json.loads(Path(name).read_bytes())) for name in ("evidence.json", "again.json"))
-    assert stored - again == set()
+    stored, again = (json.loads(Path(name).read_bytes()) for name in ("evidence.json", "again.json"))
+    assert list_lost(stored, again) == set()
     assert list_lost_values("report.json") == set()
 
 
@@ -166,16 +166,6 @@ def test_a_recorded_cluster_keeps_its_results_shared_entries_and_starting_point(
     assert report["regressions"]["start"] == {"as_of": samples.FIRST_RUN, "run": 1}
     assert samples.TOLERATED in {result["control"] for result in report["regressions"]["existing"]}
     assert outcome.code == 0
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("release", WITH_CLUSTER)
-def test_the_results_of_a_stored_bundle_of_a_cluster_are_proven(auditor, release):
-    folder = STORED / release
-    outcome = auditor("verify", folder / "cluster.zip", "--key", folder / "cluster.pub", "--format", "json")
-    states = {check["what"]: check["state"] for check in json.loads(outcome.out)["checks"]}
-    assert outcome.code == 0, outcome.out
-    assert [states[name] for name in ("signature", "runs", "judgement")] == ["proven"] * 3
 
 
 @pytest.mark.slow

@@ -168,7 +168,7 @@ class Conversions:
         """Return the confirmations that need a person, with the next step."""
         step = f"To renew them, {_CONFIRM}" if self._earlier else f"{_WITH_REPORT} Otherwise, {_CONFIRM}"
         return [
-            *_list_lines(self._ended, "not in force", step),
+            *_list_lines(self._ended, "not applied", step),
             *_list_lines(self._unread, "for a question that this audit does not have", _AS_THE_JOB),
         ]
 

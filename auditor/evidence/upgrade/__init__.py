@@ -68,17 +68,17 @@ def upgrade(document: dict[str, Any]) -> dict[str, Any]:
         return document
     from auditor.evidence.upgrade import facts, questions, reports
 
-    document = msgspec.to_builtins(document)  # a deep copy
+    upgraded: dict[str, Any] = msgspec.to_builtins(document)  # a deep copy
     is_report = "controls" in document
     try:
         for step in (*questions.STEPS, *(reports.STEPS if is_report else facts.STEPS)):
-            step(document)
+            step(upgraded)
     except (AttributeError, LookupError, TypeError, ValueError) as error:
         raise EvidenceError(
             f"it is not valid in format {EARLIER_FORMAT} ({type(error).__name__}: {str(error)[:80]})",
             "It may have been edited. Download or create it again.",
         ) from None
-    return document | {"schema_version": FORMAT}
+    return upgraded | {"schema_version": FORMAT}
 
 
 def has_earlier_form(question: str) -> bool:

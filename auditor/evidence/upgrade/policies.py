@@ -1,6 +1,7 @@
 """Translate the METADATA keys that the policies in a run of format 1 can have, such as `requires` for `reads`."""
 
 import re
+from typing import Any
 
 import yaml
 
@@ -25,7 +26,7 @@ def upgrade_metadata(source: str) -> str:
     if block is None or not _MAY_HAVE_KEY.search(block[1]):
         return source
     try:
-        root = yaml.compose(re.sub(r"(?m)^# ?", "", block[1]), yaml.SafeLoader)
+        root: Any = yaml.compose(re.sub(r"(?m)^# ?", "", block[1]), yaml.SafeLoader)
         custom = next(value for key, value in root.value if key.value == "custom")
         custom.value = _translate(custom.value)
     except yaml.YAMLError, StopIteration, AttributeError, TypeError, ValueError:

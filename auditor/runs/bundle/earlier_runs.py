@@ -30,7 +30,7 @@ from auditor.model.ids import resource_id
 from auditor.model.place import At
 from auditor.model.readiness import Readiness
 from auditor.model.record import group_by
-from auditor.model.report import Report, Result, needs_unconfigured_source
+from auditor.model.report import ConfirmationLine, Report, Result, WaiverLine, needs_unconfigured_source
 from auditor.policy import assemble, verdict, waivers
 from auditor.policy.baseline import with_baseline, with_current_ids
 from auditor.policy.confirmations import Confirmations
@@ -235,7 +235,8 @@ def _check_itself(stored: Report) -> Iterator[str]:
     if len({result.key for result in stored.results}) < len(stored.results):
         yield "a resource has two results"
     today = date.fromisoformat(stored.as_of[:10])
-    for line in (*stored.waivers, *stored.confirmations):
+    lines: list[WaiverLine | ConfirmationLine] = [*stored.waivers, *stored.confirmations]
+    for line in lines:
         if line.is_valid and (fault := waivers.find_fault(line, today, (date.max - today).days)):
             yield f"the entry in line {line.at.line if line.at else 0} of auditor.yaml is in force, but is {fault}"
 

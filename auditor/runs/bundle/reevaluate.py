@@ -97,10 +97,8 @@ class _Evaluator:
         self, store: Store, run: Run, *, jobs: int, progress: Callable[[Run, str], None] = lambda *_: None
     ) -> tuple[_Match, float]:
         """Return how the report matches, and the seconds that this took. Raises InvalidBundle."""
-        start, options = (
-            time.monotonic(),
-            {"timeout": TIMEOUT, "jobs": jobs, "progress": functools.partial(progress, run)},
-        )
+        start = time.monotonic()
+        options: dict[str, Any] = {"timeout": TIMEOUT, "jobs": jobs, "progress": functools.partial(progress, run)}
         evidence, report = load_documents(store, run, self._sizes)
         try:
             if run.format == FORMAT:

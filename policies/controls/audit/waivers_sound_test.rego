@@ -89,6 +89,12 @@ test_fail_confirmation_of_declared_actors if {
 	contains(failure.fix, "Let an administrator run `auditor confirm`")
 }
 
+test_fail_lapsed_confirmation_names_the_upgrade if {
+	every fingerprint in ["0a1b2c3d", ""] {
+		contains(_confirmation("lapsed", {"current_fingerprint": fingerprint})[0].fix, "`auditor upgrade`")
+	}
+}
+
 test_fail_confirmation_without_fingerprint if {
 	contains(_confirmation("incomplete", {"fingerprint": ""})[0].fix, "Add `fingerprint`")
 }

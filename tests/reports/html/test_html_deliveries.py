@@ -9,7 +9,6 @@ from msgspec.structs import replace
 
 from auditor.model.report import Report
 from auditor.reports import html
-from auditor.runs.bundle.earlier_releases import find_differences
 from tests import auditing
 from tests.helpers.repositories import git
 from tests.reports.html.browsing import Page, browsers
@@ -70,10 +69,6 @@ def test_unknown_delivery_is_not_replaced_by_that_of_another_service(report: Rep
     text = paths(without_deliveries(report))
     assert "api, mail through Argo CD." in text
     assert "api-prod" not in text
-
-
-def test_run_without_deliveries_is_still_verified(report: Report) -> None:
-    assert list(find_differences(without_deliveries(report), report)) == []
 
 
 @pytest.mark.browser

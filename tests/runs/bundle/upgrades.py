@@ -5,6 +5,7 @@ import functools
 import hashlib
 import json
 import shutil
+import tarfile
 import tempfile
 from pathlib import Path
 
@@ -14,6 +15,15 @@ from auditor.runs.store import NewRun, Store, record_path
 from tests import auditing
 
 STORED = auditing.FIXTURES / "formats"
+
+
+def read_bundle(name: str) -> bytes:
+    """Return a bundle by its path in `checks.txt`, which can lead into an archive."""
+    archive, _, member = name.partition(":")
+    if not member:
+        return (STORED / name).read_bytes()
+    with tarfile.open(STORED / archive) as files:
+        return files.extractfile(next(each for each in files if Path(each.name).name == member)).read()
 
 
 @functools.cache

@@ -6,6 +6,8 @@ from collections import Counter
 from collections.abc import Collection, Mapping
 from pathlib import Path
 
+from auditor import config
+from auditor.config import baseline
 from auditor.discovery.references import reference_pattern, search_references
 from auditor.readers.folders import is_below
 
@@ -37,6 +39,8 @@ _OTHER_HELM_CALL = re.compile(
     rb"""helm(?:["'], *\[?["'](?:upgrade|install)| template (?:\\\n|[^\n]){0,1000}?\|[\s\\]*(?:kubectl|oc) )"""
 )
 """Matches a deployment with Helm whose chart is not determined: in a program, or through `kubectl`."""
+_OWN_FILES = frozenset({*config.NAMES, baseline.NAME})
+"""These files name a chart in a waiver or a confirmation, but deploy nothing."""
 _SETTINGS = frozenset(
     {
         ".yaml",
@@ -81,7 +85,7 @@ class ChartReferences:
         def find_referenced(file: Path, data: bytes, among: Collection[Path]) -> set[Path]:
             if file.name == "fleet.yaml" and file.parent in among:
                 return {file.parent}
-            if b"lockfileVersion" in data[:1000]:  # the packages of npm or pnpm
+            if file.name in _OWN_FILES or b"lockfileVersion" in data[:1000]:  # the latter lists packages of npm
                 return set()
             data = _OTHER_SEARCH.sub(b"", _IGNORED.sub(b"", b"\n" + data))
             declares = any(mark in data for mark in _TOOLS)

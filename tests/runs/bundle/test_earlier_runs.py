@@ -1,20 +1,24 @@
 """Runs of earlier releases stay proven, and a forger gains nothing by naming such a release."""
 
+import collections
 import functools
 import gzip
 import json
-import typing
+import random
 
 import pytest
 from msgspec.structs import replace
 
 from auditor import evidence, releases
-from auditor.model.gap import Gap
-from auditor.model.report import KnownLine, Reason, WaiverLine
-from auditor.policy import evaluation, library
+from auditor.analysis.questions import with_results
+from auditor.model.control import STATUSES
+from auditor.model.report import KnownLine, Result
+from auditor.policy import baseline, evaluation, library, verdict
 from auditor.policy.engine.linking import find_overriding
-from auditor.runs.bundle import earlier_releases, verifying
-from auditor.runs.store import Store
+from auditor.runs.bundle import reevaluate, verifying
+from auditor.runs.bundle.archive import InvalidBundle
+from auditor.runs.bundle.earlier_runs import Floor, with_stored_facts
+from auditor.runs.store import Store, record_path
 from tests import auditing
 from tests.runs.bundle import making, manipulations, upgrades
 from tests.runs.bundle.upgrades import STORED, stored_run
@@ -35,11 +39,18 @@ def verify(data, folder):
     return {check.what: check for check in verifying.verify(folder / "evidence.zip", verifying.TrustAnchors()).checks}
 
 
-def verify_run(folder, run):
-    """Return the check of the results for a bundle with this run."""
+def save_run(folder, run, form="1"):
+    """Return a store with this run, whose record states a format."""
     store = Store(str(folder / "store"))
     store.add(run)
-    return verify(making.pack_store(store), folder)["judgement"]
+    path = folder / "store" / record_path(1)
+    path.write_text(json.dumps(json.loads(path.read_bytes()) | {"format": form}))
+    return store
+
+
+def verify_run(folder, run, form="1"):
+    """Return the check of the results for a bundle with this run."""
+    return verify(making.pack_store(save_run(folder, run, form)), folder)["judgement"]
 
 
 @functools.cache
@@ -48,10 +59,11 @@ def stored_library(release):
 
 
 @pytest.mark.slow
-def test_a_run_with_a_gap_for_a_known_value_is_proven(tmp_path):
-    checks = verify((STORED / "1.2.0/surplus-gap.zip").read_bytes(), tmp_path)
-    assert checks["judgement"].state == "proven"
-    assert [name for name, check in checks.items() if check.state == "wrong"] == []
+@pytest.mark.parametrize("line", (STORED / "checks.txt").read_text().splitlines(), ids=lambda line: line.split()[0])
+def test_a_stored_bundle_keeps_the_states_of_its_checks(tmp_path, line):
+    name, *states = line.split()
+    checks = verify(upgrades.read_bundle(name), tmp_path)
+    assert [f"{what}={check.state.replace(' ', '_')}" for what, check in checks.items()] == states
 
 
 @pytest.mark.slow
@@ -59,7 +71,7 @@ def test_a_bundle_with_runs_of_three_releases_proves_the_results(tmp_path):
     checks = verify(upgrades.mixed_bundle(), tmp_path)
     results, messages = checks["judgement"], checks["messages"]
     assert (results.state, messages.state, checks["pages"].state) == ("proven", "not proven", "proven")
-    assert "3 runs of the earlier releases 670273b7 and 52c0a9c7, this proves the status of each" in results.said
+    assert "3 runs of the earlier releases 670273b7 and 52c0a9c7, this proves the severities" in results.said
     assert results.details == ["runs 1 to 2: release 670273b7", "run 3: release 52c0a9c7"]
     assert "Only releases 670273b7 and 52c0a9c7 can prove them" in messages.said
     assert "auditor verify --help" in messages.hint
@@ -79,34 +91,59 @@ def test_a_run_without_a_commit_is_recognized_by_its_policies(tmp_path):
     assert (check.state, check.details) == ("proven", ["run 1: release 3d92a126"])
 
 
-def test_each_step_has_a_case():
-    """tests/runs/register/test_imports.py covers `later_rules`, tests/policy/test_organization_case.py covers
-    `letter_case`, tests/cli/accept/test_named_objects.py covers `renamed_workflows`, tests/runs/register/test_identities.py
-    covers `ordinary_events`, the bundle of 1.1.0 covers `image_services`, `cluster.zip` of 1.2.0 covers
-    `cluster_services`, tests/evidence/test_empty_fields.py covers `empty_fields`, tests/policy/test_other_services.py
-    covers `stable_ids`, tests/analysis/readiness/test_siblings.py covers `separate_images`, and
-    tests/analysis/readiness/test_weakened.py covers `weakening_settings`."""
-    elsewhere = {"later_rules", "letter_case", "ordinary_events", "renamed_workflows"}
-    elsewhere |= {"image_services", "cluster_services", "weakening_settings"}
-    elsewhere |= {"empty_fields", "separate_images", "stable_ids"}
-    steps = set(typing.get_args(releases.Step)) - elsewhere
-    assert {case.get("step", name) for name, case in CASES.items()} == steps
+DOUBTFUL = {"acceptances", "missing_production", "placeholders"}
+"""Steps whose cases have a waiver that today's rules reject."""
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", CASES)
-def test_a_run_is_evaluated_without_the_steps_that_its_release_lacked(name):
+def test_other_rules_of_a_release_do_not_make_its_results_wrong(name):
+    """The cases have only statuses, so the controls that read other parts of the report are left out."""
     case = CASES[name]
     document, policies = evidence.decode(json.dumps(case["evidence"]).encode()), stored_library(case["release"])
+    policies = replace(policies, ours=frozenset(policies.modules))
+    today = evaluation.evaluate(document, policies)
+    results = [
+        Result(control=control, aspect=aspect, subject=subject, container="", status=status)
+        for control, aspect, subject, status in case["statuses"]
+        if not policies.controls[control].depends_on_results
+    ]
+    results += [each for each in today.results if policies.controls[each.control].depends_on_results]
+    lacked_search = case.get("step", name) == "missing_production"
+    stored = replace(
+        today, results=results, readiness=None, no_production=None if lacked_search else today.no_production
+    )
+    with evaluation.LoadedPolicies() as loaded:
+        floor = Floor(with_stored_facts(document, case["evidence"]), replace(stored, exit_code=2), policies, loaded)
+        faults, doubts = floor.compare()
+    assert faults == []
+    assert not any("waived in the report" in doubt for doubt in doubts) or case.get("step", name) in DOUBTFUL
 
-    def evaluate(release):
-        report = evaluation.evaluate(document, replace(policies, ours=frozenset(policies.modules), release=release))
-        return sorted([*result.key, result.status] for result in report.results), report.exit_code
 
-    stored = case["statuses"], case["exit_code"]
-    others = [step for step in policies.lacks if step != case.get("step", name)]
-    assert evaluate(policies.release) == stored
-    assert evaluate(replace(policies.release, lacks=others)) != stored
+def forge(report, choose):
+    """Return a report in which one result is better or missing, with the totals and the exit code that follow."""
+    index = choose.choice([n for n, each in enumerate(report.results) if each.status != "not_applicable"])
+    if choose.random() < 0.7:
+        index = choose.choice([n for n, each in enumerate(report.results) if each.status in {"fail", "unknown"}])
+    result = report.results[index]
+    status = choose.choice([None, *STATUSES[STATUSES.index(result.status) + 1 :]])
+    results = [*report.results[:index], *report.results[index + 1 :]]
+    report = with_results(report, [*results, replace(result, status=status)] if status else results)
+    known = [replace(line, state="mended") if line.key == result.key else line for line in report.known]
+    report = replace(report, known=known, summary=report.summary | verdict.counts(report.results))
+    return replace(report, exit_code=baseline.exit_code(report))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", range(8))
+@pytest.mark.parametrize("form", ["1", "2"])
+def test_a_better_or_missing_result_is_refused(tmp_path, form, seed):
+    run = stored_run(["1.3.0", "1.1.0", RELEASE, "1.2.0"][seed % 4]) if form == "1" else manipulations.new_run(1)
+    report = forge(run.report, random.Random(seed))
+    run = replace(run, report=report, report_sha256=manipulations.report_format.sha256(report))
+    store = save_run(tmp_path, run, form)
+    with pytest.raises(InvalidBundle, match="a new evaluation gives 1 different result"):
+        reevaluate.check(store, store.runs(), collections.defaultdict(int), 0, lambda _: None)
 
 
 def with_result(report, **fields):
@@ -120,37 +157,42 @@ def with_control(report, **fields):
     return replace(report, controls={**report.controls, name: replace(report.controls[name], **fields)})
 
 
-KNOWN = KnownLine(control="a.b", aspect="design", subject="c", since="2026-01-01", findings=[], state="known")
+def with_known(report):
+    control, aspect, subject = next(
+        each.key for each in report.results if each.key not in {it.key for it in report.known}
+    )
+    line = KnownLine(control=control, aspect=aspect, subject=subject, since="2026-01-01", findings=[], state="known")
+    return replace(report, known=[*report.known, line])
+
+
+def with_confirmed(report):
+    assert any(each.status == "unknown" for each in report.results)
+    return replace(report, results=[replace(each, confirmed_by=["a"]) for each in report.results])
+
+
 FORGERIES = {
-    "`exit_code`": lambda report: replace(report, exit_code=4),
+    "`exit_code` is 4": lambda report: replace(report, exit_code=4),
     "`summary`": lambda report: replace(report, summary={**report.summary, "fail": 0}),
     "`fail_on`": lambda report: replace(report, fail_on="critical"),
-    "`known`": lambda report: replace(report, known=[*report.known, KNOWN]),
-    "`waivers`": lambda report: replace(report, waivers=[WaiverLine(control="a.b", state="in force", matched=[])]),
     "`severity` of the control": lambda report: with_control(report, severity="low"),
     "`frameworks` of the control": lambda report: with_control(report, frameworks={}),
-    "`enforced` of the result": lambda report: with_result(report, enforced=False),
-    "`confirmed_by` of the result": lambda report: with_result(report, confirmed_by=["a"]),
-    "`findings` of the result": lambda report: with_result(report, findings=[]),
-    "`reasons` of the result": lambda report: with_result(report, reasons=[Reason(gap=0)]),
-    "the number of results": lambda report: replace(report, results=[report.results[0], *report.results]),
-    "the prerequisite 1": lambda report: replace(report, prerequisites={}),
+    "only advice": lambda report: with_result(report, enforced=False),
+    "an existing finding": with_known,
+    "confirmed": with_confirmed,
+    "two results": lambda report: replace(report, results=[report.results[0], *report.results]),
 }
 
 
-@pytest.mark.parametrize("difference", FORGERIES)
-def test_everything_but_the_texts_is_compared(difference):
-    report = stored_run(RELEASE).report
-    assert next(earlier_releases.find_differences(FORGERIES[difference](report), report)).startswith(difference)
-
-
-def test_texts_that_a_release_words_itself_can_differ():
-    report = stored_run(RELEASE).report
-    population = report.controls[report.results[0].control].population
-    gap = Gap("waiver.matched", "organization/waiver/a", "It was not assessed.", "test")
-    old = with_control(replace(report, gaps=[gap]), population=replace(population, how="facts of the kind job"))
-    new = replace(report, gaps=[replace(gap, reason="It was not evaluated.")])
-    assert list(earlier_releases.find_differences(old, new)) == []
+@pytest.mark.slow
+@pytest.mark.parametrize("text", FORGERIES)
+def test_each_exception_and_setting_must_be_in_the_evidence(text):
+    document, report = making.daily_runs()[1]
+    with evaluation.LoadedPolicies() as loaded:
+        honest, forged = (
+            Floor(document, each, auditing.library(), loaded) for each in (report, FORGERIES[text](report))
+        )
+        assert honest.compare() == ([], [])
+        assert any(text in line for lines in forged.compare() for line in lines)
 
 
 @pytest.mark.slow
@@ -200,7 +242,7 @@ def test_added_policy_text(tmp_path, release, added, state, text):
     modules = {**run.policies, **{path: run.policies.get(path, "") + more for path, more in added.items()}}
     report = replace(evaluation.evaluate(run.evidence, library.load_stored(modules)), tool=run.report.tool)
     run = replace(run, policies=modules, report=report, report_sha256=manipulations.report_format.sha256(report))
-    check = verify_run(tmp_path, run)
+    check = verify_run(tmp_path, run, "1" if release else "2")
     assert (check.state, text in " ".join(check.details)) == (state, True)
 
 

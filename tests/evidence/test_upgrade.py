@@ -1,0 +1,76 @@
+"""`upgrade` converts format 1 without changing its argument, and names the release that reads a later format."""
+
+import copy
+import gzip
+import json
+
+import msgspec
+import pytest
+
+from auditor.errors import AnnotationError, EvidenceError
+from auditor.evidence.upgrade import upgrade
+from auditor.evidence.upgrade.policies import upgrade_metadata
+from auditor.policy.metadata.annotations import control_of
+from tests.releases.documents import STORED
+
+POLICY = """# METADATA
+# title: Every job has a gate
+# description: Why.
+# custom:
+#   severity: medium
+#   aspects: [design]
+{keys}
+#   per: repository
+#   remediation: Add a gate.
+#   added_in: "1"
+package controls.own.gated
+"""
+CURRENT = """#   subjects: [job]
+#   subjects_description: production jobs
+#   reads: [job.touches, absent gate.required]
+#   looks_up: [pipeline.name, absent chart]"""
+EARLIER = """#   population: [job]
+#   requires:
+#     - job.touches
+#   finds: [gate.required]
+#   consults: [pipeline.name]
+#   seeks: [chart]
+#   population_how: production jobs"""
+
+
+def read(name):
+    return json.loads(gzip.decompress((STORED / f"1.3.0/{name}.json.gz").read_bytes()))
+
+
+@pytest.mark.parametrize("name", ["evidence", "report"])
+def test_a_document_is_converted_once_and_in_a_copy(name):
+    stored = read(name)
+    original, upgraded = copy.deepcopy(stored), upgrade(stored)
+    assert stored == original
+    assert (upgraded["schema_version"], {gap["code"] for gap in upgraded["gaps"]}) == ("2", {"recorded"})
+    assert upgrade(upgraded) is upgraded
+
+
+@pytest.mark.parametrize(
+    ("document", "hint"),
+    [
+        ({"schema_version": "3", "release": "2.4.0"}, "Install `auditor` 2.4.0 or later."),
+        ({"format": "3", "tool": {"version": "3.1.0+g1a2b3c4"}}, "Install `auditor` 3.1.0 or later."),
+        ({"schema_version": "3"}, "Install `auditor` in a later release than"),
+        ({"schema_version": ["1"]}, "no one edited it"),
+        ({"schema_version": "1", "containers": {}, "gaps": [{}]}, "It may have been edited"),
+    ],
+)
+def test_another_format_is_refused_with_the_next_step(document, hint):
+    with pytest.raises(EvidenceError) as caught:
+        upgrade(document)
+    assert hint in caught.value.hint
+
+
+def test_only_stored_policies_can_have_the_earlier_keys():
+    def read_control(source):
+        return msgspec.structs.replace(control_of("own/gated.rego", source), line=0)
+
+    assert read_control(upgrade_metadata(POLICY.format(keys=EARLIER))) == read_control(POLICY.format(keys=CURRENT))
+    with pytest.raises(AnnotationError, match="population"):
+        read_control(POLICY.format(keys=EARLIER))
