@@ -13,7 +13,7 @@ from msgspec import Struct
 
 _PACKAGE = "auditor.collectors"
 NEWER_EVIDENCE = "evidence from a newer version: run `auditor collect` again"
-"""What is required for a fact type that only the evidence of earlier releases lacks."""
+"""What is required for a fact type that each audit reads, but that stored evidence can lack."""
 
 
 class Unsupported(str):

@@ -32,7 +32,7 @@ def find_limit(repository: HostedRepository | None, feature: Feature | UnsetType
 def _list_possible_plans(repository: HostedRepository) -> tuple[PlanName, ...]:
     if repository.plan and repository.plan.name != "unknown":
         return (repository.plan.name,)
-    if repository.code_owners_enforced is False:  # evidence of earlier versions has no plan
+    if repository.code_owners_enforced is False:  # only GitHub Free does not enforce them
         return ("free",)
     if repository.visibility != "private":
         return ()

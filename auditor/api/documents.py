@@ -76,6 +76,8 @@ def decode_report(data: bytes) -> Report:
     document = json_format.decode(data)
     if read_format(data) == FORMAT:  # an upgraded report keeps the verdicts that the rules of its time gave
         _check_verdicts(document)
+    elif document.fail_on not in SEVERITIES:
+        raise EvidenceError("the report is inconsistent: `fail_on` is no severity", "Create the report again.")
     return document
 
 

@@ -117,7 +117,7 @@ def _rank_gap(gap: Gap) -> tuple[object, ...]:
 
 
 def _list_unrecorded(gathered: EvidenceBuilder, gaps: list[Gap]) -> set[str]:
-    """Return the fact types for which the responses of an earlier version contain nothing."""
+    """Return the fact types for which the replayed responses contain nothing."""
     kind = "two_factor_coverage"
     is_needed = gathered.facts["service"] or any(gap.kind == "service" for gap in gaps)
     return {kind} if is_needed and not gathered.facts[kind] and all(gap.kind != kind for gap in gaps) else set()

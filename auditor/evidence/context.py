@@ -251,8 +251,8 @@ class CollectContext(Struct, frozen=True):
     ledger: SourceLedger = field(default_factory=SourceLedger)
     """Records what is read."""
     earlier_rules: bool = False
-    """Whether to verify a run of release 1.0 or earlier. These read approvals on GitHub without agents and `scope.people`,
-    and count each inactive deployment record as successful."""
+    """Whether to read approvals on GitHub without agents and `scope.people`, and to count each inactive deployment record
+    as successful. Only a replay sets it (`runs/bundle/replay_versions.py`)."""
     _by_folder: dict[str, RepositoryRoot] = {}
     _by_hosted_name: dict[str, RepositoryRoot] = {}
 

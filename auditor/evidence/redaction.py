@@ -14,6 +14,8 @@ from msgspec.structs import astuple, replace
 
 from auditor.evidence.consistency import list_values
 from auditor.evidence.context import CollectContext
+from auditor.model.evidence import Assumed
+from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.record import Fact
 from auditor.readers.text import redact
@@ -124,12 +126,22 @@ def _map_texts(value: Any, change: Callable[[str], str]) -> Any:
         return value if entries == value else entries
     if type(value) is At or not isinstance(value, Struct):
         return value
+    if isinstance(value, Gap | Assumed):
+        value = _drop_changed_values(value, change)
     for name, old in compress(zip(value.__struct_fields__, values := astuple(value), strict=True), values):
         if type(old) is str:
             value = value if (new := change(old)) == old else replace(value, **{name: new})
         elif type(old) is not At and (new := _map_texts(old, change)) is not old:
             value = replace(value, **{name: new})
     return value
+
+
+def _drop_changed_values(record: Gap | Assumed, change: Callable[[str], str]) -> Any:
+    """Return a record without the values that `change` removes from its sentence. Alone, they do not look like secrets."""
+    sentence = record.reason if isinstance(record, Gap) else record.value
+    if not record.values or (changed := change(sentence)) == sentence:
+        return record
+    return replace(record, values=tuple(each for each in record.values if each not in sentence or each in changed))
 
 
 def _map_entry(key: str, value: Any, change: Callable[[str], str]) -> Any:

@@ -44,7 +44,7 @@ has_several(coverage) if {
 	[] in {image.proofs | some image in coverage.released_images}
 	coverage.release_proofs
 } else if {
-	not coverage.released_images # evidence of release 1.2
+	not coverage.released_images # stored evidence can lack it
 	count({_repository(each.subject) | some each in _image_signers(coverage)}) > 1
 }
 
@@ -105,7 +105,7 @@ _image_signers(coverage) := signers if {
 	signers := {_signer(coverage, proof) | some proof in _proofs(coverage, "signature")}
 	count(signers) > 0
 } else := {_keyless(_github, subject, "public") | some subject in coverage.keyless_signers} if {
-	is_array(coverage.keyless_signers) # evidence of release 1.1
+	is_array(coverage.keyless_signers) # only stored evidence has it
 } else := {_keyless(each.issuer, each.identity, "public") | some each in input.scope.signers} if {
 	_declares_identities
 	count({_repository(each.identity) | some each in input.scope.signers}) == 1

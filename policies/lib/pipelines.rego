@@ -225,7 +225,7 @@ with_outsider_inputs[id] := job if {
 	not job.inputs
 }
 
-# Evidence of earlier versions has neither runners nor inputs.
+# Stored evidence can lack runners and inputs.
 _inputs(job) := job.inputs if {
 	job.inputs
 } else := [{"type": "code", "name": "checkout", "outsiders": true, "fixed": true, "at": job.at}] if {

@@ -56,7 +56,7 @@ def test_a_document_is_converted_once_and_in_a_copy(name):
     [
         ({"schema_version": "3", "release": "2.4.0"}, "Install `auditor` 2.4.0 or later."),
         ({"format": "3", "tool": {"version": "3.1.0+g1a2b3c4"}}, "Install `auditor` 3.1.0 or later."),
-        ({"schema_version": "3"}, "Install `auditor` in a later release than"),
+        ({"schema_version": "3"}, "Install a later release of `auditor` than"),
         ({"schema_version": ["1"]}, "no one edited it"),
         ({"schema_version": "1", "containers": {}, "gaps": [{}]}, "It may have been edited"),
     ],

@@ -5,7 +5,9 @@ import tarfile
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
+from auditor import api
 from auditor.api.upgrade import confirmations as conversion
 from auditor.runs.anonymize import anonymize
 from tests import auditing, real
@@ -100,6 +102,18 @@ def test_a_reworded_gap_is_converted_only_if_its_file_is_unchanged(
     confirmations.upgrade_case(case, cases / "reports/job-disclosures.json")
     assert ("lapsed" in list_states(case)) == is_edited
     assert confirmations.upgrade_case(case, cases / "reports/job-disclosures.json").changed == []
+
+
+def test_an_assumption_whose_values_have_changed_is_not_converted(cases: Path, tmp_path: Path) -> None:
+    case = shutil.copytree(cases / "1.0.0/unlisted-jobs", tmp_path / "case")
+    earlier = api.read_report(cases / "reports/unlisted-jobs.json")
+    audit = confirmations.audit_case(case)
+    changed = replace(audit, assumed=[replace(each, values=("other",), value="other") for each in audit.assumed])
+    for report, is_converted in (
+        (audit, True),
+        (replace(changed, scope=replace(audit.scope, bypass_actors=["other"])), False),
+    ):
+        assert bool(conversion.Conversions(report, lambda name: [name], earlier, None).converted) == is_converted
 
 
 def test_a_stored_confirmation_stays_valid_in_public_evidence(cases: Path) -> None:

@@ -5,6 +5,8 @@ Each `gh auth` names its server, because `gh` otherwise prints the token of any 
 
 from shlex import quote
 
+from auditor.words import list_quoted
+
 AUDIT = "GITHUB_TOKEN=$(gh auth token -h github.com) auditor audit"
 """For a run without a token. It reads the settings of the current repository as well, if there is no `auditor.yaml`."""
 _PRINT_TOKEN = "gh auth token"  # noqa: S105
@@ -42,7 +44,7 @@ def describe_owner_audit(host: str) -> str:
 
 def list_login_commands(answer: str) -> list[str]:
     """Return the commands that an answer quotes for an audit with a person's own login, [] if it quotes no such audit."""
-    commands = [each for each in answer.split("`")[1::2] if _PRINT_TOKEN in each or REFRESH in each]
+    commands = [each for each in list_quoted(answer) if _PRINT_TOKEN in each or REFRESH in each]
     return commands if any(_PRINT_TOKEN in each for each in commands) else []
 
 

@@ -8,7 +8,7 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.questions.doubts import Doubt, hash_texts
-from auditor.analysis.questions.identities import MISSING_PERMISSION, build_id
+from auditor.analysis.questions.identities import MISSING_PERMISSION, build_id, remove_lines
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.services import DERIVED_KINDS
 from auditor.model.gap import Gap
@@ -97,7 +97,7 @@ def find_topics(report: Report) -> list[Topic]:
 def _separate(defaults: list[_Default]) -> dict[_Cause, Topic]:
     """Return the topics of causes with the same ID. If they differ, the ID gets their code, and then a hash."""
     ordered = sorted(defaults, key=lambda each: each.cause[:2])
-    questions = group_by(ordered, lambda each: (each.topic.known, each.cause[2]))
+    questions = group_by(ordered, lambda each: (each.topic.known, remove_lines(each.cause[2])))
     codes = Counter(same[0].code for same in questions.values())
     earlier = Counter[str]()
     topics: dict[_Cause, Topic] = {}

@@ -1,7 +1,7 @@
 """Convert `auditor.yaml` and the baseline after an upgrade, for `auditor upgrade`. The run store needs no conversion.
 
-`entries` converts the waivers and the baseline, and `confirmations` the confirmations. Neither accepts more than was
-accepted before. Each file is replaced atomically, and what is converted stays as it is, so the command can be repeated.
+`entries` converts the waivers and the baseline, and `confirmations` the confirmations. Only the baseline gets further
+findings: those that existed in its own commit. Each file is replaced atomically, and what is converted stays as it is, so the command can be repeated.
 """
 
 from pathlib import Path
@@ -21,7 +21,7 @@ from auditor.api.upgrade.entries import Outcome, upgrade_entries
 from auditor.config.shared_edits import rename_confirmations
 from auditor.errors import StoreError
 from auditor.evidence.redaction import without_secrets
-from auditor.evidence.upgrade import read_format
+from auditor.evidence.upgrade import EARLIER_FORMAT, read_format
 from auditor.model.evidence import Evidence
 from auditor.model.formats import FORMAT
 from auditor.model.report import Report
@@ -33,8 +33,8 @@ from auditor.runs.store.objects import BUCKETS
 from auditor.runs.store.origin import select_official
 from auditor.words import plural
 
-type _Reports = dict[bool, Report]
-"""Whether it was stored in the current format -> the report."""
+type _Reports = dict[str, Report]
+"""Format in which a report was stored -> the report."""
 
 
 def upgrade(folder: Path | None, runtime: Runtime, *, report: Path | None, store: str | None, probe: bool) -> Outcome:
@@ -61,8 +61,8 @@ def _read_last_runs(project: Project, store_option: str | None, runtime: Runtime
             else Store(settings.place)
         )
         pruned, runs = store.pruned_months(), store.runs()
-        last = {run.format == FORMAT: run for run in (*runs, *select_official(runs)) if run.month not in pruned}
-        return {is_current: store.report(run) for is_current, run in last.items()}
+        last = {run.format: run for run in (*runs, *select_official(runs)) if run.month not in pruned}
+        return {form: store.report(run) for form, run in last.items()}
     except StoreError as error:
         if store_option:
             raise
@@ -72,12 +72,12 @@ def _read_last_runs(project: Project, store_option: str | None, runtime: Runtime
 
 def _read_report(path: Path, store: str | None, project: Project, runtime: Runtime) -> _Reports:
     if stored := lookup.find_run(path, store, runtime, folder=project.configuration.root):
-        return {stored.run.format == FORMAT: stored.report}
+        return {stored.run.format: stored.report}
     with naming(path):
         data = read_document(path)
         refuse_other(data, "evidence", "Pass a JSON report, or a run.")
         report = decode_report(data)
-        return {read_format(data) == FORMAT: report}
+        return {read_format(data): report}
 
 
 def _upgrade_confirmations(project: Project, evidence: Evidence, saved: _Reports, runtime: Runtime) -> Outcome:
@@ -89,7 +89,7 @@ def _upgrade_confirmations(project: Project, evidence: Evidence, saved: _Reports
     settings = replace(evidence.configuration, waivers=declared.waivers, confirmations=declared.confirmations)
     audit = run_policies(replace(evidence, configuration=settings), project.library, runtime)
     conversions = Conversions(
-        audit, FormerSubjects(evidence).spell_question, earlier=saved.get(False), later=saved.get(True)
+        audit, FormerSubjects(evidence).spell_question, earlier=saved.get(EARLIER_FORMAT), later=saved.get(FORMAT)
     )
     changed = []
     if converted := conversions.converted:

@@ -12,12 +12,14 @@ from collections.abc import Callable, Container, Iterator, Sequence
 from functools import cached_property
 
 import msgspec
+from msgspec.structs import replace
 
 from auditor.analysis.questions import list_doubts
 from auditor.analysis.questions.doubts import Doubt, combine
 from auditor.analysis.questions.identities import select_id
 from auditor.analysis.questions.unknown_results import find_topics
 from auditor.evidence.upgrade.questions import remove_hash, restore_sentences
+from auditor.model.gap import Gap
 from auditor.model.question import Question
 from auditor.model.record import group_by
 from auditor.model.report import ConfirmationLine, Report
@@ -37,6 +39,9 @@ class _Questions:
         self.report = report
         self.doubts = group_by(list_doubts(report), lambda doubt: doubt.topic.id)
         self.by_id = {identity: combine(doubts) for identity, doubts in self.doubts.items()}
+        self._gaps: dict[str, list[Gap]] = {}
+        for gap, topic in zip(report.gaps, find_topics(report), strict=True):
+            self._gaps.setdefault(topic.id, []).append(gap)
 
     def list_containers(self, identity: str) -> set[str]:
         """Return the repositories and clusters that a question affects."""
@@ -49,19 +54,23 @@ class _Questions:
         sources = ((self.report.sources.get(at.source), at.line) for at in places)
         return {(source.uri, source.sha256, line) for source, line in sources if source and source.kind != "live"}
 
-    def list_sources(self) -> set[tuple[str, str]]:
-        """Return the name and hash of all audited files and responses. The previous run is always another one."""
+    def list_gaps(self, identity: str) -> list[Gap]:
+        """Return the gaps that raise a question."""
+        return self._gaps.get(identity, [])
+
+    def is_from_sentence(self, identity: str) -> bool:
+        """Return whether an upgraded report derived the fingerprint of a question from the reason of a gap."""
+        return any(gap.topic and gap.topic.known.startswith(gap.values[0]) for gap in self.list_gaps(identity))
+
+    def describe_input(self) -> tuple[object, ...]:
+        """Return the scope, and the hash of each audited file and response. The previous run is always another one."""
         audited = (each for each in self.report.sources.values() if each.collector != "schedule")
-        return {(each.uri, each.sha256) for each in audited if each.kind in {"file", "live"}}
+        hashes = {(each.uri, each.sha256) for each in audited if each.kind in {"file", "live"}}
+        return replace(self.report.scope, places={}), hashes
 
 
 class _Audit(_Questions):
     """The questions of a report in the current format."""
-
-    def __init__(self, report: Report) -> None:
-        super().__init__(report)
-        pairs = zip(report.gaps, find_topics(report), strict=True)
-        self._with_topic = {topic.id for gap, topic in pairs if gap.topic and gap.topic.id}
 
     @cached_property
     def _as_earlier(self) -> list[_Questions]:
@@ -83,16 +92,17 @@ class _Audit(_Questions):
 
     def find_unchanged(self, identity: str, earlier: _Questions) -> Iterator[Question]:
         """Yield the questions with the resource, the kind and the sources of a question in an earlier report."""
-        stem = remove_hash(identity)
-        for name, question in self.by_id.items():
-            if name != stem and not name.startswith(f"{stem}/"):
-                continue
-            if name in self._with_topic or question.at is None:  # any file or server can decide such a question
-                is_unchanged = name == identity and self.list_sources() == earlier.list_sources()
-            else:
-                is_unchanged = self.list_files(name) == earlier.list_files(identity)
-            if is_unchanged and self.list_containers(name) <= earlier.list_containers(identity):
-                yield question
+        if not earlier.is_from_sentence(identity):  # any file, server or setting can decide such a question
+            if identity in self.by_id and self.describe_input() == earlier.describe_input():
+                yield self.by_id[identity]
+            return
+        stem, reasons = remove_hash(identity), " ".join(gap.reason for gap in earlier.list_gaps(identity))
+        for name in (each for each in self.by_id if each == stem or each.startswith(f"{stem}/")):
+            gaps = self.list_gaps(name)
+            has_same_values = bool(gaps) and all(value in reasons for gap in gaps for value in gap.values)
+            has_same_files = self.list_files(name) == earlier.list_files(identity)
+            if has_same_values and has_same_files and self.list_containers(name) <= earlier.list_containers(identity):
+                yield self.by_id[name]
 
 
 def _locate(doubt: Doubt) -> tuple[object, ...]:
@@ -131,7 +141,8 @@ class Conversions:
                 is_current = [each.fingerprint for each in found] == [line.fingerprint]
                 self._ended += [] if is_current else [line]
                 return
-        if self._was_in_force(line) and (line.state in _ENDED or self._needs_conversion(line)):
+        needs_conversion = self._earlier is not None and self._earlier.is_from_sentence(line.question)
+        if self._was_in_force(line) and (line.state in _ENDED or needs_conversion):
             self._unread.append(line)
         elif line.state in _ENDED:
             self._ended.append(line)
@@ -157,12 +168,6 @@ class Conversions:
         lines = self._earlier.report.confirmations if self._earlier else ()
         entry = line.question, line.fingerprint, line.bypass_actors
         return any(each.is_valid and (each.question, each.fingerprint, each.bypass_actors) == entry for each in lines)
-
-    def _needs_conversion(self, line: ConfirmationLine) -> bool:
-        """Return whether the earlier report derived the fingerprint of a question from the sentence of a gap."""
-        gaps = self._earlier.report.gaps if self._earlier else ()
-        topics = ((gap.topic.known, gap.values[0]) for gap in gaps if gap.topic and gap.topic.id == line.question)
-        return any(known.startswith(sentence) for known, sentence in topics)
 
     def describe_rest(self) -> list[str]:
         """Return the confirmations that need a person, with the next step."""

@@ -91,7 +91,7 @@ def _describe_job(evidence: ProductionFacts, identity: str, questions: dict[str,
     if reasons:
         yield from (f"{label}: {_describe(each, evidence)}" for each in _select_first(reasons))
     elif production or (changes and not gaps):
-        yield f"{label}. The evidence of an earlier version does not contain the reason."
+        yield f"{label}. The evidence does not contain the reason."
     elif gaps:
         at = At(source=gaps[0].source, line=gaps[0].line)
         yield f"{label}: {_describe(ProductionReason(rule='unknown-step', at=at), evidence)}"

@@ -401,7 +401,7 @@ class GithubRepository:
 
 _HISTORY = ("change", "bypass_use", "branch.created", "deployment")
 _ACCESS = ("repository_access", "team", "environment_refs", "ref_rules", "deployment_record")
-"""Fact types whose requests earlier versions did not record. Such recordings keep their exit code."""
+"""Fact types whose responses a recording can lack. It then keeps its exit code."""
 
 
 def build_gap(kind: str, path: str, error: RequestError) -> Gap:

@@ -52,12 +52,12 @@ def _check_format(header: _Header) -> str:
         raise EvidenceError(problem, "Check that `auditor` wrote this file, and that no one edited it.")
     writer = header.tool.get("version") if isinstance(header.tool, dict) else None
     needed = parse_version(str(header.release or writer or ""))
-    release = f"{'.'.join(map(str, needed))} or later"
+    hint = f"Install `auditor` {'.'.join(map(str, needed))} or later."
     if needed <= parse_version(__version__):
-        release = f"in a later release than {__version__}"
+        hint = f"Install a later release of `auditor` than {__version__}."
     raise EvidenceError(
         f"it has format {version}, but this version of `auditor` reads formats up to {FORMAT}",
-        f"Install `auditor` {release}.",
+        hint,
     )
 
 

@@ -123,8 +123,7 @@ class ResponseStore(Struct, frozen=True):
         return max((self._read_time(path) for path in (self.folder / "requests").glob("*.json")), default="")
 
     def _read_time(self, path: Path) -> str:
-        """Return when a response was received. Earlier versions stored no time. For their files, use the modification
-        time."""
+        """Return when a response was received. If its file has no such time, use the modification time."""
         with contextlib.suppress(OSError, ValueError, msgspec.MsgspecError):
             return msgspec.json.decode(path.read_bytes(), type=_Entry).given or _format_time(path.stat().st_mtime)
         return ""

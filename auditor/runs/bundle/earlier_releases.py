@@ -45,8 +45,8 @@ def check_messages(runs: Mapping[int, Release], version: str) -> Check:
     )
 
 
-def name_judge(runs: Mapping[int, Release]) -> str:
-    """Return who can decide the doubts about these runs."""
+def describe_next_step(runs: Mapping[int, Release]) -> str:
+    """Return how to decide what is not proven about these runs."""
     return f"Only {_name_releases(runs)} can decide this. Follow the steps in `auditor verify --help`. {INSTALL}"
 
 

@@ -1,22 +1,26 @@
 """Check a run of format 1 without rebuilding its report.
 
 A run contains its policies, but not the Python that applied waivers and exit codes, and those rules have changed since.
-So the stored policies run on the stored evidence, and the report is compared with this *floor*:
+So the stored policies run on the stored evidence, and the report is compared with these new results:
 
-1. No result is missing, and none is better than in the floor. Otherwise, the report is wrong.
+1. No result is missing, and none is better than the new one. Otherwise, the report is wrong.
 2. Controls that read marks, waivers or confirmations get them from the stored report.
-3. An exception counts if auditor.yaml or the baseline had an entry for it. If today's rules do not accept this entry,
-   the result is a *doubt*, which only the release of the run can decide.
-4. The severities are those of the policies, and the exit code follows from the statuses.
+3. An exception needs an entry in auditor.yaml or the baseline. If today's rules do not accept this entry, the result is
+   *unproven*, and only the release of the run can decide it.
+4. The settings, entries and gaps are those of the evidence, and the totals and the exit code follow from the statuses.
+
+Nothing checks the messages, the locations, the questions, or a mark that lists no failed result. As for the current
+format, the regressions are those that the report states, because they depend on other runs.
 """
 
+from collections import Counter
 from collections.abc import Iterator, Mapping
 from datetime import date
 from typing import Any, NamedTuple
 
 import msgspec
 from msgspec import UNSET
-from msgspec.structs import replace
+from msgspec.structs import asdict, replace
 
 from auditor.analysis.readiness import TableOfServices, matches_results
 from auditor.analysis.readiness.facts import TableFacts
@@ -51,11 +55,12 @@ _OF_CONTROLS = ("severity", "enforced", "prerequisite", "frameworks", "values")
 
 
 class Comparison(NamedTuple):
-    """How a report differs from its floor."""
+    """How a report differs from its new evaluation."""
 
     faults: list[str]
     """The results that no release can have given."""
-    doubts: list[str]
+    unproven: list[str]
+    """What only the release of the run can decide."""
 
 
 class _StoredFacts(PackedRecords[Any]):
@@ -80,8 +85,8 @@ def with_stored_facts(evidence: Evidence, stored: Mapping[str, Any]) -> Evidence
     return replace(evidence, live=Facts(**wrap(evidence.live, stored.get("live", {}))), **wrap(evidence, stored))
 
 
-class Floor:
-    """The best results that the policies of a run allow. Raises PolicyError, EngineError."""
+class EarlierRun:
+    """A run of format 1, with the best results that its policies allow. Raises PolicyError, EngineError."""
 
     def __init__(
         self, evidence: Evidence, stored: Report, library: Library, loaded: LoadedPolicies, **options: Any
@@ -100,19 +105,35 @@ class Floor:
             self._run.evaluate_table(marks.facts, marks.gaps, {})
 
     def compare(self) -> Comparison:
-        """Return how the stored report differs from the floor."""
+        """Return how the stored report differs from the new evaluation."""
         stored, evaluation = self._stored, self._run.conclude()
-        floor = self._assemble(evaluation)
-        statuses = {result.key: result.status for result in floor.results} | self._evaluate_entries(evaluation)
-        faults, doubts = list(_find_better_statuses(stored, statuses)), list(_check_itself(stored))
-        for key, name, is_declared in _find_unproven_exceptions(stored, self._accept(floor)):
+        new = self._assemble(evaluation)
+        statuses = {result.key: result.status for result in new.results} | self._evaluate_entries(evaluation)
+        faults, unproven = list(_find_better_statuses(stored, statuses)), list(_check_itself(stored))
+        for key, name, is_declared in _find_unproven_exceptions(stored, self._accept(new)):
             text = f"{', '.join(key)}: {name} in the report, but not in the new evaluation"
-            (doubts if is_declared else faults).append(text)
+            (unproven if is_declared else faults).append(text)
         if (code := find_exit_code(stored)) != stored.exit_code:
             is_forged = (stored.exit_code, code) == (0, 1)
-            (faults if is_forged else doubts).append(f"`exit_code` is {stored.exit_code}, but the results give {code}")
-        doubts += (f"{name} differs" for name in _find_different_fields(stored, floor))
-        return Comparison(faults, doubts)
+            (faults if is_forged else unproven).append(
+                f"`exit_code` is {stored.exit_code}, but the results give {code}"
+            )
+        unproven += (f"{name} differs" for name in _find_different_fields(stored, new))
+        unproven += (f"{name} differs from the evidence" for name in self._find_edited_entries())
+        return Comparison(faults, unproven)
+
+    def _find_edited_entries(self) -> Iterator[str]:
+        """Yield the lists of the stored report that do not repeat those of the evidence."""
+        stored, gaps = self._stored, self._evidence.gaps
+        for name in ("waivers", "confirmations"):
+            pairs = zip(getattr(self._declared, name) or (), getattr(stored, name), strict=True)
+            if any(not asdict(entry).items() <= asdict(line).items() for entry, line in pairs):
+                yield f"`{name}`"
+        # The upgrade derives a topic from all gaps of its document, and a report has further gaps.
+        if [replace(gap, topic=UNSET) for gap in gaps] != [
+            replace(gap, topic=UNSET) for gap in stored.gaps[: len(gaps)]
+        ]:
+            yield "`gaps`"
 
     def _assemble(self, evaluation: Evaluation) -> Report:
         """Return the results with today's waivers. If the run found no production, it has discarded some of them."""
@@ -149,14 +170,14 @@ class Floor:
         own = (each for each in results if each.control.reads_waivers)
         return {(each.control.id, each.aspect, row.subject): row.status for each in own for row, _ in each.rows}
 
-    def _accept(self, floor: Report) -> Report:
-        """Return the floor with the confirmations and the baseline, by today's rules."""
+    def _accept(self, new: Report) -> Report:
+        """Return the new evaluation with the confirmations and the baseline, by today's rules."""
         evidence = self._evidence
-        floor = TableOfServices(floor, evidence).add_questions(floor)
+        new = TableOfServices(new, evidence).add_questions(new)
         confirmations = Confirmations(
-            self._declared.confirmations or [], floor, FormerSubjects(evidence).spell_question, evidence
+            self._declared.confirmations or [], new, FormerSubjects(evidence).spell_question, evidence
         )
-        return with_baseline(confirmations.apply(floor), with_current_ids(evidence.known, evidence, self._library))
+        return with_baseline(confirmations.apply(new), with_current_ids(evidence.known, evidence, self._library))
 
 
 def _find_main_images(stored: Report, table: Readiness) -> dict[str, str]:
@@ -176,12 +197,12 @@ def _identify(key: Key) -> Key:
     return key[0], key[1], resource_id(key[2])
 
 
-def _find_better_statuses(stored: Report, floor: Mapping[Key, Status]) -> Iterator[str]:
-    """Yield each result that is missing, better than the floor, or a pass that no policy gave."""
+def _find_better_statuses(stored: Report, new: Mapping[Key, Status]) -> Iterator[str]:
+    """Yield each result that is missing, better than the new evaluation, or a pass that no policy gave."""
     groups = group_by(stored.results, lambda result: _identify(result.key))
     evaluated = {key[:2] for key in groups}
-    for key in sorted(floor.keys() | groups.keys()):
-        allowed, status = floor.get(key), worst_status(result.status for result in groups.get(key, ()))
+    for key in sorted(new.keys() | groups.keys()):
+        allowed, status = new.get(key), worst_status(result.status for result in groups.get(key, ()))
         if status is None:  # `*` stands for no resource, and some releases did not evaluate such a control
             is_expected = key[:2] not in evaluated and key[1] in stored.controls[key[0]].assessed
             is_better = (key[2], allowed) != ("*", "not_applicable") or is_expected
@@ -195,34 +216,34 @@ def _find_better_statuses(stored: Report, floor: Mapping[Key, Status]) -> Iterat
             yield f"{', '.join(key)}: {status or 'missing'} in the report, {allowed or 'missing'} in the new evaluation"
 
 
-def _find_unproven_exceptions(stored: Report, floor: Report) -> Iterator[tuple[Key, str, bool]]:
-    """Yield each result that counts less in the stored report than in the floor, with the name of its exception, and
+def _find_unproven_exceptions(stored: Report, new: Report) -> Iterator[tuple[Key, str, bool]]:
+    """Yield each result that counts less in the stored report than in the new evaluation, with the name of its exception, and
     whether the run had an entry that may explain it."""
-    results, states = {result.key: result for result in floor.results}, {line.key: line.state for line in floor.known}
+    results, states = {result.key: result for result in new.results}, {line.key: line.state for line in new.known}
     existing = {line.key for line in stored.known if line.state == "known"}
     for key, variants in group_by(stored.results, lambda result: _identify(result.key)).items():
-        # The floor lacks the results for confirmations. Nothing but the baseline is an exception for them.
+        # The new evaluation lacks the results for confirmations. Nothing but the baseline is an exception for them.
         other = results.get(key) or replace(variants[0], confirmed_by=UNSET, reasons=[])
         status = worst_status(result.status for result in variants)
         for result in (each for each in variants if each.status == status):
             if (status, other.status) == ("waived", "fail"):
-                yield key, "waived", _has_waiver(result, floor)
+                yield key, "waived", _has_waiver(result, new)
             if (status, other.status, key[0]) == ("pass", "unknown", PEOPLE_CONTROL):  # with `confirm_assumptions`
                 yield key, "passed", True
             if result.key in existing and other.status == "fail" and states.get(key) != "known":
                 yield key, "an existing finding", key in states
             if result.confirmed_by and other.status == "unknown" and not other.confirmed_by:
-                yield key, "confirmed", bool(floor.confirmations)
-            if floor.controls[key[0]].enforced and not result.enforced:
+                yield key, "confirmed", bool(new.confirmations)
+            if new.controls[key[0]].enforced and not result.enforced:
                 yield key, "only advice", False
             is_optional = needs_unconfigured_source(result, stored.gaps)
-            if is_optional and other.status == "unknown" and not needs_unconfigured_source(other, floor.gaps):
+            if is_optional and other.status == "unknown" and not needs_unconfigured_source(other, new.gaps):
                 yield key, "without a source", True
 
 
-def _has_waiver(result: Result, floor: Report) -> bool:
+def _has_waiver(result: Result, new: Report) -> bool:
     """Return whether a waiver names a result and has not expired, whatever it accepts today."""
-    own = (line for line in floor.waivers if line.control == result.control and line.expires >= floor.as_of[:10])
+    own = (line for line in new.waivers if line.control == result.control and line.expires >= new.as_of[:10])
     return any(resource_id(result.subject) in line.matched for line in own)
 
 
@@ -232,6 +253,9 @@ def _check_itself(stored: Report) -> Iterator[str]:
         yield "`readiness` does not match the results"
     if any(stored.summary.get(status, 0) != count for status, count in verdict.counts(stored.results).items()):
         yield "`summary` does not match the results"
+    totals = verdict.prerequisites(stored.results, stored.controls, stored.no_production)
+    if {name: replace(each, title=totals[name].title) for name, each in stored.prerequisites.items()} != totals:
+        yield "`prerequisites` does not match the results"
     if len({result.key for result in stored.results}) < len(stored.results):
         yield "a resource has two results"
     today = date.fromisoformat(stored.as_of[:10])
@@ -241,10 +265,13 @@ def _check_itself(stored: Report) -> Iterator[str]:
             yield f"the entry in line {line.at.line if line.at else 0} of auditor.yaml is in force, but is {fault}"
 
 
-def _find_different_fields(stored: Report, floor: Report) -> Iterator[str]:
-    yield from (f"`{name}`" for name in (*_COPIED, *_SETTINGS) if getattr(stored, name) != getattr(floor, name))
-    yield from (f"the control {name}" for name in sorted(stored.controls.keys() ^ floor.controls.keys()))
-    for name in sorted(stored.controls.keys() & floor.controls.keys()):
+def _find_different_fields(stored: Report, new: Report) -> Iterator[str]:
+    yield from (f"`{name}`" for name in (*_COPIED, *_SETTINGS) if getattr(stored, name) != getattr(new, name))
+    counts = Counter(_identify(result.key) for result in stored.results for _ in result.findings)
+    for result in (each for each in new.results if counts[each.key] < len(each.findings)):
+        yield f"the number of findings of {', '.join(result.key)}"
+    yield from (f"the control {name}" for name in sorted(stored.controls.keys() ^ new.controls.keys()))
+    for name in sorted(stored.controls.keys() & new.controls.keys()):
         for field in _OF_CONTROLS:
-            if getattr(stored.controls[name], field) != getattr(floor.controls[name], field):
+            if getattr(stored.controls[name], field) != getattr(new.controls[name], field):
                 yield f"`{field}` of the control {name}"

@@ -21,7 +21,7 @@ from auditor.evidence.chunks import hash_pieces
 from auditor.evidence.consistency import inconsistencies
 from auditor.model.control import Key
 from auditor.model.evidence import Evidence
-from auditor.model.formats import FORMAT
+from auditor.model.formats import FIRST_RELEASE, FORMAT
 from auditor.model.report import Report
 from auditor.model.run import DeclaredProcesses, Run, Tree
 from auditor.policy import baseline, evaluation
@@ -33,7 +33,7 @@ from auditor.releases import Release
 from auditor.reports import json
 from auditor.runs.bundle import parallel
 from auditor.runs.bundle.archive import MAX_FILE, InvalidBundle
-from auditor.runs.bundle.earlier_runs import Floor, with_stored_facts
+from auditor.runs.bundle.earlier_runs import EarlierRun, with_stored_facts
 from auditor.runs.store import Store
 from auditor.version import parse_version
 from auditor.words import plural, shorten_lines
@@ -52,9 +52,9 @@ MALFORMED = (AuditorError, msgspec.MsgspecError, LookupError, ValueError, TypeEr
 class _Match(Struct, frozen=True):
     """How a report with the right statuses compares with a new evaluation."""
 
-    kind: Literal["identical", "reworded", "incomplete"]
+    kind: Literal["identical", "reworded", "checked", "incomplete"]
     differences: list[str] = []
-    """For a run of format 1: the first doubts."""
+    """For a run of format 1: the first things that are not proven."""
 
 
 class Reevaluation(Struct, frozen=True):
@@ -79,7 +79,7 @@ class Reevaluation(Struct, frozen=True):
     releases: dict[int, Release] = {}
     """Number of each run of format 1 that has the policies of a release -> this release."""
     differences: list[str] = []
-    """The doubts about runs of format 1."""
+    """What is not proven about runs of format 1."""
 
 
 class _Evaluator:
@@ -114,15 +114,15 @@ class _Evaluator:
 
     def _check_earlier(self, run: Run, evidence: Evidence, report: Report, options: Mapping[str, Any]) -> _Match:
         """Check a run of format 1. Raises InvalidBundle if a result is better than its policy allows."""
-        faults, doubts = Floor(evidence, report, self._library, self.loaded, **options).compare()
+        faults, unproven = EarlierRun(evidence, report, self._library, self.loaded, **options).compare()
         if faults and _custom_policies(self._library):
             with evaluation.LoadedPolicies() as unguarded:  # not every build guards the heads of custom rules
                 cast("EmbeddedEngine", unguarded.start("embedded")).guards_heads = False
-                if not Floor(evidence, report, self._library, unguarded, **options).compare().faults:
+                if not EarlierRun(evidence, report, self._library, unguarded, **options).compare().faults:
                     return _Match("incomplete")
         if faults:
             raise _refuse(run, faults)
-        return _Match("reworded", doubts[:SHOWN])
+        return _Match("checked", unproven[:SHOWN])
 
 
 def check(
@@ -176,7 +176,12 @@ def check(
                         f"Run {run.number}: its policies fail, after {failure_time:,.0f} seconds in total."
                     )
         exact += identical
-        if library.release and same_policies[0].format != FORMAT:
+        # A run of a later release gains nothing by stating format 1.
+        if (
+            library.release
+            and parse_version(library.release.version) < parse_version(FIRST_RELEASE)
+            and same_policies[0].format != FORMAT
+        ):
             releases |= dict.fromkeys((run.number for run in same_policies), library.release)
     return Reevaluation(
         sorted(selected),
@@ -288,6 +293,8 @@ def load_documents(store: Store, run: Run, sizes: Mapping[str, int]) -> tuple[Ev
         ):
             if document.sha256 != actual_hash:
                 raise InvalidBundle(f"Run {run.number}: the hash of its {name} does not match its record.")
+    if run.format != FORMAT and run.build == package_data.build_hash():
+        raise InvalidBundle(f"Run {run.number}: its record states a format that its build does not write.")
     if run.organization.lower() != report.organization.lower():  # the record has the spelling of the store
         raise InvalidBundle(f"Run {run.number}: its record does not match its report (`organization`).")
     for name in ("as_of", "tool", "exit_code", "summary"):

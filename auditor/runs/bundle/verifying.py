@@ -480,7 +480,7 @@ class _BundleChecks:
             return Check.not_proven(name, said, details=details, hint=hint)
         if reevaluation.differences and not (reworded or reevaluation.changed_policies):
             return Check.not_proven(
-                name, said, details=details, hint=earlier_releases.name_judge(reevaluation.releases)
+                name, said, details=details, hint=earlier_releases.describe_next_step(reevaluation.releases)
             )
         if reworded or reevaluation.changed_policies or reevaluation.incomplete:
             hint = (

@@ -14,8 +14,8 @@ _RENAME_HINT = "If the account was renamed, list both logins under one name in `
 
 
 class KnownAccounts:
-    """The IDs that each login has had in the readings of a repository. `is_earlier`: compare like release 1.1.0, which
-    recognized a deleted account only by the login `ghost`, and reported each edited title."""
+    """The IDs that each login has had in the readings of a repository. `is_earlier`: compare without `ordinary_events`
+    (`earlier_rules`). Only the login `ghost` is then a deleted account, and each edited title is reported."""
 
     def __init__(self, people: AccountIndex, *, is_earlier: bool = False) -> None:
         self.people, self.is_earlier = people, is_earlier

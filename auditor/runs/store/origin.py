@@ -143,7 +143,7 @@ def _object_to_other_clones(audited: Audited) -> Objection | None:
 def select_official(runs: Sequence[Run]) -> list[Run]:
     """Return the official ones of all runs of a store.
 
-    The records of 1.3.0 and earlier releases do not state it, and do not name the default branch. Their jobs count as
+    A record can lack this, and the name of the default branch. Its job then counts as
     official if they audited committed files on the branch that the store's jobs usually audit.
     """
     jobs = [(run, run.provenance) for run in runs if run.provenance is not None and run.provenance.system]

@@ -111,10 +111,11 @@ _confirmation_fix(entry) := sprintf("Set `expires` to a date within the next %v.
 	entry.state in {"lapsed", "contradicted", "expired"}
 	entry.confirms.needs_administrator
 	not _contradicted_by_merge(entry)
-} else := sprintf(
-	"%v Otherwise, %v Then run `auditor confirm`, or update `reason` and set `%v`.",
-	[_upgrade, _check_again, concat(": ", ["fingerprint", entry.confirms.current_fingerprint])],
-) if {
+} else := concat(" ", [
+	_upgrade,
+	"Otherwise, let two people check the question again. Then run `auditor confirm`, or update `reason` and set",
+	sprintf("`%v: %v`.", ["fingerprint", entry.confirms.current_fingerprint]),
+]) if {
 	entry.state == "lapsed"
 	entry.confirms.current_fingerprint != ""
 } else := concat(" ", [_upgrade, "Otherwise, remove the confirmation."]) if {
@@ -137,8 +138,6 @@ _confirmation_fix(entry) := sprintf("Set `expires` to a date within the next %v.
 } else := replace(_fix(entry), "waiver", "confirmation")
 
 _upgrade := "If you have upgraded `auditor`, run `auditor upgrade`."
-
-_check_again := "let two people check the question again."
 
 _maximum := data.lib.words.counted(data.parameters["audit.waivers_sound"].maximum_days, "day")
 

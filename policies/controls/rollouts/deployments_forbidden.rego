@@ -123,7 +123,7 @@ _advice(refusal) := data.lib.starter.enforce if {
 	not strings.any_suffix_match(refusal.spared, "-primary")
 } else := {"fix": _fix(refusal), "example": _policy(refusal)}
 
-# The remediation of the control applies to the evidence of earlier releases.
+# The remediation of the control applies if the evidence lacks these fields.
 _fix(refusal) := concat("", [_start(refusal), " for Kyverno 1.17 or newer.", _later(refusal)]) if {
 	_policy(refusal) != ""
 } else := concat(" ", [

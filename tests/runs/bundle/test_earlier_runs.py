@@ -17,7 +17,7 @@ from auditor.policy import baseline, evaluation, library, verdict
 from auditor.policy.engine.linking import find_overriding
 from auditor.runs.bundle import reevaluate, verifying
 from auditor.runs.bundle.archive import InvalidBundle
-from auditor.runs.bundle.earlier_runs import Floor, with_stored_facts
+from auditor.runs.bundle.earlier_runs import EarlierRun, with_stored_facts
 from auditor.runs.store import Store, record_path
 from tests import auditing
 from tests.runs.bundle import making, manipulations, upgrades
@@ -114,10 +114,12 @@ def test_other_rules_of_a_release_do_not_make_its_results_wrong(name):
         today, results=results, readiness=None, no_production=None if lacked_search else today.no_production
     )
     with evaluation.LoadedPolicies() as loaded:
-        floor = Floor(with_stored_facts(document, case["evidence"]), replace(stored, exit_code=2), policies, loaded)
-        faults, doubts = floor.compare()
+        earlier = EarlierRun(
+            with_stored_facts(document, case["evidence"]), replace(stored, exit_code=2), policies, loaded
+        )
+        faults, unproven = earlier.compare()
     assert faults == []
-    assert not any("waived in the report" in doubt for doubt in doubts) or case.get("step", name) in DOUBTFUL
+    assert not any("waived in the report" in text for text in unproven) or case.get("step", name) in DOUBTFUL
 
 
 def forge(report, choose):
@@ -179,6 +181,9 @@ FORGERIES = {
     "only advice": lambda report: with_result(report, enforced=False),
     "an existing finding": with_known,
     "confirmed": with_confirmed,
+    "`prerequisites`": lambda report: replace(report, prerequisites={}),
+    "`gaps`": lambda report: replace(report, gaps=[replace(gap, reason="Harmless.") for gap in report.gaps]),
+    "the number of findings": lambda report: with_result(report, findings=[]),
     "two results": lambda report: replace(report, results=[report.results[0], *report.results]),
 }
 
@@ -189,7 +194,7 @@ def test_each_exception_and_setting_must_be_in_the_evidence(text):
     document, report = making.daily_runs()[1]
     with evaluation.LoadedPolicies() as loaded:
         honest, forged = (
-            Floor(document, each, auditing.library(), loaded) for each in (report, FORGERIES[text](report))
+            EarlierRun(document, each, auditing.library(), loaded) for each in (report, FORGERIES[text](report))
         )
         assert honest.compare() == ([], [])
         assert any(text in line for lines in forged.compare() for line in lines)
@@ -210,6 +215,11 @@ def test_a_forged_report(tmp_path, forge, state, text):
     run = stored_run(RELEASE)
     check = verify_run(tmp_path, replace(run, report=forge(run.report)))
     assert (check.state, text in " ".join(check.details)) == (state, True)
+
+
+@pytest.mark.slow
+def test_a_run_of_this_build_cannot_state_format_1(tmp_path):
+    assert verify_run(tmp_path, manipulations.new_run(0), "1").state == "wrong"
 
 
 EDITS = {

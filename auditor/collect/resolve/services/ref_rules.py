@@ -72,7 +72,7 @@ class Refs:
 
     @property
     def is_read(self) -> bool:
-        """Return False for evidence of earlier versions, which lacks the facts about refs."""
+        """Return whether the evidence has the facts about refs."""
         return join_id(self._repository, "refs/tags") in self._audit.facts["ref_rules"]
 
     def find(self, ref_type: str, name: str) -> Ref:

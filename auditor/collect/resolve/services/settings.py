@@ -52,7 +52,7 @@ _SHARED: tuple[StoreLevel, ...] = ("repository", "organization")
 
 
 class Stored(NamedTuple):
-    """Where a secret or variable is stored. `not recorded`: the responses of an earlier version lack the request."""
+    """Where a secret or variable is stored. `not recorded`: the replayed responses lack the request."""
 
     place: Place
     unread: Unread = ()

@@ -18,7 +18,7 @@ WRITE, MAINTAIN, ADMIN = "push", "maintain", "admin"
 """GitHub's names for the permissions. A custom role has those of its base role."""
 MAX_PAGES = 100
 _RECORDED_USERS = 500
-"""Recordings of earlier releases end after this number of users."""
+"""A recording can end after this number of users."""
 _PAGE_SIZE = 100
 _PERMISSIONS = ("pull", "triage", WRITE, MAINTAIN, ADMIN)
 """Each one includes the previous ones."""

@@ -104,7 +104,7 @@ def _read_all(repository: GithubRepository) -> Iterator[Item]:
         names = list_environments(repository)
         names = names if names and has_records(repository) else []
     except RequestError as error:
-        # Responses that an earlier version recorded keep their results.
+        # A recording that lacks these responses keeps its results.
         if error.unrecorded or not has_records(repository):
             return
         raise

@@ -133,7 +133,7 @@ def _parse_record(at: At, value: dict[str, Any], oldest_complete: str, keeps_suc
 
     `oldest_complete`: the time before which GitHub deletes statuses, at the end of the audit period. `keeps_success`: the
     same time at the audit, from which a missing success proves that there was none. None counts each inactive record as
-    successful, as versions before 1.1 did.
+    successful, for `CollectContext.earlier_rules`.
     """
     if value["databaseId"] is None:
         raise RequestError(f"GitHub returned the deployment of {moment(value['createdAt'])[:10]} without its ID.")

@@ -201,7 +201,7 @@ class _Reader:
         except RequestError as error:
             return replace(record, ancestry=explain(self._repository, "Its branches and tags", error))
         except Interrupted as stop:
-            if stop.error.unrecorded:  # responses that an earlier release recorded keep their results
+            if stop.error.unrecorded:  # a recording that lacks these responses keeps its results
                 return record
             raise
 

@@ -30,7 +30,7 @@ def read(
     except RequestError:
         pass  # the reading of the bypasses reports a missing permission
     except Interrupted as stop:
-        if stop.resumes_at or stop.is_outage:  # not if the recording of an earlier release lacks these responses
+        if stop.resumes_at or stop.is_outage:  # not if a recording lacks these responses
             raise
     return evaluations
 

@@ -33,7 +33,7 @@ class Summary:
         try:
             response = read_own_rule(repository, branch)
         except RequestError as error:
-            if error.unrecorded and repository.files:  # earlier versions recorded the branch only for its commit
+            if error.unrecorded and repository.files:  # a recording can have the branch only for its commit
                 raise
             return
         if rule := (response.value["data"]["repository"]["ref"] or {}).get("refUpdateRule"):

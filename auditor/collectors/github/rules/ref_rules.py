@@ -215,7 +215,7 @@ class _Rules:
             raise RequestError("The repository has more than 50 classic rules.", source=response.source)
 
     def _hides_classic_rules(self) -> bool:
-        """Return whether an empty list of rules proves nothing. Recordings of earlier versions keep their results."""
+        """Return whether an empty list of rules proves nothing. A recording without the needed response keeps its results."""
         if self._repository.is_administrator is not False:
             return False
         try:

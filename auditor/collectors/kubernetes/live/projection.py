@@ -12,7 +12,7 @@ def select_fields(response: Any) -> Any:
     """Return a response in which Pods, AnalysisRuns and other objects that a workload created are only summarized."""
     if response.get("kind") in {secret_metadata.TABLE, secret_metadata.WITHHELD}:
         return secret_metadata.select_secret_fields(response)
-    value = select_response(response)  # the recordings of earlier releases contain whole objects
+    value = select_response(response)  # a recording can contain whole objects
     if "gitVersion" in value:
         return {"gitVersion": str(value["gitVersion"])}
     if "groups" in value:
