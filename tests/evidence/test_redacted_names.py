@@ -21,7 +21,7 @@ def test_a_password_can_start_with_the_name_of_the_owner(tmp_path):
 
 
 def test_the_values_of_a_gap_lose_the_secrets_of_its_reason():
-    reason = "Chart `shop` fails: password: `hunter2hunter2`"
+    reason = "Chart `shop` fails:\npassword: `hunter2hunter2`"
     gap = without_secrets(Gap("chart", "my-org/shop", reason, "helm.error", values=list_quoted(reason)))
     assert "hunter2" not in gap.reason
     assert gap.values == ("shop",)

@@ -95,7 +95,7 @@ def test_an_edit_of_the_source_ends_a_confirmation(
 def test_a_reworded_gap_is_converted_only_if_its_file_is_unchanged(
     cases: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, is_edited: bool
 ) -> None:
-    monkeypatch.setattr(conversion._Audit, "reproduce", lambda *_: [])  # as if all messages had other words
+    monkeypatch.setattr(conversion.CurrentQuestions, "reproduce", lambda *_: [])  # as if all messages had other words
     case = shutil.copytree(cases / "1.0.0/job-disclosures", tmp_path / "case")
     edit_sources(case, "jobs:", "jobs: # edited" if is_edited else "jobs:")
     assert "--report" in confirmations.upgrade_case(case).open[-1]

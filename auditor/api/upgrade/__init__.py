@@ -44,9 +44,14 @@ def upgrade(folder: Path | None, runtime: Runtime, *, report: Path | None, store
     if report is not None:
         saved |= _read_report(report, store, project, runtime)
     evidence = collect_project(project, runtime, probe=probe, use_store=False)
-    entries = upgrade_entries(folder, runtime, probe=probe, project=project, evidence=evidence)
+    # Confirmations come first, so that a lapsed one is no finding for the baseline.
     confirmations = _upgrade_confirmations(project, evidence, saved, runtime)
-    return Outcome([*entries.changed, *confirmations.changed], [*entries.open, *confirmations.open])
+    if confirmations.changed:
+        project = load_project(folder, runtime)
+        converted = without_secrets(project.configuration.resolved).confirmations
+        evidence = replace(evidence, configuration=replace(evidence.configuration, confirmations=converted))
+    entries = upgrade_entries(folder, runtime, probe=probe, project=project, evidence=evidence)
+    return Outcome([*confirmations.changed, *entries.changed], [*confirmations.open, *entries.open])
 
 
 def _read_last_runs(project: Project, store_option: str | None, runtime: Runtime) -> _Reports:
@@ -84,16 +89,13 @@ def _upgrade_confirmations(project: Project, evidence: Evidence, saved: _Reports
     path = project.configuration.path
     if path is None or not project.configuration.resolved.confirmations:
         return Outcome([], [])
-    configuration = config.load(path)  # the waivers may have changed, and a finding can hide a question
-    declared = without_secrets(configuration.resolved)
-    settings = replace(evidence.configuration, waivers=declared.waivers, confirmations=declared.confirmations)
-    audit = run_policies(replace(evidence, configuration=settings), project.library, runtime)
+    audit = run_policies(evidence, project.library, runtime)
     conversions = Conversions(
         audit, FormerSubjects(evidence).spell_question, earlier=saved.get(EARLIER_FORMAT), later=saved.get(FORMAT)
     )
     changed = []
     if converted := conversions.converted:
-        file = read_configuration(configuration)
+        file = read_configuration(project.configuration)
         data = rename_confirmations(path, file.data or b"", converted)
         config.load_text(path, decode_text(data).text)
         file.write(data)

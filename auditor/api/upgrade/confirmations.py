@@ -8,106 +8,19 @@ A confirmation is converted only if exactly one current question is proven to be
 A question that only the token of the scheduled job has comes from the job's last run in the current format.
 """
 
-from collections.abc import Callable, Container, Iterator, Sequence
-from functools import cached_property
+from collections.abc import Callable, Sequence
 
-import msgspec
-from msgspec.structs import replace
-
-from auditor.analysis.questions import list_doubts
-from auditor.analysis.questions.doubts import Doubt, combine
 from auditor.analysis.questions.identities import select_id
-from auditor.analysis.questions.unknown_results import find_topics
-from auditor.evidence.upgrade.questions import remove_hash, restore_sentences
-from auditor.model.gap import Gap
 from auditor.model.question import Question
-from auditor.model.record import group_by
 from auditor.model.report import ConfirmationLine, Report
+from auditor.policy.upgrade.questions import CurrentQuestions, Questions
 from auditor.reports.common.words import one_line
 from auditor.words import plural
 
 _ENDED = frozenset({"lapsed", "matches nothing", "contradicted"})
-_CONFIRM = "let two people check each question again with `auditor confirm`, or remove its entry."
+_CONFIRM = "Run `auditor explain` with the ID to see the question. Then run `auditor confirm`, or remove the entry."
 _WITH_REPORT = "If you have a JSON report from before the upgrade, run this command again with --report."
 _AS_THE_JOB = "Run this command again with the token and the options of the scheduled audit, or after its next run."
-
-
-class _Questions:
-    """All questions of a report, also the parts of others, with the doubts that raise them."""
-
-    def __init__(self, report: Report) -> None:
-        self.report = report
-        self.doubts = group_by(list_doubts(report), lambda doubt: doubt.topic.id)
-        self.by_id = {identity: combine(doubts) for identity, doubts in self.doubts.items()}
-        self._gaps: dict[str, list[Gap]] = {}
-        for gap, topic in zip(report.gaps, find_topics(report), strict=True):
-            self._gaps.setdefault(topic.id, []).append(gap)
-
-    def list_containers(self, identity: str) -> set[str]:
-        """Return the repositories and clusters that a question affects."""
-        question = self.by_id[identity]
-        return {*question.services, *(self.report.results[index].container for index in question.results)}
-
-    def list_files(self, identity: str) -> set[tuple[str, str, int]]:
-        """Return the name, hash and line of each file that raises a question."""
-        places = (doubt.at for doubt in self.doubts[identity] if doubt.at is not None)
-        sources = ((self.report.sources.get(at.source), at.line) for at in places)
-        return {(source.uri, source.sha256, line) for source, line in sources if source and source.kind != "live"}
-
-    def list_gaps(self, identity: str) -> list[Gap]:
-        """Return the gaps that raise a question."""
-        return self._gaps.get(identity, [])
-
-    def is_from_sentence(self, identity: str) -> bool:
-        """Return whether an upgraded report derived the fingerprint of a question from the reason of a gap."""
-        return any(gap.topic and gap.topic.known.startswith(gap.values[0]) for gap in self.list_gaps(identity))
-
-    def describe_input(self) -> tuple[object, ...]:
-        """Return the scope, and the hash of each audited file and response. The previous run is always another one."""
-        audited = (each for each in self.report.sources.values() if each.collector != "schedule")
-        hashes = {(each.uri, each.sha256) for each in audited if each.kind in {"file", "live"}}
-        return replace(self.report.scope, places={}), hashes
-
-
-class _Audit(_Questions):
-    """The questions of a report in the current format."""
-
-    @cached_property
-    def _as_earlier(self) -> list[_Questions]:
-        """The questions of the same audit in the two forms that format 1 can have given them."""
-        forms = (restore_sentences(msgspec.to_builtins(self.report), with_values=each) for each in (True, False))
-        return [_Questions(msgspec.convert(form, Report)) for form in forms]
-
-    def list_earlier_ids(self) -> Container[str]:
-        """Return the IDs that the questions would have had in format 1."""
-        return self._as_earlier[0].by_id
-
-    def reproduce(self, identity: str, fingerprint: str) -> list[Question]:
-        """Return the questions to which the rules of format 1 give this ID and fingerprint."""
-        for earlier in self._as_earlier:
-            if identity in earlier.by_id and earlier.by_id[identity].fingerprint == fingerprint:
-                checked = set(map(_locate, earlier.doubts[identity]))
-                return [self.by_id[name] for name, own in self.doubts.items() if checked.issuperset(map(_locate, own))]
-        return []
-
-    def find_unchanged(self, identity: str, earlier: _Questions) -> Iterator[Question]:
-        """Yield the questions with the resource, the kind and the sources of a question in an earlier report."""
-        if not earlier.is_from_sentence(identity):  # any file, server or setting can decide such a question
-            if identity in self.by_id and self.describe_input() == earlier.describe_input():
-                yield self.by_id[identity]
-            return
-        stem, reasons = remove_hash(identity), " ".join(gap.reason for gap in earlier.list_gaps(identity))
-        for name in (each for each in self.by_id if each == stem or each.startswith(f"{stem}/")):
-            gaps = self.list_gaps(name)
-            has_same_values = bool(gaps) and all(value in reasons for gap in gaps for value in gap.values)
-            has_same_files = self.list_files(name) == earlier.list_files(identity)
-            if has_same_values and has_same_files and self.list_containers(name) <= earlier.list_containers(identity):
-                yield self.by_id[name]
-
-
-def _locate(doubt: Doubt) -> tuple[object, ...]:
-    """Return what identifies a doubt within one audit."""
-    return doubt.text, doubt.at, tuple(doubt.results), tuple(doubt.services)
 
 
 class Conversions:
@@ -118,8 +31,8 @@ class Conversions:
         self, audit: Report, spell: Callable[[str], list[str]], earlier: Report | None, later: Report | None
     ) -> None:
         self._lines, self._spell = audit.confirmations, spell
-        self._earlier = None if earlier is None else _Questions(earlier)
-        self._audits = [_Audit(report) for report in (audit, later) if report is not None]
+        self._earlier = None if earlier is None else Questions(earlier)
+        self._audits = [CurrentQuestions(report) for report in (audit, later) if report is not None]
         self.converted: dict[int, tuple[str, str]] = {}
         """Index of a confirmation -> its new ID and fingerprint."""
         self._unread: list[ConfirmationLine] = []
@@ -147,7 +60,7 @@ class Conversions:
         elif line.state in _ENDED:
             self._ended.append(line)
 
-    def _find_questions(self, line: ConfirmationLine, identity: str, audit: _Audit) -> list[Question]:
+    def _find_questions(self, line: ConfirmationLine, identity: str, audit: CurrentQuestions) -> list[Question]:
         """Return the questions of an audit that a confirmation is proven to be about."""
         if (same := audit.by_id.get(identity)) and same.fingerprint == line.fingerprint:
             return [same]
@@ -171,9 +84,9 @@ class Conversions:
 
     def describe_rest(self) -> list[str]:
         """Return the confirmations that need a person, with the next step."""
-        step = f"To renew them, {_CONFIRM}" if self._earlier else f"{_WITH_REPORT} Otherwise, {_CONFIRM}"
+        step = _CONFIRM if self._earlier else f"{_CONFIRM} {_WITH_REPORT}"
         return [
-            *_list_lines(self._ended, "not applied", step),
+            *_list_lines(self._ended, "for a question that has changed or no longer exists", step),
             *_list_lines(self._unread, "for a question that this audit does not have", _AS_THE_JOB),
         ]
 

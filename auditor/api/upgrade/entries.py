@@ -30,21 +30,22 @@ from auditor.config.shared_edits import narrow_entries, rename_entry
 from auditor.errors import ConfigurationError, UsageError
 from auditor.model.configuration import UNEDITED_IMAGES, Known, WaiverSpec
 from auditor.model.evidence import Evidence
+from auditor.model.facts.organization import CONFIRMATIONS
 from auditor.policy import waivers
 from auditor.policy.baseline import as_entry, is_worse, record_findings, with_baseline, with_extent
-from auditor.policy.earlier_entries import map_changed_ids, restate_entries
 from auditor.policy.former_subjects import with_ids
 from auditor.policy.library import aliases
+from auditor.policy.upgrade.entries import map_changed_ids, restate_entries
 from auditor.readers.text import memo
 from auditor.readers.text.encoding import decode_text
 from auditor.reports.common.words import one_line, sentences
 from auditor.version import full_version, is_same_version
-from auditor.words import plural, shorten_lines
+from auditor.words import shorten_lines
 
 type _Bounds = dict[int, dict[str, Any]]
 """Index of a waiver -> its new `items`, `count` and `amount`."""
 
-_READ_MORE = "Run `auditor upgrade` without --offline, and with the token that can read the most."
+_READ_MORE = "Run `auditor upgrade` with the token that can read the most. If no token can read more, run `{}`."
 
 
 class Outcome(NamedTuple):
@@ -128,7 +129,7 @@ class _Upgrade:
             subjects = [*waiver.matched, *(waiver.subjects or [waiver.subject or "*"])]
             if (index in bounds or may_need_bounds) and any(self._unread.may_hide(control, it) for it in subjects):
                 hidden[index] = waiver
-        heading = f"These waivers were not narrowed, because evidence is missing. {_READ_MORE}"
+        heading = f"These waivers were not narrowed, because evidence is missing. {_READ_MORE.format('auditor waive --narrow')}"
         self.outcome.open.extend(_list_below(heading, hidden.values()))
         return {index: keys for index, keys in bounds.items() if index not in hidden}
 
@@ -183,11 +184,11 @@ class _Upgrade:
         narrowed = self._narrow_baseline(entries)
         if edit_baseline(self._project, self._evidence, {**entries, **narrowed}, origin):
             added = [entry for key, entry in entries.items() if entry != existing.get(key)]
-            self.outcome.changed.append(f"Upgraded {file}.")
+            self.outcome.changed.append(f"Upgraded {file} to this version.")
             self.outcome.changed.extend(_list_below("Added these findings, which existed in its commit:", added))
-            if narrowed:
-                count = plural(len(narrowed), "baseline entry", "baseline entries")
-                self.outcome.changed.append(f"Narrowed {count} to the findings of today.")
+            self.outcome.changed.extend(
+                _list_below("Narrowed these entries to the findings of today:", narrowed.values())
+            )
 
     def _add_from_commits(self, content: baseline.Baseline, origin: baseline.Origin) -> tuple[Entries, baseline.Origin]:
         """Return the entries with the findings of the baseline's commits, and its new origin. Raises UsageError."""
@@ -209,10 +210,11 @@ class _Upgrade:
         worse = [entry for key, entry in kept.items() if key in current and is_worse(current[key], found[key])]
         heading = "The baseline accepts these findings, but they became worse after its commit. Fix or review them:"
         self.outcome.open.extend(_list_below(heading, worse))
-        entries = {**found, **kept}
+        # A confirmation that was not converted also lapses in that commit, but was no finding then.
+        entries = {key: entry for key, entry in found.items() if not entry.subject.startswith(CONFIRMATIONS)} | kept
         if any(summary.list_remaining(with_baseline(report, entries.values()), self._options)):
-            command = f"auditor baseline{self._options} --upgrade"
-            self.outcome.open.append(f"Some problems are not in the baseline. To list them, run: {command}")
+            command = f"auditor audit{self._options}"
+            self.outcome.open.append(f"Some problems are not in the baseline. To see them, run: {command}")
         return entries, update_origin(origin, starts)
 
     def _narrow_baseline(self, entries: Entries) -> Entries:
@@ -228,7 +230,7 @@ class _Upgrade:
                     narrowed[entry.key] = with_extent(entry, current[entry.key])
             elif line.state == "open" and not entry.items and entry.amount is UNSET and entry.aspect != "operation":
                 hidden.append(entry)
-        heading = f"These baseline entries were not narrowed, because evidence is missing. {_READ_MORE}"
+        heading = f"These baseline entries were not narrowed, because evidence is missing. {_READ_MORE.format('auditor baseline --upgrade')}"
         self.outcome.open.extend(_list_below(heading, hidden))
         return narrowed
 

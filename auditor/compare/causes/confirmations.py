@@ -14,12 +14,18 @@ from auditor.model.facts.organization import CONFIRMATIONS
 from auditor.model.report import ConfirmationLine, Report, Result
 
 _DETAILS = ("question", "fingerprint", "bypass_actors", "reason", "requested_by", "approved_by", "expires")
+type _Pairs = dict[str, tuple[ConfirmationLine | None, ConfirmationLine | None]]
 
 
 def confirmation_changes(audits: Audits) -> Iterator[RuleChange]:
     """Yield a change for each confirmation that was added, removed or edited, or that now confirms a question."""
     pairs = _pair(audits.old, audits.new, audits.renamed)
-    changed = ((identity, *pair, *_describe(*pair)) for identity, pair in pairs.items())
+    converted = _find_converted(pairs, audits.new)
+    changed = (
+        (identity, *pair, *(("was converted after an upgrade", False) if identity in converted else _describe(*pair)))
+        for identity, pair in pairs.items()
+        if converted.get(identity, identity) == identity
+    )
     for number, (identity, old, new, verb, weakens) in enumerate(change for change in changed if change[3]):
         text, line = f"{_name(identity)} {verb}", new.at.line if new is not None and new.at is not None else 0
         if number < MOST_WITH_COMMIT:
@@ -33,8 +39,10 @@ def confirmation_changes(audits: Audits) -> Iterator[RuleChange]:
 
 def list_new_confirmations(old: Report, new: Report) -> Iterator[str]:
     """Yield the questions that only the newer rules confirm, or that they confirm for longer."""
-    for identity, (before, after) in _pair(old, new, {}).items():
-        if after is not None and _describe(before, after)[1]:
+    pairs = _pair(old, new, {})
+    converted = _find_converted(pairs, new)
+    for identity, (before, after) in pairs.items():
+        if after is not None and identity not in converted and _describe(before, after)[1]:
             yield f"the question {identity}: confirmed until {after.expires}"
 
 
@@ -72,16 +80,32 @@ class ConfirmationCauses:
         file, line = self._audits.configuration_file, new.at.line if new.at else 0
         if new.state == "expired":
             return Cause(kind="time", text=f"{_name(identity)} expired on {new.expires}", file=file, line=line)
-        text = f"{_name(identity)} lapsed, because the subject of the question changed"
+        text = f"{_name(identity)} lapsed, because its question changed"
         return Cause(kind="waiver", text=text, file=file, line=line) if new.state == "lapsed" else None
 
 
-def _pair(
-    old: Report, new: Report, renamed: Mapping[str, str]
-) -> dict[str, tuple[ConfirmationLine | None, ConfirmationLine | None]]:
+def _pair(old: Report, new: Report, renamed: Mapping[str, str]) -> _Pairs:
     """Return the older and the newer confirmation of each question, by its current ID."""
     before, after = ({rename_id(line.question, renamed): line for line in side.confirmations} for side in (old, new))
     return {identity: (before.get(identity), after.get(identity)) for identity in after | before}
+
+
+def _find_converted(pairs: _Pairs, report: Report) -> dict[str, str]:
+    """Return the former and the current ID of each confirmation that `auditor upgrade` has converted -> the current ID."""
+    edited = {name: pair for name, pair in pairs.items() if len({each and each.fingerprint for each in pair}) > 1}
+    before, after = ([(name, line) for name, pair in edited.items() if (line := pair[side])] for side in (0, 1))
+    if not (before and after):
+        return {}
+    from auditor.policy.upgrade.questions import CurrentQuestions, is_converted
+
+    questions = CurrentQuestions(report)
+    return {
+        name: current
+        for former, old in before
+        for current, new in after
+        if is_converted(old, new, questions)
+        for name in (former, current)
+    }
 
 
 def _describe(old: ConfirmationLine | None, new: ConfirmationLine | None) -> tuple[str, bool]:

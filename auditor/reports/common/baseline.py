@@ -81,15 +81,16 @@ def _advise_upgrade(report: Report) -> list[str]:
     another version."""
     written = report.baseline_version
     is_old = written and report.exit_code == 1 and not is_same_version(written, report.tool.get("version", ""))
-    reasons = ["The baseline is from another version."] if is_old else []
+    advice = ["The baseline is from another version. Run `auditor upgrade`."] if is_old else []
     waivers, entries = _count_unbounded(report)
-    if waivers or entries:
-        counts = [(waivers, "waiver", "waivers"), (entries, "baseline entry", "baseline entries")]
-        names = join_words([plural(*each) for each in counts if each[0]])
-        reasons.append(
-            f"{names} {inflect(waivers + entries, 'is', 'are')} unbounded, so worse findings can go unnoticed."
-        )
-    return [" ".join([*reasons, "Run `auditor upgrade`."])] if reasons else []
+    counts = {"`auditor waive --narrow`": (waivers, "waiver", "waivers")} if waivers else {}
+    if entries and not is_old:
+        counts["`auditor baseline --upgrade`"] = entries, "baseline entry", "baseline entries"
+    if counts:
+        names = join_words([plural(*each) for each in counts.values()])
+        verb = inflect(sum(each[0] for each in counts.values()), "is", "are")
+        advice.append(f"{names} {verb} unbounded, so worse findings can go unnoticed. Run {join_words(list(counts))}.")
+    return advice
 
 
 def _count_unbounded(report: Report) -> tuple[int, int]:

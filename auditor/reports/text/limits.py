@@ -36,7 +36,7 @@ def parts(report: Report) -> Iterator[Part]:
         step = "After an upgrade, run `auditor upgrade`. " if has_lapsed else ""
         step += "For details, add -v."
         line = Line(Text.assemble((f"{unapplied.TITLE}: ", "yellow"), f"{summary}. {step}"), 0, 2)
-        yield [(Need.ALWAYS if unapplied.list_unreported(report) else Need.LIMITS, [line])]
+        yield [(Need.ALWAYS if has_lapsed or unapplied.list_unreported(report) else Need.LIMITS, [line])]
 
 
 def assumed_steps(report: Report, results: Iterable[Result]) -> list[Line]:

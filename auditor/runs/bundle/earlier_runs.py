@@ -40,12 +40,12 @@ from auditor.policy.baseline import with_baseline, with_current_ids
 from auditor.policy.confirmations import Confirmations
 from auditor.policy.discarded import missing_production
 from auditor.policy.discarded.other_namespaces import controls_of_production
-from auditor.policy.earlier_entries import restate_entries
 from auditor.policy.evaluation import LoadedPolicies
 from auditor.policy.former_subjects import FormerSubjects
 from auditor.policy.library import Library
 from auditor.policy.parameters import resolve
 from auditor.policy.run_controls import ControlRun, Evaluation
+from auditor.policy.upgrade.entries import restate_entries
 from auditor.runs.bundle.earlier_exit_code import find_exit_code
 
 _COPIED = ("as_of", "period", "organization", "scope", "containers", "sources", "assumed", "services", "access")
