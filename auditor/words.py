@@ -90,3 +90,12 @@ def list_quoted(text: str) -> tuple[str, ...]:
     """Return the code that a text quotes in backticks. With an unpaired backtick, return all that follows the first."""
     parts = text.split("`")
     return tuple(parts[1::2] if len(parts) % 2 else parts[1:])
+
+
+def list_cited(text: str) -> tuple[str, ...]:
+    """Return the quoted code and the paths in a text, in their order. They stay the same if its words change."""
+    names: list[str] = []
+    for number, part in enumerate(text.split("`")):
+        words = (word.strip(".,;()").partition(":")[0] for word in part.split())
+        names += [part] if number % 2 else [word for word in words if "/" in word]
+    return tuple(names)

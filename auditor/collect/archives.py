@@ -37,7 +37,7 @@ from auditor.model.ids import join_id, local_name, prefixes
 from auditor.readers.git.remotes import repository_key
 from auditor.readers.text import files
 from auditor.readers.text.files import Unreadable
-from auditor.words import list_quoted
+from auditor.words import list_cited
 from auditor.workers import Workers
 
 log = logging.getLogger("auditor")
@@ -351,7 +351,7 @@ class UnpackedRepositories:
             for name, collector in file_collectors().items()
             if name not in self.declared and (not archive.empty or "repository" in collector.KINDS)
         ]
-        values = list_quoted(error.reason)
+        values = list_cited(error.reason)
         add_gaps = partial(self.gathered.add_gaps, code="archive.unreadable", values=values, hint_type=error.hint_type)
         for task in tasks:
             add_gaps(task, archive.name, error.reason, error.hint)

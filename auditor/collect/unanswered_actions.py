@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap
 from auditor.readers.http.response_store import ResponseStore
-from auditor.words import list_quoted
+from auditor.words import list_cited
 
 
 def list_unanswered_actions(jobs: Mapping[str, Job], responses: ResponseStore) -> Iterator[Gap]:
@@ -19,7 +19,7 @@ def list_unanswered_actions(jobs: Mapping[str, Job], responses: ResponseStore) -
         names = [image.name for image in job.images if image.role in {"action", "workflow"}]
         names += [each.repository for each in job.inputs or () if each.repository]
         for reason, hint in sorted({failures[name] for name in map(_name_repository, names) if name in failures}):
-            yield Gap("job.images", identity, reason, "request.failed", hint=hint, values=list_quoted(reason))
+            yield Gap("job.images", identity, reason, "request.failed", hint=hint, values=list_cited(reason))
 
 
 def _list_failures(responses: ResponseStore) -> Iterator[tuple[str, tuple[str, str]]]:

@@ -15,7 +15,7 @@ from auditor.model.question import AnswerType, Topic
 from auditor.readers.text.document import Document
 from auditor.readers.text.json_locations import ResponseDocument
 from auditor.readers.text.yaml import Node
-from auditor.words import list_quoted, sentence
+from auditor.words import list_cited, sentence
 
 if TYPE_CHECKING:
     from auditor.analysis.kubernetes.applied.decision import Decision
@@ -135,7 +135,7 @@ class Object(Struct, frozen=True):
 def doubt_gap(kind: str, path: str, doubt: str, **fields: Any) -> Gap:
     """Return the gap for a doubt about objects or admission policies."""
     reason = sentence(doubt)
-    return Gap(kind, path, reason, "kubernetes.doubt", values=list_quoted(doubt), **fields)
+    return Gap(kind, path, reason, "kubernetes.doubt", values=list_cited(doubt), **fields)
 
 
 class ManifestGap(Struct, frozen=True):

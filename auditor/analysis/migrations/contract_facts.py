@@ -16,7 +16,7 @@ from auditor.model.gap import Gap, gap_at
 from auditor.model.ids import join_id
 from auditor.model.place import At
 from auditor.model.record import Fact, Remark
-from auditor.words import list_quoted
+from auditor.words import list_cited
 
 DECLARES = re.compile(r"\bcontract-of:[ \t]*[\"']?([^\s\"',;]+)", re.IGNORECASE)
 _MOST = 500
@@ -110,7 +110,7 @@ class Contracts:
         if removal.loss.unsure:
             released = None
             reason, code = removal.loss.unsure, "migration.uncertain-loss"
-            yield Gap("schema_change.released", identity, reason, code, list_quoted(reason), source=source, line=line)
+            yield Gap("schema_change.released", identity, reason, code, list_cited(reason), source=source, line=line)
         doubts: list[Remark] | None = []
         expand = ""
         if claim is not None:
@@ -118,7 +118,7 @@ class Contracts:
             doubts = [Remark(message=text, at=claim.at) for text in claim.doubts]
             if claim.unsure and not doubts:
                 doubts = None
-                at, reason, values = claim.at, claim.unsure, list_quoted(claim.unsure)
+                at, reason, values = claim.at, claim.unsure, list_cited(claim.unsure)
                 yield gap_at(
                     at, "schema_change.doubts", identity, reason, "migration.unchecked-contract", values=values
                 )

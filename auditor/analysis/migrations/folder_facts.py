@@ -1,9 +1,9 @@
 """Collect the facts about the migrations that were found in a repository: folders, migrations and schema changes."""
 
+import hashlib
 import os
 from collections import Counter
 from collections.abc import Callable, Collection, Generator, Iterator
-from functools import partial
 from pathlib import Path
 
 from auditor.analysis.migrations import assumptions, scripts
@@ -39,7 +39,7 @@ from auditor.model.record import Remark
 from auditor.readers.git.repository import git_root
 from auditor.readers.git.tags import ShallowClone
 from auditor.readers.text.files import Unreadable
-from auditor.words import and_more, list_quoted, sentence
+from auditor.words import and_more, list_cited, sentence
 
 MAX_OLDER_MERGES = 2000
 """Commits before the audit period that are evaluated with the parameter `older`, if each merge is deployed."""
@@ -153,7 +153,7 @@ def _changes(
                     _identity(folder, reader),
                     sentence(past.reason),
                     "migration.unknown-releases",
-                    values=list_quoted(past.reason),
+                    values=list_cited(past.reason),
                     source=at.source,
                     hint=past.hint or _HINT,
                     hint_type=past.hint_type,
@@ -297,22 +297,24 @@ def _migration(folder: str, order: int, step: Step, *, known: bool) -> Iterator[
         reason = "The migration has no number, or the same number as another one."
         hint = "Give each migration its own number."
         yield Gap("migration.order", step.identity, reason, "migration.unknown-order", source=at.source, hint=hint)
-    explain = partial(Gap, code="migration.unread-statement", source=at.source)
+
+    def explain(kind: str, reason: str, line: int, hint: str = "") -> Gap:
+        content = hashlib.sha256(step.document.data).hexdigest()  # each edit of a migration ends its confirmation
+        code = "migration.unread-statement"
+        return Gap(kind, step.identity, sentence(reason), code, (content,), source=at.source, line=line, hint=hint)
+
     if step.errors and not known:
         reason, line = step.errors[0]
         others = f" ({and_more(len(step.errors) - 1, '', commas=False)})" if len(step.errors) > 1 else ""
         is_goose = reason == scripts.NO_GOOSE_UP
         hint = "Add `-- +goose Up` before the first statement." if is_goose else "Write the statements explicitly."
-        message = sentence(reason + others)
-        yield explain("schema_change", step.identity, message, values=list_quoted(reason), line=line, hint=hint)
+        yield explain("schema_change", reason + others, line, hint)
     disabled = [
         Remark(message=f"`{name}` is disabled.", at=step.document.at(line=line, column=1))
         for name, line in step.timeouts[:50]
     ]
     if unread := None if disabled else find_unread_part(step):
-        reason, line = unread
-        kind = "migration.disabled_timeouts"
-        yield explain(kind, step.identity, sentence(reason), values=list_quoted(reason), line=line)
+        yield explain("migration.disabled_timeouts", *unread)
     yield (
         step.identity,
         Migration(

@@ -22,7 +22,7 @@ from auditor.analysis.rollouts.values import Defects, find_version_errors
 from auditor.model.facts.rollouts import Analysis, AnalysisTemplate, Metric
 from auditor.model.gap import Gap, gap_at
 from auditor.model.record import Fact
-from auditor.words import list_quoted, sentence
+from auditor.words import list_cited, sentence
 
 
 def rollout_facts(
@@ -65,7 +65,7 @@ def _add_run_results(
     """Yield the fact of an analysis of Argo Rollouts, with the results of its runs."""
     if past.unread:
         at, reason = analysis.at, sentence(past.unread)
-        values, hint, topic = list_quoted(reason), past.hint, past.topic
+        values, hint, topic = list_cited(reason), past.hint, past.topic
         yield gap_at(
             at, "analysis.undecided", identity, reason, "request.failed", values=values, hint=hint, topic=topic
         )

@@ -19,7 +19,7 @@ from auditor.model.place import At
 from auditor.model.question import AnswerType
 from auditor.model.record import Remark
 from auditor.readers.text.references import is_reference, mask_references
-from auditor.words import list_quoted, sentence
+from auditor.words import list_cited, sentence
 
 ACTIONS = (
     "touches",
@@ -161,7 +161,7 @@ def job_gap(
     hint_type: AnswerType | UnsetType = UNSET,
 ) -> Gap:
     """Return a gap for a field of a job. Without `values`, they are the code that the reason quotes."""
-    values = list_quoted(reason) if values is None else values
+    values = list_cited(reason) if values is None else values
     return gap_at(at, f"job.{field}", identity, sentence(reason), code, values=values, hint=hint, hint_type=hint_type)
 
 

@@ -23,7 +23,7 @@ from auditor.model.place import At
 from auditor.model.question import Topic
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.leavers import Row, read_leavers
-from auditor.words import clip, list_quoted, shorten_list
+from auditor.words import clip, list_cited, shorten_list
 
 PREFIX = "organization/leaver"
 RETIRED_DAYS = 30
@@ -95,7 +95,7 @@ def describe_leavers(
         yield identity, replace(leaver, complete=None if reason else True)
         if reason:
             hint_type = {STORE_HINT: "declaration", GOCDNEXT_HINT: "source"}.get(hint, "edit")
-            cause: dict[str, Any] = {"code": code, "values": list_quoted(reason), "hint_type": hint_type}
+            cause: dict[str, Any] = {"code": code, "values": list_cited(reason), "hint_type": hint_type}
             if hidden and code == "leaver.unread-list":
                 cause = inherit_cause(hidden, leaver.name)
             gap = gap_at(
@@ -109,7 +109,7 @@ def _ask_about_runs(error: str, runs: StoredRuns, configuration: Configuration) 
     """Return the question about the runs that were not searched. Its confirmation lapses with another store, or
     if a run in the store has another fault."""
     place = configuration.store.place if configuration.store else ""
-    known = f"{place} {runs.is_optional}" if runs.error else " ".join([place, *list_quoted(error)])
+    known = f"{place} {runs.is_optional}" if runs.error else " ".join([place, *list_cited(error)])
     return Topic(id="#leavers/earlier-runs", known=known, is_hidden=True)
 
 
@@ -165,7 +165,7 @@ def _read_file(file: LeaversFile, context: CollectContext) -> Iterator[Leaver | 
     rows, problems = read_leavers(document.data, file)
     for line, message, hint in problems:
         reason = f"{document.uri}:{line}: {message}."
-        values = (document.uri, *list_quoted(message))
+        values = (document.uri, *list_cited(message))
         yield gap_at(document.at(line=line), "leaver", _FILE, reason, "leaver.invalid-row", hint=hint, values=values)
     declared = {name.lower() for name in context.scope.people}
     shared = _find_shared(rows)

@@ -11,7 +11,7 @@ from auditor.errors import StoreError
 from auditor.model.access import AccessRecord
 from auditor.model.facts.reviews import AccessRemoval, AccessReview, HeldAccount
 from auditor.model.gap import Gap, gap_at
-from auditor.words import list_quoted
+from auditor.words import list_cited
 
 UNREAD_HINT = (
     "Run `auditor doctor`, and grant what is missing. If a repository has a new name, add it to `store.renamed`."
@@ -41,7 +41,7 @@ def describe_removals(
         removal, doubt = check_removal(ordered_removal, current, renamed)
         yield identity, removal
         if doubt:
-            code, values = "access-removal.unverified", list_quoted(doubt)
+            code, values = "access-removal.unverified", list_cited(doubt)
             yield gap_at(removal.at, "access_removal.complete", identity, doubt, code, values=values, hint=UNREAD_HINT)
 
 

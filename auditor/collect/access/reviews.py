@@ -29,7 +29,7 @@ from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.yaml import Node, TextError, parse
 from auditor.reports.access.listing import list_holders
-from auditor.words import clip, list_quoted, shorten_list
+from auditor.words import clip, list_cited, shorten_list
 
 FRESH_DAYS = 30
 """Days after the reviewed run from which the age of a review counts at the latest. A new date in an old file therefore
@@ -98,7 +98,7 @@ def read_reviews(
         context.ledger.quote(locations(replace(review, decisions=removals)))
         if review.state is None:
             reason = f"`{review.file}` cannot be checked. {reason}"
-            values = (str(review.run), *list_quoted(reason))
+            values = (str(review.run), *list_cited(reason))
             gap = gap_at(review.at, "access_review.state", identity, reason, "access-review.unchecked", values=values)
             gaps.append(replace(gap, hint=hint, hint_type=hint_type, unconfigured=runs.is_optional))
     if not reviews:

@@ -11,7 +11,7 @@ from auditor.model.configuration import Scope
 from auditor.model.facts.rollouts import Ban, BlockedDeployment, WorkloadRefusal
 from auditor.model.gap import Gap, gap_at
 from auditor.model.record import Remark
-from auditor.words import list_quoted
+from auditor.words import list_cited
 
 _OPERATIONS = ("CREATE", "UPDATE")
 _HINT = "Add the chart to `sources.helm.charts` with its namespace, or reject only Deployments of first-party images."
@@ -35,7 +35,7 @@ def resolve_deployment_bans(
             escapes = None if doubt else sorted({operation for operation, _ in certain})
             misses = list({remark.message: remark for _, remark in certain}.values()) or misses
         if doubt:
-            hint, values = _HINT if contents.unread else "", list_quoted(doubt)
+            hint, values = _HINT if contents.unread else "", list_cited(doubt)
             gap = gap_at(
                 bans[0].at, "workload_refusal.escapes", identity, doubt, "workload.uncertain-ban", values=values
             )

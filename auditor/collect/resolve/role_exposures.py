@@ -28,7 +28,7 @@ from auditor.model.facts.federation import Exposure, FederationTrust, RoleUser, 
 from auditor.model.facts.hosting import Environment
 from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap
-from auditor.words import list_quoted
+from auditor.words import list_cited
 
 KIND = "federation_trust.exposures"
 MAX_EXPOSURES = 3
@@ -154,7 +154,7 @@ def _check_use(role: Role, tokens: AcceptedTokens, use: Use, environments: _Envi
         if isinstance(access, _Access) and use.match == "possible":
             reason = f"{_describe(access, role)}. It is unknown whether job `{use.job.name}` uses it for production."
             hint = "Write the name of the role in the workflow and in Terraform. It is not a secret."
-            access = Gap(KIND, "", reason, "role.uncertain-use", hint=hint, values=list_quoted(reason))
+            access = Gap(KIND, "", reason, "role.uncertain-use", hint=hint, values=list_cited(reason))
     if isinstance(access, Gap):
         yield access
     elif access is not None:
@@ -176,7 +176,7 @@ def _check_unread_workflows(
             if gap is not None and isinstance(access, _Access):
                 reason = f"{_describe(access, role)}. It is unknown whether a job uses it for production: {gap.reason}"
                 yield replace(
-                    gap, reason=reason, values=(*gap.values, *list_quoted(_describe(access, role))), derived=True
+                    gap, reason=reason, values=(*gap.values, *list_cited(_describe(access, role))), derived=True
                 )
 
 
@@ -248,7 +248,7 @@ def _find_unapproved(
 
 def _doubt_condition(who: str) -> Gap:
     reason = f"{who} may match a condition that cannot be evaluated."
-    return Gap(KIND, "", reason, "role.unknown-condition", hint=EXACT_HINT, values=list_quoted(who))
+    return Gap(KIND, "", reason, "role.unknown-condition", hint=EXACT_HINT, values=list_cited(who))
 
 
 def _list_other_jobs(tokens: AcceptedTokens, token: Token, gate: str) -> Iterator[tuple[Token, str]]:

@@ -6,7 +6,7 @@ from typing import Any
 from auditor.model.facts.deliveries import UnreadRevision
 from auditor.model.gap import Gap, gap_at
 from auditor.model.ids import remove_label
-from auditor.words import list_quoted, sentence
+from auditor.words import list_cited, sentence
 
 _KINDS = ("workload", "rollout", "analysis_template", "workload_migration")
 
@@ -34,5 +34,5 @@ def doubt_unread_revisions(facts: Mapping[str, Mapping[str, Any]]) -> Iterator[G
                     hint=hint,
                     topic=topic,
                     unapplied=True,
-                    values=list_quoted(reason),
+                    values=list_cited(reason),
                 )

@@ -53,7 +53,7 @@ from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable, announce
 from auditor.readers.text.located import Diagnostic
 from auditor.readers.text.recent_results import Memo
-from auditor.words import list_quoted, sentence
+from auditor.words import list_cited, sentence
 
 HINT = "Correct `sources.github_actions.path`, or remove the source."
 READABLE = "Make it readable for the user who runs the audit."
@@ -341,7 +341,7 @@ def _file_facts(
         refused = None
         unclear = file.unclear[0]
         reason = sentence(f"It is unknown whether GitHub accepts this setting: {unclear.message}")
-        values = list_quoted(unclear.message)
+        values = list_cited(unclear.message)
         hint = "Check the run history of the workflow on GitHub."
         yield gap_at(
             unclear.at, "pipeline_file.refused", identity, reason, "pipeline.unknown-syntax", values=values, hint=hint

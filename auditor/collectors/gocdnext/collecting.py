@@ -36,7 +36,7 @@ from auditor.model.record import Remark, RemarkCause
 from auditor.readers.text import globs
 from auditor.readers.text.document import Document
 from auditor.readers.text.located import Diagnostic, sort_and_limit
-from auditor.words import list_quoted, sentence
+from auditor.words import list_cited, sentence
 
 REJECT_FOLDER = frozenset({"name-twice", "over-limit"})
 """Problems of a file because of which gocdnext rejects all files in the folder."""
@@ -181,7 +181,7 @@ def _rejected_folder_gaps(problem: str, identity: str, pipeline: str, document: 
     """Yield the gaps of a file without problems in a folder that gocdnext rejects."""
     reason = f"gocdnext loads no pipeline of this folder: {problem}."
     hint = "Correct the folder first (pipelines.honoured_keys)."
-    values, source = list_quoted(problem), document.source
+    values, source = list_cited(problem), document.source
     gap = Gap("pipeline_file.refused", identity, reason, "pipeline.rejected-folder", values, source=source, hint=hint)
     yield gap
     if pipeline:
@@ -196,7 +196,7 @@ def _unclear_file_gaps(file: PipelineFile, identity: str, pipeline: str, documen
     )
     reason = sentence(f"It is unknown whether gocdnext supports this: {'; '.join(messages)}")
     hint = f"Correct the file, unless a version of gocdnext after {file.version} has added this syntax."
-    topic = Topic(id=build_id(identity, "unknown-syntax"), known="\n".join(list_quoted(reason)))
+    topic = Topic(id=build_id(identity, "unknown-syntax"), known="\n".join(list_cited(reason)))
     gap = gap_at(at, "pipeline_file.refused", identity, reason, "pipeline.unknown-syntax", hint=hint, topic=topic)
     yield gap
     if pipeline:

@@ -13,7 +13,7 @@ from auditor.evidence.context import ChartOutput, CollectContext
 from auditor.model import At
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.yaml import TextError
-from auditor.words import list_quoted
+from auditor.words import list_cited
 
 _HINT = "Make this change in the chart or its values, or with `images` or a strategic merge patch."
 
@@ -31,7 +31,7 @@ def post_render(
             for number, (path, text) in enumerate(rendering.manifests)
         )
     except Unreadable as error:
-        raise ChartError(error.reason, _HINT, code="helm.unknown-patch", values=list_quoted(error.reason)) from None
+        raise ChartError(error.reason, _HINT, code="helm.unknown-patch", values=list_cited(error.reason)) from None
     except TextError as error:
         reason = f"the chart does not render to valid YAML: {error.message}"
         raise ChartError(reason, code="helm.invalid-output") from None

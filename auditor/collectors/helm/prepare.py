@@ -37,7 +37,7 @@ from auditor.model.installation import UNKNOWN, InlineValues, Layer
 from auditor.model.question import Answer, AnswerType, Topic
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.yaml import TextError, decode, decode_utf8, parse
-from auditor.words import inflect, join_quoted, list_quoted
+from auditor.words import inflect, join_quoted, list_cited
 
 _DIGEST = re.compile(r"[0-9a-f]{64}$|\$\{DIGEST\}$")
 _TAG_WITH_DIGEST = f"1.0.0@sha256:{PLACEHOLDER_DIGEST}"
@@ -148,10 +148,10 @@ def add_dependencies(chart: ChartFiles, root: Path) -> tuple[list[str], dict[str
         if missing:
             dependencies.add_placeholders(chart, missing)
     except (Unreadable, TextError) as error:
-        raise ChartError(str(error), code="helm.unreadable-dependency", values=list_quoted(str(error))) from None
+        raise ChartError(str(error), code="helm.unreadable-dependency", values=list_cited(str(error))) from None
     if schema_error:
         hint = "Use only definitions from the same file."
-        raise ChartError(schema_error, hint, code="helm.external-schema", values=list_quoted(schema_error))
+        raise ChartError(schema_error, hint, code="helm.external-schema", values=list_cited(schema_error))
     return missing, errors
 
 

@@ -19,7 +19,7 @@ from auditor.collectors.helm.third_party import runs_only_third_party_images
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.yaml import TextError, decode, parse
-from auditor.words import list_quoted
+from auditor.words import list_cited
 
 _CANNOT_LOAD = re.compile(r"cannot load ([\w./-]{1,300})")
 _MISSING_TEMPLATE = "no template "
@@ -151,7 +151,7 @@ def _explain_error(error: RenderError, prepared: PreparedChart) -> ChartError:
         except Unreadable:
             file = ""
     line = error.line if file and not file.endswith(".tgz") else 0
-    values = list_quoted(error.reason)
+    values = list_cited(error.reason)
     return ChartError(
         error.reason, HINT_VALUES, values=values, hint_type="source", file=file, line=line, lacks_values=True
     )
@@ -186,6 +186,6 @@ def check_doubts(prepared: PreparedChart, request: Request, rendering: RenderRes
         )
         file = doubt.template.partition("!")[0]
         reason = f"{doubt.template}: {doubt.reason}"
-        values = (doubt.template, *list_quoted(doubt.reason))
+        values = (doubt.template, *list_cited(doubt.reason))
         line = 0 if "!" in doubt.template else doubt.line
         raise ChartError(reason, hint, code="helm.uncertain-template", values=values, file=file, line=line)

@@ -30,7 +30,7 @@ from auditor.model.facts.attestations import AttestationCoverage, Escape
 from auditor.model.facts.kubernetes import AdmissionCoverage, Exemption, NearMiss
 from auditor.model.gap import Gap
 from auditor.readers.text.images import DEFAULT_REGISTRY
-from auditor.words import join_quoted, list_quoted
+from auditor.words import join_quoted, list_cited
 
 NO_IMAGES = "No production images are configured, and the manifests contain none."
 type _Images = Mapping[str, Collection[str]]
@@ -139,7 +139,7 @@ class CoverageFacts:
             reason = (self.hidden if any(map(self.own.get, names)) else "") or NO_IMAGES
             path = f"{self.cluster}/{names[0]}" if len(names) == 1 else self.cluster
             code = "scope.no-images" if reason == NO_IMAGES else "kubernetes.doubt"
-            yield Gap(kind, path, reason, code, values=list_quoted(reason), hint="Set `scope.production.images`.")
+            yield Gap(kind, path, reason, code, values=list_cited(reason), hint="Set `scope.production.images`.")
 
     def _verified_patterns(self, demands: Sequence[Demand], idle: Sequence[NamespaceView]) -> _Images:
         """Return namespace -> patterns, for the namespaces without first-party images that meet the requirements for

@@ -39,7 +39,7 @@ from auditor.readers.folders import walk_names
 from auditor.readers.git.missing import EMPTY_SUBMODULE, submodules
 from auditor.readers.text import memo
 from auditor.readers.text.files import Unreadable
-from auditor.words import list_quoted, sentence
+from auditor.words import list_cited, sentence
 
 _HINT_READABLE = "Make it readable for the user who runs the audit."
 _NOT_DEPLOYED = re.compile(
@@ -346,7 +346,7 @@ def _code_owners_facts(tree: _RepositoryFiles, owned: RepositoryOwners) -> Itera
 
 def _unknown_owners_gap(kind: str, path: str, error: Unreadable, owned: RepositoryOwners) -> Gap:
     reason = sentence(error.reason)
-    return Gap(kind, path, reason, "code-owners.unknown", values=list_quoted(reason), source=owned.location.source)
+    return Gap(kind, path, reason, "code-owners.unknown", values=list_cited(reason), source=owned.location.source)
 
 
 def _find_hits_once(globs: list[str], paths: list[str]) -> list[Hit]:
@@ -373,7 +373,7 @@ def _risk_path_facts(
         )
         by_content = find_by_content(context.risk_paths, tree.files, path_hits, tree.repository.root)
     except PatternError as error:
-        values = list_quoted(error.reason)
+        values = list_cited(error.reason)
         yield Gap("risk_path", name, f"A risk path is invalid: {error.reason}.", "risk-path.invalid", values=values)
         return
     for hit in (hit for hit in link_hits if hit.path in tree.folder_links):

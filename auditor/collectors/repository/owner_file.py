@@ -17,7 +17,7 @@ from auditor.model.record import Remark
 from auditor.readers.folders import walk
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
-from auditor.words import list_quoted
+from auditor.words import list_cited
 
 _HINT_FORK = "Use a team of the repository's owner. For a fork, audit a clone of the original repository."
 
@@ -63,7 +63,7 @@ def read_file(
     if is_unknown := foreign and may_be_fork:
         reason = f"{foreign[0].message}. It is a valid code owner only in the original repository of a fork."
         identity = f"{repository.name}/{path}"
-        at, code, values = foreign[0].at, "code-owners.foreign-team", list_quoted(foreign[0].message)
+        at, code, values = foreign[0].at, "code-owners.foreign-team", list_cited(foreign[0].message)
         gap = gap_at(at, "code_owners.foreign_teams", identity, reason, code, values=values, hint=_HINT_FORK)
         owned.facts.append(gap)
     return CodeOwners(

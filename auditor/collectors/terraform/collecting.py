@@ -29,7 +29,7 @@ from auditor.model.gap import gap_at
 from auditor.model.ids import join_id
 from auditor.model.record import Remark
 from auditor.readers.text.hcl.trusts import names_federated_identity, suggests_federation
-from auditor.words import list_quoted, sentence
+from auditor.words import list_cited, sentence
 
 _NO_CONDITION = "There is no condition, so any token from the issuer can assume the role."
 _CLOUDS = {"google_": gcp, "aws_": aws, "azure": azure}
@@ -228,7 +228,7 @@ def _build_gap(name: str, value: Unknown, at: At) -> Gap:
     location = value.at or at
     hint = "Write the value directly, as a local value, or in a `.tfvars` file of the repository."
     reason = sentence(f"The {subject} is unknown: {value.reason}")
-    values = list_quoted(value.reason)
+    values = list_cited(value.reason)
     return gap_at(location, f"{KINDS[0]}.{name}", "", reason, f"terraform.unknown-{subject}", values=values, hint=hint)
 
 

@@ -26,6 +26,7 @@ from auditor.model.formats import FORMAT
 from auditor.version import parse_version
 
 EARLIER_FORMAT = "1"
+_CHECK_FILE = "Check that `auditor` wrote this file, and that no one edited it."
 
 
 class _Header(msgspec.Struct):
@@ -40,7 +41,10 @@ class _Header(msgspec.Struct):
 def read_format(data: bytes) -> str:
     """Return the format of a stored document or record. Raises EvidenceError if this version cannot read it, and the
     errors of msgspec if it is no JSON object."""
-    return _check_format(msgspec.json.decode(data, type=_Header))
+    try:
+        return _check_format(msgspec.json.decode(data, type=_Header))
+    except RecursionError:
+        raise EvidenceError("it is nested too deeply", _CHECK_FILE) from None
 
 
 def _check_format(header: _Header) -> str:
@@ -48,8 +52,12 @@ def _check_format(header: _Header) -> str:
     if version in (EARLIER_FORMAT, FORMAT):
         return str(version)
     if not (isinstance(version, str) and version.isdecimal() and len(version) < 10 and int(version) > int(FORMAT)):
-        problem = f"its format is {str(version)[:20]!r}, which does not exist" if version else "it names no format"
-        raise EvidenceError(problem, "Check that `auditor` wrote this file, and that no one edited it.")
+        problem = (
+            f'its format is {repr(version)[:20]}, but must be a string such as "{FORMAT}"'
+            if version
+            else "it names no format"
+        )
+        raise EvidenceError(problem, _CHECK_FILE)
     writer = header.tool.get("version") if isinstance(header.tool, dict) else None
     needed = parse_version(str(header.release or writer or ""))
     hint = f"Install `auditor` {'.'.join(map(str, needed))} or later."

@@ -80,10 +80,11 @@ class CurrentQuestions(Questions):
             if identity in self.by_id and self.describe_input() == earlier.describe_input():
                 yield self.by_id[identity]
             return
-        stem, reasons = remove_hash(identity), " ".join(gap.reason for gap in earlier.list_gaps(identity))
+        stem, hashes = remove_hash(identity), [each[1] for each in earlier.list_files(identity)]
+        stated = " ".join([*(gap.reason for gap in earlier.list_gaps(identity)), *hashes])
         for name in (each for each in self.by_id if each == stem or each.startswith(f"{stem}/")):
             gaps = self.list_gaps(name)
-            has_same_values = bool(gaps) and all(value in reasons for gap in gaps for value in gap.values)
+            has_same_values = bool(gaps) and all(value in stated for gap in gaps for value in gap.values)
             has_same_files = self.list_files(name) == earlier.list_files(identity)
             if has_same_values and has_same_files and self.list_containers(name) <= earlier.list_containers(identity):
                 yield self.by_id[name]

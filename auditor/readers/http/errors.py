@@ -7,7 +7,7 @@ from msgspec.structs import replace
 
 from auditor.model.gap import Gap
 from auditor.model.question import AnswerType
-from auditor.words import list_quoted
+from auditor.words import list_cited
 
 RETRY_HINT = "Run the command again later."
 
@@ -70,7 +70,7 @@ class RequestError(Exception):
     ) -> None:
         super().__init__(reason)
         self.reason, self.hint, self.hint_type = reason, hint, hint_type
-        self.code, self.values = (code, values) if code else ("request.failed", list_quoted(reason))
+        self.code, self.values = (code, values) if code else ("request.failed", list_cited(reason))
         self.status, self.message, self.source, self.too_large = status, message, source, too_large
         self.is_unreachable, self.is_stopped = is_unreachable, is_stopped
         self.is_temporary, self.unrecorded, self.permission = is_temporary, unrecorded, permission

@@ -37,7 +37,7 @@ from auditor.readers.oci.verification import (
     VerificationMaterial,
 )
 from auditor.readers.oci.verification_cache import NO_CACHE, VerificationCache
-from auditor.words import list_quoted
+from auditor.words import list_cited
 
 log = logging.getLogger("auditor")
 HINT = (
@@ -84,7 +84,7 @@ def attachment_facts(
                 identity,
                 reason,
                 "registry.unverified" if field == "verified" else "registry.unknown-signers",
-                values=list_quoted(reason),
+                values=list_cited(reason),
                 hint=HINT,
                 hint_type="source",
                 topic=_WITHOUT_SIGNERS if fact.fault == NO_TRUSTED_SIGNERS else UNSET,

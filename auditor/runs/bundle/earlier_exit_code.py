@@ -10,7 +10,9 @@ from auditor.policy.selection import matches_any
 def find_exit_code(report: Report) -> int:
     """Return the exit code that follows from the results of an upgraded report."""
     controls, severe = report.controls, SEVERITIES[SEVERITIES.index(report.fail_on) :]
-    accepted = {line.key for line in report.known if line.state == "known"} | list_tolerated(report)
+    existing = {line.key for line in report.known if line.state == "known"}
+    accepted = {each.key for each in report.results if each.status == "fail" and each.key in existing}
+    accepted |= list_tolerated(report)
     results = [each for each in report.results if not needs_unconfigured_source(each, report.gaps)]
     statuses = {
         each.status

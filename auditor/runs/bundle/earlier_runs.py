@@ -4,7 +4,8 @@ A run contains its policies, but not the Python that applied waivers and exit co
 So the stored policies run on the stored evidence, and the report is compared with these new results:
 
 1. No result is missing, and none is better than the new one. Otherwise, the report is wrong.
-2. Controls that read marks, waivers or confirmations get them from the stored report.
+2. Controls that read marks, waivers or confirmations get them from the stored report. If today's marks give worse
+   results, only the release of the run can decide.
 3. An exception needs an entry in auditor.yaml or the baseline. If today's rules do not accept this entry, the result is
    *unproven*, and only the release of the run can decide it.
 4. The settings, entries and gaps are those of the evidence, and the totals and the exit code follow from the statuses.
@@ -16,6 +17,7 @@ format, the regressions are those that the report states, because they depend on
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from datetime import date
+from functools import partial
 from typing import Any, NamedTuple
 
 import msgspec
@@ -40,7 +42,7 @@ from auditor.policy.baseline import with_baseline, with_current_ids
 from auditor.policy.confirmations import Confirmations
 from auditor.policy.discarded import missing_production
 from auditor.policy.discarded.other_namespaces import controls_of_production
-from auditor.policy.evaluation import LoadedPolicies
+from auditor.policy.evaluation import LoadedPolicies, evaluate
 from auditor.policy.former_subjects import FormerSubjects
 from auditor.policy.library import Library
 from auditor.policy.parameters import resolve
@@ -100,6 +102,9 @@ class EarlierRun:
         self._run = ControlRun(
             evidence, library.controls, policies, self._parameters, in_production=production, **options
         )
+        self._with_new_marks = None
+        if self._run.needs_table:
+            self._with_new_marks = partial(evaluate, evidence, library, loaded=loaded, **options)
         if self._run.needs_table and stored.readiness is not None:
             marks = TableFacts(stored, stored.readiness, evidence, (), _find_main_images(stored, stored.readiness))
             self._run.evaluate_table(marks.facts, marks.gaps, {})
@@ -107,12 +112,19 @@ class EarlierRun:
     def compare(self) -> Comparison:
         """Return how the stored report differs from the new evaluation."""
         stored, evaluation = self._stored, self._run.conclude()
+        declared = len(self._declared.waivers), len(self._declared.confirmations or ())
+        if (len(stored.waivers), len(stored.confirmations)) != declared:
+            return Comparison(["the report does not list the waivers and confirmations of auditor.yaml"], [])
         new = self._assemble(evaluation)
         statuses = {result.key: result.status for result in new.results} | self._evaluate_entries(evaluation)
         faults, unproven = list(_find_better_statuses(stored, statuses)), list(_check_itself(stored))
         for key, name, is_declared in _find_unproven_exceptions(stored, self._accept(new)):
             text = f"{', '.join(key)}: {name} in the report, but not in the new evaluation"
             (unproven if is_declared else faults).append(text)
+        if stored.regressions is not None and not self._declared.fail_for:
+            faults.append("the report tolerates existing findings, but auditor.yaml had no `fail_for`")
+        if self._with_new_marks is not None:
+            unproven += _compare_marks(stored, self._with_new_marks())
         if (code := find_exit_code(stored)) != stored.exit_code:
             is_forged = (stored.exit_code, code) == (0, 1)
             (faults if is_forged else unproven).append(
@@ -192,6 +204,16 @@ def _find_main_images(stored: Report, table: Readiness) -> dict[str, str]:
     }
 
 
+def _compare_marks(stored: Report, new: Report) -> Iterator[str]:
+    """Yield the controls that read marks, and that pass more often with the stored marks than with those of today."""
+    for name in (name for name, control in new.controls.items() if control.reads_table):
+        before, after = (
+            Counter(each.status for each in side.results if each.control == name) for side in (stored, new)
+        )
+        if any(before[status] < after[status] for status in ("fail", "unknown")):
+            yield f"{name}: its results rest on marks that today's rules do not give"
+
+
 def _identify(key: Key) -> Key:
     """Return the key of a result without its variant. Some releases have one result for each variant."""
     return key[0], key[1], resource_id(key[2])
@@ -230,7 +252,8 @@ def _find_unproven_exceptions(stored: Report, new: Report) -> Iterator[tuple[Key
                 yield key, "waived", _has_waiver(result, new)
             if (status, other.status, key[0]) == ("pass", "unknown", PEOPLE_CONTROL):  # with `confirm_assumptions`
                 yield key, "passed", True
-            if result.key in existing and other.status == "fail" and states.get(key) != "known":
+            is_resolved = key in states and other.status not in {"fail", "unknown"}  # today's rules accept more
+            if result.key in existing and states.get(key) != "known" and not is_resolved:
                 yield key, "an existing finding", key in states
             if result.confirmed_by and other.status == "unknown" and not other.confirmed_by:
                 yield key, "confirmed", bool(new.confirmations)

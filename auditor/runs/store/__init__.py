@@ -211,7 +211,7 @@ class Store:
         try:
             return decode_record(data)
         except StoreError as error:
-            is_truncated = last and not data.endswith(b"}\n")
+            is_truncated = last and not data.rstrip().endswith(b"}")
             hint = "Delete this file. The runs before it are complete." if is_truncated else error.hint
             raise self.error(f"{path} {error}", hint) from None
 

@@ -12,6 +12,7 @@ from msgspec.structs import replace
 from auditor import evidence, releases
 from auditor.analysis.questions import with_results
 from auditor.model.control import STATUSES
+from auditor.model.regressions import Regressions
 from auditor.model.report import KnownLine, Result
 from auditor.policy import baseline, evaluation, library, verdict
 from auditor.policy.engine.linking import find_overriding
@@ -159,10 +160,8 @@ def with_control(report, **fields):
     return replace(report, controls={**report.controls, name: replace(report.controls[name], **fields)})
 
 
-def with_known(report):
-    control, aspect, subject = next(
-        each.key for each in report.results if each.key not in {it.key for it in report.known}
-    )
+def with_known(report, status="fail"):
+    control, aspect, subject = next(each.key for each in report.results if each.status == status)
     line = KnownLine(control=control, aspect=aspect, subject=subject, since="2026-01-01", findings=[], state="known")
     return replace(report, known=[*report.known, line])
 
@@ -184,6 +183,8 @@ FORGERIES = {
     "`prerequisites`": lambda report: replace(report, prerequisites={}),
     "`gaps`": lambda report: replace(report, gaps=[replace(gap, reason="Harmless.") for gap in report.gaps]),
     "the number of findings": lambda report: with_result(report, findings=[]),
+    "no `fail_for`": lambda report: replace(report, regressions=Regressions(start=None, run="complete")),
+    "in the report, but not": lambda report: with_known(report, "unknown"),
     "two results": lambda report: replace(report, results=[report.results[0], *report.results]),
 }
 
@@ -215,6 +216,24 @@ def test_a_forged_report(tmp_path, forge, state, text):
     run = stored_run(RELEASE)
     check = verify_run(tmp_path, replace(run, report=forge(run.report)))
     assert (check.state, text in " ".join(check.details)) == (state, True)
+
+
+@pytest.mark.slow
+def test_results_that_rest_on_edited_marks_are_not_proven():
+    document, _ = making.daily_runs()[1]
+    selection = replace(
+        document.configuration.controls, parameters={"readiness.required": {"prerequisites": ["signatures"]}}
+    )
+    document = replace(document, configuration=replace(document.configuration, controls=selection))
+    report = auditing.judge(document)
+    table = report.readiness.with_cells(lambda cell: replace(cell, mark="pass", results=[]))
+    results = [
+        replace(each, status="pass") if each.control == "readiness.required" else each for each in report.results
+    ]
+    with evaluation.LoadedPolicies() as loaded:
+        assert EarlierRun(document, report, auditing.library(), loaded).compare() == ([], [])
+        forged = EarlierRun(document, replace(report, readiness=table, results=results), auditing.library(), loaded)
+        assert any("rest on marks" in text for text in forged.compare().unproven)
 
 
 @pytest.mark.slow

@@ -21,7 +21,7 @@ from auditor.model.facts.pipelines import Job
 from auditor.model.gap import JOB_QUESTIONS, Gap, inherit_cause
 from auditor.model.ids import local_name, repository_of
 from auditor.model.question import Topic
-from auditor.words import join_words, list_quoted
+from auditor.words import join_words, list_cited
 
 _GAP_KIND = "job.production_credentials.same"
 _JOB_QUESTION = "job.touches"
@@ -50,7 +50,7 @@ def build_value_gap(
         reason += f" Production may also use {join_words(names)}."
     topic = _build_topic(job_id, job, uncertain, uses[0].question)
     return replace(
-        build_gap(_GAP_KIND, job_id, first.at, reason, hint, "credential.uncertain-value", values=list_quoted(reason)),
+        build_gap(_GAP_KIND, job_id, first.at, reason, hint, "credential.uncertain-value", values=list_cited(reason)),
         topic=topic,
     )
 

@@ -9,7 +9,7 @@ from msgspec.structs import replace
 from auditor.model.gap import Gap
 from auditor.model.question import AnswerType
 from auditor.readers.text.files import Unreadable
-from auditor.words import list_quoted, sentence
+from auditor.words import list_cited, sentence
 
 
 class Missing(Exception):
@@ -37,7 +37,7 @@ class Missing(Exception):
     def in_git(cls, what: str, error: Unreadable) -> Missing:
         """Return the error for something that could not be read from Git, such as "The authors"."""
         reason = sentence(f"{what} could not be read: {error.reason}")
-        return cls(reason, error.hint, code="git.unreadable", values=list_quoted(reason), hint_type=error.hint_type)
+        return cls(reason, error.hint, code="git.unreadable", values=list_cited(reason), hint_type=error.hint_type)
 
     def gap(self, kind: str, path: str) -> Gap:
         """Return the gap for a fact type or field."""

@@ -16,7 +16,7 @@ from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.text.yaml import Node
-from auditor.words import list_quoted, sentence
+from auditor.words import list_cited, sentence
 
 
 def reaches_production_pods(extent: Applicability) -> bool | None:
@@ -65,7 +65,7 @@ def admission_policy(
     if defects:  # the cluster may still use an earlier version, which no manifest contains
         first = defects[0]
         reason = f"{ENGINES[engine]} rejects the policy because {first.message}. It is not active."
-        values = list_quoted(first.message)
+        values = list_cited(first.message)
         yield gap_at(
             first.at, "admission_policy", policy.id, reason, "admission.rejected-policy", values=values, unapplied=True
         )
@@ -130,7 +130,7 @@ def attestor_fact(policy: AnyPolicy, rule: str, trusted: TrustedAttestor) -> Ite
     at = At(source=policy.object.document.source, line=policy.at(trusted.node).line)
     if trusted.unread:
         fingerprint = None
-        reason, values = sentence(trusted.unread), list_quoted(trusted.unread)
+        reason, values = sentence(trusted.unread), list_cited(trusted.unread)
         yield gap_at(at, "attestor.fingerprint", identity, reason, "admission.unread-key", values=values)
     is_running = policy.object.document.uri.startswith("kubernetes://")  # `auditor init` then has no file to refer to
     unclear = next((signer for signer in trusted.identities if signer.wide is None), None)

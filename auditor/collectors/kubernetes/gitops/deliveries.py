@@ -29,7 +29,7 @@ from auditor.model.question import Answer, Topic
 from auditor.model.record import group_by
 from auditor.readers.git.remotes import remote_name
 from auditor.readers.text.flow_style import flow_style
-from auditor.words import list_quoted
+from auditor.words import list_cited
 
 _HIDDEN_BY_UNDECIDED = frozenset({"workload", "workload_migration", "deployed_branch", *ROLLOUT_KINDS})
 
@@ -110,7 +110,7 @@ class Deliveries:
         }
         for revision in doubtful.values():
             hides, at = frozenset(ADMISSION_KINDS), revision.at
-            values = list_quoted(revision.reason)
+            values = list_cited(revision.reason)
             yield ManifestGap(
                 revision.reason, at.source, at.line, revision.hint, hides, values=values, topic=revision.topic
             )

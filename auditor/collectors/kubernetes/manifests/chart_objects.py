@@ -30,7 +30,7 @@ from auditor.model.installation import InlineValues, Installation
 from auditor.readers.text import files
 from auditor.readers.text.node_builder import parse_embedded
 from auditor.readers.text.yaml import Node, TextError
-from auditor.words import list_quoted
+from auditor.words import list_cited
 
 MAX_CHARTS = 200
 """Maximum number of charts that are rendered for a cluster."""
@@ -100,7 +100,7 @@ def rendered_objects(
         if not marks <= {*DELIVERY_MARKS}:
             reason = f"chart {context.uri(folder)} contains admission policies, but cannot be rendered: {error.reason}"
             source, line = release.object.document.source, release.object.node.line
-            names, hides = (context.uri(folder), *list_quoted(error.reason)), frozenset(ADMISSION_KINDS)
+            names, hides = (context.uri(folder), *list_cited(error.reason)), frozenset(ADMISSION_KINDS)
             gap = ManifestGap(reason, source, line, code="helm.unrendered-policies", values=names, hides=hides)
             manifests.unread.append(gap)
         return []

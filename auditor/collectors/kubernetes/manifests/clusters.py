@@ -27,7 +27,7 @@ from auditor.collectors.kubernetes.policy_kinds import find_kind
 from auditor.evidence.context import CollectContext
 from auditor.model.record import group_by
 from auditor.readers.text.yaml import TextError
-from auditor.words import list_quoted
+from auditor.words import list_cited
 
 if TYPE_CHECKING:
     from auditor.analysis.kubernetes.applied.sources import AppliedSource
@@ -67,7 +67,7 @@ class ProductionClusters:
                     marked[id(obj)] = self._mark_policy(suspended, getting[key], with_policies)
                 elif missing := _list_missing(getting[key], self._find_users(obj)):
                     reason, hides = _describe(obj, missing[0]), frozenset({"analysis_template"})
-                    values = list_quoted(reason)
+                    values = list_cited(reason)
                     manifests.unread.append(
                         ManifestGap(reason, obj.document.source, obj.node.line, _APPLY, hides, values=values)
                     )

@@ -49,7 +49,7 @@ from auditor.collectors.kubernetes.resources import RBAC
 from auditor.collectors.kubernetes.workloads import find_controlled_namespaces
 from auditor.readers.text.document import Document
 from auditor.readers.text.yaml import Node, TextError
-from auditor.words import clip, list_quoted
+from auditor.words import clip, list_cited
 
 LOCAL = "config.kubernetes.io/local-config"
 """The annotation of objects that Kustomize removes from its output."""
@@ -232,13 +232,13 @@ class ManifestFile(Struct, frozen=True):
         if unknown_changes:
             changing_file, change = unknown_changes[0]
             reason = f"{changing_file.uri} may change {obj.kind} `{obj.name}` in {obj.document.uri}: {change.reason}"
-            values = (changing_file.uri, obj.kind, obj.name, obj.document.uri, *list_quoted(change.reason))
+            values = (changing_file.uri, obj.kind, obj.name, obj.document.uri, *list_cited(change.reason))
             gap = ManifestGap(
                 reason, changing_file.source, change.line, code="kubernetes.unknown-change", values=values
             )
             return replace(gap, hint=_HINT_BUILD, hint_type="source", hides=affected_facts(obj))
         if obj.suspension and obj.kind == "ConfigMap":  # the cluster may have earlier settings of a controller
-            values = (obj.document.uri, *list_quoted(obj.unlisted))
+            values = (obj.document.uri, *list_cited(obj.unlisted))
             gap = ManifestGap(obj.unlisted, obj.document.source, obj.node.line, values=values)
             return replace(gap, hint=obj.hint, hint_type=obj.hint_type, hides=affected_facts(obj))
         return None

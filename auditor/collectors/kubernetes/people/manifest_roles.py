@@ -10,7 +10,7 @@ from auditor.collectors.kubernetes.live.roles import CHANGE, READ, RULE_KEYS, Gr
 from auditor.collectors.kubernetes.namespaces import labels_of
 from auditor.collectors.kubernetes.resources import RBAC
 from auditor.readers.text.yaml import Node, text_of
-from auditor.words import list_quoted
+from auditor.words import list_cited
 
 ANYONE = "group:?"
 """Stands for the subjects that an unknown patch can add to a binding."""
@@ -186,4 +186,4 @@ def _selects(role: _Role, other: _Role) -> bool:
 
 
 def _build_gap(obj: Object, reason: str, hint: str) -> ManifestGap:
-    return ManifestGap(reason, obj.document.source, obj.node.line, hint, values=list_quoted(reason), hint_type="source")
+    return ManifestGap(reason, obj.document.source, obj.node.line, hint, values=list_cited(reason), hint_type="source")

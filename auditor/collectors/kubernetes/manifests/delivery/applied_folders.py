@@ -22,7 +22,7 @@ from auditor.collectors.kubernetes.manifests.kustomize.building import Build, Cl
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
 from auditor.readers.text.yaml import Node, TextError
-from auditor.words import list_quoted
+from auditor.words import list_cited
 
 MARKS = (b"toolkit.fluxcd.io/", b"argoproj.io/")
 """Texts in files that may contain objects of Argo CD or Flux."""
@@ -149,7 +149,7 @@ class AppliedFolders:
                 if change.lists_missing_path:
                     self._missing_paths[len(manifests.unread)] = {way.root for way in ways}
                 reason = f"{document.uri}: {change.reason}"
-                values = (document.uri, *change.names, *list_quoted(change.reason))
+                values = (document.uri, *change.names, *list_cited(change.reason))
                 gap = ManifestGap(reason, document.source, change.line, code="kubernetes.unread-objects", values=values)
                 manifests.unread.append(replace(gap, hides=change.hides, only_remote=True))
 
