@@ -116,6 +116,8 @@ class NamedImage(Struct, frozen=True):
     """Whether the image runs in a cluster. Otherwise, a file declares it."""
     why: str = ""
     """Why the image is unknown, or whether there are more, as a clause."""
+    cause: Gap | None = None
+    """The gap that can hide more images."""
 
 
 class HostedFile(Struct, frozen=True):
