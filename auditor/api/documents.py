@@ -14,7 +14,7 @@ from auditor.evidence.upgrade import read_format
 from auditor.model.control import SEVERITIES
 from auditor.model.evidence import Evidence
 from auditor.model.formats import FORMAT
-from auditor.model.report import ImportedRun, Report
+from auditor.model.report import ImportedRun, Prerequisite, Report
 from auditor.readers.text import files
 from auditor.readers.text.encoding import as_utf8, mixes_encodings
 lazy import auditor.reports.json as json_format
@@ -84,12 +84,18 @@ def decode_report(data: bytes) -> Report:
 def _check_verdicts(report: Report) -> None:
     """Raise EvidenceError if the exit code or the prerequisites do not match the results."""
     hint = "The file was edited or damaged. Create the report again."
-    if report.prerequisites != verdict.prerequisites(report.results, report.controls, report.no_production):
+    expected = verdict.prerequisites(report.results, report.controls, report.no_production)
+    if _without_titles(report.prerequisites) != _without_titles(expected):
         raise EvidenceError("the report is inconsistent: `prerequisites` does not match its results", hint)
     if not matches_results(report):
         raise EvidenceError("the report is inconsistent: `readiness` does not match its results", hint)
     if report.fail_on not in SEVERITIES or report.exit_code != exit_code(report):
         raise EvidenceError("the report is inconsistent: `exit_code` does not match its results", hint)
+
+
+def _without_titles(prerequisites: dict[str, Prerequisite]) -> dict[str, Prerequisite]:
+    """Titles can be reworded, and a stored report must still open."""
+    return {name: msgspec.structs.replace(each, title="") for name, each in prerequisites.items()}
 
 
 def read_document(path: Path, limit: int = MAX_DOCUMENT) -> bytes:

@@ -7,12 +7,13 @@ resource (`subject`). Results with the same key match. However, an ID contains n
 `match_results` therefore gives each older result the key that it has in the newer report. It tries these in order:
 
 1. The renames that are known, such as that of a file.
-2. The same findings at lines with the same text, or the same gaps (evidence that could not be read).
-3. The same lines of an unchanged file.
-4. The fact that replaces the resource.
-5. The same job in another pipeline of the same workflow. A workflow has several pipelines if it has several events.
+2. The variants of a Helm chart, if the older report lists them separately.
+3. The same findings at lines with the same text, or the same gaps (evidence that could not be read).
+4. The same lines of an unchanged file.
+5. The fact that replaces the resource.
+6. The same job in another pipeline of the same workflow. A workflow has several pipelines if it has several events.
 
-In this module, `before` and `after` map keys to the older and the newer results. Steps 2 to 4 change `before` in place.
+In this module, `before` and `after` map keys to the older and the newer results. Steps 2 to 5 change `before` in place.
 """
 
 from collections.abc import Mapping
@@ -23,8 +24,8 @@ from msgspec.structs import replace
 
 from auditor.compare.facts import Changes, rename_id
 from auditor.compare.sides import Sides
-from auditor.model.control import Aspect, Key, Status
-from auditor.model.ids import rename_in_message
+from auditor.model.control import Aspect, Key, Status, worst_status
+from auditor.model.ids import rename_in_message, resource_id
 from auditor.model.report import Report, Result
 from auditor.policy.finding_changes import changed_findings
 
@@ -54,6 +55,7 @@ class _Location(NamedTuple):
 def match_results(sides: Sides) -> tuple[Results, Results]:
     """Return the older and the newer results by their current keys, without the passed results that both share."""
     before, after = _index_results(sides.old, sides.new, sides.all_renamed)
+    _combine_variants(before, after)
     _match_by_cause(before, after, sides)
     _match_by_location(before, after, sides)
     if sides.changes is not None:
@@ -109,6 +111,28 @@ def _find_moved_subjects(old: Report, renamed: Mapping[str, str]) -> set[str]:
 def _list_unmatched(results: Results, others: Results) -> list[Key]:
     """Return the keys of the results that the other side lacks."""
     return [key for key in results if key not in others]
+
+
+def _combine_variants(before: Results, after: Results) -> None:
+    """Combine the older results for the variants of a resource, if the newer report has one result for all of them."""
+    for key in _list_unmatched(before, after):
+        control, aspect, subject = key
+        combined_key = (control, aspect, resource_id(subject))
+        if combined_key == key or combined_key not in after:
+            continue
+        variant = before.pop(key)
+        combined = before.get(combined_key)
+        before[combined_key] = variant if combined is None else _add_variant(combined, variant)
+
+
+def _add_variant(combined: Result, variant: Result) -> Result:
+    """Return the result with the worse status. If the statuses are equal, it has the findings of both."""
+    if combined.status != variant.status:
+        is_worse = worst_status([combined.status, variant.status]) == variant.status
+        return variant if is_worse else combined
+    listed = {(finding.message, finding.at) for finding in combined.findings}
+    additional = [finding for finding in variant.findings if (finding.message, finding.at) not in listed]
+    return replace(combined, findings=[*combined.findings, *additional])
 
 
 def _match_by_cause(before: Results, after: Results, sides: Sides) -> None:

@@ -17,6 +17,7 @@ from auditor.evidence.ledger import SourceLedger
 from auditor.model.configuration import DeclaredTool, Scope, WaiverSpec
 from auditor.model.evidence import Period
 from auditor.model.facts.hosting import Change
+from auditor.model.gap import Gap
 from auditor.model.installation import Installation, JobInstallation
 from auditor.model.place import At, Source, source_id
 from auditor.readers.http import errors

@@ -15,7 +15,6 @@ from tests.api.shop import JOB, SHOP
 from tests.collect.resolve.scope.gitops import DIGESTS, deployment
 from tests.collect.resolve.scope.repositories import GIT
 from tests.discovery.trees import tree
-from tests.runs.history.keeping import QUORUM, HistoryStore, gate
 
 RENDERS = "digests.chart_renders_digest"
 SECOND = {".github/workflows/another.yml": JOB % "us.yaml"}
@@ -123,14 +122,6 @@ def test_a_removed_deployment_job_is_no_regression(tmp_path: Path) -> None:
     before = audit(tmp_path, SHOP | {".github/workflows/another.yml": JOB % "eu.yaml"})
     (tmp_path / ".github/workflows/another.yml").unlink()
     assert {row.change for row in compare(Sides(before, audit(tmp_path, {}), "before")).differences} == {"gone"}
-
-
-def test_the_history_continues_the_results_of_variants(tmp_path: Path) -> None:
-    store = HistoryStore(tmp_path / "runs")
-    store.run("01", gate("pass", "my-org/app/chart"), gate("fail", "my-org/app/chart (us.yaml)"))
-    store.run("02", gate("fail", "my-org/app/chart"))
-    (subject,) = store.tell().controls[QUORUM].subjects
-    assert (subject.subject, len(subject.stretches)) == ("my-org/app/chart", 1)
 
 
 def test_a_parent_folder_has_the_results_of_its_checkouts(tmp_path: Path) -> None:

@@ -388,8 +388,8 @@ def test_files_that_are_no_valid_bundles(worker):
     bundle = empty_bundle()
     for data in (b"", b"%PDF-1.7", bundle[: len(bundle) // 2], write_zip({"a.txt": b"a"}, anew=False)):
         assert "not an evidence bundle" in compare(worker, data)
-    later = write_zip(manipulations.set_keys(MANIFEST, format="2")(read_zip(bundle)))
-    assert "has the format 2" in compare(worker, later)
+    later = write_zip(manipulations.set_keys(MANIFEST, format="3")(read_zip(bundle)))
+    assert "has format 3" in compare(worker, later)
     assert "wrong" in compare(worker, bundle[:50] + bytes(10) + bundle[60:]).values()
 
 

@@ -94,7 +94,9 @@ def test_a_finding_is_worse_only_with_a_lower_number(number, state, changes):
     report = compared(before, people.service(number, number, summary="`ana` pushes. `ben` merges."), minimum=3)
     (old,) = people.report({"my-org/app": before}, 3).results
     messages = [finding.message for finding in old.findings]
-    known = Known(control=old.control, aspect=old.aspect, subject=old.subject, since="2026-11-01", findings=messages)
+    known = Known(
+        control=old.control, aspect=old.aspect, subject=old.subject, since="2026-11-01", findings=messages, people=2
+    )
     assert [difference.change for difference in report.comparison.differences] == changes
     assert with_baseline(report, [known]).known[0].state == state
 

@@ -81,9 +81,9 @@ def test_places_must_be_in_listed_sources():
     ("change", "message"),
     [
         (lambda d: d | {"extra": 1}, "unknown field"),
-        (lambda d: d | {"schema_version": "9"}, "schema_version is 9"),
+        (lambda d: d | {"schema_version": "9"}, "it has format 9"),
         (lambda d: d | {"gaps": "x"}, "Expected `array`"),
-        (lambda d: {key: value for key, value in d.items() if key != "schema_version"}, "schema_version is missing"),
+        (lambda d: {key: value for key, value in d.items() if key != "schema_version"}, "it names no format"),
         (lambda d: [d], "not valid evidence for this version"),
     ],
 )
@@ -146,7 +146,7 @@ def test_what_is_left_out_is_noticed_where_it_can_be():
     )
     assert "readable does not contain" in refusal(edited(readable=[]))
     assert "exactly the aspects" in refusal(edited(assessable={"design": []}))
-    assert "unknown fact type" in refusal(edited(gaps=[{"kind": "nothing", "path": "o/a", "reason": "r"}]))
+    assert "unknown fact type" in refusal(edited(gaps=[{"kind": "nothing", "path": "o/a", "reason": "r", "code": "c"}]))
     assert "as_of is not a valid time" in refusal(edited(as_of="yesterday"))
     assert "fail_on must be one of" in refusal(edited(configuration={**plain["configuration"], "fail_on": "never"}))
     pipeline = {

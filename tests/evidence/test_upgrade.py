@@ -10,6 +10,7 @@ import pytest
 from auditor.errors import AnnotationError, EvidenceError
 from auditor.evidence.upgrade import upgrade
 from auditor.evidence.upgrade.policies import upgrade_metadata
+from auditor.evidence.upgrade.runs import combine_variants
 from auditor.policy.metadata.annotations import control_of
 from tests.releases.documents import STORED
 
@@ -74,3 +75,14 @@ def test_only_stored_policies_can_have_the_earlier_keys():
     assert read_control(upgrade_metadata(POLICY.format(keys=EARLIER))) == read_control(POLICY.format(keys=CURRENT))
     with pytest.raises(AnnotationError, match="population"):
         read_control(POLICY.format(keys=EARLIER))
+
+
+def test_a_history_reads_one_result_for_all_variants_of_a_resource():
+    stored = [
+        {"control": "c", "aspect": "design", "subject": subject, "status": status, "findings": findings}
+        for subject, status, findings in (
+            ("o/a/chart", "pass", []),
+            ("o/a/chart (us.yaml)", "fail", [{"message": "m"}]),
+        )
+    ]
+    assert msgspec.json.decode(combine_variants(msgspec.json.encode(stored))) == [stored[1] | {"subject": "o/a/chart"}]

@@ -73,8 +73,8 @@ def edit_sources(case: Path, old: str, new: str) -> None:
     ("name", "question", "old", "new"),
     [
         ("job-digest-checks", "shop#other.yml/go/production", "acme/delivery", "acme/other"),
-        ("digests-preflight-match", "shop#cd.yml/deploy/assumed-production", "zork", "blip"),
-        ("digests-preflight-match", "shop#cd.yml/deploy/rollouts.watched", "zork", "blip"),
+        ("job-disclosures", "my-org/pay#other.yml/deploy/assumed-production", "sync.py", "push.py"),
+        ("job-disclosures", "my-org/pay#other.yml/deploy/rollouts.watched", "sync.py", "push.py"),
         ("unlisted-jobs", "my-org/shop#unlisted-jobs", "FLY_API_TOKEN", "FLY_TOKEN"),
         ("what-counts-as-a-release", "shop#other-system", "Vercel", "Netlify"),
     ],
@@ -97,7 +97,7 @@ def test_a_reworded_gap_is_converted_only_if_its_file_is_unchanged(
 ) -> None:
     monkeypatch.setattr(conversion.CurrentQuestions, "reproduce", lambda *_: [])  # as if all messages had other words
     case = shutil.copytree(cases / "1.0.0/job-disclosures", tmp_path / "case")
-    edit_sources(case, "jobs:", "jobs: # edited" if is_edited else "jobs:")
+    edit_sources(case, "24.04", "22.04" if is_edited else "24.04")
     assert "--report" in confirmations.upgrade_case(case).open[-1]
     confirmations.upgrade_case(case, cases / "reports/job-disclosures.json")
     assert ("lapsed" in list_states(case)) == is_edited
@@ -116,8 +116,10 @@ def test_an_assumption_whose_values_have_changed_is_not_converted(cases: Path, t
         assert bool(conversion.Conversions(report, lambda name: [name], earlier, None).converted) == is_converted
 
 
-def test_a_stored_confirmation_stays_valid_in_public_evidence(cases: Path) -> None:
-    evidence = confirmations.collect_case(cases / "1.0.0/unlisted-jobs")
+def test_a_stored_confirmation_stays_valid_in_public_evidence(cases: Path, tmp_path: Path) -> None:
+    case = shutil.copytree(cases / "1.0.0/unlisted-jobs", tmp_path / "case")
+    confirmations.upgrade_case(case, cases / "reports/unlisted-jobs.json")
+    evidence = confirmations.collect_case(case)
     assert [line.state for line in auditing.judge(anonymize(evidence)).confirmations] == ["in force"]
 
 

@@ -55,7 +55,7 @@ def report(services: dict[str, Service], minimum: int = 2) -> Report:
             gaps.append(Gap("service.exact", name, "The team was not read.", "test.unread", hint="Grant Members."))
         if 0 < entry.most < minimum:
             number = "1 person is" if entry.most == 1 else f"{entry.most} people are"
-            finding = minimal.finding(f"{number} enough. {entry.paths[0].summary}", "prod", 41)
+            finding = minimal.finding(f"{number} enough. {entry.paths[0].summary}", "prod", 41, people=entry.most)
             results.append(minimal.result(PEOPLE_CONTROL, "fail", name, container=name, findings=[finding]))
         elif entry.least < minimum:
             reasons = [Reason(gap=len(gaps) - 1)]

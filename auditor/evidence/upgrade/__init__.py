@@ -24,6 +24,7 @@ from auditor.errors import EvidenceError
 from auditor.model.evidence import KINDS
 from auditor.model.formats import FORMAT
 from auditor.version import parse_version
+from auditor.words import clip
 
 EARLIER_FORMAT = "1"
 _CHECK_FILE = "Check that `auditor` wrote this file, and that no one edited it."
@@ -83,7 +84,7 @@ def upgrade(document: dict[str, Any]) -> dict[str, Any]:
             step(upgraded)
     except (AttributeError, LookupError, TypeError, ValueError) as error:
         raise EvidenceError(
-            f"it is not valid in format {EARLIER_FORMAT} ({type(error).__name__}: {str(error)[:80]})",
+            f"it is not valid in format {EARLIER_FORMAT} ({type(error).__name__}: {clip(str(error))})",
             "It may have been edited. Download or create it again.",
         ) from None
     return upgraded | {"schema_version": FORMAT}

@@ -221,9 +221,7 @@ def test_a_forged_report(tmp_path, forge, state, text):
 @pytest.mark.slow
 def test_results_that_rest_on_edited_marks_are_not_proven():
     document, _ = making.daily_runs()[1]
-    selection = replace(
-        document.configuration.controls, parameters={"readiness.required": {"prerequisites": ["signatures"]}}
-    )
+    selection = replace(document.configuration.controls, parameters={"readiness.required": {"services": ["*"]}})
     document = replace(document, configuration=replace(document.configuration, controls=selection))
     report = auditing.judge(document)
     table = report.readiness.with_cells(lambda cell: replace(cell, mark="pass", results=[]))

@@ -166,7 +166,7 @@ CHANGES = {
     ),
     "unsigned: a record nested deep": (
         change_files(lambda files: {**files, record_path(1): b'{"evidence":{"head":{"a":' + b"[" * 100_000}),
-        "recursion|Stack overflow",  # the latter since Python 3.14
+        "is incomplete|nested too deeply",
     ),
     "unsigned: a content that fills the memory": (
         change_files(lambda files: making.add_content(files, bytes(1 << 25))),
@@ -223,7 +223,7 @@ def test_removed_last_run_of_unsigned_bundle(tmp_path):
         (lambda data: data[:-100], "incomplete"),
         (lambda data: b"", "incomplete"),
         (change_files(remove_file(MANIFEST), anew=False), "there is no manifest.json"),
-        (change_files(lambda files: {**files, MANIFEST: b'{"format":"2"}'}, anew=False), "has the format 2"),
+        (change_files(lambda files: {**files, MANIFEST: b'{"format":"3"}'}, anew=False), "has format 3"),
     ],
     ids=["cut off", "empty", "another zip", "a later format"],
 )

@@ -66,13 +66,6 @@ def test_simultaneous_writers_save_all_runs(place, new):
     assert sorted(run.every for run in runs[1:]) == sorted([1, 2, 3, 4] * 3)
 
 
-def test_other_schema_version_causes_an_error(tmp_path, demo, new):
-    store = Store(str(tmp_path))
-    run = store.add(new(report=msgspec.structs.replace(demo[1], schema_version="0")))
-    with pytest.raises(StoreError, match=r"run 1 was written by auditor .* its schema_version is 0"):
-        store.report(run)
-
-
 def test_month_pruned_during_write_is_not_used(tmp_path, new, monkeypatch):
     """The run is written again, to the following month."""
     store = Store(str(tmp_path / "store"))
@@ -166,3 +159,13 @@ def test_verify_accepts_unchanged_store(place, new):
     result = verify(store, package_data.build_hash(), report_format.pieces)
     assert result.is_intact, result.problems
     assert (result.runs, result.sound_from, result.problems) == (2, 1, [])
+
+
+def test_a_run_of_a_later_format_names_the_release_to_install(tmp_path, new):
+    Store(str(tmp_path)).add(new())
+    [record] = (tmp_path / "runs").iterdir()
+    later = msgspec.json.decode(record.read_bytes()) | {"format": "3", "tool": {"version": "3.1.0"}}
+    record.write_bytes(msgspec.json.encode(later))
+    with pytest.raises(StoreError, match="it has format 3") as raised:
+        Store(str(tmp_path)).runs()
+    assert raised.value.hint == "Install `auditor` 3.1.0 or later."
