@@ -12,7 +12,7 @@ from auditor.runs.outbox import Outbox
 from auditor.runs.store import Store
 from tests.cli.conftest import auditor  # noqa: F401 (a fixture)
 from tests.releases import nightly
-from tests.releases.documents import STORED, list_values
+from tests.releases.documents import STORED, list_lost, list_values
 
 # ruff: noqa: F811
 
@@ -49,8 +49,8 @@ def test_stored_notifications_keep_every_value_and_only_the_undelivered_one_is_p
 
 def test_public_evidence_keeps_every_value():
     api.write_evidence(api.read_evidence("public.json"), "again.json")
-    stored, again = (list_values(json.loads(Path(name).read_bytes())) for name in ("public.json", "again.json"))
-    assert stored - again == set()
+    stored, again = (json.loads(Path(name).read_bytes()) for name in ("public.json", "again.json"))
+    assert list_lost(stored, again) == set()
 
 
 @pytest.mark.slow

@@ -25,6 +25,8 @@ BUNDLES = [(each, name) for each in PREPARED for name in samples.BUNDLES if f"{n
 ADOPTED = [release for release, name in BUNDLES if name == "adoption"]
 WITH_CLUSTER = [release for release in PREPARED if "cluster.zip" in samples.list_files(release)]
 WITH_DEMO = [release for release in PREPARED if samples.DEMO in samples.list_files(release)]
+REMOVED_FIELDS = (".topic.earlier", "chart.containers.unsafe_migration")
+"""The changelog names their replacements."""
 NEXT_AUDIT = ("audit", "--replay", "answers", "--as-of", "2026-11-25T14:30:00Z", "--format", "json")
 
 
@@ -34,7 +36,8 @@ def read_list(release, name):
 
 @pytest.mark.parametrize("release", WITH_LISTS)
 def test_custom_controls_can_use_every_field(release):
-    assert read_list(release, "fields.txt") - interfaces.list_fields() == set()
+    missing = read_list(release, "fields.txt") - interfaces.list_fields()
+    assert {name for name in missing if not name.endswith(REMOVED_FIELDS)} == set()
 
 
 @pytest.mark.parametrize("release", WITH_PYTHON_NAMES)
@@ -158,9 +161,11 @@ def test_the_stored_documents_of_a_cluster_keep_every_value(monkeypatch, tmp_pat
 def test_a_recorded_cluster_keeps_its_results_shared_entries_and_starting_point(auditor, release, monkeypatch):
     monkeypatch.setenv("AUDITOR_JOB_NAME", "nightly")
     shutil.unpack_archive(STORED / release / "cluster-project.zip")
+    assert auditor("upgrade", *NEXT_AUDIT[1:-2]).code == 0
     outcome = auditor(*NEXT_AUDIT)
     report = json.loads(outcome.out)
-    assert list_statuses(json.loads(Path("report.json").read_bytes())).items() <= list_statuses(report).items()
+    changed = list_statuses(json.loads(Path("report.json").read_bytes())).items() - list_statuses(report).items()
+    assert all(subject.startswith("organization/confirmation/") for (_, _, subject), _ in changed)  # they have new IDs
     assert list(list_statuses(report).values()).count("waived") == 2
     assert [entry["state"] for entry in report["confirmations"]] == ["in force"] * 2
     assert report["regressions"]["start"] == {"as_of": samples.FIRST_RUN, "run": 1}

@@ -3,7 +3,6 @@
 import shutil
 
 import pytest
-from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.cli import run
@@ -167,7 +166,7 @@ def test_a_comparison_follows_the_image_if_a_second_service_changes_the_name(tmp
     assert [(each.service, each.prerequisite, each.after) for each in find_mark_changes(before, broken, {})] == [
         ("my-org/mono:api", "signatures", "fail")
     ]
-    of_repositories = replace(added, readiness=replace(added.readiness, services=UNSET))  # as in release 1.1.0
+    of_repositories = replace(added, readiness=replace(added.readiness, services=added.readiness.rows))
     assert [each.after for each in find_mark_changes(of_repositories, broken, {}) if each.after == "fail"] == ["fail"]
 
 

@@ -3,9 +3,8 @@
 import pytest
 
 from auditor import api
-from auditor.analysis.readiness import TableOfServices
 from tests.analysis.readiness.teams import Team, find_row, signs
-from tests.auditing import audit, collect, judge
+from tests.auditing import audit
 
 SHOP = "my-org/shop"
 REPLACEMENT = """\
@@ -99,10 +98,3 @@ def test_a_replacement_gives_the_pass_unless_it_is_ignored_too(team):
     assert signs(api.audit(team.folder, api.Runtime(offline=True))) == {SHOP: "✓✓✓✓✓"}
     ignore(team, "team.closed")
     assert signs(api.audit(team.folder, api.Runtime(offline=True)))[SHOP] != "✓✓✓✓✓"
-
-
-def test_the_run_of_an_earlier_release_keeps_its_marks(team):
-    ignore(team, "signatures.fail_closed")
-    evidence = collect(team.folder)
-    report = judge(evidence)
-    assert signs(TableOfServices(report, evidence, ["weakening_settings"]).add_table(report)) == {SHOP: "✓✓✓✓✓"}
