@@ -19,6 +19,7 @@ MODULES = (
     "auditor.evidence.upgrade.facts",
     "auditor.evidence.upgrade.policies",
     "auditor.evidence.upgrade.questions",
+    "auditor.evidence.upgrade.quotations",
     "auditor.evidence.upgrade.reports",
     "auditor.evidence.upgrade.runs",
     "auditor.policy.assemble",

@@ -109,5 +109,5 @@ def _print_text(presenter: Presenter, everything: bool, later_notes: list[str], 
     used_rows = later_rows + sum(count_rows(line, COLUMNS) for line in [*printed_lines(), *later_notes])
     report, verbose = presenter.present(text.presentation), everything or bool(setting("verbose"))
     explain = format_explain(report.saved_as) if report.saved_as else terminal.explain_command()
-    with terminal.console() as console:
+    with terminal.console() as console, terminal.quote_audited_files():
         text.show(report, console, verbose=verbose, explain=explain, used_rows=used_rows)

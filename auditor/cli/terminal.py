@@ -12,9 +12,11 @@ import click
 lazy from rich.console import Console
 
 from auditor.cli import common
+from auditor.errors import ConfigurationError
+lazy from auditor import config, package_data
 lazy from auditor.readers.ci_environment import find_temporary_folder
 lazy from auditor.reports.common.words import encoding_for, replace_unencodable
-lazy from auditor.reports.text import lines
+lazy from auditor.reports.text import lines, quoting
 lazy from auditor.reports.text.lines import Line, PlainOutput
 
 _PIPE_WIDTH = 100
@@ -41,6 +43,19 @@ def print_lines(content: Iterable[Line]) -> None:
     """Print lines with the width of the console."""
     with console() as output:
         lines.show(content, output, lines.width_of(output))
+
+
+def quote_audited_files() -> contextlib.AbstractContextManager[None]:
+    """Return a context in which reports quote the files of the folder that the arguments of this command select."""
+    arguments = click.get_current_context().params
+    folder = arguments.get("path") or Path()
+    if arguments.get("demo"):
+        folder = package_data.data_folder("demo")
+    else:
+        with contextlib.suppress(ConfigurationError):  # a saved report needs no configuration
+            file = config.find(folder, common.setting("config"))
+            folder = folder if file is None else file.parent
+    return quoting.read_from(quoting.AuditedFiles(folder, arguments.get("head") or ""))
 
 
 def _create_console(color: str, terminal: bool) -> Console:

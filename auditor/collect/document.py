@@ -78,9 +78,8 @@ def _document(
         gaps = add_job_topics(gaps, facts["job"], has_tools=bool(configuration.tools))
     tools = ((source_id(file.name), file.source) for file in configuration.tools if file.source is not None)
     for identity, source in filter(None, (configuration.source, *tools)):
-        lines = sources[identity].lines if identity in sources and source.kind == "file" else source.lines
         sources.discard(identity)
-        sources.add(identity, msgspec.structs.replace(source, read_at=context.as_of, lines=lines))
+        sources.add(identity, msgspec.structs.replace(source, read_at=context.as_of))
     unread_files.add_checkouts(gathered.unread, context, repository_folders(context))
     has_reviews = any(facts[kind] for kind in REVIEW_KINDS)
     has_services = facts["service"] or (configuration.scope.services and any(gap.kind == "service" for gap in gaps))
@@ -94,6 +93,7 @@ def _document(
         checkout=find_checkout(context.root),
         scope=configuration.scope,
         configuration=without_secrets(configuration.resolved),
+        written_settings=configuration.written_settings,
         known=existing_findings(configuration),
         baseline_version=configuration.baseline_version,
         unsupported=list(platform_files.list_unsupported(context, gathered)),

@@ -31,7 +31,6 @@ def mark_immutable_releases(jobs: Mapping[str, Job], context: CollectContext) ->
         for release in sorted(counts, key=lambda release: (-counts[release], release))
         if (at := server.find_immutable_release(*release, context)) is not None
     }
-    context.ledger.quote(at for (at,) in found.values())
     for identity, job in ((identity, jobs[identity]) for identity in users):
         images = [
             replace(image, immutable_release=found[release]) if (release := _release_of(image)) in found else image

@@ -7,7 +7,7 @@ from msgspec.structs import replace
 
 from auditor.config import Configuration
 from auditor.config.moved_paths import NewPaths, absent_paths, paths_of_gap
-from auditor.config.paths import ConfiguredPath, configured_paths, recorded_settings
+from auditor.config.paths import ConfiguredPath, configured_paths
 from auditor.model.facts.repository import Repository
 from auditor.model.facts.services import DERIVED_KINDS
 from auditor.model.gap import Gap
@@ -22,7 +22,7 @@ def explain_missing_paths(
     if not absent or configuration.source is None:
         return gaps
     identity, source = configuration.source
-    configured = configured_paths(recorded_settings(source))
+    configured = configured_paths(configuration.document)
     missing = [
         entry for entry in configured if entry.path in absent and not os.path.lexists(configuration.root / entry.path)
     ]

@@ -266,7 +266,6 @@ class EvidenceBuilder(Struct):
                     path, fact, places = redactor.fact(*item)
                     origin = fact.origin
                     self._add_fact(path, fact, context)
-                    context.ledger.quote(places)
                     gap = find_gap(kind_of(fact), path, fact, places, context.ledger.placeholders)
                     self.gaps += [gap] if gap is not None else []
                 if kinds and origin == "live":
@@ -389,16 +388,11 @@ class EvidenceBuilder(Struct):
         self.gaps = [gap for gap in self.gaps if not is_settled(gap)]
 
     def add_sources(self, ledger: SourceLedger) -> None:
-        """Add the recorded sources, with the lines that facts refer to."""
-        self.merge_sources(ledger.excerpts())
+        """Add the recorded sources."""
+        self.merge_sources(sorted(ledger.sources.items()))
 
     def merge_sources(self, sources: Iterable[tuple[str, Source]]) -> None:
-        """Add sources by ID. An existing one gets the additional lines."""
+        """Add sources by ID. An existing one remains."""
         for identity, source in sources:
-            existing = self.sources.get(identity)
-            if existing is not None:
-                self.sources.discard(identity)
-            self.sources.add(
-                identity,
-                source if existing is None else msgspec.structs.replace(existing, lines=existing.lines | source.lines),
-            )
+            if identity not in self.sources:
+                self.sources.add(identity, source)

@@ -22,16 +22,15 @@ from auditor.model.comparison import (
     ServiceChange,
 )
 from auditor.model.control import PEOPLE_CONTROL
-from auditor.model.evidence import Evidence
 from auditor.model.facts.services import ProductionPath
 from auditor.model.ids import is_within, join_id, prefixes
 from auditor.model.place import At
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
-from auditor.readers.text.redact import is_distinctive, remove_secrets
 
 _HIDDEN = "The effect of this edit depends on a setting that was not read."
 _LONGEST = 400
+"""Number of characters of a line that are compared."""
 _WORD = re.compile(r"[\w.-]{3,}")
 _MOST_COMPARED = 50
 """Maximum number of removed lines among which the earlier version of a line is searched."""
@@ -76,12 +75,12 @@ def add_locations(
             at = (numbers.get(difference.subject) or nearby) if is_worse and difference.change in REGRESSIONS else None
         elif difference.change in REGRESSIONS and difference.subject not in report.containers:
             at = (nearby or at) if difference.change == "no longer judged" else (at or nearby)
-        differences.append(replace(difference, at=at, why=why, edit=lines.quote(at)) if at else difference)
+        differences.append(replace(difference, at=at, why=why, edit=lines.describe_edit(at)) if at else difference)
     return replace(comparison, differences=differences, fewer_people=fewer, services=services)
 
 
 class _Lines(Struct, frozen=True, dict=True):
-    """Selects and quotes edited lines."""
+    """Selects edited lines."""
 
     report: Report
     file: Callable[[str], EditedFile | None]
@@ -122,7 +121,7 @@ class _Lines(Struct, frozen=True, dict=True):
             )
 
         lines = [locate(self.report.services[entry.service].paths[opened.path]) for opened in entry.opened]
-        opened = [replace(one, at=at, edit=self.quote(at)) for one, at in zip(entry.opened, lines, strict=True)]
+        opened = [replace(one, at=at, edit=self.describe_edit(at)) for one, at in zip(entry.opened, lines, strict=True)]
         return replace(entry, opened=opened)
 
     def find(self, locations: Sequence[At], facts: Sequence[FactChange] = (), *, anywhere: bool = True) -> At | None:
@@ -181,36 +180,24 @@ class _Lines(Struct, frozen=True, dict=True):
             words.update(self._known_words.get(fact, ()))
         return words
 
-    def quote(self, at: At | None) -> Edit | UnsetType:
+    def describe_edit(self, at: At | None) -> Edit | UnsetType:
         """Return the edit at a line."""
         edits = self.file(at.source) if at is not None else None
         if at is None or edits is None or (hunk := edits.hunk_at(at.line)) is None:
             return UNSET
-        old, new = (self.changes.old, self.changes.new) if self.changes is not None else (None, None)
-        after = self._quoted(new, at.source, edits.text, at.line) if hunk.added else ""
-        removed = [line for line in hunk.removed[:_MOST_COMPARED] if _is_code(edits.old_text[line - 1])]
-        texts = [text for line in removed if (text := self._quoted(old, at.source, edits.old_text, line))]
-        similar = get_close_matches(after, texts, 1, 0.5) if after else texts
-        before = similar[0] if similar else ""
-        return Edit(
-            start=hunk.lines.start, added=len(hunk.added), removed=len(hunk.removed), before=before, after=after
-        )
+        edit = Edit(start=hunk.lines.start, added=len(hunk.added), removed=len(hunk.removed))
+        line = _find_earlier_line(edits, hunk, at.line)
+        return replace(edit, removed_line=line, old_blob=edits.old_blob) if line else edit
 
-    def _quoted(self, evidence: Evidence | None, source: str, text: list[str], number: int) -> str:
-        """Return a line without secrets. If the evidence does not quote it, it must consist of ordinary words, because
-        other files can show that a value is a secret. Otherwise, return ""."""
-        found = evidence.sources.get(source) if evidence is not None else None
-        if found is not None and str(number) in found.lines:
-            return found.lines[str(number)].strip()
-        if id(text) not in self._redacted:
-            self._redacted[id(text)] = text, remove_secrets("\n".join(text)).split("\n")
-        line = "".join(self._redacted[id(text)][1][number - 1 : number]).strip()[:_LONGEST]
-        return "" if any(is_distinctive(word.strip("\"'`,:;()[]{}")) for word in line.split()) else line
 
-    @cached_property
-    def _redacted(self) -> dict[int, tuple[list[str], list[str]]]:
-        """ID of the lines of a file -> these lines, with and without secrets."""
-        return {}
+def _find_earlier_line(edits: EditedFile, hunk: Hunk, line: int) -> int:
+    """Return the removed line that resembles an added line, or the first one if the hunk adds none. 0 if there is none."""
+    removed = [number for number in hunk.removed[:_MOST_COMPARED] if _is_code(edits.old_text[number - 1])]
+    if not hunk.added:
+        return next(iter(removed), 0)
+    texts = [edits.old_text[number - 1].strip()[:_LONGEST] for number in removed]
+    similar = get_close_matches(edits.text[line - 1].strip()[:_LONGEST], texts, 1, 0.5)
+    return removed[texts.index(similar[0])] if similar else 0
 
 
 def _is_code(line: str) -> bool:

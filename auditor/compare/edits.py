@@ -32,6 +32,8 @@ class EditedFile(Struct, frozen=True):
     old_text: list[str]
     """Lines before the change."""
     hunks: list[Hunk]
+    old_blob: str = ""
+    """ID of the file before the change in Git. Empty if it is unknown."""
 
     @property
     def lines(self) -> list[int]:

@@ -8,7 +8,7 @@ resource (`subject`). Results with the same key match. However, an ID contains n
 
 1. The renames that are known, such as that of a file.
 2. The variants of a Helm chart, if the older report lists them separately.
-3. The same findings at lines with the same text, or the same gaps (evidence that could not be read).
+3. The same findings at the same keys, or the same gaps (evidence that could not be read).
 4. The same lines of an unchanged file.
 5. The fact that replaces the resource.
 6. The same job in another pipeline of the same workflow. A workflow has several pipelines if it has several events.
@@ -16,7 +16,7 @@ resource (`subject`). Results with the same key match. However, an ID contains n
 In this module, `before` and `after` map keys to the older and the newer results. Steps 2 to 5 change `before` in place.
 """
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from itertools import compress
 from typing import NamedTuple
 
@@ -26,11 +26,13 @@ from auditor.compare.facts import Changes, rename_id
 from auditor.compare.sides import Sides
 from auditor.model.control import Aspect, Key, Status, worst_status
 from auditor.model.ids import rename_in_message, resource_id
-from auditor.model.report import Report, Result
+from auditor.model.report import Finding, Report, Result
 from auditor.policy.finding_changes import changed_findings
 
 type Results = dict[Key, Result]
 _Texts = tuple[tuple[str, ...], ...]
+type _Describe = Callable[[Finding, Result, Report], tuple[str, ...]]
+"""Returns what must be equal in two findings. It contains no name of their resource."""
 
 
 class _Cause(NamedTuple):
@@ -40,7 +42,7 @@ class _Cause(NamedTuple):
     aspect: Aspect
     status: Status
     texts: _Texts
-    """The message and quoted line of each finding, or the fact type, path and reason of each gap."""
+    """The message and position of each finding, or the fact type, path and reason of each gap."""
 
 
 class _Location(NamedTuple):
@@ -136,33 +138,56 @@ def _add_variant(combined: Result, variant: Result) -> Result:
 
 
 def _match_by_cause(before: Results, after: Results, sides: Sides) -> None:
-    """Match results that have the same findings at lines with the same text, or are unknown because of the same gaps.
-    If several have the same cause, they match in their order."""
+    """Match results that have the same findings or gaps. A report has no source text, so two findings are the same if
+    they have the same message, and either the same line of an unchanged file or the same key in one repository."""
+    _match_equal_causes(before, after, sides, _describe_by_content)
+    _match_equal_causes(before, after, sides, _describe_by_key)
+
+
+def _match_equal_causes(before: Results, after: Results, sides: Sides, describe: _Describe) -> None:
+    """Match results that have the same findings according to `describe`, or are unknown because of the same gaps. If
+    several have the same cause, they match in their order."""
     keys_by_cause: dict[_Cause, list[Key]] = {}
     for key in _list_unmatched(before, after):
-        if cause := _find_cause(before[key], sides.old):
+        if cause := _find_cause(before[key], sides.old, describe):
             keys_by_cause.setdefault(cause, []).append(key)
     for key in _list_unmatched(after, before):
-        cause = _find_cause(after[key], sides.new)
+        cause = _find_cause(after[key], sides.new, describe)
         if cause and keys_by_cause.get(cause):
             former_key = keys_by_cause[cause].pop(0)
             before[key] = before.pop(former_key)
 
 
-def _find_cause(result: Result, report: Report) -> _Cause | None:
+def _find_cause(result: Result, report: Report, describe: _Describe) -> _Cause | None:
     """Return the findings of a failed result, or the gaps of a result that only gaps make unknown. None otherwise."""
     texts: _Texts = ()
     if result.status == "fail":
-        texts = _quote_findings(result)
+        texts = tuple(sorted(describe(finding, result, report) for finding in result.findings))
     elif result.status == "unknown" and all(reason.gap is not None for reason in result.reasons):
         gaps = (report.gaps[reason.gap] for reason in result.reasons if reason.gap is not None)
         texts = tuple(sorted((gap.kind, gap.path, gap.reason) for gap in gaps))
     return _Cause(result.control, result.aspect, result.status, texts) if texts else None
 
 
-def _quote_findings(result: Result) -> _Texts:
-    """Return the message and source line of each finding."""
-    return tuple(sorted((finding.message, finding.quoted_line.strip()) for finding in result.findings))
+def _describe_by_content(finding: Finding, _: Result, report: Report) -> tuple[str, ...]:
+    """Return what a finding keeps if its file is moved without an edit, also to another repository."""
+    source = report.sources.get(finding.at.source)
+    return finding.message, source.sha256 if source is not None else "", str(finding.at.line)
+
+
+def _describe_by_key(finding: Finding, result: Result, _: Report) -> tuple[str, ...]:
+    """Return what a finding keeps if its resource is renamed or moved within a repository or cluster."""
+    return finding.message, result.container, _last_key(finding)
+
+
+def _list_keys(result: Result) -> _Texts:
+    """Return the message and the key of each finding."""
+    return tuple(sorted((finding.message, _last_key(finding)) for finding in result.findings))
+
+
+def _last_key(finding: Finding) -> str:
+    """Return the innermost key of the location of a finding, such as `run`. Other keys can be the name of the resource."""
+    return next((step for step in reversed(finding.at.pointer.split("/")) if not step.isdecimal()), "")
 
 
 def _match_by_location(before: Results, after: Results, sides: Sides) -> None:
@@ -215,7 +240,7 @@ def _match_by_successor(before: Results, after: Results, changes: Changes) -> No
 
 def _find_repeated_findings(before: Results, after: Results, changes: Changes) -> Results:
     """Return the earlier result for each failed result of an added pipeline that only repeats it: the same job had the
-    same findings at the same lines for another event."""
+    same findings at the same keys for another event."""
     repeated: Results = {}
     for key, result in after.items():
         if result.status != "fail" or key in before:
@@ -224,6 +249,6 @@ def _find_repeated_findings(before: Results, after: Results, changes: Changes) -
             earlier = before.get((result.control, result.aspect, sibling))
             if earlier is None or earlier.status != "fail":
                 continue
-            if _quote_findings(with_pipeline_of(result.subject, earlier)) == _quote_findings(result):
+            if _list_keys(with_pipeline_of(result.subject, earlier)) == _list_keys(result):
                 repeated[key] = earlier
     return repeated

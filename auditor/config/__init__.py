@@ -39,6 +39,7 @@ from auditor.config.services import check_layout, check_services, locate_service
 from auditor.config.tools import ToolFile, read_tools
 from auditor.config.waivers import check_waivers
 from auditor.errors import ConfigurationError
+from auditor.evidence.written_settings import record_settings
 from auditor.model.configuration import (
     UNEDITED_IMAGES,
     BuilderSpec,
@@ -59,6 +60,7 @@ from auditor.model.configuration import (
     Stage,
     StoreSettings,
     WaiverEntry,
+    WrittenSettings,
 )
 from auditor.model.control import Process
 from auditor.model.place import At, Source, source_id
@@ -67,7 +69,7 @@ from auditor.model.record import ORGANIZATION, Record
 from auditor.readers.text import files, redact
 from auditor.readers.text.decode import Mismatch, decode_node
 from auditor.readers.text.encoding import decode_text
-from auditor.readers.text.yaml import Node, decode_own_file, parse, split_lines
+from auditor.readers.text.yaml import Node, decode_own_file, parse
 
 __all__ = [
     "EMPTY_IMAGES",
@@ -96,8 +98,6 @@ NAMES = (NAME, OTHER_NAME)
 REVIEWS_FOLDER = "access-reviews"
 """Folder beside `auditor.yaml` with the reviews of access."""
 _MAX_FILE_SIZE = 1024 * 1024
-_MAX_QUOTED_LINE = 400
-"""Number of characters of each line that the evidence keeps."""
 EMPTY_IMAGES = re.compile(
     r"(?m)^ +images: \[\] +# (?:images that production can run, such as|such as ghcr\.io/my-org/\*: the images).*\n?"
 )
@@ -129,7 +129,9 @@ class Configuration(Struct, frozen=True):
     policies: list[Path] = []
     """Folders with additional controls."""
     source: tuple[str, Source] | None = None
-    """ID and content of `auditor.yaml` as a source of the report."""
+    """`auditor.yaml` as a source of the report, with its ID."""
+    written_settings: WrittenSettings | None = None
+    """What the evidence keeps of `auditor.yaml`."""
     baseline: Path = Path(baseline.NAME)
     """Path of the baseline. The file does not have to exist."""
     known: list[Known] = []
@@ -365,7 +367,7 @@ def _create_configuration(path: Path, data: bytes, document: Node, *, alone: boo
     root = _decode_and_check(document)
     folder = path.parent.resolve() if ".." in path.parts else path.absolute().parent  # IDs require one name per folder
     file_id = source_id("configuration:" + path.name)
-    source = _describe_file(path, data, root.scope)
+    source = Source(uri=path.name, kind="configuration", sha256=hashlib.sha256(data).hexdigest(), size=len(data))
 
     scope_fields = _normalize_scope(root.scope, document)
     leavers = check_leavers(root.scope.leavers, root.scope.leavers_file, document, file_id)
@@ -400,6 +402,7 @@ def _create_configuration(path: Path, data: bytes, document: Node, *, alone: boo
         sources=[] if sources is None else _list_source_entries(sources),
         policies=policies,
         source=(file_id, source),
+        written_settings=record_settings(redact_configuration(decode_text(data).text, root.scope)),
         baseline=baseline_path,
         known=existing.known,
         store=root.store,
@@ -434,18 +437,6 @@ def _decode_and_check(document: Node) -> _Root:
     setting_checks.check_credentials(root.scope, document)
     setting_checks.check_trusted_owners(root.scope, document)
     return root
-
-
-def _describe_file(path: Path, data: bytes, scope: CommonScope) -> Source:
-    """Return `auditor.yaml` as a source of the report: its hash, and its numbered lines without secrets."""
-    lines = split_lines(redact_configuration(decode_text(data).text, scope))
-    return Source(
-        uri=path.name,
-        kind="configuration",
-        sha256=hashlib.sha256(data).hexdigest(),
-        size=len(data),
-        lines={str(number): line[:_MAX_QUOTED_LINE] for number, line in enumerate(lines, 1)},
-    )
 
 
 def _normalize_scope(written: _Scope, document: Node) -> dict[str, Any]:

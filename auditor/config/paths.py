@@ -5,7 +5,6 @@ from collections.abc import Iterator
 
 from msgspec import Struct
 
-from auditor.model.place import Source
 from auditor.readers.text.yaml import Node, TextError, parse
 
 PATH_KEYS = frozenset({"path", "paths", "manifests", "values", "rendered", "trusted_root", "public_key"})
@@ -44,12 +43,6 @@ def parse_settings(text: str | bytes) -> Node | None:
         return next(iter(parse(text)), None)
     except TextError:
         return None
-
-
-def recorded_settings(source: Source) -> Node | None:
-    """Return the settings of `auditor.yaml` as the evidence contains them, without secrets."""
-    last = max(map(int, source.lines), default=0)
-    return parse_settings("\n".join(source.lines.get(str(number), "") for number in range(1, last + 1)))
 
 
 def configured_paths(settings: Node | None) -> list[ConfiguredPath]:

@@ -20,7 +20,7 @@ from auditor.model.evidence import KINDS, Evidence, Facts
 from auditor.model.place import Source
 from auditor.model.record import Fact
 
-OPTIONAL = ("baseline_version", "known", "readiness", "unread_environments", "world")
+OPTIONAL = ("baseline_version", "known", "readiness", "unread_environments", "world", "written_settings")
 """Written only where there is something in them."""
 PACKED: dict[str, type[Any]] = {"sources": Source, **KINDS}
 """Fields that can contain many records, with the type of the records. They are compressed in memory."""

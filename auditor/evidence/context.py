@@ -1,7 +1,6 @@
 """What a collector receives: the configuration, the repositories that it can read, and functions to read them."""
 
 import hashlib
-import json
 import os
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import datetime
@@ -366,7 +365,7 @@ class CollectContext(Struct, frozen=True):
         source = self._source(uri, "live", answer.body, status=status, query=answer.request, page=page)
         if self.answers.replay and answer.given:
             source = msgspec.structs.replace(source, read_at=min(source.read_at, answer.given))
-        self.ledger.add(identity, source, _indented(value))
+        self.ledger.add(identity, source)
         return ResponseDocument(identity, value)
 
     def _source(
@@ -409,14 +408,6 @@ class CollectContext(Struct, frozen=True):
         """Return the ID of a file: `REPOSITORY/PATH`."""
         place = self.place_of(path)
         return f"{place.name}/{_relative(path, place.root)}"
-
-
-def _indented(value: Any) -> bytes:
-    """Return JSON with one value on each line."""
-    try:
-        return msgspec.json.format(msgspec.json.encode(value), indent=2)
-    except ValueError:  # half a character, as `"\\ud800"` is
-        return json.dumps(value, indent=2, ensure_ascii=False).encode("utf-8", "replace")
 
 
 def _relative(path: Path, root: Path) -> str:

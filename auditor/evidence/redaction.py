@@ -28,15 +28,13 @@ _remove_secrets = cache_by_text(redact.remove_secrets)
 class Redactor:
     """Redacts the output of one run of a collector.
 
-    A secret in a file is also removed where a fact or a quoted line repeats it without its key. This applies to all files
+    A secret in a file is also removed where a fact repeats it without its key. This applies to all files
     of a repository that the collector has read so far.
     """
 
     def __init__(self, context: CollectContext) -> None:
         self._context = context
         self._by_repository: dict[str, redact.KnownValues] = {}
-        self._searched: set[tuple[str, str, int]] = set()
-        """A source, a repository, and the number of its secrets that the source was searched for."""
         self._identities: dict[str, dict[str, int]] = {}
         """Redacted ID -> the IDs that it stands for, with a number."""
         self._repositories: dict[str, str] = {}
@@ -73,7 +71,7 @@ class Redactor:
         return text if any(fnmatchcase(text, p) and not fnmatchcase(redacted, p) for p in patterns) else redacted
 
     def _known_values(self, sources: Iterable[str]) -> list[redact.KnownValues]:
-        """Return the secrets of the repositories of these sources, and remove them from their quoted lines too."""
+        """Return the secrets of the repositories of these sources."""
         ledger = self._context.ledger
         for source, values in ledger.take_secrets():
             repository, scope = self._repository(source), self._context.scope
@@ -84,12 +82,6 @@ class Redactor:
             return []
         sources = {source for source in sources if source in ledger.sources}
         repositories = self._by_repository.keys() & set(map(self._repository, sources))
-        for source in sources:
-            for repository in repositories:
-                known = self._by_repository[repository]
-                if (search := (source, repository, known.count)) not in self._searched:
-                    self._searched.add(search)
-                    ledger.hide(source, known)
         return [self._by_repository[repository] for repository in repositories]
 
     def _repository(self, source: str) -> str:

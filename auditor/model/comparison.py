@@ -96,10 +96,10 @@ class Edit(Record, frozen=True, kw_only=True):
     """Number of added lines."""
     removed: int
     """Number of removed lines."""
-    before: str = ""
-    """Removed line that belongs to the result, without secrets. Empty if there is none, or if it cannot be quoted."""
-    after: str = ""
-    """Added line that belongs to the result, without secrets. Empty if there is none, or if it cannot be quoted."""
+    removed_line: int = 0
+    """Line of the older file that was removed and belongs to the result. 0 if there is none."""
+    old_blob: str = ""
+    """ID of the older file in Git, from which the terminal quotes `removed_line`. Empty if there is no such line."""
 
 
 class Difference(Record, frozen=True, kw_only=True):

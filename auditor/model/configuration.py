@@ -504,6 +504,15 @@ class Known(KnownFailure, frozen=True, kw_only=True):
     """Line in the file."""
 
 
+class WrittenSettings(Record, frozen=True, kw_only=True):
+    """The settings as they are written in `auditor.yaml`, without its comments and without recognized secrets."""
+
+    values: dict[str, Any]
+    """The keys of the file with their values."""
+    lines: dict[str, int]
+    """JSON Pointer to a value (RFC 6901) -> the line of its key, or of the entry in a list."""
+
+
 class Resolved(Record, frozen=True, kw_only=True):
     """The settings that the evaluation needs."""
 

@@ -6,7 +6,7 @@ from typing import Any, Literal, Self
 
 import msgspec
 
-from auditor.model.configuration import Known, Resolved, Scope
+from auditor.model.configuration import Known, Resolved, Scope, WrittenSettings
 from auditor.model.facts import (
     access,
     account_lists,
@@ -260,6 +260,9 @@ class Evidence(Facts, frozen=True, kw_only=True):
     """What counts as production."""
     configuration: Resolved
     """Settings that the evaluation needs."""
+    written_settings: WrittenSettings | None = None
+    """The settings in `auditor.yaml`, so that a comparison can name the one that changed. null, and missing in the
+    JSON, if there is no such file."""
     world: World | None = None
     """Earlier evidence that provides the data of live systems. null if live systems were accessed, or if none are
     configured."""

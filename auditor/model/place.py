@@ -42,11 +42,7 @@ class SourceLine(msgspec.Struct, frozen=True, kw_only=True, forbid_unknown_field
     """URL where a person can see the same content. Empty if there is none."""
 
 
-class Source(SourceLine, frozen=True, kw_only=True):
-    """A source with the lines that a report can quote."""
-
-    lines: dict[str, str] = {}
-    """Lines near the locations of facts, by line number, with secrets removed."""
+Source = SourceLine
 
 
 def source_id(uri: str) -> str:

@@ -71,10 +71,6 @@ class Finding(Record, frozen=True, kw_only=True):
     object_id: str = ""
     """The Kubernetes object that `at` points to in a list of a running cluster, such as
     `production/prod/Deployment/pay`; "" if it is not known, or for other sources."""
-    excerpt: list[str] = []
-    """Lines of the source. Empty if there is nothing to quote."""
-    excerpt_start: int = 0
-    """Number of the first line in `excerpt`."""
     people: int | UnsetType = UNSET
     """Number of people who are enough to change production. Only findings of `duties.two_people_at_least` have it."""
     outsider_paths: int | UnsetType = UNSET
@@ -104,12 +100,6 @@ class Finding(Record, frozen=True, kw_only=True):
     def whole_fix(self) -> str:
         """Return `fix` with its example, "" if there is neither."""
         return with_example(self.fix, self.example) if self.fix else ""
-
-    @property
-    def quoted_line(self) -> str:
-        """Return the line that the finding points to, "" if the excerpt does not contain it."""
-        index = self.at.line - self.excerpt_start
-        return self.excerpt[index] if self.at.line > 0 and 0 <= index < len(self.excerpt) else ""
 
 
 class Reason(Record, frozen=True, kw_only=True):

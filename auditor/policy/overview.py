@@ -1,15 +1,12 @@
 """The parts of a report that depend only on the evidence."""
 
-from collections.abc import Mapping
-
-import msgspec
 from msgspec import Struct
 
 from auditor.analysis.scope.declared import matches_any
 from auditor.evidence import hashes
-from auditor.evidence.compressed import PackedRecords, candidates
+from auditor.evidence.compressed import candidates
 from auditor.model.evidence import Evidence
-from auditor.model.place import Source, SourceLine
+from auditor.model.place import SourceLine
 
 
 class Overview(Struct, frozen=True):
@@ -23,22 +20,8 @@ class Overview(Struct, frozen=True):
 
 def overview_of(evidence: Evidence) -> Overview:
     """Return the overview of the evidence."""
-    sources = {identity: _read_line(evidence.sources, identity) for identity in sorted(evidence.sources)}
+    sources = {identity: evidence.sources[identity] for identity in sorted(evidence.sources)}
     return Overview(hashes(evidence), sources, *_namespaces(evidence))
-
-
-class _EncodedSource(SourceLine, frozen=True, kw_only=True):
-    lines: msgspec.Raw
-
-
-def _read_line(sources: Mapping[str, Source], identity: str) -> SourceLine:
-    """Return a source without its quoted lines, which are not decoded."""
-    if isinstance(sources, PackedRecords):
-        fields = msgspec.structs.asdict(msgspec.json.decode(sources.raw_json(identity), type=_EncodedSource))
-    else:
-        fields = msgspec.structs.asdict(sources[identity])
-    fields.pop("lines")
-    return SourceLine(**fields)
 
 
 def _namespaces(evidence: Evidence) -> tuple[list[str], list[str]]:

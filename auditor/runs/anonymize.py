@@ -199,6 +199,7 @@ class _Anonymizer:
             scope=self._update_source_ids(self._scope),
             assumed=[self._anonymize_assumption(assumption) for assumption in evidence.assumed],
             configuration=replace(configuration, waivers=waivers, confirmations=confirmations or UNSET),
+            written_settings=None,
         )
         if not confirmations:
             return anonymized
@@ -262,9 +263,9 @@ class _Anonymizer:
     # Step 2: the sources
 
     def _anonymize_source(self, identity: str, source: Source) -> _PublicSource:
-        """Remove the content of a source. Its ID is derived from the URL, which can contain a name."""
+        """Remove the request and the hash of a source. Its ID is derived from the URL, which can contain a name."""
         uri = self._names.replace_names(source.uri) if source.kind == "live" else source.uri
-        anonymized = replace(source, uri=uri, page=self._names.replace_names(source.page), query="", lines={})
+        anonymized = replace(source, uri=uri, page=self._names.replace_names(source.page), query="")
         if source.kind != "configuration":
             anonymized = replace(anonymized, sha256="", size=0)
         return _PublicSource(identity if uri == source.uri else source_id(uri), anonymized)

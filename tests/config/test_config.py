@@ -2,10 +2,13 @@
 
 from pathlib import Path
 
+import msgspec
 import pytest
 
 from auditor import config
 from auditor.errors import ConfigurationError
+from auditor.evidence.written_settings import restore_settings
+from auditor.model.configuration import WrittenSettings
 
 
 def load(tmp_path, text, name="auditor.yaml"):
@@ -142,13 +145,15 @@ def test_explicit_path_must_exist(tmp_path):
     assert config.find(tmp_path, None) is None
 
 
-def test_secrets_in_quoted_lines_are_redacted(tmp_path):
+def test_the_evidence_keeps_the_settings_with_their_lines_and_no_comment(tmp_path):
     path = tmp_path / "auditor.yaml"
-    path.write_text("organization: o\n# token: ghp_" + "a" * 36 + "\n")
-    source = config.load(path).source
-    assert source is not None
-    assert "ghp_" not in "".join(source[1].lines.values())
-    assert source[1].lines["1"] == "organization: o"
+    path.write_text("# A comment\norganization: o\nstore:\n  every: 24h\nallow_unknown:\n  - a.*\n  - b.*\n")
+    configuration = config.load(path)
+    stored = msgspec.json.encode(configuration.written_settings, order="sorted")
+    restored = restore_settings(msgspec.json.decode(stored, type=WrittenSettings))
+    assert b"comment" not in stored
+    assert restored.plain() == configuration.document.plain()
+    assert (restored.keys["store"][0], restored.get("allow_unknown", 1).line) == (3, 7)
 
 
 def test_braces_are_expanded(tmp_path):

@@ -12,7 +12,7 @@ from auditor.readers.shell.expand import create_field
 
 def sources(count):
     """More than a block holds, for a `count` of a few hundred."""
-    return {f"s{number:05}": Source(uri=f"a/{number}", kind="file", lines={"1": "x" * 200}) for number in range(count)}
+    return {f"s{number:05}": Source(uri=f"a/{number}", kind="file", query="x" * 200) for number in range(count)}
 
 
 def packed(records):

@@ -8,7 +8,7 @@ import msgspec
 import pytest
 
 from auditor.errors import AnnotationError, EvidenceError
-from auditor.evidence.upgrade import upgrade
+from auditor.evidence.upgrade import quotations, upgrade
 from auditor.evidence.upgrade.policies import upgrade_metadata
 from auditor.evidence.upgrade.runs import combine_variants
 from auditor.policy.metadata.annotations import control_of
@@ -50,6 +50,24 @@ def test_a_document_is_converted_once_and_in_a_copy(name):
     assert stored == original
     assert (upgraded["schema_version"], {gap["code"] for gap in upgraded["gaps"]}) == ("2", {"recorded"})
     assert upgrade(upgraded) is upgraded
+
+
+def test_evidence_loses_its_source_lines_and_keeps_its_settings():
+    stored = read("evidence")
+    [lines] = (source["lines"] for source in stored["sources"].values() if source["kind"] == "configuration")
+    upgraded = upgrade(stored)
+    settings = upgraded["written_settings"]
+    assert not any("lines" in source for source in upgraded["sources"].values())
+    assert lines[str(settings["lines"]["/organization"])] == f"organization: {settings['values']['organization']}"
+
+
+def test_a_check_loses_its_edited_lines():
+    edit = {"start": 1, "added": 1, "removed": 1}
+    differences, opened = ([{"edit": edit | {"before": "a: 1", "after": "a: 2"}}] for _ in range(2))
+    report = {"comparison": {"differences": differences, "services": [{"opened": opened}]}}
+    for step in quotations.REPORT_STEPS:
+        step(report)
+    assert differences == opened == [{"edit": edit}]
 
 
 @pytest.mark.parametrize(

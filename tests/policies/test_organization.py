@@ -95,7 +95,7 @@ def test_each_path_leads_from_a_build_through_a_gate_to_production(audit, job, b
 
 
 def test_the_two_gaps_are_found_with_their_lines(audit):
-    evidence, report = audit
+    _, report = audit
     failed = results(report, "fail")
     assert failed.keys() == {("duties.production_gated", HOTFIX), ("credentials.trust_condition", ROLE)}
     finding = failed["credentials.trust_condition", ROLE].findings[0]
@@ -104,7 +104,7 @@ def test_the_two_gaps_are_found_with_their_lines(audit):
         "production."
     )
     assert report.sources[finding.at.source].uri.endswith("/.github/workflows/helm.yml")
-    assert "configure-aws-credentials" in "".join(evidence.sources[finding.at.source].lines.values())
+    assert finding.at.pointer.endswith("/with/role-to-assume")
 
 
 def test_nothing_about_a_pipeline_is_unknown(audit):

@@ -64,7 +64,7 @@ def repeated_examples(report: Report, folder: Path) -> list[tuple[str, str]]:
     for result in (each for each in report.results if each.control.startswith(SELF_CONTAINED_EXAMPLES)):
         for finding in (each for each in result.findings if each.example and each.at.source in report.sources):
             path = folder / report.sources[finding.at.source].uri
-            text = path.read_text(errors="replace") if path.is_file() else "\n".join(finding.excerpt)
+            text = path.read_text(errors="replace") if path.is_file() else ""
             if "".join(finding.example.split()) in "".join(text.split()):
                 found.append((result.control, finding.example))
     return found

@@ -11,6 +11,8 @@ STORED = auditing.FIXTURES / "formats"
 CONVERTED = re.compile(
     r"^/schema_version|/earlier$|/reasons/\d+/known$|^/(gaps|assumed)/\d+/topic/(id|known|is_hidden)$"
 )
+QUOTED = re.compile(r"^/sources/[^/]+/lines/\d+$|/findings/\d+/(excerpt/\d+|excerpt_start)$")
+"""Source lines, which remain only in the stored bytes."""
 
 
 def unpack(release, name):
@@ -22,8 +24,9 @@ def unpack(release, name):
 
 def list_lost(stored, again):
     """Return the values of a stored document that its upgraded form lacks. `evidence/upgrade` moves or replaces those
-    in CONVERTED."""
-    return {(path, value) for path, value in list_values(stored) - list_values(again) if not CONVERTED.search(path)}
+    in CONVERTED, and removes those in QUOTED."""
+    lost = list_values(stored) - list_values(again)
+    return {(path, value) for path, value in lost if not (CONVERTED.search(path) or QUOTED.search(path))}
 
 
 def list_values(value, path=""):

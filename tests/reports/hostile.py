@@ -66,8 +66,7 @@ def _source(name: str) -> str:
 def results(name: str, text: str, number: int) -> list[Result]:
     """Return a failed, an unknown and a waived result with the name in all their texts."""
     first = minimal.finding(text, _source(name), 7, fix=f"Do it: {text}\n\n    {text}\n::error::x", pointer=f"/{text}")
-    first = minimal.changed(first, excerpt=[text, text, text])
-    second = minimal.finding(f"also {text}", _source(name), 8, excerpt=[], excerpt_start=0, pointer="")
+    second = minimal.finding(f"also {text}", _source(name), 8, pointer="")
     fields = {"container": text, "about": text}
     return [
         minimal.result(CONTROL, "fail", text, findings=[first, second], **fields),

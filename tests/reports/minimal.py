@@ -62,18 +62,13 @@ def control(name: str, severity: Severity = "high", **fields: Any) -> AskedContr
 
 
 def finding(message: str = "does not hold", source: str = "kyverno", line: int = 7, **fields: Any) -> Finding:
-    quoted = (
-        {"excerpt": [f"line {n} of {source}" for n in range(line - 1, line + 2)], "excerpt_start": line - 1}
-        if line > 1
-        else {}
-    )
     at = At(
         source=source,
         line=line,
         column=fields.pop("column", 3 if line else 0),
         pointer=fields.pop("pointer", f"/spec/rules/{line}/match" if line else ""),
     )
-    return Finding(message=message, at=at, **(quoted | fields))
+    return Finding(message=message, at=at, **fields)
 
 
 def result(name: str, status: Status, subject: str = REPOSITORY, **fields: Any) -> Result:

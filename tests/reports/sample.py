@@ -58,10 +58,8 @@ def at(uri: str, line: int = 0, column: int = 0) -> At:
     return At(source=source_id(uri), line=line, column=column)
 
 
-def finding(message: str, uri: str, line: int = 0, excerpt: str = "", start: int = 0) -> Finding:
-    return Finding(
-        message=message, at=at(uri, line), excerpt=excerpt.split("\n") if excerpt else [], excerpt_start=start
-    )
+def finding(message: str, uri: str, line: int = 0) -> Finding:
+    return Finding(message=message, at=at(uri, line))
 
 
 GAPS = [
@@ -93,17 +91,6 @@ GAPS = [
     ),
 ]
 
-KYVERNO_TEXT = (
-    "      match:\n        any:\n          - resources:\n              kinds: [Pod]\n"
-    "              namespaces: [prod]\n      verifyImages:\n"
-    '        - imageReferences: ["ghcr.io/my-org/*"]'
-)
-PROD_TEXT = "  approve:\n    approval:\n      approvers: [group:release-managers]\n      required: 1\n  deploy-prod:\n    needs: [approve]"
-DEPLOY_TEXT = (
-    "    script:\n      - helm upgrade shop charts/shop --namespace prod --set image.tag=$TAG --wait "
-    "--timeout 10m --atomic --history-max 20 -f values-prod.yaml\n"
-    "      - kubectl argo rollouts status shop -n prod"
-)
 
 # control -> rows (subject, container, status, extra)
 ODD: dict[str, list[tuple[str, str, str, dict[str, Any]]]] = {
@@ -121,8 +108,6 @@ ODD: dict[str, list[tuple[str, str, str, dict[str, Any]]]] = {
                         ),
                         KYVERNO,
                         17,
-                        KYVERNO_TEXT,
-                        13,
                     )
                 ]
             },
@@ -141,11 +126,6 @@ ODD: dict[str, list[tuple[str, str, str, dict[str, Any]]]] = {
                         "The key is a placeholder, so no signature ever verifies: the policy is not functional",
                         KYVERNO,
                         24,
-                        (
-                            "            - keys:\n                publicKeys: |-\n                  -----BEGIN PUBLIC KEY-----\n"
-                            "                  <your cosign public key>\n                  -----END PUBLIC KEY-----"
-                        ),
-                        21,
                     )
                 ]
             },
@@ -162,8 +142,6 @@ ODD: dict[str, list[tuple[str, str, str, dict[str, Any]]]] = {
                         "One person can approve: the largest quorum of a gate before this job is 1, the minimum is 2",
                         PROD,
                         12,
-                        PROD_TEXT,
-                        9,
                     )
                 ]
             },
@@ -175,7 +153,7 @@ ODD: dict[str, list[tuple[str, str, str, dict[str, Any]]]] = {
             "my-org/shop#prod/deploy-prod",
             SHOP,
             "fail",
-            {"findings": [finding("The image is set by tag (image.tag), not by digest", PROD, 16, DEPLOY_TEXT, 15)]},
+            {"findings": [finding("The image is set by tag (image.tag), not by digest", PROD, 16)]},
         ),
         ("my-org/shop#release/deploy-stage", SHOP, "pass", {}),
         ("my-org/pay#prod/deploy-prod", PAY, "pass", {}),
@@ -185,17 +163,7 @@ ODD: dict[str, list[tuple[str, str, str, dict[str, Any]]]] = {
             "my-org/shop/migrations",
             SHOP,
             "fail",
-            {
-                "findings": [
-                    finding(
-                        "No owner: the last line that matches, `/migrations/`, names nobody",
-                        OWNERS,
-                        8,
-                        "*               @my-org/platform\n/charts/        @my-org/platform @my-org/sre\n/migrations/",
-                        6,
-                    )
-                ]
-            },
+            {"findings": [finding("No owner: the last line that matches, `/migrations/`, names nobody", OWNERS, 8)]},
         ),
         ("my-org/shop/charts", SHOP, "pass", {}),
         (
@@ -204,7 +172,7 @@ ODD: dict[str, list[tuple[str, str, str, dict[str, Any]]]] = {
             "waived",
             {
                 "waiver": 0,
-                "findings": [finding("Only one person owns this path: @kim", "pay/CODEOWNERS", 3, "/auth/  @kim", 3)],
+                "findings": [finding("Only one person owns this path: @kim", "pay/CODEOWNERS", 3)],
             },
         ),
         ("my-org/pay/migrations", PAY, "pass", {}),
@@ -241,15 +209,7 @@ ODD: dict[str, list[tuple[str, str, str, dict[str, Any]]]] = {
             "waived",
             {
                 "waiver": 1,
-                "findings": [
-                    finding(
-                        "Uses the long-lived secret PROD_KUBECONFIG",
-                        "pay/.gocdnext/prod.yaml",
-                        31,
-                        "    secrets: [PROD_KUBECONFIG]",
-                        31,
-                    )
-                ],
+                "findings": [finding("Uses the long-lived secret PROD_KUBECONFIG", "pay/.gocdnext/prod.yaml", 31)],
             },
         ),
         ("my-org/shop#prod/deploy-prod", SHOP, "pass", {}),
@@ -261,7 +221,7 @@ ODD: dict[str, list[tuple[str, str, str, dict[str, Any]]]] = {
             "fail",
             {
                 "enforced": False,
-                "findings": [finding("Publishes the tag latest", RELEASE, 22, '      tags: ["$TAG", latest]', 22)],
+                "findings": [finding("Publishes the tag latest", RELEASE, 22)],
             },
         )
     ],
@@ -447,7 +407,7 @@ def many(count: int = 1000) -> Report:
             range(count), ["shop", "ledger", "search", "mail", "identity", "gateway", "report"] * count, strict=False
         )
     ]
-    results, gaps, sources, text = [], [], dict([source(CONFIG, "configuration")]), PROD_TEXT
+    results, gaps, sources = [], [], dict([source(CONFIG, "configuration")])
     for n, name in enumerate(names):
         uri = f"{name}/.gocdnext/prod.yaml"
         sources.update([source(uri, collector="gocdnext")])
@@ -468,8 +428,6 @@ def many(count: int = 1000) -> Report:
                             f"One person can approve: the largest quorum of a gate before job {k} is 1, the minimum is 2",
                             uri,
                             12,
-                            text,
-                            9,
                         )
                     ],
                 }
@@ -532,7 +490,7 @@ def hostile() -> Report:
             subject=evil,
             container=evil,
             status="fail",
-            findings=[finding(f"bad {evil}", uri, 2, f"a\r\n{evil}\n\x00]]>", 1)],
+            findings=[finding(f"bad {evil}", uri, 2)],
         ),
         Result(
             control="pipelines.roles",

@@ -89,7 +89,7 @@ def test_markdown_has_no_internal_names_of_evidence() -> None:
 
 @pytest.mark.parametrize("module", [markdown, html])
 def test_the_edited_line_replaces_the_changed_evidence(module) -> None:
-    edit = Edit(start=14, added=1, removed=1, before="required: 3", after="required: 1")
+    edit = Edit(start=14, added=1, removed=1)
     assert "from 3 to 1" in module.render(compared.report()).replace("`", "")
     assert "from 3 to 1" not in module.render(_with_differences(edit=edit)).replace("`", "")
 

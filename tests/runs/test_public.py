@@ -112,7 +112,8 @@ def test_names_are_removed():
     result = anonymize(demo())
     assert len(logins) > 3
     assert re.findall(rf"(?<![\w-])(?:{'|'.join(logins)})(?![\w-]|\[bot\])", text(result)) == []
-    assert not any(source.lines or source.query for source in result.sources.values())
+    assert not any(source.query for source in result.sources.values())
+    assert result.written_settings is None
     assert documents.decode(documents.encode(result)) is not None
 
 

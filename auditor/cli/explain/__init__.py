@@ -139,6 +139,7 @@ def command(
         return 0
     if document is not None and demo:
         raise UsageError("--report and --demo cannot be combined.", "Remove one of the options.")
+    click.get_current_context().with_resource(terminal.quote_audited_files())
     runtime, location = common.open_runtime(demo=demo, controls=controls), _parse_location(control)
     if edits or settings:
         if edits:

@@ -15,7 +15,6 @@ from auditor.collect.access.spelling import KnownNames
 from auditor.config import REVIEWS_FOLDER, list_review_files
 from auditor.config.baseline import is_date
 from auditor.errors import StoreError
-from auditor.evidence.consistency import locations
 from auditor.evidence.context import CollectContext
 from auditor.model.access import AccessRecord
 from auditor.model.accounts import AccountIndex
@@ -94,8 +93,6 @@ def read_reviews(
             review, hint = replace(review, state=None), unread_leavers.hint
             reason = f"A reviewer can be in the list of leavers, which was not read. {unread_leavers.reason}"
         reviews[identity] = review
-        removals = [one for one in review.decisions if one.decision == "remove"]
-        context.ledger.quote(locations(replace(review, decisions=removals)))
         if review.state is None:
             reason = f"`{review.file}` cannot be checked. {reason}"
             values = (str(review.run), *list_cited(reason))

@@ -11,7 +11,8 @@ from msgspec.structs import replace
 from auditor.compare.causes.checkouts import Checkouts
 from auditor.compare.declarations import HiddenResults
 from auditor.compare.facts import Changes
-from auditor.config.paths import parse_settings, recorded_settings
+from auditor.config.paths import parse_settings
+from auditor.evidence.written_settings import restore_settings
 from auditor.model.cause import Cause, CauseKind
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.evidence import Evidence
@@ -81,7 +82,8 @@ class Audits(Struct, frozen=True, dict=True):
         """The older and the newer `auditor.yaml`. None if it is not available."""
         if self.changes is None:
             return None, None
-        return _settings(self.old, self.changes.old), _settings(self.new, self.changes.new)
+        old, new = self.changes.old, self.changes.new
+        return restore_settings(old.written_settings), restore_settings(new.written_settings)
 
     @cached_property
     def configuration_file(self) -> str:
@@ -191,12 +193,6 @@ class Audits(Struct, frozen=True, dict=True):
 
 def _folders(evidence: Evidence) -> dict[str, str]:
     return {name: repository.path or "." for name, repository in evidence.repository.items()}
-
-
-def _settings(report: Report, evidence: Evidence) -> Node | None:
-    identity = next((identity for identity, source in report.sources.items() if source.kind == "configuration"), "")
-    source = evidence.sources.get(identity)
-    return recorded_settings(source) if source is not None else None
 
 
 def value_of(settings: Node | None, setting: Setting) -> Any:

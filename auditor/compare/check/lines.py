@@ -3,8 +3,11 @@
 from collections.abc import Mapping
 from pathlib import Path
 
+from msgspec.structs import replace
+
 from auditor.compare.edits import EditedFile, find_edits
 from auditor.model.report import Report
+from auditor.readers.git.trees import hash_blob
 from auditor.readers.text import files
 from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.files import Unreadable
@@ -36,9 +39,14 @@ class Edits:
 
     def in_file(self, path: str) -> EditedFile | None:
         """Return the edits of a file, by its path in the repository. None if it did not change."""
-        after = _read_text(self._new / path)
-        before = _read_text(self._old / self._old_paths.get(path, path))
-        return find_edits(before or "", after) if after is not None and after != before else None
+        after = _read(self._new / path)
+        before = _read(self._old / self._old_paths.get(path, path))
+        if after is None or after == before:
+            return None
+        old_text, text = decode_text(before or b"").text, decode_text(after).text
+        if before is None:
+            return find_edits("", text)
+        return replace(find_edits(old_text, text), old_blob=hash_blob(before)) if old_text != text else None
 
 
 def first_line(change: EditedFile | None) -> int:
@@ -46,9 +54,14 @@ def first_line(change: EditedFile | None) -> int:
     return change.lines[0] if change is not None and change.lines else 0
 
 
-def _read_text(path: Path) -> str | None:
-    """Return the text of a file, or None if it cannot be read."""
+def read_lines(path: Path) -> list[str]:
+    """Return the lines of a file. There are none if it cannot be read."""
+    return decode_text(_read(path) or b"").text.splitlines()
+
+
+def _read(path: Path) -> bytes | None:
+    """Return the content of a file, or None if it cannot be read."""
     try:
-        return decode_text(files.read(path)).text if path.is_file() else None
+        return files.read(path) if path.is_file() else None
     except Unreadable:
         return None

@@ -15,7 +15,7 @@ from auditor.compare.causes.controls import changed_parameters, raises_fail_on
 from auditor.compare.causes.leavers import CONTROL, find_dropped_leavers
 from auditor.compare.check.acceptances import describe_acceptances, list_wider_waivers
 from auditor.config import NAMES, Configuration
-from auditor.config.paths import configured_paths, recorded_settings
+from auditor.config.paths import configured_paths
 from auditor.model.cause import Cause
 from auditor.model.comparison import SettingChange
 from auditor.model.control import SEVERITIES, Key
@@ -117,7 +117,7 @@ def without_applied_fixes(causes: list[Cause], old: Configuration | None, new: C
     """Return the causes. If the change already corrects the path of a moved source, its fix says so."""
     if old is None or new is None or old.source is None or new.source is None:
         return causes
-    before, after = (configured_paths(recorded_settings(source)) for _, source in (old.source, new.source))
+    before, after = configured_paths(old.document), configured_paths(new.document)
     remaining = {entry.path for entry in after}
     corrected = {entry.line for entry in before if entry.path not in remaining}
     fix = (

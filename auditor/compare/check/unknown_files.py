@@ -3,6 +3,7 @@ difference."""
 
 import posixpath
 from collections.abc import Iterator
+from functools import cache
 from pathlib import Path
 
 from msgspec import Struct
@@ -11,6 +12,7 @@ from auditor.analysis.kubernetes.names import KUSTOMIZATIONS
 from auditor.analysis.postponed import find_omitted_controls
 from auditor.analysis.questions import list_questions
 from auditor.analysis.questions.unknown_results import find_topics
+from auditor.compare.check.lines import read_lines
 from auditor.compare.check.overlays import Overlays
 from auditor.compare.check.renames import Moves
 from auditor.compare.still_unknown import is_unevaluated
@@ -46,7 +48,16 @@ def find(before: Evidence, evidence: Evidence, report: Report, moves: Moves, sub
         inputs.setdefault(gap_path, set()).update(used)
     inputs = _without_postponed(inputs, report)
     found, confirmed = UnknownFiles(), list_confirmed_gaps(report)
-    earlier = {_identify(gap, before) for gap in before.gaps}
+    old_root, new_root, read = moves.old.folder / subfolder, moves.new.folder / subfolder, cache(read_lines)
+
+    def identify(gap: Gap, side: Evidence, root: Path) -> tuple[str, ...]:
+        """Return what is the same for a gap before and after an edit of other lines."""
+        source = side.sources.get(gap.source)
+        lines = read(root / source.uri) if source is not None and source.kind == "file" and gap.line else []
+        line = "".join(lines[gap.line - 1 : gap.line]).strip()
+        return gap.kind, gap.path, gap.code, *gap.values, gap.topic.known if gap.topic else "", line
+
+    list_earlier = cache(lambda: {identify(gap, before, old_root) for gap in before.gaps})
     for number, gap in enumerate(report.gaps):
         source = report.sources.get(gap.source)
         if paths := inputs.get(gap.path):
@@ -57,8 +68,8 @@ def find(before: Evidence, evidence: Evidence, report: Report, moves: Moves, sub
             if path in changed and path in new:
                 if _hides_whole_file(gap, source.collector, moves.new.folder / path, evidence):
                     found.unevaluated.add(number)
-                is_new = path in old and number not in confirmed and _identify(gap, evidence) not in earlier
-                if is_new or number in found.unevaluated:
+                is_open = path in old and number not in confirmed
+                if number in found.unevaluated or (is_open and identify(gap, evidence, new_root) not in list_earlier()):
                     found.paths.setdefault(path, number)
     _add_deliveries(found, changed, before, evidence, report, subfolder)
     _add_overlays(found, changed - found.paths.keys(), evidence, report, moves, subfolder)
@@ -69,13 +80,6 @@ def list_confirmed_gaps(report: Report) -> set[int]:
     """Return the numbers of the gaps whose questions are confirmed."""
     confirmed = {each.id for each in report.questions if each.state == "confirmed"}
     return {number for number, topic in enumerate(find_topics(report) if confirmed else ()) if topic.id in confirmed}
-
-
-def _identify(gap: Gap, evidence: Evidence) -> tuple[str, ...]:
-    """Return what is the same for a gap before and after an edit of other lines."""
-    source = evidence.sources.get(gap.source)
-    line = source.lines.get(str(gap.line), "").strip() if source else ""
-    return gap.kind, gap.path, gap.code, *gap.values, gap.topic.known if gap.topic else "", line
 
 
 def _without_postponed(inputs: dict[str, set[str]], report: Report) -> dict[str, set[str]]:

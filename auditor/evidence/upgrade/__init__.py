@@ -7,6 +7,7 @@ Format 1 is that of all releases up to 1.3.0. If you change a stored record, add
 
 - `facts`: the facts in the evidence
 - `questions`: gaps, assumptions and uncertain findings, in both the evidence and the report
+- `quotations`: the source lines in both, which the current format does not have
 - `reports`: the rest of the report
 - `runs`: the causes and the register, which are read without the report
 - `policies`: the METADATA of the policies that a run contains
@@ -75,12 +76,13 @@ def upgrade(document: dict[str, Any]) -> dict[str, Any]:
     format, and for a damaged document."""
     if _check_format(msgspec.convert(document, _Header)) == FORMAT or "schema_version" not in document:
         return document
-    from auditor.evidence.upgrade import facts, questions, reports
+    from auditor.evidence.upgrade import facts, questions, quotations, reports
 
     upgraded: dict[str, Any] = msgspec.to_builtins(document)  # a deep copy
     is_report = "controls" in document
+    own_steps = (*reports.STEPS, *quotations.REPORT_STEPS) if is_report else (*facts.STEPS, *quotations.EVIDENCE_STEPS)
     try:
-        for step in (*questions.STEPS, *(reports.STEPS if is_report else facts.STEPS)):
+        for step in (*questions.STEPS, *own_steps):
             step(upgraded)
     except (AttributeError, LookupError, TypeError, ValueError) as error:
         raise EvidenceError(

@@ -3,7 +3,7 @@
 The *evidence* contains the facts that were collected, and a *gap* for everything that could not be read. A *control*
 is a requirement, such as `duties.gate_quorum`. The *evaluation* contains the status of each control for each resource
 (`subject`) and each *aspect*: configuration, live system or activity. The report adds what a reader needs. For
-example, "`duties.gate_quorum` fails for job `deploy-prod`" gets the quoted lines of the pipeline and a fix.
+example, "`duties.gate_quorum` fails for job `deploy-prod`" gets a location in the pipeline and a fix.
 
 `report` runs these steps:
 

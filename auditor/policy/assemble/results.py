@@ -3,8 +3,8 @@
 The input has one *row* (`SubjectResult`) for each control, aspect and resource. A row contains the status, the
 *failures* that the policy returned, and the indexes of the *gaps* (evidence that could not be read) that affect it.
 
-- A certain failure becomes a `Finding`. For example, "Job `deploy-prod` requires 1 approval, not 2." gets the lines
-  around `prod.yaml:14`, and a fix.
+- A certain failure becomes a `Finding`. For example, "Job `deploy-prod` requires 1 approval, not 2." gets the location
+  `prod.yaml:14`, and a fix.
 - A gap, an error, and a failure that missing evidence could disprove each become a `Reason` why the result is unknown.
 - A required control that was not evaluated has no rows. It gets unknown results.
 """
@@ -18,7 +18,6 @@ from msgspec.structs import replace
 
 from auditor.analysis.plan_limits import find_limit
 from auditor.analysis.questions.identities import remove_lines
-from auditor.evidence.ledger import CONTEXT
 from auditor.model.control import Aspect, Control, is_built_in
 from auditor.model.evidence import Evidence
 from auditor.model.gap import Gap
@@ -75,14 +74,6 @@ def _build_plain_pass(entry: ControlResults, row: SubjectResult, enforced: bool)
     )
 
 
-class _Excerpt(NamedTuple):
-    """The lines of a file that a finding quotes."""
-
-    lines: list[str]
-    first_line: int
-    """Number of the first quoted line. 0 if there are no lines."""
-
-
 class _Description(NamedTuple):
     """What a result states about its resource."""
 
@@ -99,7 +90,7 @@ class _ResultBuilder:
         self._evidence = evidence
         self._controls = controls
         self._object_ids = objects.object_ids(evidence, _list_failure_locations(evaluation))
-        # Each access to `evidence.sources` decodes all quoted lines of the source.
+        # Each access to `evidence.sources` decodes the source.
         self._find_source = cache_separately(evidence.sources.get, mebibytes=16)
         self._commands = SettingCommands(evidence, self._find_source)
         self._find_steps = cache(lambda: _find_unread_deployments(evidence))
@@ -160,7 +151,6 @@ class _ResultBuilder:
 
     def _build_finding(self, control_id: str, failure: Failure, sources: Mapping[str, Source]) -> Finding:
         """Return the finding for a failure. If the failure has no fix, the control provides one."""
-        excerpt = _quote_lines(failure.at, sources)
         fix, example = failure.fix, failure.example
         if not fix:
             fix, example = ci_examples.fix_for_source(self._controls[control_id], sources.get(failure.at.source))
@@ -181,8 +171,6 @@ class _ResultBuilder:
             unaccepted=failure.unaccepted or UNSET,
             settings=list(failure.settings) or UNSET,
             object_id=self._object_ids.get(object_entry, "") if object_entry else "",
-            excerpt=excerpt.lines,
-            excerpt_start=excerpt.first_line,
         )
 
     def _describe_resource(self, control: Control, row: SubjectResult) -> _Description:
@@ -254,21 +242,6 @@ def _rank_failure(failure: Failure, sources: Mapping[str, Source]) -> tuple[bool
     source = sources.get(failure.at.source)
     is_in_configuration = source is not None and source.kind == "configuration"
     return is_in_configuration, failure.message, failure.at.source, failure.at.line, failure.at.column
-
-
-def _quote_lines(at: At, sources: Mapping[str, Source]) -> _Excerpt:
-    """Return the line at a location, with up to `CONTEXT` lines on each side. The evidence records only some lines of
-    a file, so the excerpt ends at the first line that is missing."""
-    source = sources.get(at.source)
-    if source is None or str(at.line) not in source.lines:
-        return _Excerpt([], 0)
-    first = at.line
-    while first > at.line - CONTEXT and str(first - 1) in source.lines:
-        first -= 1
-    last = at.line
-    while last < at.line + CONTEXT and str(last + 1) in source.lines:
-        last += 1
-    return _Excerpt([source.lines[str(number)] for number in range(first, last + 1)], first)
 
 
 def _describe_related_location(at: At | None, sources: Mapping[str, Source]) -> str:

@@ -336,10 +336,10 @@ def _build_document(events: Iterator[Any]) -> tuple[Node, int]:  # noqa: PLR0915
                 continue
         # `node` is complete.
         if key is not None and parent.entries is not None:
-            node.pointer = node.pointer or _extend_pointer(parent.pointer, key)
+            node.pointer = node.pointer or extend_pointer(parent.pointer, key)
             parent.entries[key], key = node, None
         elif parent.items is not None:
-            node.pointer = node.pointer or _extend_pointer(parent.pointer, str(len(parent.items)))
+            node.pointer = node.pointer or extend_pointer(parent.pointer, str(len(parent.items)))
             parent.items.append(node)
         elif parent is root:
             root = node
@@ -373,9 +373,9 @@ def _too_many_values(line: int, column: int) -> TextError:
 def _open_collection(event: yaml.CollectionStartEvent, parent: Node, key: str | None, line: int, column: int) -> Node:
     """Return an empty mapping or list that is the next value of `parent`."""
     if key is not None:
-        pointer = _extend_pointer(parent.pointer, key)
+        pointer = extend_pointer(parent.pointer, key)
     elif parent.items is not None:
-        pointer = _extend_pointer(parent.pointer, str(len(parent.items)))
+        pointer = extend_pointer(parent.pointer, str(len(parent.items)))
     else:
         pointer = parent.pointer
     if isinstance(event, yaml.MappingStartEvent):
@@ -399,7 +399,7 @@ def _resolve_merge_key(node: Node) -> None:
                 node.keys[key] = part.keys[key]
 
 
-def _extend_pointer(pointer: str, step: str) -> str:
+def extend_pointer(pointer: str, step: str) -> str:
     """Return the JSON pointer of a value, or of the value that contains it if it would be too long."""
     if len(pointer) + len(step) >= MAX_POINTER:
         return pointer

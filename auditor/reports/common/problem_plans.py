@@ -25,9 +25,8 @@ from auditor.analysis.plan_limits import Limit, is_missing
 from auditor.model.control import SEVERITIES
 from auditor.model.facts.services import ProductionPath, ProvenFix, Service
 from auditor.model.ids import join_id
-from auditor.model.place import At
 from auditor.model.record import group_by
-from auditor.model.report import Finding, Report
+from auditor.model.report import Report
 from auditor.reports.common import same_fix, service_plan, services
 from auditor.reports.common.assumptions import add_condition
 from auditor.reports.common.problem_parts import Names, Problem, join_fixes
@@ -211,7 +210,7 @@ class MatchedPlan:
         part.finding = replace(part.finding, message=path.summary)
         if fixes := self._get_fixes(part):
             part.fix, part.plan_limit = join_fixes([(one_line(fix.text), fix.plan_limit) for fix in fixes])
-            part.finding = _relocate(part.finding, fixes[0].at)
+            part.finding = replace(part.finding, at=fixes[0].at)
 
     def _find_closed_path(self, part: Problem) -> ProductionPath:
         """Return the proven path that the first fix of a part closes, or else the path with the fewest people."""
@@ -296,11 +295,3 @@ def _closes(fix: ProvenFix, path: ProductionPath) -> bool:
     """Return whether a fix changes a line or setting that a path uses."""
     locations = [path.at, *(step.at for step in path.steps)]
     return any(same_fix.contains(location, fix.at) for location in locations)
-
-
-def _relocate(finding: Finding, at: At) -> Finding:
-    """Return a finding with another location. It keeps its excerpt only if this contains the line."""
-    moved = replace(finding, at=at)
-    if at.source == finding.at.source and moved.quoted_line:
-        return moved
-    return replace(moved, excerpt=[], excerpt_start=0)

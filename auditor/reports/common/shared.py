@@ -217,6 +217,12 @@ def evidence_location(report: Report, at: At, object_id: str = "") -> str:
     return page_url(report, at) or one_line(locations.live_location(source, object_id)) or recorded_location(report, at)
 
 
+def key_path(at: At) -> str:
+    """Return the key of a location, such as `jobs.deploy.steps[2].run`. Returns an empty string if it has none."""
+    steps = (step.replace("~1", "/").replace("~0", "~") for step in at.pointer.split("/")[1:])
+    return one_line("".join(f"[{step}]" if step.isdecimal() else f".{step}" for step in steps).removeprefix("."))
+
+
 def is_live(report: Report, at: At) -> bool:
     """Return whether the evidence is a recorded response of a server, not a file."""
     return at.source in report.sources and report.sources[at.source].kind == "live"
@@ -236,6 +242,18 @@ def page_url(report: Report, at: At) -> str:
     if source is None or not (page := web_url(source.page)):
         return ""
     return f"{page}#L{at.line}" if at.line and source.kind == "file" else page
+
+
+def checkout_url(report: Report, at: At, repository: str) -> str:
+    """Return the URL of a line in the audited commit. Returns an empty string unless the checkout is a clone of
+    `repository`, because its folder can contain other clones."""
+    source, checkout = report.sources.get(at.source), report.checkout
+    if source is None or checkout is None or not (path := repository_path(report, source)):
+        return ""
+    if source.kind != "configuration" and not checkout.uri.lower().endswith(f"/{repository.lower()}"):
+        return ""
+    page = web_url(f"{checkout.uri}/blob/{checkout.revision}/{quote(encode_text(path))}")
+    return f"{page}#L{at.line}" if page and at.line else page
 
 
 def web_url(page: str) -> str:

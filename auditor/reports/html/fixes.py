@@ -94,9 +94,9 @@ def first_sentence(fix: str) -> str:
 def describe(report: Report, edit: Problem) -> Fix:
     """Return what the page shows of an edit."""
     example = edit.example.strip("\n")
-    source, line = pages.quote(report, edit.finding), edit.finding.at.line
-    # The lines of a recorded response are not what the reader edits.
-    lines = [entry for entry in source.lines if abs(entry[0] - line) <= 1 and entry[1].strip() and not source.live]
+    source = pages.locate(report, edit.result, edit.finding)
+    if source.live:  # the key of a recorded response is not what the reader edits
+        source = replace(source, key="")
 
     def locate(result: Result) -> tuple[Result, str, str]:
         place = shared.location(report, result.findings[0]) if result.findings else ""
@@ -104,7 +104,7 @@ def describe(report: Report, edit: Problem) -> Fix:
 
     return Fix(
         edit=edit,
-        source=replace(source, lines=lines),
+        source=source,
         example=example,
         is_long=example.count("\n") >= MOST_LINES,
         controls=[

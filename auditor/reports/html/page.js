@@ -94,7 +94,7 @@
     entry.lines = entry.text.split("\n").map((line, n) => ({ line, lower: line.toLowerCase(), inside: whose[n] }));
     return entry.lines;
   }
-  // The search covers resources, messages and locations, not the excerpts.
+  // The search covers resources, messages and locations.
   const lower = new WeakMap();
   function words(item) {
     if (!lower.has(item)) lower.set(item, all(".subject, .msg, .at", item).map((part) => part.textContent).join("\n").toLowerCase());

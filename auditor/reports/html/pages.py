@@ -33,12 +33,14 @@ class FindingGroup(Record, frozen=True, kw_only=True):
     at: At
     place: str
     """Where people can see the location."""
+    page: str
+    """URL of the line or the setting. Empty if there is none."""
+    key: str
+    """Key in the file or response. Empty if there is none."""
     live: bool
     """Whether the evidence is a recorded response of a server."""
     messages: list[str] = []
     """Messages that the row of the result does not show."""
-    lines: list[tuple[int, str, bool]]
-    """Quoted lines: number, text, and whether the finding points to the line."""
     fixes: list[tuple[str, bool]] = []
     """Each fix, and whether an earlier result of the control has the same one."""
 
@@ -208,20 +210,22 @@ def _finding_groups(report: Report, result: Result, earlier_fixes: set[str]) -> 
         messages = list(dict.fromkeys(finding.message for finding in group))
         fixes = [(fix, fix in earlier_fixes) for fix, last in last_groups.items() if last == number]
         new_messages = [] if messages == previous_messages else messages if number else messages[1:]
-        parts.append(msgspec.structs.replace(quote(report, group[0]), messages=new_messages, fixes=fixes))
+        parts.append(msgspec.structs.replace(locate(report, result, group[0]), messages=new_messages, fixes=fixes))
         previous_messages = messages
     earlier_fixes.update(last_groups)
     return parts
 
 
-def quote(report: Report, finding: Finding) -> FindingGroup:
-    """Return the location and the source lines of a finding."""
-    lines = [
-        (number, escape_controls(line.rstrip("\r\n")), number == finding.at.line)
-        for number, line in enumerate(finding.excerpt, finding.excerpt_start)
-    ]
-    place, live = shared.location(report, finding), shared.is_live(report, finding.at)
-    return FindingGroup(at=finding.at, place=place, live=live, lines=lines)
+def locate(report: Report, result: Result, finding: Finding) -> FindingGroup:
+    """Return the location of a finding of a result."""
+    at = finding.at
+    return FindingGroup(
+        at=at,
+        place=shared.location(report, finding),
+        page=shared.page_url(report, at) or shared.checkout_url(report, at, result.container),
+        key=shared.key_path(at),
+        live=shared.is_live(report, at),
+    )
 
 
 def _name_list(results: list[Result], index: dict[str, int]) -> NameList:

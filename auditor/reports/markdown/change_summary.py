@@ -110,8 +110,7 @@ def _item(report: Report, number: int, entry: Entry, summary: Summary, *, detail
         url = web_url(causes.url(entry.cause.cause)) if entry.cause is not None else ""
         where = prose(summary.cause) + (f" ({link('details', url)})" if url else "")
     if not detailed or not where:
-        is_needed = not (summary.edit and summary.severity)
-        lines.append(" ".join(filter(None, [where and f"{where}.", prose(summary.message) if is_needed else ""])))
+        lines.append(" ".join(filter(None, [where and f"{where}.", prose(summary.message)])))
     else:
         lines += [where, prose(summary.message)]
     lines.append(prose(summary.path))
@@ -122,21 +121,14 @@ def _item(report: Report, number: int, entry: Entry, summary: Summary, *, detail
 
 
 def _describe_edit(report: Report, summary: Summary) -> str:
-    """Return "`ci.yml:12` adds `hotfix:` and 6 more lines"."""
+    """Return "`ci.yml:12` adds 7 lines". A comment is stored, so it quotes none of them."""
     assert summary.at is not None
     where, edit = linked_location(report, summary.at), summary.edit
     if not isinstance(edit, Edit):
         return where
-    if edit.before and edit.after:
-        return f"{where} changes {quote(edit.before)} to {quote(edit.after)}"
-    if edit.added:
-        return f"{where} adds {_lines(edit.after, edit.added)}" + (
-            f", and removes {plural(edit.removed, 'line')}" if edit.removed else ""
-        )
-    return f"After {where}, the change removes {_lines(edit.before, edit.removed)}"
-
-
-def _lines(line: str, count: int) -> str:
-    if not line:
-        return plural(count, "line")
-    return quote(line) + (f" and {plural(count - 1, 'other line')}" if count > 1 else "")
+    if not edit.added:
+        return f"After {where}, the change removes {plural(edit.removed, 'line')}"
+    if edit.added == edit.removed:
+        return f"{where} changes {plural(edit.added, 'line')}"
+    removal = f", and removes {plural(edit.removed, 'line')}" if edit.removed else ""
+    return f"{where} adds {plural(edit.added, 'line')}{removal}"

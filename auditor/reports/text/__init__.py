@@ -1,4 +1,5 @@
-"""The report as text. On a terminal, it is one screen. Files, and terminals with `-v` or `--all`, get all details."""
+"""The report as text. On a terminal, it is one screen. Files, and terminals with `-v` or `--all`, get all details.
+Only the terminal quotes source lines (`quoting`)."""
 
 from collections.abc import Iterator
 from typing import TYPE_CHECKING

@@ -6,12 +6,14 @@ from collections.abc import Iterator
 from rich.text import Text
 
 from auditor.model.comparison import Comparison
+from auditor.model.place import At
 from auditor.model.report import Report
 from auditor.reports.common import change_answer, change_entries, changes, shared, unverified
 from auditor.reports.common.change_entries import Entry, Summary
 from auditor.reports.common.readiness import change_marks
 from auditor.reports.common.stages import stages
 from auditor.reports.common.words import escape_controls, one_line
+from auditor.reports.text import quoting
 from auditor.reports.text.fitting import height
 from auditor.reports.text.lines import EMPTY, Line, elide, unbroken
 from auditor.words import plural, shorten, shorten_list
@@ -108,6 +110,15 @@ def _title(number: int, summary: Summary) -> Line:
     return Line(Text.assemble((f"{number} {sign} ", f"bold {color}"), title, severity), 0, 4)
 
 
+def _read_edited_lines(report: Report, summary: Summary) -> tuple[str, str]:
+    """Return the removed and the added line of an entry. Each is "" if there is none, or if it cannot be read."""
+    at, edit = summary.at, summary.edit
+    if at is None or edit is None:
+        return "", ""
+    before = quoting.read_earlier_line(report, At(source=at.source, line=edit.removed_line), edit.old_blob)
+    return before.strip(), quoting.read_line(report, at).strip() if edit.added else ""
+
+
 def _entry(
     report: Report, number: int, entry: Entry, summary: Summary, width: int, *, detailed: bool
 ) -> Iterator[Line]:
@@ -115,14 +126,14 @@ def _entry(
     yield from (EMPTY, _title(number, summary))
     if summary.at is not None and not summary.cause:
         yield Line(Text.assemble(("┌─ ", "dim"), (shared.evidence_location(report, summary.at), "cyan")), 4, 3)
+    before, after = _read_edited_lines(report, summary)
     if (edit := summary.edit) is not None:
-        quoted = (("-", "red", edit.before, edit.removed), ("+", "green", edit.after, edit.added))
-        for mark, style, source, count in quoted:
+        for mark, style, source, count in (("-", "red", before, edit.removed), ("+", "green", after, edit.added)):
             others = f"   ({plural(count, 'line')})" if count > 1 or not source else ""
             if count and (source or mark == "+" or not edit.added):
                 text = elide(one_line(source), width - 6 - len(others))
                 yield Line(Text.assemble((f"{mark} {text}", style), (others, "dim")), 4)
-    is_needed = detailed or not (summary.edit and summary.severity)
+    is_needed = detailed or not ((before or after) and summary.severity)
     texts = [
         summary.cause,
         summary.message if is_needed else "",

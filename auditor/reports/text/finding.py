@@ -23,6 +23,7 @@ from auditor.reports.common.words import (
 )
 from auditor.reports.text import services
 from auditor.reports.text.lines import COLORS, EMPTY, Line, cut, unbroken
+from auditor.reports.text.quoting import read_excerpt
 from auditor.words import plural
 
 ROWS = 3
@@ -63,7 +64,7 @@ def findings(
             yield Line(Text(message), 2, 2)
         previous_messages = messages
         yield from location(report, group[0])
-        yield from excerpt(group[0], width, shown_excerpts)
+        yield from excerpt(report, group[0], width, shown_excerpts)
     if (path := proof(report, result)) is not None:
         yield from services.steps(report, path)
     yield from unknown_reasons(report, result) if fields else causes(shared.plain_reasons(report, result))
@@ -74,7 +75,7 @@ def recorded_response(report: Report, result: Result, width: int) -> Iterator[Li
     yield unbroken(one_line(result.subject), 2, "bold")
     yield from description(result)
     yield from islice(location(report, result.findings[0]), 1, None)
-    yield from excerpt(result.findings[0], width, set())
+    yield from excerpt(report, result.findings[0], width, set())
     if (path := proof(report, result)) is not None:
         yield from services.steps(report, path)
     yield from unknown_reasons(report, result)
@@ -119,27 +120,24 @@ def causes(found: list[shared.Cause]) -> Iterator[Line]:
             yield Line(Text.assemble(("Fix: ", "dim"), cause.hint), 2, 2, keeps_code=True)
 
 
-def excerpt(
-    finding: Finding, width: int, shown_excerpts: ShownExcerpts, before: int = 9, after: int = 9
-) -> Iterator[Line]:
-    """Yield the quoted lines: at most `before` lines before and `after` lines after the line of the finding. If the
-    excerpt was already shown, yield only this line."""
-    key = (finding.at.source, finding.excerpt_start, len(finding.excerpt))
-    if key in shown_excerpts:
-        before = after = 0
-    shown_excerpts.add(key)
+def excerpt(report: Report, finding: Finding, width: int, shown_excerpts: ShownExcerpts) -> Iterator[Line]:
+    """Yield the line of a finding and the lines around it, or only this line if they were already shown. If the lines
+    cannot be read, yield the key of the finding."""
+    found = read_excerpt(report, finding.at)
+    if not found.lines:
+        if key_path := shared.key_path(finding.at):
+            yield unbroken(f"key {key_path}", 2, "dim")
+        return
+    key = (finding.at.source, found.start, len(found.lines))
     quoted = [
         (number, escape_controls(source.rstrip("\r\n")).replace("\n", "\\n").expandtabs(4))
-        for number, source in enumerate(finding.excerpt, finding.excerpt_start)
+        for number, source in enumerate(found.lines, found.start)
+        if number == finding.at.line or key not in shown_excerpts
     ]
-    quoted = [
-        (number, source)
-        for number, source in quoted
-        if not finding.at.line or -before <= number - finding.at.line <= after
-    ]
+    shown_excerpts.add(key)
     while quoted and not quoted[-1][1].strip() and quoted[-1][0] > finding.at.line:
         quoted.pop()
-    size = len(str(finding.excerpt_start + len(finding.excerpt)))
+    size = len(str(found.end))
     room = width - size - 9
     if any(cell_len(source) > room for _, source in quoted):  # remove the common indentation first
         margin = min((len(source) - len(source.lstrip()) for _, source in quoted if source.strip()), default=0)

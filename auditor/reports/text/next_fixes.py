@@ -15,7 +15,7 @@ from auditor.reports.common.problem_parts import split_sentences
 from auditor.reports.common.problems import Problem
 from auditor.reports.common.service_plan import list_fixes, list_steps
 from auditor.reports.common.words import one_line
-from auditor.reports.text import emergency_bypass, fixes, hints, paths, snippet, unread_settings
+from auditor.reports.text import emergency_bypass, fixes, hints, paths, quoting, snippet, unread_settings
 from auditor.reports.text.fitting import Need, Part, first_that_fits, height
 from auditor.reports.text.lines import EMPTY, Line, unbroken
 from auditor.words import plural
@@ -139,7 +139,7 @@ def _plan(
                 fixes.title(each, _title(part, width - 3, f" in {name}")),
                 *snippet.location(report, each.finding, width),
             ]
-            body += snippet.quote(report, each.finding, width) if index < quoted else []
+            body += snippet.quote(report, each.finding, width) if index < quoted and _has_finding_nearby(each) else []
             own = [position for position in each.steps if owners[position] == each.number] or each.steps
             shown.update(own[:most_fixes])
             for step in (proven[position - 1] for position in own[:most_fixes]):
@@ -163,6 +163,14 @@ def _plan(
         (Need.WHOLE_FIX, show(most, 1, is_whole=True)),
         (Need.DETAIL, show(most, most, is_whole=True)),
     ]
+
+
+def _has_finding_nearby(problem: Problem) -> bool:
+    """Return whether a problem is shown near one of its findings. A step of a plan can be elsewhere, at a line that shows
+    too little to be worth two rows."""
+    at = problem.finding.at
+    others = (finding.at for result in problem.results for finding in result.findings)
+    return any(other.source == at.source and abs(other.line - at.line) <= quoting.CONTEXT for other in others)
 
 
 def _alternative(problem: Problem, shown: list[Line]) -> list[Line]:

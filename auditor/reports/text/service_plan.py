@@ -19,6 +19,7 @@ from auditor.reports.common.words import escape_controls, escape_line, one_line
 from auditor.reports.text import emergency_bypass, register_notice
 from auditor.reports.text.edits import list_edits
 from auditor.reports.text.lines import EMPTY, Line, unbroken
+from auditor.reports.text.quoting import read_line
 from auditor.words import join_quoted, plural
 
 INDENT = 3
@@ -194,12 +195,10 @@ def _describe_edit(report: Report, edit: FileEdit) -> Iterator[Line]:
 
 
 def _locate(report: Report, at: At) -> Iterator[Line]:
-    """Yield a location, with its source line if a finding quotes it."""
+    """Yield a location, with its source line if it can be read."""
     yield unbroken(shared.evidence_location(report, at), INDENT, "cyan")
-    for _, finding in () if shared.is_live(report, at) else _list_findings(report, at):
-        if 0 <= (index := at.line - finding.excerpt_start) < len(finding.excerpt):
-            yield unbroken(f"{at.line} │ {escape_line(finding.excerpt[index].strip())}", INDENT, "dim")
-            return
+    if line := read_line(report, at).strip():
+        yield unbroken(f"{at.line} │ {escape_line(line)}", INDENT, "dim")
 
 
 def _list_findings(report: Report, at: At) -> Iterator[tuple[str, Finding]]:

@@ -9,6 +9,7 @@ from rich.text import Text
 from auditor.model.report import Finding, Report
 from auditor.reports.common import shared
 from auditor.reports.common.words import escape_line
+from auditor.reports.text import quoting
 from auditor.reports.text.lines import Line, elide
 
 _CODE = re.compile(r"(\b[Jj]ob )?`([^`]*)`")
@@ -22,14 +23,15 @@ _CONTEXT = 12
 
 def gutter(finding: Finding) -> int:
     """Return the width of the column with line numbers."""
-    return max(len(str(finding.excerpt_start + len(finding.excerpt))), 2)
+    return max(len(str(finding.at.line + quoting.CONTEXT)), 2)
 
 
 def location(report: Report, finding: Finding, width: int) -> list[Line]:
     """Return the line that names the file or the page of a finding, with the number of the line that `quote` shows."""
-    if _has_quote(report, finding):
-        finding = replace(finding, at=replace(finding.at, line=_find_span(finding)[0]))
-    where, size = shared.location(report, finding), gutter(finding)
+    excerpt, size = quoting.read_excerpt(report, finding.at), gutter(finding)
+    if _has_quote(finding, excerpt):
+        finding = replace(finding, at=replace(finding.at, line=_find_span(finding, excerpt)[0]))
+    where = shared.location(report, finding)
     text = Text.assemble(("┌─ ", "dim"), (where, "cyan"))
     if _is_command(report, finding, where):
         text.no_wrap = True
@@ -40,11 +42,12 @@ def location(report: Report, finding: Finding, width: int) -> list[Line]:
 
 def quote(report: Report, finding: Finding, width: int, label: str = "") -> list[Line]:
     """Return the line of a finding, and the marks below it with a label."""
-    if not _has_quote(report, finding):
+    excerpt = quoting.read_excerpt(report, finding.at)
+    if not _has_quote(finding, excerpt):
         return [Line(Text(label), gutter(finding) + 1)] if label else []
     size = gutter(finding)
     room = width - size - 3
-    number, before, span, after = _shorten(finding, room)
+    number, before, span, after = _shorten(finding, excerpt, room)
     shown = Text(elide(escape_line(before + span + after), room))
     offset = cell_len(before)
     marks = "^" * max(min(cell_len(span), room - offset), 1)
@@ -57,11 +60,11 @@ def quote(report: Report, finding: Finding, width: int, label: str = "") -> list
     return [*lines, Line(marked), *([Line(Text(label), size + 1, keeps_code=True)] if label else [])]
 
 
-def _shorten(finding: Finding, room: int) -> tuple[int, str, str, str]:
+def _shorten(finding: Finding, excerpt: quoting.Excerpt, room: int) -> tuple[int, str, str, str]:
     """Return the number of the line, and its text before, in and after the span. The span and the rest of its word,
     such as the tag of an image, end within `room` columns."""
-    number, start, end = _find_span(finding)
-    source = finding.excerpt[number - finding.excerpt_start].rstrip()
+    number, start, end = _find_span(finding, excerpt)
+    source = excerpt.line(number).rstrip()
     before, span, after = (
         escape_line(part.expandtabs(4)) for part in (source[:start], source[start:end], source[end:])
     )
@@ -88,23 +91,24 @@ def _is_command(report: Report, finding: Finding, where: str) -> bool:
     return shared.is_live(report, finding.at) and " " in where
 
 
-def _has_quote(report: Report, finding: Finding) -> bool:
+def _has_quote(finding: Finding, excerpt: quoting.Excerpt) -> bool:
     """Return whether a finding has a line to quote. Settings on a server and whole workflows have none."""
-    is_whole_file = finding.at.line == 1 and not finding.at.pointer and finding.quoted_line.startswith("name:")
-    return not (shared.is_live(report, finding.at) or is_whole_file) and bool(finding.quoted_line.strip())
+    line = excerpt.line(finding.at.line)
+    is_whole_file = finding.at.line == 1 and not finding.at.pointer and line.startswith("name:")
+    return bool(line.strip()) and not is_whole_file
 
 
-def _find_span(finding: Finding) -> tuple[int, int, int]:
+def _find_span(finding: Finding, excerpt: quoting.Excerpt) -> tuple[int, int, int]:
     """Return the line, start and end of the text to mark: what the message quotes, or else the rest of the line from the
     column of the finding. A script or a step can contain the quoted text in one of its next lines. An assignment is
     preferred, and the name of the job is marked only as a key."""
-    line, number = finding.quoted_line.rstrip(), finding.at.line
+    line, number = excerpt.line(finding.at.line).rstrip(), finding.at.line
     indent = len(line) - len(line.lstrip())
     start = finding.at.column - 1 if indent < finding.at.column <= len(line) else indent
     is_key = bool(_ONLY_KEY.fullmatch(line))
     names = [name for is_job, name in _CODE.findall(finding.message) if len(name) > 1 and (is_key or not is_job)]
     names.sort(key=len, reverse=True)
-    following = [] if is_key else finding.excerpt[number - finding.excerpt_start + 1 :]
+    following = [] if is_key else excerpt.lines[number - excerpt.start + 1 :]
     for offset, text in enumerate([line, *following]):
         for name in names:
             is_distinct = not offset or (len(text) - len(text.lstrip()) >= indent and not name.isalpha())

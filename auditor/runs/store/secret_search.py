@@ -4,13 +4,17 @@ import hashlib
 import json
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
+from typing import Any
 
 import msgspec
 from msgspec import Struct
 
 from auditor.config import redact_configuration
 from auditor.evidence.redaction import without_secrets
+from auditor.evidence.upgrade.quotations import list_quoted_lines
+from auditor.model.configuration import Scope
 from auditor.model.evidence import KINDS, Evidence
+from auditor.model.formats import FORMAT
 from auditor.model.run import Run
 from auditor.readers.text import redact
 from auditor.runs.register.storing import list_names, load_records
@@ -34,7 +38,9 @@ def find_recognized(store: Store, progress: Callable[[str], None]) -> list[Secre
     has_secret: dict[bytes, bool] = {}
     for run in _remaining_runs(store, progress):
         evidence = store.evidence(run)
-        found = [*_find_in_evidence(evidence)]
+        found = [*_find_in_facts(evidence)]
+        if run.format != FORMAT:
+            found += _find_in_quoted_lines(store.stored_evidence(run), evidence.scope)
         found += (
             name
             for name, text in store.configuration(run).items()
@@ -54,16 +60,17 @@ def _by_line(entry: tuple[str, list[int]]) -> tuple[str, int]:
     return (file, int(line)) if line.isdecimal() else (entry[0], 0)
 
 
-def _find_in_evidence(evidence: Evidence) -> Iterator[str]:
-    for source in evidence.sources.values():
-        numbers = sorted(source.lines, key=int)
-        lines = [source.lines[number].replace("\n", " ") for number in numbers]
+def _find_in_quoted_lines(stored: dict[str, Any], scope: Scope) -> Iterator[str]:
+    """Yield the location of each secret in the source lines that evidence of an earlier format contains."""
+    for source, by_number in list_quoted_lines(stored):
+        lines = [line.replace("\n", " ") for line in by_number.values()]
         text = "\n".join(lines)
-        is_configuration = source.kind == "configuration"
-        redacted = (
-            redact_configuration(text, evidence.scope) if is_configuration else redact.remove_secrets(text)
-        ).split("\n")
-        yield from (f"{source.uri}:{n}" for n, old, new in zip(numbers, lines, redacted, strict=False) if old != new)
+        masked = redact_configuration(text, scope) if source["kind"] == "configuration" else redact.remove_secrets(text)
+        versions = zip(by_number, lines, masked.split("\n"), strict=False)
+        yield from (f"{source['uri']}:{number}" for number, old, new in versions if old != new)
+
+
+def _find_in_facts(evidence: Evidence) -> Iterator[str]:
     for kind in KINDS:
         for facts in (getattr(evidence, kind), getattr(evidence.live, kind)):
             yield from (f"{kind} {identity}" for identity, fact in facts.items() if without_secrets(fact) is not fact)

@@ -14,7 +14,8 @@ DEMO = Path(__file__).parents[3] / "reports/demo/report.json"
 
 
 @pytest.fixture
-def explain(auditor):
+def explain(auditor, monkeypatch):
+    monkeypatch.chdir(auditing.FIXTURES / "demo")  # the terminal quotes these files
     return lambda *arguments: auditor("explain", "--report", DEMO, *arguments)
 
 

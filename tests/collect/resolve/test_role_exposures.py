@@ -49,7 +49,7 @@ def gaps(evidence):
 
 
 def test_finding_shows_the_login_step_in_another_repository(collect):
-    """The result of the Terraform repository names the job and quotes its line."""
+    """The result of the Terraform repository names the job and points to its key."""
     evidence = collect(role(ANY))
     (result,) = results(evidence)
     finding = result.findings[0]
@@ -57,7 +57,7 @@ def test_finding_shows_the_login_step_in_another_repository(collect):
     assert finding.message == f"Any branch of `my-org/pay` can assume role `pay-production`, {DEPLOYS}"
     source = evidence.sources[finding.at.source]
     assert source.uri == WORKFLOW
-    assert ARN in source.lines[str(finding.at.line)]
+    assert finding.at.pointer.endswith("/with/role-to-assume")
 
 
 @pytest.mark.parametrize(

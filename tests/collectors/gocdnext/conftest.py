@@ -99,7 +99,7 @@ def collected(root, version="0.93", path=".gocdnext"):
         assessable={"design": ["gocdnext"], "implementation": [], "operation": []},
         readable=sorted(facts),
         containers={place.name: "repository" for place in (*places, own)},
-        sources=dict(context.ledger.excerpts()),
+        sources=dict(sorted(context.sources.items())),
         gaps=gaps,
         **facts,
     )

@@ -13,18 +13,20 @@ from tests.collect.resolve.services.organization import ON_MAIN, PAY, collect
 FILE = ".github/workflows/release.yml"
 
 
-def side(line, text):
+def side(folder, line, text):
+    (folder / FILE).parent.mkdir(parents=True)
+    (folder / FILE).write_text("\n" * (line - 1) + text)
     gap = Gap("service.exact", PAY, "It is unknown who can publish the image.", "test.unread", source="s", line=line)
-    source = SimpleNamespace(kind="file", uri=FILE, collector="github_actions", lines={str(line): text})
+    source = SimpleNamespace(kind="file", uri=FILE, collector="github_actions")
     result = SimpleNamespace(status="unknown", reasons=[SimpleNamespace(gap=0)])
     return SimpleNamespace(gaps=[gap], sources={"s": source}, results=[result], questions=[], delivery={})
 
 
 @pytest.mark.parametrize(("text", "paths"), [("image: $TAG", {}), ("image: $OTHER", {FILE: 0})])
 def test_only_an_edited_gap_names_its_file(tmp_path, text, paths):
-    moves = SimpleNamespace(old=SimpleNamespace(files={FILE: 1}), new=SimpleNamespace(files={FILE: 2}, folder=tmp_path))
-    after = side(9, text)
-    assert unknown_files.find(side(7, "image: $TAG"), after, after, moves, Path()).paths == paths
+    old, new = (SimpleNamespace(files={FILE: name}, folder=tmp_path / name) for name in ("old", "new"))
+    before, after = side(old.folder, 7, "image: $TAG"), side(new.folder, 9, text)
+    assert unknown_files.find(before, after, after, SimpleNamespace(old=old, new=new), Path()).paths == paths
 
 
 @pytest.mark.parametrize(

@@ -52,7 +52,8 @@ def test_all_formats_start_with_the_path_of_outsiders(workflows, capfd, tmp_path
         assert lines[0] == ("triage.yml", "6")
         assert ("main.yml", "6") in lines
         assert "job.gates" not in output
-    assert "the change removes `environment: production`" in comment
+    assert "- environment: production" in screen
+    assert "the change removes 1 line" in comment
     assert len(comment.splitlines()) < 40
 
 

@@ -95,7 +95,6 @@ def test_no_report_store_or_bundle_contains_a_secret(auditor, tmp_path, seed):
     }
     assert not leaks
     assert b"--password [redacted]" in outputs["evidence.zip"]
-    assert b"${{ inputs.api_token }}" in outputs["report.json"]
 
 
 @pytest.mark.parametrize("base", BASES, ids=lambda base: base.name)

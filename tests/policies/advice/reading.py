@@ -3,6 +3,7 @@
 from auditor.reports.common import shared
 from auditor.reports.text import summary
 from tests import auditing
+from tests.helpers.source_lines import quote_folder
 from tests.helpers.workflows import step
 
 
@@ -17,4 +18,6 @@ FLY = step("flyctl deploy", "FLY_API_TOKEN")
 
 
 def first_screen(root):
-    return " ".join(line.text.plain.strip() for line in summary.lines(auditing.audit(root), 80, "auditor explain"))
+    report = auditing.audit(root)
+    with quote_folder(root):
+        return " ".join(line.text.plain.strip() for line in summary.lines(report, 80, "auditor explain"))

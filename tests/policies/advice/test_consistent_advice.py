@@ -7,6 +7,7 @@ from auditor.reports.common.priorities import rank
 from auditor.reports.text import snippet
 from tests import auditing
 from tests.helpers.pasting import fill_in
+from tests.helpers.source_lines import line_at, quote_folder
 from tests.helpers.workflows import job, step, write
 
 GATED, SIGNED = "duties.production_gated", "signatures.release_signs_digest"
@@ -48,7 +49,7 @@ def test_a_job_for_two_environments_is_split_and_shows_production_first(tmp_path
     write(tmp_path, {"deploy": job(*steps)}, {"push": {"branches": ["main", "develop"]}})
     report = auditing.audit(tmp_path)
     assert findings(report, GATED)[0].fix.startswith("Move the non-production deployment to a new job")
-    assert "-n prod" in findings(report, "digests.deploy_by_digest")[0].quoted_line
+    assert "-n prod" in line_at(tmp_path, report, findings(report, "digests.deploy_by_digest")[0].at)
 
 
 def test_the_general_example_for_a_signature_is_complete(tmp_path):
@@ -79,5 +80,6 @@ def test_the_location_names_the_quoted_line(tmp_path):
     )
     report = auditing.audit(tmp_path)
     (finding,) = findings(report, SIGNED)
-    assert snippet.location(report, finding, 100)[0].text.plain.endswith("main.yml:10")
-    assert snippet.quote(report, finding, 100)[0].text.plain.startswith("10 ")
+    with quote_folder(tmp_path):
+        assert snippet.location(report, finding, 100)[0].text.plain.endswith("main.yml:10")
+        assert snippet.quote(report, finding, 100)[0].text.plain.startswith("10 ")

@@ -8,6 +8,7 @@ from auditor.analysis.people.permissions import UNNAMED_GATE
 from auditor.analysis.people.words import quote
 from auditor.reports.common.priorities import rank
 from tests import auditing
+from tests.helpers.source_lines import line_at
 from tests.helpers.workflows import job, step, write
 from tests.policies.advice.reading import FLY, advice, first_screen
 
@@ -55,9 +56,10 @@ def test_the_fix_for_a_rollback_states_what_it_needs(tmp_path: Path, command: st
 
 def test_a_finding_that_reaches_production_shows_the_action_of_the_third_party(tmp_path: Path) -> None:
     write(tmp_path, {"deploy": job(CHECKOUT, {"uses": "other/setup@v1"}, FLY)})
-    [problem] = (each for each in rank(auditing.audit(tmp_path)) if each.result.control == "digests.plugins_pinned")
+    report = auditing.audit(tmp_path)
+    [problem] = (each for each in rank(report) if each.result.control == "digests.plugins_pinned")
     assert "An action's owner can change production" in problem.title
-    assert "other/setup@v1" in problem.finding.quoted_line
+    assert "other/setup@v1" in line_at(tmp_path, report, problem.finding.at)
     assert "v7" not in advice(tmp_path, "digests.plugins_pinned")
 
 

@@ -115,7 +115,7 @@ def test_one_of_two_proven_fixes_does_not_resolve_it() -> None:
     ]
     first, second = rank(with_service(bypass, fixes=fixes))
     assert (second.results, second.effect) == ([bypass], "With fix 1, a change needs 2 people.")
-    assert (first.fix, first.finding.at, first.finding.excerpt) == ("Remove the key.", fixes[0].at, [])
+    assert (first.fix, first.finding.at) == ("Remove the key.", fixes[0].at)
 
 
 def test_a_path_of_outsiders_and_the_finding_on_its_line_are_one_entry() -> None:

@@ -261,7 +261,7 @@ def test_long_lists_are_shown_in_steps(browser: Any, rendered: tuple[Report, Pat
 
 
 def test_print_version(browser: Any, rendered: tuple[Report, Path]) -> None:
-    """It contains every finding and unknown result with its location, and each fix once. Filters, excerpts and passed
+    """It contains every finding and unknown result with its location, and each fix once. Filters, keys and passed
     results are left out."""
     report, path = rendered
     with Page(browser, path) as page:
@@ -272,7 +272,7 @@ def test_print_version(browser: Any, rendered: tuple[Report, Path]) -> None:
             assert page.count(f".item.{status} .subject") == report.summary[status]
         assert (
             page.evaluate(
-                "[...document.querySelectorAll('form, .sheet .src, .about, .names, #g-pass, .item.waived')].filter((part) "
+                "[...document.querySelectorAll('form, .sheet .key, .about, .names, #g-pass, .item.waived')].filter((part) "
                 "=> part.checkVisibility()).length"
             )
             == 0

@@ -82,12 +82,17 @@ def test_names_in_the_diagram_stay_text(name: str) -> None:
 
 
 @pytest.mark.parametrize(("lines", "is_folded"), [(1, False), (fixes.MOST_LINES + 1, True)])
-def test_fix_has_source_lines_and_text_to_paste(lines: int, is_folded: bool) -> None:
-    finding = minimal.finding("Too few.", "prod", 3, fix="Add this.", excerpt=list("abcde"), excerpt_start=1)
+def test_fix_has_line_key_and_text_to_paste(lines: int, is_folded: bool) -> None:
+    finding = minimal.finding("Too few.", "prod", 3, fix="Add this.")
     finding = minimal.changed(finding, example="key: <value>\n" * lines)
     top = section(minimal.make([minimal.result("duties.gate_quorum", "fail", findings=[finding])]), "fixes")
-    assert re.findall(r"<b>(\d)</b>(\w)", top) == [("2", "b"), ("3", "c"), ("4", "d")]
-    for text in ("<mark><b>3</b>", "Add this.", "key: &lt;value&gt;", ">1 finding<"):
+    for text in (
+        "prod.yaml:3",
+        "key <code>spec.rules[3].match</code>",
+        "Add this.",
+        "key: &lt;value&gt;",
+        ">1 finding<",
+    ):
         assert text in top
     assert ("<summary>Text to paste" in top) == is_folded
 

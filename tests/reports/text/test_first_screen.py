@@ -18,6 +18,7 @@ from auditor.reports import text
 from auditor.reports.common.baseline import mark_existing
 from auditor.reports.common.priorities import rank
 from auditor.reports.text.edits import list_edits
+from tests.helpers.source_lines import quote_invented
 from tests.reports import compared, hostile, minimal, people, sample
 from tests.reports.text.screens import flat, screen
 
@@ -45,8 +46,9 @@ def failing(message: str = "It fails.", line: int = 12, **fields: Any) -> Report
     return minimal.make([minimal.result("duties.gate_quorum", "fail", "my-org/app#prod/deploy", findings=[finding])])
 
 
-def random_report(seed: int) -> Report:
-    """Return a report in which each feature is present or not, with texts from one word to several screens."""
+def random_report(seed: int, source_lines: dict[int, str]) -> Report:
+    """Return a report in which each feature is present or not, with texts from one word to several screens. Adds
+    the lines of its findings to `source_lines`."""
     choose = random.Random(seed)
     longest = choose.choice([3, 12, 40, 400])
 
@@ -87,9 +89,9 @@ def random_report(seed: int) -> Report:
             control = choose.choice([control, GATED])
             return minimal.result(control, status, subject, reasons=[Reason(gap=len(gaps) - choose.randint(1, 2))])
         line = choose.choice([2, 99, 123_456])
-        quoted = {"excerpt": [" " * choose.randint(0, 90) + prose()], "excerpt_start": line}
+        source_lines[line] = " " * choose.randint(0, 90) + prose()
         fix = {"fix": prose(), "example": "\n".join(some(prose, 4)), "column": choose.randint(0, 200)}
-        finding = minimal.finding(prose(), choose.choice(["file", "rules"]), line, **quoted, **fix)
+        finding = minimal.finding(prose(), choose.choice(["file", "rules"]), line, **fix)
         waiver = 0 if status == "waived" else None
         return minimal.result(control, status, subject, findings=[finding], waiver=waiver, enforced=seed % 9 > 0)
 
@@ -141,8 +143,10 @@ def random_report(seed: int) -> Report:
 def test_every_report_fits_and_states_its_limits(seeds: range) -> None:
     """The screen has at most 40 rows and 80 columns, and 45 rows with the notes."""
     for seed in seeds:
-        report, used_rows = random_report(seed), seed % 3 * 6
-        page = screen(report, used_rows=used_rows)
+        lines: dict[int, str] = {}
+        report, used_rows = random_report(seed, lines), seed % 3 * 6
+        source = [lines.get(number, "") for number in range(1, max(lines, default=0) + 1)]
+        page = screen(report, source, 1, used_rows=used_rows)
         assert_fits(page, min(40, 45 - used_rows), has_long_names=True)
         expected = {
             "Not evaluated:": not report.services,
@@ -206,19 +210,17 @@ def test_without_a_token_the_deployments_and_the_command_are_shown() -> None:
     ],
 )
 def test_marks_are_below_the_span(source: list[str], column: int, message: str, marked: str) -> None:
-    assert marked_text(screen(failing(message, excerpt=source, excerpt_start=12, column=column))) == marked
+    assert marked_text(screen(failing(message, column=column), source)) == marked
 
 
 def test_an_assignment_is_marked_before_other_uses_of_the_name() -> None:
-    page = screen(failing("It sets `web`.", excerpt=["set image deployment/web web=app:1"], excerpt_start=12))
+    page = screen(failing("It sets `web`."), ["set image deployment/web web=app:1"])
     assert "│ " + " " * len("set image deployment/web ") + "^^^ " in page
 
 
 def test_a_long_line_keeps_what_follows_the_span() -> None:
     source = "  - run: kubectl -n production set image deployment/storefront web=ghcr.io/my-org/storefront:latest"
-    assert "web=ghcr.io/my-org/storefront:latest\n" in screen(
-        failing("It sets `web`.", excerpt=[source], excerpt_start=12)
-    )
+    assert "web=ghcr.io/my-org/storefront:latest\n" in screen(failing("It sets `web`."), [source])
 
 
 def test_an_entry_has_risk_location_message_and_fix() -> None:
@@ -289,13 +291,14 @@ def test_a_file_begins_with_the_same_answer_and_fixes() -> None:
 def test_marks_do_not_depend_on_the_width_of_characters(encoding: str, before: str) -> None:
     raw = io.BytesIO()
     out = io.TextIOWrapper(raw, encoding=encoding)
-    report = failing("It reads `KEY`.", excerpt=[f"env: {{A: {before}, KEY: x}}"], excerpt_start=12)
-    text.show(report, Console(file=out, width=80))
+    report = failing("It reads `KEY`.")
+    with quote_invented(report, [f"env: {{A: {before}, KEY: x}}"]):
+        text.show(report, Console(file=out, width=80))
     assert marked_text(raw.getvalue().decode()) == "KEY"
 
 
 def test_the_name_of_a_workflow_is_not_marked_for_the_whole_file() -> None:
-    page = screen(failing("No job runs a linter.", 1, pointer="", excerpt=["name: CI"], excerpt_start=1))
+    page = screen(failing("No job runs a linter.", 1, pointer=""), ["name: CI"], 1)
     assert "No job runs a linter." in page
     assert "^" not in page
 
@@ -352,7 +355,7 @@ def test_the_most_severe_problems_follow_the_plan() -> None:
 @pytest.mark.parametrize("message", ["It sets `web`.", "It fails."])
 def test_a_shortened_line_keeps_the_tag_of_a_long_image(message: str) -> None:
     source = f"  - run: kubectl set image deployment/shop web=registry.example/{'team/' * 20}shop:latest"
-    page = screen(failing(message, excerpt=[source], excerpt_start=12))
+    page = screen(failing(message), [source])
     assert_fits(page, 33)
     assert "/shop:latest\n" in page
 

@@ -22,6 +22,8 @@ from auditor.reports.common.question_list import list_entries
 from auditor.reports.common.words import one_line, split_code
 from auditor.reports.text import lines
 from auditor.reports.text.summary import command_for
+from tests import auditing
+from tests.helpers.source_lines import quote_folder, quote_invented
 from tests.reports import minimal, sample
 from tests.reports.text.screens import screen
 
@@ -122,15 +124,15 @@ def test_command_for_a_result_is_quoted() -> None:
 
 
 def test_finding_has_location_and_fix() -> None:
-    """It also has its message and the quoted line."""
-    page = text.render(sample.report())
-    for part in (
-        "One person can approve",
-        "shop/.gocdnext/prod.yaml:12",
-        "▸ 12 │       required: 1",
-        "Fix: Raise the gate's quorum.",
-    ):
+    """It also has its message. Only the terminal has the quoted line."""
+    report = sample.report()
+    with quote_invented(report, ["      required: 1"]):
+        page = shown(report, 100, verbose=True)
+    for part in ("One person can approve", "shop/.gocdnext/prod.yaml:12", "Fix: Raise the gate's quorum."):
         assert part in page
+        assert part in text.render(report)
+    assert "▸ 12 │       required: 1" in page
+    assert "│" not in text.render(report)
 
 
 def test_verbose_report_is_complete() -> None:
@@ -138,7 +140,9 @@ def test_verbose_report_is_complete() -> None:
     report = sample.many(9)
     assert shown(report, 100, verbose=True) == text.render(report)
     page = text.render(report)
-    assert page.count("▸") == sum(len(r.findings) for r in report.results if r.status == "fail")
+    with quote_invented(report):
+        quoted = shown(report, 100, verbose=True)
+    assert quoted.count("▸") == sum(len(r.findings) for r in report.results if r.status == "fail")
     assert page.count("✓ passed  ") >= sum(r.status == "pass" for r in report.results)
 
 
@@ -148,9 +152,11 @@ def test_no_repetition() -> None:
     results = [
         minimal.result("duties.gate_quorum", "fail", f"my-org/app#{job}", findings=[first]) for job in ("a", "b")
     ]
-    page = text.render(
-        minimal.make([*results, minimal.result("digests.plugins_pinned", "fail", "my-org/app#c", findings=[other])])
+    report = minimal.make(
+        [*results, minimal.result("digests.plugins_pinned", "fail", "my-org/app#c", findings=[other])]
     )
+    with quote_invented(report):
+        page = shown(report, 100, verbose=True)
     assert page.count("one vote") == 1
     assert page.count("line 11 of prod") == 1
     assert page.count("▸ 12 │ line 12 of prod") == 2
@@ -168,7 +174,9 @@ def test_calls_of_one_workflow_are_one_problem() -> None:
         )
         for image in ("api", "web")
     ]
-    page = text.render(minimal.make(results))
+    report = minimal.make(results)
+    with quote_invented(report):
+        page = shown(report, 100, verbose=True)
     assert [page.count(part) for part in ("\nProblem ", "line 11 of prod", "pushes api", "pushes web")] == [1] * 4
 
 
@@ -274,7 +282,8 @@ def test_passed_in_manifest_and_cluster() -> None:
 def test_summary_of_the_example_organization() -> None:
     """It fits on one screen, with a sentence for each service, the plans, the totals and the next command."""
     report = json_format.decode(DEMO.read_bytes())
-    page = shown(report, 80)
+    with quote_folder(auditing.FIXTURES / "demo"):
+        page = shown(report, 80)
     assert len(rows := page.splitlines()) <= 40
     assert all(f" {name.partition('/')[2]}  " in page for name in report.services)
     assert all(part in page for part in ("mail needs 1 fix", "auditor explain shop", "^^^", "2 people  signatures"))

@@ -40,7 +40,8 @@ def test_a_tag_is_not_asked_for_a_review(tmp_path):
 def test_a_long_file_name_shortens_neither_the_job_nor_the_source_line(tmp_path):
     name = "build_and_deploy_to_production_today"
     command = "kubectl set image deploy/shop shop=ghcr.io/my-org/shop:latest"
-    page = screen(auditing.audit(write(tmp_path, name, on="workflow_dispatch", run=command)))
+    report = auditing.audit(write(tmp_path, name, on="workflow_dispatch", run=command))
+    page = screen(report, (tmp_path / f".github/workflows/{name}.yml").read_text().splitlines(), 1)
     assert f"`{name}.yml/deploy`" in page
     assert command in page
 

@@ -111,7 +111,7 @@ def _describe(differing: Differing, written: Object, live: Object, sources: Mapp
         _find(each.node, differing.path) for each in (written, live)
     )
     name = _format_path((*differing.path, *differing.inner))
-    if differing.is_inline:  # the key above the values is the location, because reports quote its line
+    if differing.is_inline:  # the key above the values is the location, because the terminal quotes its line
         pair = FieldDifference(name, None, None, around_file, in_cluster or around_cluster)
         found = describe_difference(pair, written, live, sources)
         return replace(found, at=written.at(written.node.get("metadata", "name")), is_inline=True)

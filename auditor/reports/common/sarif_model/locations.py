@@ -7,8 +7,7 @@ from urllib.parse import quote
 import sarif_om
 
 from auditor.model.place import At
-from auditor.model.report import Finding, Report, Result
-from auditor.readers.text.redact import MARK
+from auditor.model.report import Report, Result
 from auditor.reports.common.shared import repository_path
 from auditor.reports.common.words import encode_text
 
@@ -41,37 +40,26 @@ def artifact_location(report: Report, identity: str) -> sarif_om.ArtifactLocatio
     return None
 
 
-def below_root(path: str, at: At, finding: Finding | None = None) -> sarif_om.PhysicalLocation:
+def below_root(path: str, at: At) -> sarif_om.PhysicalLocation:
     """Return one line in a file of the repository. Without a line number, it is the first line."""
     return sarif_om.PhysicalLocation(
-        artifact_location=sarif_om.ArtifactLocation(uri=relative_uri(path), uri_base_id=ROOT),
-        region=region(at, finding),
+        artifact_location=sarif_om.ArtifactLocation(uri=relative_uri(path), uri_base_id=ROOT), region=region(at)
     )
 
 
-def region(at: At, finding: Finding | None = None) -> sarif_om.Region:
-    """Return one line, from the column of the finding to its end. If the excerpt does not contain the line, the region
-    has one character."""
+def region(at: At) -> sarif_om.Region:
+    """Return the first character of a location. GitHub requires an end, and a report lacks the length of the line."""
     start = max(at.line, 1)
     column = max(at.column, 1) if at.line > 0 else 1
-    quoted = finding.quoted_line.rstrip() if finding else ""
-    end = len(quoted) + 1 if MARK not in quoted else 0
-    return sarif_om.Region(start_line=start, start_column=column, end_line=start, end_column=max(end, column + 1))
+    return sarif_om.Region(start_line=start, start_column=column, end_line=start, end_column=column + 1)
 
 
-def physical_location(report: Report, at: At, finding: Finding | None = None) -> sarif_om.PhysicalLocation | None:
-    """Return a location with its excerpt. Returns None if the source has no address."""
+def physical_location(report: Report, at: At) -> sarif_om.PhysicalLocation | None:
+    """Return a location. Returns None if the source has no address."""
     location = artifact_location(report, at.source)
     if location is None:
         return None
-    context = None
-    if finding and 0 < finding.excerpt_start <= at.line < finding.excerpt_start + len(finding.excerpt):
-        snippet = sarif_om.ArtifactContent(text="\n".join(finding.excerpt))
-        last_line = finding.excerpt_start + len(finding.excerpt) - 1
-        context = sarif_om.Region(start_line=finding.excerpt_start, end_line=last_line, snippet=snippet)
-    return sarif_om.PhysicalLocation(
-        artifact_location=location, region=region(at, finding) if at.line > 0 else None, context_region=context
-    )
+    return sarif_om.PhysicalLocation(artifact_location=location, region=region(at) if at.line > 0 else None)
 
 
 def logical_location(report: Report, result: Result) -> sarif_om.LogicalLocation:

@@ -56,7 +56,7 @@ def _results(report: Report) -> Iterator[sarif_om.Result]:
             report,
             result,
             indices,
-            lambda finding: locations.physical_location(report, finding.at, finding),
+            lambda finding: locations.physical_location(report, finding.at),
             limit=messages.UNLIMITED,
         )
         kind = KINDS[result.status]
@@ -83,7 +83,7 @@ def uploadable_results(report: Report) -> list[sarif_om.Result]:
 
     def physical_location_of(finding: Finding) -> sarif_om.PhysicalLocation | None:
         location = locator.in_repository(finding.at)
-        return locations.below_root(location.path, location.at, finding) if location else None
+        return locations.below_root(location.path, location.at) if location else None
 
     sarif_results = []
     for result in upload_check.results_to_upload(report):
@@ -98,10 +98,7 @@ def uploadable_results(report: Report) -> list[sarif_om.Result]:
         sarif_result.properties = (
             {"questions": ids[result.key]} if result.status == "unknown" and result.key in ids else None
         )
-        first_finding = next((finding for finding in result.findings[:1] if finding.at == location.at), None)
-        sarif_result.locations = [
-            sarif_om.Location(physical_location=locations.below_root(location.path, location.at, first_finding))
-        ]
+        sarif_result.locations = [sarif_om.Location(physical_location=locations.below_root(location.path, location.at))]
         sarif_result.related_locations = [
             location for location in sarif_result.related_locations or [] if location.physical_location
         ][:MOST_LOCATIONS] or None
@@ -161,7 +158,7 @@ def _location(report: Report, result: Result) -> sarif_om.Location:
     gap = next((report.gaps[reason.gap] for reason in result.reasons if reason.gap is not None), None)
     if result.findings:
         finding = result.findings[0]
-        location.physical_location = locations.physical_location(report, finding.at, finding)
+        location.physical_location = locations.physical_location(report, finding.at)
         location.message = sarif_om.Message(text=messages.plain_text(finding.message, messages.UNLIMITED))
     elif gap is not None and gap.source:
         location.physical_location = locations.physical_location(report, At(source=gap.source, line=gap.line))

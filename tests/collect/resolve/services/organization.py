@@ -256,7 +256,7 @@ def collect(folder: Path, files: dict[str, Any], answers: dict[str, Any] | None 
     assert list(auditing.inconsistencies(evidence)) == []
     for service in evidence.service.values():
         for at in locations(service):
-            assert not at.line or str(at.line) in evidence.sources[at.source].lines, at
+            assert not at.line or evidence.sources[at.source].sha256, at
     return evidence
 
 

@@ -85,7 +85,7 @@ def test_the_fix_moves_the_secret(tmp_path):
 
     (fix,) = evidence.service[PAY].fixes
     assert f"Remove `{KEY}` from the secrets of the repository" in fix.text
-    assert evidence.sources[fix.at.source].lines[str(fix.at.line)].strip() == f'"name": "{KEY}"'
+    assert fix.at.pointer == "/secrets/0/name"
     check_lost_facts(audit(tmp_path / "fixed", workflow(environment="production"), secrets(production=[KEY])))
 
 

@@ -42,7 +42,7 @@ def test_an_immutable_release_is_pinned(organization, github, monkeypatch):  # n
     assert pinning(evidence).status == "pass"
     assert release_requests(github) == [RELEASE]
     (at,) = evidence.job[JOB].images[0].immutable_release
-    assert '"immutable": true' in evidence.sources[at.source].lines[str(at.line)]
+    assert (evidence.sources[at.source].kind, at.pointer) == ("live", "/immutable")
     monkeypatch.delenv("GITHUB_TOKEN")
     assert dict(organization.collect(sources=github.sources, replay=True).job) == dict(evidence.job)
 

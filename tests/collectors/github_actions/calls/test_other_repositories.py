@@ -178,7 +178,7 @@ def test_a_token_reads_one_file_at_the_current_commit(organization, github):
     source = evidence.sources[evidence.job[f"{JOB}/apply"].at.source]
     assert source.uri == f"vendor/ci@{commit[:12]}/{WORKFLOW}"
     assert source.page == f"{github.url}/vendor/ci/blob/{commit}/{WORKFLOW}"
-    assert source.lines["3"] == "  apply:"
+    assert evidence.job[f"{JOB}/apply"].at.line == 3
     tag = "/repos/vendor/ci/commits/v1?per_page=1"
     assert file_requests(github) == [tag, f"/repos/vendor/ci/contents/{WORKFLOW}?ref={commit}"]
     github.log.clear()
