@@ -27,7 +27,7 @@ from auditor.evidence.consistency import ASPECTS
 from auditor.evidence.context import CollectContext, FileServer, LabelReader
 from auditor.evidence.ledger import SourceLedger
 from auditor.evidence.placeholders import find_gap
-from auditor.evidence.redaction import Redactor
+from auditor.evidence.redaction import Redactor, without_secrets
 from auditor.model.configuration import Scope
 from auditor.model.control import Aspect
 from auditor.model.evidence import KINDS, Assumed, can_be_in_files
@@ -250,17 +250,17 @@ class EvidenceBuilder(Struct):
         """
         context = self._prepare(task, context, where)
         kinds = {kind for kind in task.kinds if can_be_in_files(kind)} if "implementation" in task.aspects else set()
-        redactor = Redactor(context)
+        redactor = Redactor()
         try:
             for item in task.collector.collect(task.options, context):
                 if isinstance(item, SettingsReader):
                     self.settings_readers.append((task, item))
                     continue
                 if isinstance(item, Output):
-                    self._add_output(item if isinstance(item, Archive | ReleaseTags) else redactor.record(item))
+                    self._add_output(item if isinstance(item, Archive | ReleaseTags) else without_secrets(item))
                     continue
                 if isinstance(item, Gap):
-                    self.gaps.append(redactor.record(item, [item.source]))
+                    self.gaps.append(without_secrets(item))
                     path, origin = self.gaps[-1].path, item.origin
                 else:
                     path, fact, places = redactor.fact(*item)

@@ -1,6 +1,5 @@
 """The sources that collectors have read."""
 
-import hashlib
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any
@@ -10,8 +9,6 @@ from msgspec import Struct
 
 from auditor.evidence.placeholders import Placeholder, find_placeholders
 from auditor.model.place import Source
-from auditor.readers.text import memo, redact
-from auditor.readers.text.encoding import decode_text
 
 
 class SourceLedger(Struct):
@@ -27,9 +24,6 @@ class SourceLedger(Struct):
     """Name of a running cluster -> what its collector read, until the deliveries of all clusters are connected."""
     placeholders: dict[str, list[Placeholder]] = {}
     """File -> the placeholders of fixes that it contains."""
-    _secrets: dict[str, set[str]] = {}
-    """File -> the secrets in its text."""
-    _new_secrets: list[tuple[str, set[str]]] = []
 
     def add(self, identity: str, source: Source, text: bytes = b"") -> None:
         """Add a source, and the placeholders in its text. If it was not read, an existing source with the same ID
@@ -41,16 +35,10 @@ class SourceLedger(Struct):
         is_new_text = existing is None or existing.sha256 != source.sha256
         if is_new_text and (placeholders := list(find_placeholders(text))):
             self.placeholders[identity] = placeholders
-        if is_new_text and text:
-            self._secrets[identity] = _find_secrets(text)
-        if self._secrets.get(identity):
-            self._new_secrets.append((identity, self._secrets[identity]))
 
     def add_again(self, other: SourceLedger, *, collector: str, read_at: str) -> None:
         """Add the sources of another ledger, as if a collector read them now."""
         for identity, source in other.sources.items():
-            if identity in other._secrets:
-                self._secrets[identity] = other._secrets[identity]
             self.add(identity, msgspec.structs.replace(source, collector=collector, read_at=read_at))
             if identity in other.placeholders:
                 self.placeholders[identity] = other.placeholders[identity]
@@ -64,28 +52,12 @@ class SourceLedger(Struct):
             if self.sources[identity].collector != collector:
                 self.sources[identity] = msgspec.structs.replace(self.sources[identity], collector=collector)
 
-    def take_secrets(self) -> list[tuple[str, set[str]]]:
-        """Return the files with secrets that were added since the last call, and these secrets."""
-        new, self._new_secrets = self._new_secrets, []
-        return new
-
     def merge(self, other: SourceLedger) -> None:
         """Add what was recorded in another process, or for an earlier folder, as if it had been read now."""
         for identity, source in other.sources.items():
             self.add(identity, source)
-        self._secrets |= other._secrets
         self.placeholders |= other.placeholders
 
     def clear(self) -> None:
         """Remove all sources to free their memory."""
         self.sources, self.readings = {}, {}
-
-
-def _find_secrets(data: bytes) -> set[str]:
-    """Return the lines of the secrets in a file. It is searched once for all of its readers."""
-
-    def search() -> set[str]:
-        text = decode_text(data).text
-        return {line.strip() for start, end in redact.find_secrets(text) for line in text[start:end].splitlines()}
-
-    return memo.remember(("secrets", hashlib.sha256(data).digest()), search, lambda found: sum(map(len, found)))

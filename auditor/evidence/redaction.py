@@ -1,19 +1,16 @@
-"""Remove literal secrets from everything that a collector yields, before it enters the evidence.
+"""Mask recognized secrets in the values that facts and gaps keep, such as the password in the address of a repository.
 
 Texts that are shortened first, or that also go to the register or the terminal, are redacted where they are read.
 """
 
-from collections.abc import Callable, Iterable
-from fnmatch import fnmatchcase
+from collections.abc import Callable
 from itertools import compress
-from operator import attrgetter
 from typing import Any
 
 from msgspec import Struct
 from msgspec.structs import astuple, replace
 
 from auditor.evidence.consistency import list_values
-from auditor.evidence.context import CollectContext
 from auditor.model.evidence import Assumed
 from auditor.model.gap import Gap
 from auditor.model.place import At
@@ -21,74 +18,28 @@ from auditor.model.record import Fact
 from auditor.readers.text import redact
 from auditor.readers.text.text_cache import cache_by_text
 
-_SOURCE = attrgetter("source")
 _remove_secrets = cache_by_text(redact.remove_secrets)
 
 
 class Redactor:
-    """Redacts the output of one run of a collector.
+    """Redacts the facts of one run of a collector."""
 
-    A secret in a file is also removed where a fact repeats it without its key. This applies to all files
-    of a repository that the collector has read so far.
-    """
-
-    def __init__(self, context: CollectContext) -> None:
-        self._context = context
-        self._by_repository: dict[str, redact.KnownValues] = {}
+    def __init__(self) -> None:
         self._identities: dict[str, dict[str, int]] = {}
         """Redacted ID -> the IDs that it stands for, with a number."""
-        self._repositories: dict[str, str] = {}
-        """The URI of a source -> its repository."""
-        context.ledger.take_secrets()
-
-    def record[T](self, record: T, sources: Iterable[str] = ()) -> T:
-        """Return a record without secrets. `sources`: the IDs of the sources that it refers to."""
-        record, known = without_secrets(record), self._known_values(sources)
-        return _map_texts(record, lambda text: self._remove_known(text, known)) if known else record
 
     def fact(self, identity: str, fact: Fact) -> tuple[str, Fact, list[At]]:
         """Return the ID and the fact without secrets, and its locations. IDs that differ only in a secret get a number."""
         values = list_values(fact)
         values.texts.append(identity)
-        is_clean = _are_clean(values.texts) and (not values.others or without_secrets(values.others) is values.others)
-        if is_clean and not self._known_values(map(_SOURCE, values.places)):
+        if _are_clean(values.texts) and (not values.others or without_secrets(values.others) is values.others):
             return identity, fact, values.places
-        sources = set(map(_SOURCE, values.places))
-        redacted, fact = self.record(identity, sources), self.record(fact, sources)
+        redacted = without_secrets(identity)
         if redacted != identity:
             numbers = self._identities.setdefault(redacted, {})
             number = numbers.setdefault(identity, len(numbers) + 1)
             redacted += f"~{number}" if number > 1 else ""
-        return redacted, fact, values.places
-
-    def _remove_known(self, text: str, known: list[redact.KnownValues]) -> str:
-        """Return a text without these secrets. A name in `scope.production` stays, because a change could otherwise hide
-        a production namespace or image from the policies by declaring it as a password."""
-        redacted = redact.remove_values(text, known)
-        if redacted == text or " " in text:
-            return redacted
-        patterns = (pattern for patterns in astuple(self._context.scope.production) for pattern in patterns or ())
-        return text if any(fnmatchcase(text, p) and not fnmatchcase(redacted, p) for p in patterns) else redacted
-
-    def _known_values(self, sources: Iterable[str]) -> list[redact.KnownValues]:
-        """Return the secrets of the repositories of these sources."""
-        ledger = self._context.ledger
-        for source, values in ledger.take_secrets():
-            repository, scope = self._repository(source), self._context.scope
-            names = f"{repository} {ledger.sources[source].uri} {scope.organization} {scope.production}"
-            known = self._by_repository.setdefault(repository, redact.KnownValues(public=repository))
-            known.add(value for value in values if value not in names)  # IDs consist of these names
-        if not self._by_repository:
-            return []
-        sources = {source for source in sources if source in ledger.sources}
-        repositories = self._by_repository.keys() & set(map(self._repository, sources))
-        return [self._by_repository[repository] for repository in repositories]
-
-    def _repository(self, source: str) -> str:
-        uri = self._context.sources[source].uri
-        if uri not in self._repositories:
-            self._repositories[uri] = self._context.place_of(self._context.root / uri).name
-        return self._repositories[uri]
+        return redacted, without_secrets(fact), values.places
 
 
 def _are_clean(texts: list[str]) -> bool:

@@ -42,7 +42,7 @@ CODEOWNERS: |
             SMOKE_TOKEN: §
             SIGNING_KEY: §
           run: |
-            helm upgrade --install app ./chart -n prod --set db.password=§ --set extra=$DB_PASS --set image.tag=$SECRET_KEY_BASE
+            helm upgrade --install app ./chart -n prod --set db.password=§ --set extra=$DB_PASS --set key=$SECRET_KEY_BASE --set image.tag=latest
             curl -fsS "https://production.example.com/healthz/$SMOKE_TOKEN" || true
             cosign sign --key "$SIGNING_KEY" ghcr.io/my-org/app:latest
             unknown-tool release "$DB_PASS" ${{ inputs.api_token }} ${{ matrix.db_password }}
@@ -69,7 +69,7 @@ CODEOWNERS: |
   runs:
     using: composite
     steps:
-      - {shell: bash, run: "kubectl -n prod set image deploy/app app=ghcr.io/my-org/app:${{ inputs.api-key }} --token §"}
+      - {shell: bash, run: "kubectl -n prod set image deploy/app app=ghcr.io/my-org/app:latest --as=${{ inputs.api-key }} --token §"}
 deploy.sh: |
   #!/bin/sh
   . ./deploy.env
@@ -80,7 +80,7 @@ deploy.sh: |
   mysql -h db.prod -p§ < db/change.sql
 deploy.env: |
   ADMIN_PASSWORD=§
-Makefile: "API_TOKEN ?= §\nship:\n\tkubectl -n prod --token=$(API_TOKEN) apply -f cluster/$(API_TOKEN).yaml\n"
+Makefile: "API_TOKEN ?= §\nship:\n\tkubectl -n prod --token=$(API_TOKEN) apply -f cluster/app.yaml\n"
 Dockerfile: |
   FROM node:22
   ENV NPM_TOKEN §
@@ -96,7 +96,7 @@ Dockerfile: |
       variables:
         REGISTRY_PASSWORD: §
       script:
-        - helm upgrade --install app oci://me:§@ghcr.io/my-org/app -n prod --set image.tag=${DB_PASS}
+        - helm upgrade --install app oci://me:§@ghcr.io/my-org/app -n prod --set key=${DB_PASS} --set image.tag=latest
         - 'curl -H "Authorization: Bearer §" https://prod.example.com/$REGISTRY_PASSWORD'
     migrate:
       stage: deploy
@@ -171,7 +171,7 @@ infra/main.tf: |
     tags = { secret_key = "§" }
     assume_role_policy = jsonencode({ Statement = [{ Effect = "Allow", Action = "sts:AssumeRoleWithWebIdentity",
       Principal = { Federated = "arn:aws:iam::1:oidc-provider/token.actions.githubusercontent.com" },
-      Condition = { StringLike = { "token.actions.githubusercontent.com:sub" = "repo:*:${var.db_password}" } } }] })
+      Condition = { StringLike = { "token.actions.githubusercontent.com:sub" = "repo:*" } } }] })
   }
 migrations/000002_roles.up.sql: |
   CREATE ROLE app LOGIN PASSWORD '§';

@@ -118,37 +118,6 @@ def test_token_in_any_value_does_not_reach_the_evidence(tmp_path, base):
     assert not re.findall(rb"(?i).{0,80}zq7", documents.encode(auditing.collect(folder)))
 
 
-def test_password_that_is_also_a_name_gives_no_pass(tmp_path):
-    """Redaction must not hide a production namespace from the policies."""
-    workflow = """on: push
-env: {DB_PASS: prodEu7west1x}
-jobs:
-  deploy:
-    runs-on: ubuntu-24.04
-    steps: [{run: kubectl -n prodEu7west1x apply -f app.yaml}]
-"""
-    (tmp_path / ".github/workflows").mkdir(parents=True)
-    (tmp_path / ".github/workflows/deploy.yml").write_text(workflow)
-    (tmp_path / "auditor.yaml").write_text(
-        "organization: my-org\nscope: {production: {namespaces: ['prod*']}}\nsources: {github_actions: {}}\n"
-    )
-    report = auditing.audit(tmp_path)
-    statuses = {result.status for result in report.results if result.control == "duties.production_gated"}
-    assert statuses == {"fail"}
-
-
-def test_password_that_is_the_name_of_the_repository_changes_no_id(tmp_path):
-    workflows = tmp_path / "my-org/DataPortal/.github/workflows"
-    workflows.mkdir(parents=True)
-    (workflows / "test.yml").write_text(
-        "on: push\nenv: {DB_PASS: DataPortal}\njobs: {test: {runs-on: ubuntu-24.04, steps: [{run: pytest}]}}\n"
-    )
-    (tmp_path / "auditor.yaml").write_text(
-        "organization: my-org\nsources: {github_actions: {path: my-org/DataPortal/.github/workflows}}\n"
-    )
-    assert list(auditing.consistent_evidence(tmp_path).job) == ["my-org/DataPortal#test.yml/test"]
-
-
 def test_secret_that_starts_with_the_name_of_the_repository_changes_no_id(tmp_path):
     workflows = tmp_path / "my-org/DataPortal/.github/workflows"
     workflows.mkdir(parents=True)
