@@ -18,7 +18,7 @@ from auditor.model.evidence import KINDS, Evidence
 from auditor.model.facts.account_lists import LIST_KINDS
 from auditor.model.facts.services import DERIVED_KINDS
 from auditor.model.ids import is_within, parse_pipeline_id, prefixes, resource_id
-from auditor.model.place import At, SourceLine
+from auditor.model.place import At, Source
 from auditor.model.record import Fact, Origin
 from auditor.model.report import AskedControl, Result
 from auditor.words import shorten
@@ -201,7 +201,7 @@ class Changes:
                     )
         return None
 
-    def fact_source(self, control: AskedControl, subject: str) -> SourceLine | None:
+    def fact_source(self, control: AskedControl, subject: str) -> Source | None:
         """Return the source of the fact that a result was based on."""
         for kind, identity in self._subject_facts(control, subject):
             for facts in (getattr(self.old, kind), getattr(self.old.live, kind)):

@@ -18,7 +18,7 @@ from auditor.model.control import PARTS, PREREQUISITE_FAMILIES, SEVERITIES, Key,
 from auditor.model.evidence import KINDS, Evidence
 from auditor.model.facts.organization import CONFIRMATIONS
 from auditor.model.ids import container_of, resource_id
-from auditor.model.place import At, SourceLine
+from auditor.model.place import At, Source
 from auditor.model.readiness import PartState
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result, WaiverLine
@@ -215,7 +215,7 @@ class Losses:
         return self._files[control]
 
     @cached_property
-    def _dropped_files(self) -> list[SourceLine]:
+    def _dropped_files(self) -> list[Source]:
         """The files that only the older report has read, under any name."""
         read = {(one.collector, key) for one in self._new.sources.values() for key in (one.uri, one.sha256)}
         return [

@@ -9,10 +9,10 @@ from auditor.compare.facts import Changes, rename_id
 from auditor.model.comparison import Change, Difference
 from auditor.model.control import Key
 from auditor.model.ids import parse_pipeline_id
-from auditor.model.place import SourceLine
+from auditor.model.place import Source
 from auditor.model.report import Report, Result
 
-ExplainSource = Callable[[SourceLine], str]
+ExplainSource = Callable[[Source], str]
 """Returns why a source is no longer evaluated although it still exists. Empty if it was removed or changed."""
 
 LOSSES = frozenset({"newly unknown", "no longer judged"})
@@ -71,7 +71,7 @@ class RemovedResults(Struct, frozen=True, dict=True):
                 return "no longer judged", reasons[0]
         return ("gone" if result.status in {"fail", "unknown", "error"} else None), ""
 
-    def _sources(self, result: Result) -> list[SourceLine]:
+    def _sources(self, result: Result) -> list[Source]:
         """Return the sources of a result."""
         fact = (
             self.changes.fact_source(self.old.controls[result.control], result.subject)
@@ -96,7 +96,7 @@ class RemovedResults(Struct, frozen=True, dict=True):
         """URI and hash of the sources of the newer report."""
         return {(source.uri, source.sha256) for source in self.new.sources.values()}
 
-    def _reason_not_evaluated(self, source: SourceLine) -> str:
+    def _reason_not_evaluated(self, source: Source) -> str:
         if self.explain_source is not None:
             return self.explain_source(source)
         is_unchanged = (source.uri, source.sha256) in self._read

@@ -22,7 +22,7 @@ from auditor.evidence.compressed import PackedRecords, encode
 from auditor.model.evidence import KINDS, Evidence, Facts
 from auditor.model.gap import Gap
 from auditor.model.ids import container_finder
-from auditor.model.place import SourceLine
+from auditor.model.place import Source
 from auditor.model.record import ORGANIZATION
 from auditor.model.report import Report, Result
 from auditor.model.run import Tree
@@ -195,11 +195,11 @@ def join_report(tree: Tree, head: Mapping[str, Any], read: Read, beside: Report 
     `beside` is a report that is already in memory. Both share equal results, because these need most of the memory.
     """
     fields, parts = _read_parts(tree, head, read)
-    sources: dict[str, SourceLine] = {}
+    sources: dict[str, Source] = {}
     gaps_by_part: list[list[msgspec.Raw]] = []
     encoded_results: list[bytes] = []
     for part in parts:
-        sources |= msgspec.json.decode(part["sources"], type=dict[str, SourceLine])
+        sources |= msgspec.json.decode(part["sources"], type=dict[str, Source])
         gaps_by_part.append(msgspec.json.decode(part.get("gaps", b"[]"), type=list[msgspec.Raw]))
         encoded_results.append(bytes(part.get("results", b"[]")))
     encoded_gaps = [bytes(gap) for gap in _restore_order(tree, "gaps", gaps_by_part)]

@@ -6,10 +6,10 @@ from contextvars import ContextVar
 
 from msgspec import Struct
 
-from auditor.model.place import SourceLine
+from auditor.model.place import Source
 from auditor.readers.text import files
 
-Touched = Callable[[files.Opened, Iterable[SourceLine]], bool]
+Touched = Callable[[files.Opened, Iterable[Source]], bool]
 """Whether one of these opened files, or one of these sources, differs in the folder that is read now."""
 
 

@@ -19,7 +19,7 @@ class At(msgspec.Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, 
     """JSON Pointer to the value (RFC 6901)."""
 
 
-class SourceLine(msgspec.Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
+class Source(msgspec.Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     """A source of facts, and how it was read."""
 
     uri: str
@@ -40,9 +40,6 @@ class SourceLine(msgspec.Struct, frozen=True, kw_only=True, forbid_unknown_field
     """Request to the server, or the command that rendered the file."""
     page: str = ""
     """URL where a person can see the same content. Empty if there is none."""
-
-
-Source = SourceLine
 
 
 def source_id(uri: str) -> str:

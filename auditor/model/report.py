@@ -32,7 +32,7 @@ from auditor.model.formats import FORMAT
 from auditor.model.framework import Framework
 from auditor.model.gap import Gap
 from auditor.model.history import Past
-from auditor.model.place import At, SourceLine
+from auditor.model.place import At, Source
 from auditor.model.plans import PlanLimit
 from auditor.model.question import Question, Topic
 from auditor.model.readiness import Readiness
@@ -535,7 +535,7 @@ class Report(Record, frozen=True, kw_only=True):
     """ID -> `repository`, `cluster` or `organization`, in their order."""
     controls: dict[str, AskedControl]
     """Controls, by their IDs."""
-    sources: dict[str, SourceLine]
+    sources: dict[str, Source]
     """Sources, by their IDs."""
     gaps: list[Gap] = []
     """Evidence that could not be read."""

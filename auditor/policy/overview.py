@@ -6,14 +6,14 @@ from auditor.analysis.scope.declared import matches_any
 from auditor.evidence import hashes
 from auditor.evidence.compressed import candidates
 from auditor.model.evidence import Evidence
-from auditor.model.place import SourceLine
+from auditor.model.place import Source
 
 
 class Overview(Struct, frozen=True):
     """The hashes of the evidence, and the fields of `Report` with the same names."""
 
     hashes: tuple[str, str]
-    sources: dict[str, SourceLine]
+    sources: dict[str, Source]
     other_namespaces: list[str]
     namespaces_by_secret: list[str]
 

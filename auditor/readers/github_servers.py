@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from urllib.parse import urlsplit
 
-from auditor.model.place import SourceLine
+from auditor.model.place import Source
 from auditor.readers.git.ssh_aliases import is_alias
 from auditor.readers.http.address import find_origin
 from auditor.readers.http.authentication import Recipient
@@ -87,7 +87,7 @@ def build_site(api_url: str) -> str:
     return api_url.removesuffix("/api/v3") if api_url.endswith("/api/v3") else api_url.replace("://api.", "://", 1)
 
 
-def find_github_site(sources: Iterable[SourceLine]) -> str:
+def find_github_site(sources: Iterable[Source]) -> str:
     """Return the address of the pages of the server that an audit has read. Empty if it has read no repository."""
     uris = (source.uri for source in sources if source.kind == "live" and source.collector == "github")
     return next((build_site(uri.partition("/repos/")[0]) for uri in uris if "/repos/" in uri), "")

@@ -1,7 +1,7 @@
 """A path is reported as closed only if the newer report shows that it is no longer dangerous."""
 
 from auditor.compare import Sides, compare
-from auditor.model.place import SourceLine
+from auditor.model.place import Source
 from tests.reports import minimal, people
 
 APP = "my-org/app"
@@ -22,7 +22,7 @@ def test_a_path_is_not_closed_if_its_live_system_is_no_longer_read():
     direct = people.path(1, 1, type="cluster", entry="", name="production")
     old = people.report({APP: minimal.changed(service, paths=[service.paths[0], direct])})
     new = people.report({APP: minimal.changed(service, paths=service.paths[:1])})
-    cluster = {"rbac": SourceLine(uri="GET /apis", kind="live", collector="kubernetes")}
+    cluster = {"rbac": Source(uri="GET /apis", kind="live", collector="kubernetes")}
     old, still_read = (minimal.changed(report, sources=report.sources | cluster) for report in (old, new))
     assert (closed(old, still_read), closed(old, new)) == ([1], [])
 

@@ -1,6 +1,6 @@
 """Reports show remediation examples only for the CI systems that the audited repositories use."""
 
-from auditor.model.place import SourceLine
+from auditor.model.place import Source
 from auditor.policy.texts.ci_examples import fix_for_source, select_examples, used_ci_systems
 from tests.reports.minimal import control
 
@@ -12,8 +12,8 @@ EXAMPLES = {
 }
 
 
-def source(collector: str) -> SourceLine:
-    return SourceLine(uri="pipeline.yml", kind="file", collector=collector)
+def source(collector: str) -> Source:
+    return Source(uri="pipeline.yml", kind="file", collector=collector)
 
 
 def test_only_read_pipeline_files_count():

@@ -10,7 +10,7 @@ from auditor.model.configuration import Scope
 from auditor.model.control import STATUSES, Aspect, Link, Severity, Status
 from auditor.model.evidence import Assumed
 from auditor.model.gap import Gap
-from auditor.model.place import At, SourceLine
+from auditor.model.place import At, Source
 from auditor.model.report import (
     AskedControl,
     Checkout,
@@ -32,10 +32,8 @@ def sha(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-def source(uri: str, kind: str = "file", **fields: Any) -> SourceLine:
-    return SourceLine(
-        uri=uri, kind=kind, **({"sha256": sha(uri), "size": 100, "read_at": "2026-11-24T14:30:00Z"} | fields)
-    )
+def source(uri: str, kind: str = "file", **fields: Any) -> Source:
+    return Source(uri=uri, kind=kind, **({"sha256": sha(uri), "size": 100, "read_at": "2026-11-24T14:30:00Z"} | fields))
 
 
 def control(name: str, severity: Severity = "high", **fields: Any) -> AskedControl:

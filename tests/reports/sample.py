@@ -12,7 +12,7 @@ from auditor.model.configuration import Production, Scope, SignerSpec
 from auditor.model.control import STATUSES
 from auditor.model.evidence import Assumed, Period
 from auditor.model.gap import Gap
-from auditor.model.place import At, SourceLine, source_id
+from auditor.model.place import At, Source, source_id
 from auditor.model.report import (
     AskedControl,
     Checkout,
@@ -41,8 +41,8 @@ def sha(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-def source(uri: str, kind: str = "file", **fields: Any) -> tuple[str, SourceLine]:
-    line = SourceLine(
+def source(uri: str, kind: str = "file", **fields: Any) -> tuple[str, Source]:
+    line = Source(
         uri=uri,
         kind=kind,
         collector=fields.pop("collector", "repository"),

@@ -8,7 +8,7 @@ from functools import partial
 import pytest
 
 from auditor.analysis.settings.commands import Instruction, build_instructions, name_server
-from auditor.model.place import SourceLine
+from auditor.model.place import Source
 from auditor.model.setting_change import GithubSetting
 from tests.servers.github import shell
 from tests.servers.github.environments import Environment
@@ -37,9 +37,7 @@ def pay(github: GitHub) -> Repository:
 
 
 def build(*changes: GithubSetting, api: str = "https://api.github.com") -> list[Instruction]:
-    return build_instructions(
-        changes, {"s": SourceLine(uri=f"{api}/repos/{REPOSITORY}", kind="live", collector="github")}
-    )
+    return build_instructions(changes, {"s": Source(uri=f"{api}/repos/{REPOSITORY}", kind="live", collector="github")})
 
 
 def run(github: GitHub, *changes: GithubSetting, role: str = "administrator") -> str:
@@ -168,7 +166,7 @@ def test_a_check_gets_the_id_that_actions_has_on_an_enterprise_server(github, pa
 
 @pytest.mark.parametrize("api", ["https://api.github.com", "https://git.example.com/api/v3"])
 def test_the_command_of_a_policy_has_the_id_of_actions_only_for_github_com(api):
-    sources = {"s": SourceLine(uri=f"{api}/repos/{REPOSITORY}", kind="live", collector="github")}
+    sources = {"s": Source(uri=f"{api}/repos/{REPOSITORY}", kind="live", collector="github")}
     command = name_server('gh api -X POST repos/a/b/rulesets\n{"integration_id": 15368}', REPOSITORY, sources)
     is_public = api == "https://api.github.com"
     assert ("15368" in command, f"gh api {api}/apps/github-actions" in command) == (is_public, not is_public)

@@ -8,13 +8,13 @@ from auditor.analysis.readiness.footprint import Footprint, Workload
 from auditor.model.evidence import Evidence
 from auditor.model.facts.deliveries import Delivery, name_sync_tool
 from auditor.model.ids import resource_id
-from auditor.model.place import At, SourceLine
+from auditor.model.place import At, Source
 
 
 class Deliveries:
     """The production deliveries in the audited files, by what they apply."""
 
-    def __init__(self, evidence: Evidence, sources: Mapping[str, SourceLine]) -> None:
+    def __init__(self, evidence: Evidence, sources: Mapping[str, Source]) -> None:
         self._by_chart: dict[str, list[Delivery]] = defaultdict(list)
         self._by_folder: dict[str, list[Delivery]] = defaultdict(list)
         checkouts = {name.lower(): fact.path for name, fact in evidence.repository.items()}

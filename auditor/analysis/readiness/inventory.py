@@ -13,7 +13,7 @@ from auditor.analysis.scope.services import find_service, get_entry
 from auditor.evidence.compressed import with_entries
 from auditor.model.evidence import Evidence
 from auditor.model.ids import container_finder, container_of
-from auditor.model.place import At, SourceLine
+from auditor.model.place import At, Source
 from auditor.model.record import ORGANIZATION, group_by, parent_folders
 from auditor.readers.text.images import is_first_party
 
@@ -21,7 +21,7 @@ from auditor.readers.text.images import is_first_party
 class Inventory:
     """The footprints of all repositories and clusters, and the facts that several of them share."""
 
-    def __init__(self, evidence: Evidence, sources: Mapping[str, SourceLine]) -> None:
+    def __init__(self, evidence: Evidence, sources: Mapping[str, Source]) -> None:
         self._scope, self._sources = evidence.scope, sources
         self._folders = {fact.path: name for name, fact in evidence.repository.items()}
         self._with_dockerfile = {

@@ -13,7 +13,7 @@ from typing import NamedTuple
 from urllib import parse
 
 from auditor.analysis.questions.accepted_bypasses import is_declared
-from auditor.model.place import SourceLine
+from auditor.model.place import Source
 from auditor.model.setting_change import REQUIREMENT_TYPES, REVIEW_TYPES, GithubSetting
 from auditor.readers.github_servers import PUBLIC_API, build_site
 from auditor.words import join_quoted
@@ -103,7 +103,7 @@ class _Repository(NamedTuple):
 
 def build_instructions(
     changes: Iterable[GithubSetting],
-    sources: Mapping[str, SourceLine],
+    sources: Mapping[str, Source],
     declared: Sequence[str] = (),
     kept: Sequence[str] = (),
 ) -> list[Instruction]:
@@ -134,7 +134,7 @@ def join_notes(instructions: Iterable[Instruction]) -> str:
     return " ".join(each.note for each in instructions if each.note)
 
 
-def name_server(command: str, repository: str, sources: Mapping[str, SourceLine]) -> str:
+def name_server(command: str, repository: str, sources: Mapping[str, Source]) -> str:
     """Return a command of a policy for the repository's server. Policies write their commands for github.com."""
     found = _find_repository(repository, sources)
     if found is None or not found.api:
@@ -145,7 +145,7 @@ def name_server(command: str, repository: str, sources: Mapping[str, SourceLine]
     return _ENDPOINT.sub(lambda match: match[1] + quote(found.api), command)
 
 
-def find_site(repository: str, sources: Mapping[str, SourceLine]) -> str:
+def find_site(repository: str, sources: Mapping[str, Source]) -> str:
     """Return the address of the pages of a repository's server. Empty if the repository was not read from GitHub."""
     return found.site if (found := _find_repository(repository, sources)) else ""
 
@@ -181,7 +181,7 @@ def _add_notes(
     return instruction._replace(note=" ".join(filter(None, notes)))
 
 
-def _find_repository(name: str, sources: Mapping[str, SourceLine]) -> _Repository | None:
+def _find_repository(name: str, sources: Mapping[str, Source]) -> _Repository | None:
     for source in sources.values():
         api, found, _ = f"{source.uri}/".partition(f"/repos/{name}/")
         if found and source.kind == "live" and source.collector == "github":

@@ -22,7 +22,7 @@ from auditor.model.facts.account_lists import LIST_KINDS
 from auditor.model.facts.services import DERIVED_KINDS
 from auditor.model.gap import Gap
 from auditor.model.ids import container_of, is_within, resource_id
-from auditor.model.place import SourceLine
+from auditor.model.place import Source
 from auditor.model.record import ORGANIZATION, Fact, group_by
 from auditor.model.report import AskedControl, Report, Result
 from auditor.sources import readers
@@ -213,7 +213,7 @@ class ChangedInputs(Struct, frozen=True, dict=True):
         return readers()
 
     @cached_property
-    def _sources(self) -> dict[str, SourceLine]:
+    def _sources(self) -> dict[str, Source]:
         audits = self.origins.audits
         sources = (source for report in (audits.old, audits.new) for source in report.sources.values())
         return {self.origins.current_uri(source.uri): source for source in sources}

@@ -11,7 +11,7 @@ from auditor.model.cause import CauseKind
 from auditor.model.comparison import FactChange
 from auditor.model.evidence import KINDS, ORGANIZATION_KINDS
 from auditor.model.ids import container_of, prefixes
-from auditor.model.place import SourceLine
+from auditor.model.place import Source
 
 _ARCHIVE = re.compile(r"[^/@]+/[^/@]+@[0-9a-f]{12}/")
 """Matches the repository and the commit in the path of a downloaded file."""
@@ -99,7 +99,7 @@ class Origins(Struct, frozen=True, dict=True):
     def _repositories(self) -> dict[str, str]:
         return {folder: name for name, folder in self.audits.folders.items()}
 
-    def of_source(self, *versions: SourceLine | None) -> Origin | None:
+    def of_source(self, *versions: Source | None) -> Origin | None:
         """Return the first of these sources that is a changed file."""
         uris = (source.uri for source in versions if source is not None)
         return next((Origin("file", uri) for uri in uris if uri in self.changed_files), None)

@@ -17,7 +17,7 @@ from auditor.config import Configuration, from_sources, merge_production
 from auditor.errors import ConfigurationError, PolicyError
 from auditor.model.configuration import Resolved, Scope
 from auditor.model.evidence import Assumed, Evidence
-from auditor.model.place import SourceLine
+from auditor.model.place import Source
 from auditor.model.report import Report
 from auditor.policy.library import Library
 from auditor.readers.folders import list_once
@@ -104,7 +104,7 @@ def evaluate_sides(
         old_evaluation = evaluator.evaluate((variant[0].apply(old[0]), old[1]), library)
     subfolder = old[0].root.relative_to(sides.old.top)
 
-    def may_be_affected(inodes: files.Opened, sources: Iterable[SourceLine]) -> bool:
+    def may_be_affected(inodes: files.Opened, sources: Iterable[Source]) -> bool:
         return sides.moves.may_affect_evidence(inodes, sources, subfolder)
 
     if same_rules and not may_be_affected(opened, old_evaluation.evidence.sources.values()):

@@ -7,7 +7,7 @@ from collections.abc import Container, Iterable, Iterator, Mapping
 from pathlib import Path, PurePosixPath
 
 from auditor.model.ids import prefixes
-from auditor.model.place import SourceLine
+from auditor.model.place import Source
 from auditor.readers.git.commits import FILE, SUBMODULE
 from auditor.readers.git.placeholders import mark_search
 from auditor.readers.git.trees import Tree, find_renames
@@ -59,7 +59,7 @@ class Moves:
         new_path = self.files.get(former) or self.folders.get(former)
         return posixpath.relpath(new_path, subfolder.as_posix()) if new_path else ""
 
-    def explain_dropped(self, source: SourceLine, subfolder: Path, read: Container[tuple[str, str]]) -> str:
+    def explain_dropped(self, source: Source, subfolder: Path, read: Container[tuple[str, str]]) -> str:
         """Return why a source of the older side is no longer evaluated although it still exists.
 
         The result is empty if the source was removed or changed, or if it is still evaluated. `subfolder` is the folder
@@ -80,7 +80,7 @@ class Moves:
         is_unchanged = old_entry is not None and old_entry == new_entry and old_entry.kind == FILE
         return f"{source.uri} did not change, but is no longer evaluated" if is_unchanged else ""
 
-    def may_affect_evidence(self, opened: Opened, sources: Iterable[SourceLine], subfolder: Path) -> bool:
+    def may_affect_evidence(self, opened: Opened, sources: Iterable[Source], subfolder: Path) -> bool:
         """Return whether the newer side must be read again. This is not necessary if only files changed that are no
         source, and that were not `opened` when the older side was read, nor contain a pattern in it, and
         whose summaries are the same."""

@@ -3,14 +3,14 @@
 from collections.abc import Collection, Iterable, Mapping
 
 from auditor.model.control import with_named_examples
-from auditor.model.place import SourceLine
+from auditor.model.place import Source
 from auditor.model.report import AskedControl
 
 CI_SYSTEMS = {"gocdnext": "gocdnext", "github_actions": "GitHub Actions"}
 """Collector -> CI system. Names of `remediation_examples` start with the name of the CI system."""
 
 
-def used_ci_systems(sources: Iterable[SourceLine]) -> set[str]:
+def used_ci_systems(sources: Iterable[Source]) -> set[str]:
     """Return the CI systems whose pipeline files were read."""
     return {CI_SYSTEMS[source.collector] for source in sources if source.collector in CI_SYSTEMS}
 
@@ -25,7 +25,7 @@ def select_examples(examples: Mapping[str, str], ci_systems: Collection[str]) ->
     }
 
 
-def fix_for_source(control: AskedControl, source: SourceLine | None) -> tuple[str, str]:
+def fix_for_source(control: AskedControl, source: Source | None) -> tuple[str, str]:
     """Return the remediation and the text to paste for a finding in a pipeline file. Returns ("", "") if the remediation
     of the control has no examples for other CI systems."""
     ci_system = CI_SYSTEMS.get(source.collector, "") if source else ""

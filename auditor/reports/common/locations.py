@@ -6,7 +6,7 @@ import shlex
 from urllib.parse import parse_qs, urlsplit
 
 from auditor.model.facts.deliveries import name_delivery
-from auditor.model.place import SourceLine
+from auditor.model.place import Source
 
 AMBIGUOUS_KINDS = frozenset({"ClusterImagePolicy", "PolicyException", "Verifier"})
 """Kinds that several API groups define, so that `kubectl` requires the group."""
@@ -21,7 +21,7 @@ _DOWNLOAD = {"sig": "download signature", "att": "download attestation", "sbom":
 _DOCKER_HUB = frozenset({"index.docker.io", "registry-1.docker.io"})
 
 
-def live_location(source: SourceLine, object_id: str = "") -> str:
+def live_location(source: Source, object_id: str = "") -> str:
     """Return how to see the current state of a response that has no page: an image or a command. Returns an empty
     string if there is none. `object_id` is the Kubernetes object in a list."""
     if source.collector == "registry":

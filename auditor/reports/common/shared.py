@@ -8,7 +8,7 @@ from collections.abc import Collection, Mapping
 from urllib.parse import quote
 
 from auditor.model.control import SEVERITIES, Aspect, Severity, Status
-from auditor.model.place import At, SourceLine
+from auditor.model.place import At, Source
 from auditor.model.record import ORGANIZATION, Record
 from auditor.model.report import (
     DRIFT_PREFIX,
@@ -187,7 +187,7 @@ def fixes(report: Report, result: Result) -> list[str]:
     )
 
 
-def repository_path(report: Report, source: SourceLine | None) -> str:
+def repository_path(report: Report, source: Source | None) -> str:
     """Return the path of a source from the root of the repository. Returns an empty string if the source is no file in
     it."""
     if (

@@ -28,7 +28,7 @@ from msgspec.structs import replace
 from auditor.analysis.plan_limits import Limit, is_missing, remove_limit, select_limit
 from auditor.model.control import PARTS, PEOPLE_CONTROL
 from auditor.model.facts.services import ProvenFix
-from auditor.model.place import At, SourceLine
+from auditor.model.place import At, Source
 from auditor.model.question import Answer
 from auditor.model.record import group_by
 from auditor.model.report import Finding, Report, Result
@@ -383,7 +383,7 @@ def _build_edit(report: Report, at: At, text: str, example: str, container: str 
     return Edit(repository=repository, path=path, lines=lines, text=one_line(text), example=example)
 
 
-def _split_uri(report: Report, source: SourceLine) -> tuple[str, str]:
+def _split_uri(report: Report, source: Source) -> tuple[str, str]:
     """Return the repository of a file, or "" if it is not known, and the path within the repository."""
     if archived := _ARCHIVE.fullmatch(source.uri):
         return archived[1], archived[2] or ""

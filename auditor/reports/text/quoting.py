@@ -12,7 +12,7 @@ from functools import cached_property, lru_cache
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
-from auditor.model.place import At, SourceLine
+from auditor.model.place import At, Source
 from auditor.model.report import Report
 from auditor.readers.text import files
 from auditor.readers.text.encoding import decode_text
@@ -55,7 +55,7 @@ class AuditedFiles:
         self._folder, self._revision = folder.resolve(), revision
         self._read_cached = lru_cache(_CACHED_FILES)(self._read)
 
-    def read_lines(self, source: SourceLine) -> Sequence[str]:
+    def read_lines(self, source: Source) -> Sequence[str]:
         """Return the lines of a source. There are none for a response, and for a file that changed since the audit."""
         is_file = source.kind in {"file", "configuration"} and source.sha256
         return self._read_cached(source.uri, source.sha256) if is_file else ()
