@@ -1,7 +1,6 @@
 """The schedule of the audit, based on the previous run."""
 
 import json
-from pathlib import Path
 
 import pytest
 
@@ -67,9 +66,7 @@ def test_a_missed_run_is_a_finding_of_the_next_one_and_of_no_other(nightly):
     assert finding["message"] == "After run 2 (2026-11-21T03:40:00Z), 2 scheduled runs did not take place."
     source = late["source"][finding["at"]["source"]]
     assert source["uri"] == "../runs/runs/00000002.json"
-    assert (
-        Path(source["uri"]).read_text().split("\n")[finding["at"]["line"] - 1] == '  "as_of": "2026-11-21T03:40:00Z",'
-    )
+    assert finding["at"]["pointer"] == "/as_of"
     assert source["sha256"] == Store("../runs").runs()[2].previous
     assert status(nightly("2026-11-25T03:17")) == [("organization/schedule", "pass")]
 

@@ -4,6 +4,7 @@ import hashlib
 import json
 import random
 import string
+import zipfile
 
 import pytest
 
@@ -12,7 +13,6 @@ from auditor.model.place import Source
 from auditor.readers.text.yaml import parse
 from auditor.reports.text.quoting import AuditedFiles
 from tests.cli.conftest import auditor  # noqa: F401 (a fixture)
-from tests.evidence.redaction.test_outputs import unpack
 from tests.helpers.repositories import git
 
 # ruff: noqa: F811
@@ -82,8 +82,15 @@ def app(tmp_path, monkeypatch):
     return folder
 
 
+def read_output(path):
+    if not zipfile.is_zipfile(path):
+        return path.read_bytes()
+    with zipfile.ZipFile(path) as workbook:
+        return b"".join(map(workbook.read, workbook.namelist()))
+
+
 def list_files_with_word(folder):
-    return [path.name for path in folder.iterdir() if any(WORD.encode() in part for part in unpack(path.read_bytes()))]
+    return [path.name for path in folder.iterdir() if WORD.encode() in read_output(path)]
 
 
 def test_an_audit_quotes_lines_only_in_the_terminal_and_while_the_file_is_unchanged(auditor, app, tmp_path):
