@@ -49,20 +49,20 @@ def _are_clean(texts: list[str]) -> bool:
 
 def without_secrets[T](record: T) -> T:
     """Return a record without the secrets that its own texts show."""
-    redacted: T = _map_texts(record, _remove_secrets)
+    redacted: T = map_texts(record, _remove_secrets)
     return redacted
 
 
-def _map_texts(value: Any, change: Callable[[str], str]) -> Any:
+def map_texts(value: Any, change: Callable[[str], str]) -> Any:
     """Return a value with all of its texts changed, or the same object if none changes."""
     if type(value) is str:
         text = change(value)
         return value if text == value else text
     if isinstance(value, list):
-        items = [change(item) if type(item) is str else _map_texts(item, change) for item in value]
+        items = [change(item) if type(item) is str else map_texts(item, change) for item in value]
         return value if items == value else items
     if type(value) is tuple:
-        texts = tuple(_map_texts(item, change) for item in value)
+        texts = tuple(map_texts(item, change) for item in value)
         return value if texts == value else texts
     if isinstance(value, dict):
         entries = {key: _map_entry(key, item, change) for key, item in value.items()}
@@ -74,7 +74,7 @@ def _map_texts(value: Any, change: Callable[[str], str]) -> Any:
     for name, old in compress(zip(value.__struct_fields__, values := astuple(value), strict=True), values):
         if type(old) is str:
             value = value if (new := change(old)) == old else replace(value, **{name: new})
-        elif type(old) is not At and (new := _map_texts(old, change)) is not old:
+        elif type(old) is not At and (new := map_texts(old, change)) is not old:
             value = replace(value, **{name: new})
     return value
 
@@ -88,5 +88,5 @@ def _drop_changed_values(record: Gap | Assumed, change: Callable[[str], str]) ->
 
 
 def _map_entry(key: str, value: Any, change: Callable[[str], str]) -> Any:
-    changed = _map_texts(value, change)
+    changed = map_texts(value, change)
     return redact.MARK if type(changed) is str and redact.is_secret_entry(key, changed) else changed
