@@ -8,6 +8,8 @@ from collections.abc import Iterable, Sequence
 
 MAX_QUOTED = 80
 """How many characters of an untrusted name or value a message quotes."""
+OMITTED = "…"
+"""Stands for source text that an output leaves out."""
 
 
 def inflect(count: int, singular: str, many: str = "") -> str:

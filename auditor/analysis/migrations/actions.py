@@ -5,6 +5,8 @@ from typing import Literal
 
 from msgspec import Struct, structs
 
+from auditor.words import OMITTED
+
 Verb = Literal[
     "create",
     "drop",
@@ -182,9 +184,19 @@ def join_qualified_name(parts: list[str]) -> str:
     return ".".join(lower[1:] if len(lower) > 1 and lower[0] in {"public", "dbo", "main"} else lower)
 
 
+_MAX_SCANNED = 2000
+_DATA = re.compile(
+    r"""(?P<name>(?:\b(?i:add|column|constraint|drop|exists|from|index|into|on|table|to|type|update|view) +|\.)["`]\w+["`])"""
+    r"""|(?P<quote>['"`])(?:\\.|(?P=quote){2}|(?!(?P=quote)).)*+(?P=quote)?"""
+    r"|(?P<tag>\$\w*\$).*?(?:(?P=tag)|\Z)|(?:--|# |//)[^\n]*|/\*.*?(?:\*/|\Z)|\b(?:\d[\d.-]{3,}|0x)\w*",
+    re.DOTALL,
+)
+"""Strings, comments and long numbers. A quoted name after a keyword is none of them."""
+
+
 def shorten(text: str) -> str:
-    """Return the beginning of a statement for messages."""
-    return " ".join(text.split())[:60]
+    """Return the beginning of a statement for messages, with `…` for its data, which can be secret or personal."""
+    return " ".join(_DATA.sub(lambda match: match["name"] or OMITTED, text[:_MAX_SCANNED]).split())[:60]
 
 
 def set_default(table: str, column: Column) -> Action:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.migrations.actions import Action, Column, Opaque, UnknownChange
+from auditor.analysis.migrations.actions import Action, Column, Opaque, UnknownChange, shorten
 from auditor.analysis.migrations.ruby.models import table_of_model
 from auditor.analysis.migrations.ruby.operations import (
     OPERATIONS,
@@ -455,7 +455,7 @@ class _Migration:
 
     def _excerpt(self, node: Node) -> str:
         """Return the beginning of a node's code for messages."""
-        return " ".join(self._code(node).split())[:60]
+        return shorten(self._code(node))
 
 
 def _chain(node: Node) -> Iterator[Node]:

@@ -78,6 +78,12 @@ def is_valid(text: str) -> bool:
         return False
 
 
+def _describe_error(message: str) -> str:
+    """Return a message of the parser. It keeps the token that it quotes only if this is a keyword or a name."""
+    problem, _, token = message.partition(" at or near ")
+    return message if re.fullmatch(r'"(?:[A-Za-z_]\w*|[^\w\s]{1,2})"', token) else problem
+
+
 def read(text: str) -> list[Action]:
     """Return the actions of a statement. Raises Opaque if its effect cannot be determined."""
     try:
@@ -89,7 +95,7 @@ def read(text: str) -> list[Action]:
     try:
         statements = pgparse.parse(_replace_not_null(text))
     except pgparse.PGQueryError as error:
-        raise Opaque(f"`{shorten(text)}`: {error.message}") from None
+        raise Opaque(f"`{shorten(text)}`: {_describe_error(error.message)}") from None
     except ValueError:
         raise Opaque("it is nested too deeply, or contains invalid characters") from None
     return [
@@ -725,7 +731,7 @@ def program(body: str, language: str) -> list[Action]:
             f"CREATE FUNCTION f() RETURNS TABLE (one int) LANGUAGE plpgsql AS {mark}{body}{mark}"
         )
     except pgparse.PGQueryError as error:
-        raise Opaque(f"a block cannot be parsed: {error.message}") from None
+        raise Opaque(f"a block cannot be parsed: {_describe_error(error.message)}") from None
     except ValueError:
         raise Opaque("a block cannot be parsed") from None
     return list(_flow(tree, lenient=False))

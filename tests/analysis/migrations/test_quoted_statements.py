@@ -1,0 +1,32 @@
+"""A message quotes the keywords and names of a statement, and none of its data."""
+
+import pytest
+
+from auditor.analysis.migrations.actions import Opaque, shorten
+from auditor.analysis.migrations.sql import postgres
+
+
+@pytest.mark.parametrize(
+    ("statement", "quoted"),
+    [
+        (
+            """INSERT INTO "users" VALUES ('it''s', 47110815, "otter") -- plum""",
+            'INSERT INTO "users" VALUES (…, …, …) …',
+        ),
+        (
+            "ALTER TABLE `users` MODIFY code varchar(20) DEFAULT 'otter",
+            "ALTER TABLE `users` MODIFY code varchar(20) DEFAULT …",
+        ),
+        ("SELECT /* plum */ $key$otter$key$", "SELECT … …"),
+        (r"seed('a\'otter', `plum`)", "seed(…, …)"),
+    ],
+)
+def test_strings_comments_and_long_numbers_are_omitted(statement, quoted):
+    assert shorten(statement) == quoted
+
+
+@pytest.mark.parametrize("statement", ["DROP 'otter'", "SELECT 'otter"])
+def test_an_error_of_the_parser_quotes_no_string(statement):
+    with pytest.raises(Opaque) as error:
+        postgres.read(statement)
+    assert "otter" not in str(error.value)
