@@ -360,7 +360,8 @@ def _build_document(events: Iterator[Any]) -> tuple[Node, int]:  # noqa: PLR0915
 def _resolve_alias(name: str, anchors: dict[str, tuple[Node, int]], line: int, column: int) -> tuple[Node, int]:
     """Return the value of an alias, and the number of values in it."""
     if name not in anchors:
-        raise TextError(f"unknown alias *{name}", line, column)
+        # Without its name, because it can be a password that starts with `*`.
+        raise TextError("unknown alias; quote a value that starts with `*`", line, column)
     if not anchors[name][1]:
         raise TextError(f"alias *{name} refers to itself", line, column)
     return anchors[name]

@@ -90,7 +90,7 @@ def _check_tags(scalars: list[Node], diagnostics: Diagnostics) -> None:
     lines = data.decode(errors="replace").split("\n") if b"!!" in data else []
     for node in scalars:
         if node.tag.startswith("!"):
-            diagnostics.refuse(f"`{clip(node.tag)}` is a YAML tag here. Quote the value if it begins with `!`.", node)
+            diagnostics.refuse("`!` starts a YAML tag here. Quote the value if it begins with `!`.", node)
         elif node.line <= len(lines) and lines[node.line - 1].startswith("!!", node.column - 1):
             if node.tag not in _TAG_TYPES:
                 diagnostics.refuse(f"GitHub does not support the YAML tag `!!{clip(node.tag)}`", node)

@@ -89,7 +89,9 @@ class _Validator:
         allowed += [_CONTAINERS["map"]] if shape.mappings else []
         text = " ".join(node.text.split())[:40]
         actual = _CONTAINERS.get(node.kind) or (f"`{text}`" if resolve(node)[1] else "empty")
-        if node.quoted and text and shape.scalars & {"boolean", "number"}:
+        if node.kind == "scalar" and text and not (shape.constants or shape.scalars):
+            actual = "a single value"  # it can be a secret, as in `env: TOKEN=VALUE`
+        elif node.quoted and text and shape.scalars & {"boolean", "number"}:
             actual = f"the text {actual}"
         expected = " or ".join(dict.fromkeys(allowed))
         self.diagnostics.refuse(f"{describe_path(node.pointer)} must be {expected}, not {actual}", node)

@@ -71,7 +71,7 @@ STEPS = "steps: [{run: make}]"
         ("{runs-on: x, timeout-minutes: !!int soon}", "does not have the type of its YAML tag `!!int`"),
         ("{runs-on: x, env: {A: !!binary aGk=}}", "does not support the YAML tag `!!binary`"),
         ("{runs-on: x, needs: '${{ inputs.job }}'}", "`jobs.build.needs` cannot contain an expression"),
-        ("{runs-on: x, env: {A: !secret key}}", "`!secret` is a YAML tag here"),
+        ("{runs-on: x, env: {A: !secret key}}", "`!` starts a YAML tag here"),
         ("{runs-on: x, steps: [{run: x, shell: '${{ matrix.shell }}'}]}", "`jobs.build.steps[0].shell` cannot contain"),
     ],
 )
@@ -101,7 +101,7 @@ def test_a_workflow_that_github_rejects_has_a_reason(job, message):
         ("on: push\njobs: {a: {runs-on: x}}\n---\nb: 1\n", "second YAML document"),
         ("on: push\njobs:\n\ta: 1\n", "not valid YAML: this line is indented with a tab"),
         ("on: push\nx: &x {a: 1}\njobs: {a: {<<: *x, runs-on: x}}\n", "uses a merge key (`<<`)"),
-        ("just text", "the file must be a mapping, not `just text`"),
+        ("just text", "the file must be a mapping, not a single value"),
         (
             "on: [push, pull-request]\njobs: {a: {runs-on: x}}\n",
             "unknown event `pull-request`. Did you mean `pull_request`?",
