@@ -46,6 +46,7 @@ def collect_project(
     cache: RunCache | None = None,
     store: str = "",
     use_store: bool = True,
+    keeps_literals: bool = False,
 ) -> Evidence:
     """Collect the evidence with the time and the responses of this run. Access reviews and leavers are checked with the
     run store in `store` or in auditor.yaml. Without `use_store`, it is only read if it is a folder.
@@ -83,6 +84,7 @@ def collect_project(
                 stored_runs=open_runs,
                 find_permitted=find_permitted,
                 find_changes=find_changes,
+                keeps_literals=keeps_literals,
             )
 
     reader = collecting.Reader(workers=runtime.workers, note=runtime.note)

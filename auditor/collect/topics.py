@@ -75,7 +75,7 @@ def _list_actions(job: Job, gap: Gap, jobs: Mapping[str, Job]) -> Iterator[str]:
     def is_here(at: At) -> bool:
         return (at.source, at.line) == (gap.source, gap.line)
 
-    yield from (step.command for step in job.unread if step.command and is_here(step.at))
+    yield from (step.known for step in job.unread if step.command and is_here(step.at))
     for touch in (each for each in job.touches or () if is_here(each.at)):
         commits = (branch_id(each.repository, each.branch) for each in touch.commits)
         yield " ".join([touch.verb, touch.tool, *list_targets(touch), touch.name, *commits])

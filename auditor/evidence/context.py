@@ -219,6 +219,9 @@ class CollectContext(Struct, frozen=True):
     """See `Configuration.registries`."""
     older: bool = False
     """Whether to evaluate migrations that were released before the audit period."""
+    keeps_literals: bool = False
+    """Whether unknown commands keep their whole text. `auditor upgrade` needs it to reproduce the fingerprints of format
+    1, and stores nothing of this evidence."""
     collector: str = ""
     """Name of the collector that runs."""
     deployed: Callable[[str], list[ChartDeployment]] = _no_deployments

@@ -33,7 +33,8 @@ def identify_step(step: UnknownCommand, repository: str) -> str:
     """Return the ID of the question about a step. What an action does is the same in all repositories."""
     if (name := name_action(step)) != step.command:
         return build_id(ORGANIZATION, f"{'workflow' if is_workflow(step) else 'action'}/{name}")
-    return build_id(repository, f"step/{join_as_name(' '.join(step.command.split()[:3]))}")
+    name = join_as_name(" ".join(step.command.split()[:3]))
+    return build_id(repository, f"step/{name or 'inline-code'}")
 
 
 def build_step_topic(
@@ -55,7 +56,7 @@ def build_step_topic(
     )
     return Topic(
         id=identity,
-        known=step.command,
+        known=step.known,
         is_hidden=not _COMMIT.search(step.command),
         answers=(answer,) if description else (),
         is_step=True,

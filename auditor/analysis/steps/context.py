@@ -14,6 +14,7 @@ from msgspec import Struct, UnsetType, field
 from auditor.analysis.steps.files.storage import Sbom, Storage
 from auditor.analysis.steps.files.workspace import Workspace, join_path
 from auditor.analysis.steps.inputs.fetched import Fetched
+from auditor.analysis.steps.outlines import outline_command
 from auditor.analysis.tools.declared import Use
 from auditor.analysis.vocabulary.secrets import (
     is_for_cluster,
@@ -407,6 +408,8 @@ class Actions(Struct):
     """Whether a possible push is no release: it is for another environment, or only a word such as `publish` suggests it."""
     possible_pushes: list[At] = []
     """Unknown actions that are named after building and pushing an image."""
+    uses_response: bool = False
+    """Whether a script uses the output of a request as a value."""
     possible_release: Remark | None = None
     """As in `Job.possible_release`."""
     possible_images: list[str] = []
@@ -683,6 +686,10 @@ class JobContext(Struct, kw_only=True):
         """Record a check. `why`: the reason why it cannot fail the job, "" if it can."""
         self.actions.checks.append(Check(of=kind, blocks=not why, why=why, at=at))
 
+    def outline(self, command: str) -> str:
+        """Return what a fact or a message can contain of a command."""
+        return command if self.workspace.context.keeps_literals else outline_command(command)
+
     def add_unknown_call(self, command: Command) -> None:
         """Record a command as unknown, with all its arguments."""
         self.add_unknown_command(clip(" ".join(command.words)), command.at)
@@ -692,8 +699,11 @@ class JobContext(Struct, kw_only=True):
         self.add_unknown_effect(f"the effect of {kind and f'the {kind} '}`{command}` is unknown", at, command)
 
     def add_unknown_effect(self, message: str, at: At, command: str, runs: UnknownRun = "") -> None:
-        """Record a command whose effect is unknown."""
-        remark = UnknownCommand(message=remove_marks(message), at=at, command=remove_marks(command) or "-", runs=runs)
+        """Record a command whose effect is unknown. The analysis of the job gets its whole text, but gaps repeat the
+        message, which therefore quotes only the outline."""
+        command = remove_marks(command) or "-"
+        message = remove_marks(message).replace(f"`{command}`", f"`{self.outline(command)}`")
+        remark = UnknownCommand(message=message, at=at, command=command, runs=runs)
         if remark not in self.actions.unknown_effects and len(self.actions.unknown_effects) < 100:
             self.actions.unknown_effects.append(remark)
 

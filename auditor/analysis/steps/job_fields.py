@@ -1,23 +1,26 @@
 """Convert the actions of a job to fields of its fact, and to gaps for unknown ones."""
 
 import re
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from operator import attrgetter
 from typing import Any, Literal
 
 from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
 
-from auditor.analysis.steps.context import Actions, UnknownList
+from auditor.analysis.reconciliation.exemptions import hash_content
+from auditor.analysis.steps.context import Actions, JobContext, UnknownList
 from auditor.analysis.steps.images.digest_origin import UNNAMED_PUSH
 from auditor.analysis.steps.images.images import PUSHING_ACTION, UNNAMED_IMAGE
+from auditor.analysis.steps.outlines import outline_requests
 from auditor.analysis.vocabulary.secrets import is_for_image_registry
-from auditor.model.facts.actions import Build, Touch
+from auditor.evidence.redaction import map_texts
+from auditor.model.facts.actions import Build, Touch, UnknownCommand
 from auditor.model.gap import Gap, gap_at
 from auditor.model.installation import UNKNOWN, JobInstallation
 from auditor.model.place import At
 from auditor.model.question import AnswerType
-from auditor.model.record import Remark
+from auditor.model.record import Remark, group_by
 from auditor.readers.text.references import is_reference, mask_references
 from auditor.words import list_cited, sentence
 
@@ -102,6 +105,27 @@ def action_fields(
     details = _find_detail_gaps(actions, identity)
     gaps += [gap for gap in details if publication == "release" or gap.kind != "job.publishes.tag"]
     return fields, [*gaps, *_find_setting_gaps(identity, fields)]
+
+
+def list_unread(context: JobContext) -> list[UnknownCommand]:
+    """Return the unknown commands of a job as outlines. Gaps cannot distinguish commands with the same outline, so these
+    share one hash."""
+    outlines = {effect.command: context.outline(effect.command) for effect in context.actions.unknown_effects}
+    hashes = {
+        outline: hash_content("\n".join(sorted(commands)))
+        for outline, commands in group_by(outlines, outlines.__getitem__).items()
+        if commands != [outline]
+    }
+    effects = ((effect, outlines[effect.command]) for effect in context.actions.unknown_effects)
+    return list(dict.fromkeys(replace(each, command=text, hash=hashes.get(text, "")) for each, text in effects))
+
+
+def without_requests[T](records: Iterable[T], context: JobContext) -> Iterable[T]:
+    """Return the fact and the gaps of a job with only the outlines of the requests in their values. The analysis needs
+    the whole request to trace a value, but its address and headers can be secrets."""
+    if context.workspace.context.keeps_literals or not any(job.uses_response for job in context.jobs):
+        return records
+    return (map_texts(record, outline_requests) for record in records)
 
 
 def _list_installations(actions: Actions) -> list[JobInstallation]:

@@ -91,7 +91,11 @@ def _upgrade_confirmations(project: Project, evidence: Evidence, saved: _Reports
         return Outcome([], [])
     audit = run_policies(evidence, project.library, runtime)
     conversions = Conversions(
-        audit, FormerSubjects(evidence).spell_question, earlier=saved.get(EARLIER_FORMAT), later=saved.get(FORMAT)
+        audit,
+        FormerSubjects(evidence).spell_question,
+        earlier=saved.get(EARLIER_FORMAT),
+        later=saved.get(FORMAT),
+        with_literals=_audit_with_literals(project, evidence, audit, runtime),
     )
     changed = []
     if converted := conversions.converted:
@@ -102,3 +106,12 @@ def _upgrade_confirmations(project: Project, evidence: Evidence, saved: _Reports
         changed = [f"Converted {plural(len(converted), 'confirmation')} in {path}:"]
         changed += [f"  {one_line(identity)}" for identity, _ in converted.values()]
     return Outcome(changed, conversions.describe_rest())
+
+
+def _audit_with_literals(project: Project, evidence: Evidence, audit: Report, runtime: Runtime) -> Report | None:
+    """Audit again with the whole text of unknown commands. Return None if no confirmation can depend on it."""
+    has_outlines = any(step.hash for job in evidence.job.values() for step in job.unread)
+    if not has_outlines or all(line.is_valid for line in audit.confirmations):
+        return None
+    whole = collect_project(project, runtime, use_store=False, keeps_literals=True)
+    return run_policies(whole, project.library, runtime)

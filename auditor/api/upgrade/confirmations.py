@@ -13,7 +13,7 @@ from collections.abc import Callable, Sequence
 from auditor.analysis.questions.identities import select_id
 from auditor.model.question import Question
 from auditor.model.report import ConfirmationLine, Report
-from auditor.policy.upgrade.questions import CurrentQuestions, Questions
+from auditor.policy.upgrade.questions import CurrentQuestions, OutlinedQuestions, Questions
 from auditor.reports.common.words import one_line
 from auditor.words import plural
 
@@ -25,14 +25,21 @@ _AS_THE_JOB = "Run this command again with the token and the options of the sche
 
 class Conversions:
     """The confirmations of an audit, compared with an `earlier` report of format 1 and a `later` one of the job.
-    `spell` returns the IDs that the question of a confirmation can have after a rename."""
+    `spell` returns the IDs that the question of a confirmation can have after a rename. `with_literals`: the same
+    audit with the whole text of unknown commands."""
 
     def __init__(
-        self, audit: Report, spell: Callable[[str], list[str]], earlier: Report | None, later: Report | None
+        self,
+        audit: Report,
+        spell: Callable[[str], list[str]],
+        earlier: Report | None,
+        later: Report | None,
+        with_literals: Report | None = None,
     ) -> None:
         self._lines, self._spell = audit.confirmations, spell
         self._earlier = None if earlier is None else Questions(earlier)
-        self._audits = [CurrentQuestions(report) for report in (audit, later) if report is not None]
+        self._audits = [CurrentQuestions(audit) if with_literals is None else OutlinedQuestions(audit, with_literals)]
+        self._audits += [] if later is None else [CurrentQuestions(later)]
         self.converted: dict[int, tuple[str, str]] = {}
         """Index of a confirmation -> its new ID and fingerprint."""
         self._unread: list[ConfirmationLine] = []

@@ -17,7 +17,7 @@ from auditor.analysis.steps.images.implied_images import add_pushed_images
 from auditor.analysis.steps.images.remaining_images import add_remaining_images
 from auditor.analysis.steps.images.repository_images import find_pushed_images
 from auditor.analysis.steps.inputs.downloads import finish_downloads
-from auditor.analysis.steps.job_fields import action_fields, job_gap, remove_duplicates
+from auditor.analysis.steps.job_fields import action_fields, job_gap, list_unread, remove_duplicates, without_requests
 from auditor.analysis.steps.scripts.scripts import note_missing_outputs, run_script
 from auditor.analysis.vocabulary.purposes import names_deployment, names_free_text
 from auditor.collectors.gocdnext import plugin_steps
@@ -79,9 +79,10 @@ def job_facts(pipeline_context: PipelineContext, analyzed: Mapping[str, JobSigns
         across_jobs.add_smoke_tests(actions, earlier_actions, pipeline_context.scope)
         across_jobs.resolve_release_tags(actions, earlier_actions, by_tag=by_tag)
         actions.inputs = list(list_job_inputs(job, earlier | {signs.identity: signs.context}, pipeline_context))
-        yield from _build_job(
+        records = _build_job(
             job, signs, pipeline_context, after=list(earlier), gates=gates, services=name == first_executable
         )
+        yield from without_requests(records, signs.context)
     for job in notification_jobs(pipeline, pipeline_context.version):
         signs = analyzed[f"{NOTIFICATION_STAGE}/{job.name}"]
         yield from _build_job(job, signs, pipeline_context, after=[], gates=[], services=False)
@@ -213,7 +214,7 @@ def _build_job(
             ],
             id_tokens=_build_id_tokens(job, locate),
             authentication=authentication,
-            unread=actions.unknown_effects,
+            unread=list_unread(signs.context),
             **lists,
         ),
     )

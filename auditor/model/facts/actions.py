@@ -160,10 +160,18 @@ class UnknownCommand(Remark, frozen=True, kw_only=True):
     """A command, action or plugin whose effect cannot be determined from the files."""
 
     command: str = ""
-    """Its text or name, as far as `message` contains it."""
+    """Its name or outline: the program with its subcommand, options and references. `…` stands for the literals that
+    have no meaning for a control."""
+    hash: str = ""
+    """Hash of the whole text, so that a confirmation lapses if an omitted literal changes. Empty if nothing is omitted."""
     runs: UnknownRun = ""
     """What else is known: it runs commands whose text is `hidden`, a `push` of images, `containers` at an unknown
     target, or a `deployment` in another system."""
+
+    @property
+    def known(self) -> str:
+        """Return what the fingerprint of a question about this command covers."""
+        return f"{self.command} {self.hash}" if self.hash else self.command
 
 
 class Merge(Record, frozen=True, kw_only=True):
@@ -710,7 +718,7 @@ class Disclosure(Record, frozen=True, kw_only=True):
     `image`: in the history of an image, through a build argument; `webhook`: it is the complete URL that notifications
     are sent to."""
     command: str
-    """Command, shortened."""
+    """Outline of the command, as in `unread`."""
     at: At
 
 

@@ -1,7 +1,8 @@
 """Find the current question that a confirmation of format 1 is about. Its ID and fingerprint can cover a sentence."""
 
-from collections.abc import Container, Iterator
+from collections.abc import Collection, Iterator
 from functools import cached_property
+from typing import override
 
 import msgspec
 from msgspec.structs import replace
@@ -11,6 +12,7 @@ from auditor.analysis.questions.doubts import Doubt, combine
 from auditor.analysis.questions.unknown_results import find_topics
 from auditor.evidence.upgrade.questions import remove_hash, restore_sentences
 from auditor.model.gap import Gap
+from auditor.model.ids import local_name
 from auditor.model.question import Question
 from auditor.model.record import group_by
 from auditor.model.report import ConfirmationLine, Report
@@ -42,6 +44,14 @@ class Questions:
         """Return the gaps that raise a question."""
         return self._gaps.get(identity, [])
 
+    def list_effects(self, identity: str) -> set[tuple[object, ...]]:
+        """Return the location, the results and the services of each doubt of a question."""
+        results = self.report.results
+        return {
+            (doubt.at, frozenset(results[index].key for index in doubt.results), tuple(doubt.services))
+            for doubt in self.doubts[identity]
+        }
+
     def is_from_sentence(self, identity: str) -> bool:
         """Return whether an upgraded report derived the fingerprint of a question from the reason of a gap."""
         return any(gap.topic and gap.topic.known.startswith(gap.values[0]) for gap in self.list_gaps(identity))
@@ -62,7 +72,7 @@ class CurrentQuestions(Questions):
         forms = (restore_sentences(msgspec.to_builtins(self.report), with_values=each) for each in (True, False))
         return [Questions(msgspec.convert(form, Report)) for form in forms]
 
-    def list_earlier_ids(self) -> Container[str]:
+    def list_earlier_ids(self) -> Collection[str]:
         """Return the IDs that the questions would have had in format 1."""
         return self._as_earlier[0].by_id
 
@@ -88,6 +98,44 @@ class CurrentQuestions(Questions):
             has_same_files = self.list_files(name) == earlier.list_files(identity)
             if has_same_values and has_same_files and self.list_containers(name) <= earlier.list_containers(identity):
                 yield self.by_id[name]
+
+
+class OutlinedQuestions(CurrentQuestions):
+    """The questions of a report, with those of the same audit in which unknown commands keep their literals. The IDs and
+    fingerprints of format 1 cover these literals."""
+
+    def __init__(self, report: Report, with_literals: Report) -> None:
+        super().__init__(report)
+        self._with_literals = CurrentQuestions(with_literals)
+
+    @override
+    def list_earlier_ids(self) -> Collection[str]:
+        return {*super().list_earlier_ids(), *self._with_literals.list_earlier_ids()}
+
+    @override
+    def reproduce(self, identity: str, fingerprint: str) -> list[Question]:
+        if found := super().reproduce(identity, fingerprint):
+            return found
+        return [same for each in self._with_literals.reproduce(identity, fingerprint) for same in self._find_same(each)]
+
+    @override
+    def find_unchanged(self, identity: str, earlier: Questions) -> Iterator[Question]:
+        found = list(super().find_unchanged(identity, earlier))
+        yield from found
+        for question in () if found else self._with_literals.find_unchanged(identity, earlier):
+            yield from self._find_same(question)
+
+    def _find_same(self, question: Question) -> list[Question]:
+        """Return the question with the same causes and effects as one with literals. A step can have another ID."""
+        checked = self._with_literals.list_effects(question.id)
+        names = [question.id] if question.id in self.by_id else []
+        if not names and _is_about_command(question.id):
+            names = list(filter(_is_about_command, self.by_id))
+        return [self.by_id[name] for name in names if self.list_effects(name) == checked]
+
+
+def _is_about_command(identity: str) -> bool:
+    return local_name(identity).startswith("step/")
 
 
 def _locate(doubt: Doubt) -> tuple[object, ...]:

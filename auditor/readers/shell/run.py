@@ -39,6 +39,7 @@ from auditor.readers.shell.tree import (
 from auditor.readers.shell.unread_output import ends_successfully, tests_unread_program
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.recent_results import Readers
+from auditor.words import OMITTED
 
 MAX_TESTS = 6
 """The number of commands at the beginning of a chain that can decide whether the next one runs."""
@@ -241,9 +242,16 @@ def _fails_job(items: tuple[Item, ...], context: Context, state: State, *, faile
 
 
 def _describe_pipe(pipe: Pipe) -> str:
-    """Return the beginning of a pipe for a message."""
+    """Return the first program of a pipe for a message. Its arguments can be secrets, except for an exit code."""
     node = pipe.parts[0].node
-    return " ".join(word.raw for word in node.words)[:40] if isinstance(node, SimpleCommand) else "{ ... }"
+    if not isinstance(node, SimpleCommand):
+        return "{ ... }"
+    program, *arguments = [word.raw for word in node.words] or [""]
+    name, is_assignment, value = program.partition("=")
+    if is_assignment and value != "$?" and not (value.isdecimal() and len(value) <= 3):
+        return f"{name[:40]}={OMITTED}"
+    is_exit = program in {"exit", "return"} and len(arguments) == 1
+    return " ".join([program, *(arguments if is_exit or not arguments else [OMITTED])])[:40]
 
 
 def find_failure(items: tuple[Item, ...], state: State, depth: int = 0, *, failed: bool = False) -> str:

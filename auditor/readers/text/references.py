@@ -28,6 +28,16 @@ def list_references(text: str) -> list[str]:
     return list(dict.fromkeys(_REFERENCE.findall(text))) if "$" in text else []
 
 
+def find_reference_spans(text: str) -> list[tuple[int, int]]:
+    """Return where each reference starts and ends. Those inside of another one are part of it."""
+    spans: list[tuple[int, int]] = []
+    for _ in range(4 if "$" in text else 0):
+        for start, end in (match.span() for match in _REFERENCE.finditer(text)):
+            spans = [span for span in spans if not start <= span[0] < end] + [(start, end)]
+        text = _REFERENCE.sub(lambda match: "x" * len(match[0]), text)
+    return sorted(spans)
+
+
 def is_reference(text: str) -> bool:
     """Return whether the whole text is a single reference."""
     return _REFERENCE.fullmatch(text) is not None or (text.startswith("$(") and set(mask_references(text)) == {"x"})

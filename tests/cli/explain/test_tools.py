@@ -42,7 +42,7 @@ def test_an_unknown_command_gets_a_description_and_does_not_run(auditor, tmp_pat
 def test_secrets_are_not_printed(auditor, tmp_path, description):
     describe(tmp_path, description)
     output = auditor("explain", "--command", "ship --password Xk29fLq8Zw1").out
-    assert "[redacted]" in output
+    assert "--password …" in output or "[redacted]" in output
     assert "Xk29fLq8Zw1" not in output
 
 

@@ -29,6 +29,7 @@ from auditor.analysis.steps.images.digest_origin import (
     output_origin,
 )
 from auditor.analysis.steps.inputs.downloads import record_downloads
+from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.analysis.steps.scripts import origins, possible_effects, tasks, unread_scripts
 from auditor.analysis.steps.scripts.origins import Origin
 from auditor.model.facts.actions import Trace
@@ -106,6 +107,7 @@ def run_script(
     if error is not None or state.unparsed_task:
         _doubt_arguments(text, state, context)
     context.actions.evaluated_commands = state.steps
+    context.actions.uses_response |= any(each.nested and each.name in HTTP_CLIENTS for each in state.commands)
     unknown_count = len(context.actions.unknown_effects)
     _record_script(state, context)
     if context.secrets:

@@ -155,7 +155,7 @@ def _interpret_runner(
     own_checks = [check for check in actions.checks if check.at in places]
     working = [command for command in started if command.name not in _IDLE and not command.is_script]
     if not working:
-        runner = replace(runner, fails=False, why=f"`{clip(' '.join(runner.words))}` checks nothing")
+        runner = replace(runner, fails=False, why=f"`{context.outline(clip(' '.join(runner.words)))}` checks nothing")
     elif runner.fails and not any(command.fails or command.stops for command in working):
         runner = replace(runner, fails=False, why=working[-1].why)
     elif own_checks and not unknown and not any(check.blocks or check.why == SOMETIMES for check in own_checks):

@@ -9,6 +9,7 @@ from auditor.analysis.reconciliation.objects import identify_items
 from auditor.analysis.scope.declared import on_production
 from auditor.evidence.compressed import with_entries
 from auditor.model.configuration import Scope
+from auditor.model.facts.actions import UnknownCommand
 from auditor.model.facts.pipelines import Job
 from auditor.model.facts.reconciliation import ItemRule, Unaccounted
 from auditor.model.place import At
@@ -33,12 +34,17 @@ def _describe(rule: ItemRule, job: Job, command: str, at: At) -> Unaccounted:
     return Unaccounted(at=at, rule=rule, kind="job", name=job.name, text=command, known=hash_content(command))
 
 
+def _describe_unknown(rule: ItemRule, job: Job, unknown: UnknownCommand) -> Unaccounted:
+    item = _describe(rule, job, unknown.command, unknown.at)
+    return replace(item, known=unknown.hash or item.known)
+
+
 def _list_migrations(job: Job) -> Iterator[Unaccounted]:
     """Yield the unknown commands that mention migrations, and have no evaluated migration."""
     evaluated = {touch.at for touch in job.touches or () if touch.verb == "migrate"}
     for unknown in job.unread:
         if unknown.at not in evaluated and any(list_migrating(unknown.command)):
-            yield _describe("migration", job, unknown.command, unknown.at)
+            yield _describe_unknown("migration", job, unknown)
 
 
 def _list_image_commands(job: Job, images: set[str]) -> Iterator[Unaccounted]:
@@ -49,4 +55,4 @@ def _list_image_commands(job: Job, images: set[str]) -> Iterator[Unaccounted]:
     for unknown in job.unread if job.publishes or job.possible_release else ():
         program = unknown.command.partition(" ")[0]
         if any(image in unknown.command for image in images) and not is_listed("keep_digests", program):
-            yield _describe("image_command", job, unknown.command, unknown.at)
+            yield _describe_unknown("image_command", job, unknown)

@@ -36,7 +36,7 @@ from auditor.analysis.steps.images.implied_images import (
     disables_push,
 )
 from auditor.analysis.steps.images.repository_images import PushedImages
-from auditor.analysis.steps.job_fields import Publication, action_fields, job_gap
+from auditor.analysis.steps.job_fields import Publication, action_fields, job_gap, list_unread, without_requests
 from auditor.collectors.github_actions import PRODUCT
 from auditor.collectors.github_actions.calls.calls import UNUSED_FIELDS, call_facts, find_other_workflow
 from auditor.collectors.github_actions.calls.expand import JobNode
@@ -108,7 +108,8 @@ def job_facts(
     for job in jobs:
         job.has_undecided_start = job.node.id in undecided
         publication = _classify_publication(job, pipeline, has_production=has_production)
-        yield from _build_job(job, earlier_jobs, pipeline, identity, repository, publication)
+        records = _build_job(job, earlier_jobs, pipeline, identity, repository, publication)
+        yield from without_requests(records, job.signs.context)
     yield from call_facts(pipeline.graph, identity)
 
 
@@ -213,7 +214,7 @@ def _build_job(
         runner_access=(lacks_login and has_own_runner(job.lookup)) or UNSET,
         secrets=job.secrets,
         authentication=authentication.method,
-        unread=actions.unknown_effects,
+        unread=list_unread(job.signs.context),
         possible_release=actions.possible_release or UNSET,
         possible_images=actions.possible_images or list_received_images(job.lookup, actions) or UNSET,
         **UNUSED_FIELDS,

@@ -84,7 +84,7 @@ def test_a_script_runs_for_the_refs_that_select_its_environment(tmp_path, test, 
 
 
 def test_a_message_quotes_the_option_and_item_with_the_secret(tmp_path):
-    values = f"A={'a' * 120},B=$(grep B file | cut -d = -f2),TOKEN=$API_TOKEN,C=1"
+    values = f"{'A' * 120}=1,B=$(grep B file | cut -d = -f2),TOKEN=$API_TOKEN,C=1"
     write(tmp_path, {"ship": job(step(f'tool run shop --quiet --values "{values}"'))})
     assert "--values ...,TOKEN=${API_TOKEN}" in messages(tmp_path, ARGV)
 

@@ -30,7 +30,7 @@ action_examples:
   - {uses: mathiasvr/command-output@v2, with: {run: "npm test | tee log"}, effects: {checks: [{of: tests, blocks: true}]}}
   - uses: mathiasvr/command-output@v2
     with: {run: "print(1)", shell: python}
-    effects: {unread: [{message: "the effect of the python script `print(1)` is unknown"}]}
+    effects: {unread: [{message: "the effect of the python script `…` is unknown"}]}
   - uses: bcgov/action-test-and-analyse@v1
     with: {dir: api, commands: npm test}
     files: {package.json: '{"scripts": {"test": "true"}}'}

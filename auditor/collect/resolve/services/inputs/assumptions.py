@@ -74,7 +74,9 @@ def _assume_harmless(steps: list[UnknownCommand]) -> Assumption:
             "Move inline code and containers into a script of the repository, and describe this script under `tools`."
         )
         answers.append(Answer(type="edit", text=hint))
-    return Assumption(topic=ask("steps", known=" ".join(names), answers=tuple(answers)), text=text, at=steps[0].at)
+    hashes = sorted({step.hash for step, row in rows.items() if step.hash and not row})
+    known = " ".join([*names, *hashes])
+    return Assumption(topic=ask("steps", known=known, answers=tuple(answers)), text=text, at=steps[0].at)
 
 
 def _find_row(command: str) -> tuple[str, str] | None:

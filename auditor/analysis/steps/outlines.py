@@ -1,0 +1,202 @@
+"""Reduce a command to its outline, which is all that facts and messages contain of it.
+
+Any literal argument can be a secret, so an outline keeps only what a control can use: the program with its subcommand,
+the names of options, keys and variables, hosts, paths, images, and the listed words that show a purpose or an
+environment. Each other part becomes `…`:
+
+    ./notify send --to ops --key=x7Kq ${{ secrets.HOOK }}    ->    ./notify send --to … --key=… ${{ secrets.HOOK }}
+"""
+
+import re
+from collections.abc import Iterator
+from itertools import dropwhile
+
+from auditor.analysis.reconciliation.exemptions import list_migrating, list_words
+from auditor.analysis.steps import commands
+from auditor.analysis.steps.options import HTTP_CLIENTS
+from auditor.analysis.tools.declared import skip_interpreter
+from auditor.analysis.tools.loading import find_program
+from auditor.analysis.vocabulary.stages import CLEAR_PRODUCTION_WORDS, STAGE_WORDS, mentions_production
+from auditor.readers.shell.runners import RUNNERS
+from auditor.readers.text.references import find_reference_spans, mask_references, split_words
+from auditor.readers.text.word_lists import WordLists
+from auditor.words import OMITTED
+
+type _Part = tuple[int, int, str]
+"""Start and end of a part of an argument, and the text that remains of it."""
+
+_LISTS = WordLists(__file__, "outlines.yaml")
+_LAUNCHERS = [each.split() for each in WordLists(commands.__file__, "launchers.yaml").words("launchers")]
+_SUBCOMMAND_WORDS = _LISTS.mapping("subcommand_words")
+_WITHOUT_SUBCOMMANDS = _LISTS.words("without_subcommands") | HTTP_CLIENTS
+_WORDS = _LISTS.words("purposes") | STAGE_WORDS | list_words("no_migration") | list_words("negations")
+_STEM = re.compile(
+    f"(?i)(?:auto|es|pre|post|re)?(?:{'|'.join(sorted(_LISTS.words('stems')))})(?:ments?|ions?|ing|e?[drs]?)"
+)
+_PRODUCTION = re.compile("|".join(sorted(CLEAR_PRODUCTION_WORDS, reverse=True)), re.IGNORECASE)
+_MAX_TEXT = 8192
+_MAX_DEPTH = 4
+
+_PROGRAM = re.compile(r"[\w@:+~./\\-]+")
+_SUBCOMMAND = re.compile(r"(?:[a-z]{1,16}|[a-z]\d[a-z]?)(?:[:_.-](?:[a-z]{1,16}|[a-z0-9]{1,4}))*")
+_TASK = re.compile(r"[\w:@][\w:@./-]*")
+_OPTION = re.compile(r"--[A-Za-z][\w.-]*|-[A-Za-z][\w.-]*(?==)|-[A-Za-z]{1,4}$|-[a-z]+(?:-[a-z]+)+$|-[A-Za-z]")
+"""The last form has its value in the same word, as in `mysql -pVALUE`."""
+_KEY = re.compile(r"(?<![^=,;|&?'\"])[A-Za-z_][\w.\[\]-]*=(?=[^=])")
+_HEADER = re.compile(r"[A-Za-z-]+:")
+_SCHEMES = frozenset({"Basic", "Bearer", "Bot"})
+_VARIABLE = re.compile(r"\$[A-Z_][A-Z0-9_]*\b|^\$(?:env:)?\w+")
+_URL = re.compile(r"(?P<scheme>\b[a-z][a-z0-9+]{0,15}://)(?:\S*@)?(?P<host>[a-z0-9.-]+(?::\d{1,5})?(?=[/?'\"]|$))?")
+_PATH = re.compile(
+    r"(?:(?:docker|oci)://)?[a-z0-9_.*~-]*(?::\d+)?(?:/[a-z0-9_.*-]*)+(?::[\w.-]+)?(?:@[\w:.-]+)?"
+    rf"|[\w./*-]+\.(?:{'|'.join(sorted(_LISTS.words('extensions')))})"
+)
+"""A path, a ref or an image in lowercase, or the name of a script."""
+_WORD = re.compile(r"(?<![A-Za-z0-9])e2e(?![A-Za-z0-9])|[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
+_DEFAULT = re.compile(r"(\$\{[#!]?\w*(?:\[[\w@*]+\])?(?::?[-=+?]|[#%/]{1,2}|:)?)(.*)\}", re.DOTALL)
+_STRING = re.compile(r"(?<!\[)'((?:[^']|'')*)(?:'|(?= \.\.\. \}\}))")
+_REQUEST = re.compile(rf"\$\((?:{'|'.join(sorted(HTTP_CLIENTS))}) ")
+_OPERATORS = frozenset({"|", "||", "&&", ";"})
+_SEPARATORS = "-_.,;|&?:/=@'\""
+_REPEATED = re.compile(f"{OMITTED}(?:[ _.,:/@'\"-]*{OMITTED})+")
+
+
+def outline_command(command: str, depth: int = 0) -> str:
+    """Return a command without the literals that have no meaning for a control. `depth`: the number of commands around
+    it."""
+    words = split_words(command[:_MAX_TEXT])
+    names = set(_find_names(words))
+    is_request = bool(words) and words[0].rpartition("/")[2] in HTTP_CLIENTS
+    outlines = []
+    for index, word in enumerate(words):
+        if index in names:
+            outlines.append(_outline_references(word, depth))
+        elif word in _SCHEMES and words[index - 1].endswith(":"):
+            outlines.append(word)
+        else:
+            is_header = words[index - 1] in {"-H", "--header"}
+            outlines.append(_outline_argument(word, depth, is_request=is_request, is_header=is_header))
+    return command if outlines == words else _REPEATED.sub(OMITTED, " ".join(outlines))
+
+
+def outline_requests(text: str) -> str:
+    """Return a value with the outline of each request that computes a part of it, as in `app:$(curl URL)`. The request
+    can be cut off."""
+    if not _REQUEST.search(text):
+        return text
+    for start, end in reversed(find_reference_spans(text)):
+        if _REQUEST.search(text, start, end):
+            text = text[:start] + _outline_reference(text[start:end], 0) + text[end:]
+    unclosed = _REQUEST.search(mask_references(text))
+    return text[: unclosed.start()] + f"$({outline_command(text[unclosed.start() + 2 :])}" if unclosed else text
+
+
+def _find_names(words: list[str]) -> Iterator[int]:
+    """Yield the positions of each program and its subcommand, also behind a launcher such as `npx` and in a pipe."""
+    starts = {0, *(index + 1 for index, word in enumerate(words) if word in _OPERATORS)}
+    for start, word in enumerate(words):
+        if start not in starts or "://" in word.removeprefix("docker://") or word.startswith("-"):
+            continue
+        if _PROGRAM.fullmatch(mask_references(word)):
+            yield from range(start, start + 1 + _count_subcommands(words[start:]))
+            if started := _list_started_words(words[start:]):
+                starts.add(len(words) - len(started))
+
+
+def _list_started_words(words: list[str]) -> list[str]:
+    """Return the command that directly follows a launcher or an interpreter, [] for other commands."""
+    if words[0].startswith("python") and words[1:2] == ["-m"]:
+        return words[2:]
+    lengths = [len(launcher) for launcher in _LAUNCHERS if words[: len(launcher)] == launcher]
+    return (
+        list(dropwhile(lambda word: word in {"-y", "--yes"}, words[max(lengths) :]))
+        if lengths
+        else skip_interpreter(words)
+    )
+
+
+def _count_subcommands(words: list[str]) -> int:
+    """Return how many words after a program are its subcommand, or the task of a runner such as `make`."""
+    program = words[0].rpartition("/")[2]
+    if program in _WITHOUT_SUBCOMMANDS:
+        return 0
+    if program in RUNNERS or program in {"gradle", "gradlew", "mvn", "mvnw", "rake"}:
+        form, most = _TASK, 2 if words[1:2] == ["run"] else 1
+    else:
+        form, most = _SUBCOMMAND, int(_SUBCOMMAND_WORDS.get(program, 1))
+    operands = words[1 : 1 + most]
+    return next((count for count, word in enumerate(operands) if not form.fullmatch(word)), len(operands))
+
+
+def _outline_argument(word: str, depth: int, *, is_request: bool = False, is_header: bool = False) -> str:
+    """Return the outline of one argument. `is_request`: it belongs to an HTTP client, whose paths and bodies are data."""
+    masked = mask_references(word)
+    parts = [(start, end, _outline_reference(word[start:end], depth)) for start, end in find_reference_spans(word)]
+    matches = [_OPTION.match(word), _HEADER.match(word) if is_header else None, *_VARIABLE.finditer(masked)]
+    matches += _KEY.finditer(masked)
+    spans = [match.span() for match in matches if match]
+    if url := _URL.search(masked):
+        spans += [url.span("scheme"), url.span("host")]
+    if not is_request:
+        value = masked.find("=") + 1 if _OPTION.match(word) or _KEY.match(masked) else 0
+        if _PATH.fullmatch(masked, value) or find_program(masked[value:]):
+            spans.append((value, len(word)))
+        parts += _find_meaningful_words(masked)
+    parts += [(start, end, _outline_references(word[start:end], depth)) for start, end in spans if start < end]
+    return _join_parts(word, parts)
+
+
+def _find_meaningful_words(text: str) -> Iterator[_Part]:
+    """Yield the listed words and stems in a text."""
+    for match in _WORD.finditer(text):
+        word = match[0]
+        if word.lower() in _WORDS or (word.islower() and find_program(word) and any(list_migrating(word))):
+            yield match.start(), match.end(), word
+        elif stem := _STEM.search(word):
+            yield match.start() + stem.start(), match.start() + stem.end(), stem[0]
+        elif mentions_production(word) and (stage := _PRODUCTION.search(word)):
+            yield match.start() + stage.start(), match.start() + stage.end(), stage[0]
+
+
+def _join_parts(word: str, parts: list[_Part]) -> str:
+    """Return the parts of a word that remain, with `…` for the text between them. Of overlapping parts, the first and
+    longest remains."""
+    outline, position = "", 0
+    for start, end, text in sorted(parts, key=lambda part: (part[0], -part[1])):
+        if start >= position:
+            outline += _omit(word[position:start], after_part=position > 0, before_part=True) + text
+            position = end
+    return outline + _omit(word[position:], after_part=position > 0, before_part=False)
+
+
+def _omit(text: str, *, after_part: bool, before_part: bool) -> str:
+    """Return `…`, with the separators that connect it to its neighbors. Short punctuation remains."""
+    if len(text) <= 4 and not any(map(str.isalnum, text)):
+        return text
+    first = text[0] if after_part and text[0] in _SEPARATORS else ""
+    last = text[-1] if before_part and text[-1] in _SEPARATORS else ""
+    return f"{first}{OMITTED}{last}"
+
+
+def _outline_references(text: str, depth: int) -> str:
+    """Return a name with the outline of each reference in it."""
+    for start, end in reversed(find_reference_spans(text)):
+        text = text[:start] + _outline_reference(text[start:end], depth) + text[end:]
+    return text
+
+
+def _outline_reference(reference: str, depth: int) -> str:
+    """Return `$(command)`, `${{ expression }}` or `${NAME:-default}` without its literals."""
+
+    def outline_value(value: str) -> str:
+        return _REPEATED.sub(OMITTED, " ".join(_outline_argument(word, depth + 1) for word in split_words(value)))
+
+    if depth >= _MAX_DEPTH:
+        return OMITTED
+    if reference.startswith("$("):
+        return f"$({outline_command(reference[2:-1], depth + 1)})"
+    if reference.startswith("${{"):
+        is_secret_name = reference.removeprefix("${{").lstrip().startswith("secrets[") and "||" not in reference
+        return reference if is_secret_name else _STRING.sub(lambda text: f"'{outline_value(text[1])}'", reference)
+    default = _DEFAULT.fullmatch(reference)
+    return f"{default[1]}{outline_value(default[2])}}}" if default else OMITTED
