@@ -1,14 +1,10 @@
 """No output contains a literal secret of an audited file."""
 
-import gzip
-import io
 import json
 import random
 import re
 import string
 import subprocess
-import zipfile
-import zlib
 from pathlib import Path
 
 import msgspec
@@ -18,6 +14,7 @@ import yaml
 from auditor import evidence as documents
 from auditor import reports
 from tests import auditing
+from tests.evidence.redaction.archives import unpack
 
 FILES = yaml.safe_load(Path(__file__).with_name("planted.yaml").read_bytes())
 BASES = sorted(path for path in (auditing.FIXTURES / "base").iterdir() if path.is_dir())
@@ -39,23 +36,6 @@ def plant(folder, generator):
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / name).write_text(text, "utf-8")
     return secrets
-
-
-def unpack(data):
-    """Yield the data, and everything that it contains in compressed form."""
-    yield data
-    if data.startswith(b"PK"):
-        with zipfile.ZipFile(io.BytesIO(data)) as archive:
-            for name in archive.namelist():
-                yield from unpack(archive.read(name))
-    elif data.startswith(b"\x1f\x8b"):
-        yield from unpack(gzip.decompress(data))
-    else:
-        for header in re.finditer(rb"\x78[\x01\x5e\x9c\xda]", data):
-            try:
-                yield from unpack(zlib.decompressobj().decompress(data[header.start() :]))
-            except zlib.error:
-                continue
 
 
 def git(folder, *arguments):
