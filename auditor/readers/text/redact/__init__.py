@@ -7,8 +7,8 @@ encoded: the same in strings with escapes, and in base64.
 known: a secret that was found elsewhere, by its value.
 values: distinguishes literals from references such as `${{ secrets.X }}`, which stay readable.
 
-The rules need no parser, because they also apply to invalid files, to parts of files and to messages. SECURITY.md states
-what they do not recognize.
+The rules need no parser, because they also apply to invalid files, to parts of files and to messages. They are only a
+second protection, for the terminal and for the values that a control evaluates: facts omit all other literals.
 """
 
 import re
