@@ -325,23 +325,10 @@ def test_texts_of_auditor_stay():
     assert not changed
 
 
-def test_values_with_the_same_beginning_are_found():
-    values = [redact.KnownValues([f"Tr0ub4dor{number}X" for number in range(20_000)] + ["Tr0ub4dor1"])]
-    text = " ".join(f"Tr0ub4dor{number}X" for number in range(20_000))
-    assert redact.remove_values(f"{text} Tr0ub4dor12a", values) == "[redacted] " * 20_000 + "[redacted]2a"
-
-
 @pytest.mark.parametrize("unit", ["token=a", "token=${{", "token:[", "name: token value: ", "echo a -password-stdin"])
 def test_secret_after_a_long_repetition_is_found(unit):
     """Reading the rest of the line for each name would take minutes."""
     assert redact.remove_secrets(unit * (200_000 // len(unit)) + "\nDB_PASS: abc").endswith("\nDB_PASS: [redacted]")
-
-
-def test_values_are_found_in_other_texts():
-    """Also if a message shortens them. Ordinary words and names are not."""
-    values = [redact.KnownValues(["Tr0ub4dorX9abcd", "postgres", "app-tls-2024"])]
-    text = "postgres app-tls-2024 `Tr0ub4dorX9abcd` Tr0ub4dorX…"
-    assert redact.remove_values(text, values) == "postgres app-tls-2024 `[redacted]` [redacted]…"
 
 
 @pytest.mark.parametrize(

@@ -4,7 +4,6 @@ formats: tokens, private keys and URLs, which are recognized without a context.
 assignments, nested: values of keys such as `DB_PASS`. keys decides which keys these are.
 commands: values of options such as `--password`.
 encoded: the same in strings with escapes, and in base64.
-known: a secret that was found elsewhere, by its value.
 values: distinguishes literals from references such as `${{ secrets.X }}`, which stay readable.
 
 The rules need no parser, because they also apply to invalid files, to parts of files and to messages. They are only a
@@ -12,23 +11,20 @@ second protection, for the terminal and for the values that a control evaluates:
 """
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from functools import partial
 
 from auditor.readers.text.redact import assignments, commands, encoded, formats, keys
-from auditor.readers.text.redact.known import KnownValues
 from auditor.readers.text.redact.values import MARK, Span, is_distinctive, literal_parts
 from auditor.readers.text.text_cache import cache_by_text
 
 __all__ = [
     "MARK",
-    "KnownValues",
     "find_secrets",
     "is_distinctive",
     "is_secret_entry",
     "is_secret_setting",
     "remove_secrets",
-    "remove_values",
     "replace_spans",
 ]
 
@@ -83,12 +79,6 @@ def is_secret_setting(key: str, value: str) -> bool:
     """Return whether a value for Helm must not be copied. Words such as `auth=oidc` are needed to render the chart."""
     line = f"{key.rpartition('.')[2]}: {value}"
     return is_distinctive(value) and remove_secrets(line) != line
-
-
-def remove_values(text: str, known: Sequence[KnownValues]) -> str:
-    """Replace the known secrets in a text."""
-    spans = [span for values in known if values.count for span in values.find(text)]
-    return replace_spans(text, _merge(spans)) if spans else text
 
 
 def _merge(spans: Iterable[Span]) -> list[Span]:
