@@ -41,7 +41,7 @@ _PROGRAM = re.compile(r"[\w@:+~./\\-]+")
 _SUBCOMMAND = re.compile(r"(?:[a-z]{1,16}|[a-z]\d[a-z]?)(?:[:_.-](?:[a-z]{1,16}|[a-z0-9]{1,4}))*")
 _TASK = re.compile(r"[\w:@][\w:@./-]*")
 _OPTION = re.compile(r"--[A-Za-z][\w.-]*|-[A-Za-z][\w.-]*(?==)|-[A-Za-z]{1,4}$|-[a-z]+(?:-[a-z]+)+$|-[A-Za-z]")
-"""The last form has its value in the same word, as in `mysql -pVALUE`."""
+"""The last form has its value in the same word, directly after the letter."""
 _KEY = re.compile(r"(?<![^=,;|&?'\"])[A-Za-z_][\w.\[\]-]*=(?=[^=])")
 _HEADER = re.compile(r"[A-Za-z-]+:")
 _SCHEMES = frozenset({"Basic", "Bearer", "Bot"})
