@@ -31,7 +31,7 @@ from auditor.reports import json
 from auditor.runs.assessment import responses
 from auditor.runs.assessment.pseudonyms import ORIGINALS, list_original_records, replace_names
 from auditor.runs.assessment.wording import REGISTER_OMITTED
-from auditor.runs.bundle import deriving, keyless, register, selection, timestamp, writing
+from auditor.runs.bundle import deriving, example_key, keyless, register, selection, timestamp, writing
 from auditor.runs.bundle.signing import public_key, sign_with_command, sign_with_key
 from auditor.runs.register import has_register, register_settings
 from auditor.runs.store import NewRun, Store
@@ -86,7 +86,8 @@ def export(
 
     `store`: the run store (default: `store` in auditor.yaml). `evidence`: an evidence file to export instead. `period`:
     FROM..TO (default: all runs and changes). `sample`: number of events to sample with `seed`. `pseudonyms`: replace the names of
-    people. `timestamp_url`: a timestamp authority (RFC 3161). Raises AuditorError.
+    people. `signing`: by default none, or a public example key for the example organization. `timestamp_url`: a
+    timestamp authority (RFC 3161). Raises AuditorError.
     """
     with runtime or Runtime() as run, tempfile.TemporaryFile() as file:
         request = ExportInputs(
@@ -99,7 +100,10 @@ def export(
         )
         lookup.parse_period(period)  # before the store is read
         stamp = (lambda data: timestamp.request_timestamp(data, timestamp_url)) if timestamp_url else None
-        steps = writing.SigningSteps(sign=_create_signer(signing or Signing()), stamp=stamp)
+        sign = _create_signer(signing or Signing())
+        if sign is None and run.demo:
+            sign = example_key.create_signer().envelope
+        steps = writing.SigningSteps(sign=sign, stamp=stamp)
         if sum(map(bool, (run.demo, evidence, store))) > 1:
             raise UsageError("--demo, EVIDENCE and --store cannot be combined.", "Specify only one of them.")
         if (run.contexts or run.registries) and (evidence or store):

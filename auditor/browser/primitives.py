@@ -34,19 +34,13 @@ WORDING = {
     ),
     "Use the version of `auditor` that": "Use the `verify.html` of the version that",
     signing.PRIVATE_KEY_HINT: "Add the public key instead. Tell the owner of the private key that it was disclosed.",
-    "To sign a bundle, use": "Ask the organization for a signed bundle, which it creates with",
     "To add a timestamp, use": "Ask the organization for a bundle with a timestamp, which it creates with",
     "To add a timestamp to future runs, set": "For timestamps on future runs, ask the organization to set",
     "Install it from a source that you trust, and verify the bundle with it.": (
         "Use the `verify.html` of that release, or ask a colleague to install that commit and run `auditor verify`."
     ),
-    f"{pages.READ_DERIVED} Or ask the organization for an export with this build.": (
-        "Read the tables on this page instead of these files, or use the `verify.html` of the release "
-        "that wrote the bundle."
-    ),
-    f"{pages.READ_DERIVED} To prove those in the bundle, verify it": (
-        "Read the tables on this page instead of these files. To prove the files, verify the bundle"
-    ),
+    "Ask the organization for an export with this build.": "Use the `verify.html` of the build that wrote the bundle.",
+    pages.READ_UNTIL_PROVEN: "Read the tables on this page instead of these files.",
     "follow the steps in `auditor verify --help`": "ask a colleague to follow the steps in the help of `auditor verify`",
     pages.READ_DERIVED: "Do not rely on these files. Ask the organization for a new export.",
 }
@@ -90,4 +84,4 @@ class PagePrimitives(Primitives):
 
     def reword(self, check: Check) -> Check:
         hint = self._hint if check.needs_command else reword(check.hint)
-        return replace(check, said=reword(check.said), hint=hint)
+        return replace(check, said=reword(check.said), details=list(map(reword, check.details)), hint=hint)

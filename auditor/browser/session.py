@@ -116,6 +116,6 @@ def _command(files: Mapping[str, str]) -> str:
 def _verdict(verification: Verification) -> str:
     """Return the first line of `auditor verify`, unless the command line could still find the bundle invalid."""
     verdict = state_verdict(verification)
-    if verification.exit_code == 2 and (count := sum(bool(check.needs_command) for check in verification.checks)):
+    if verification.exit_code == 3 and (count := sum(bool(check.needs_command) for check in verification.checks)):
         verdict = f"incomplete: {plural(count, 'check')} of {len(verification.checks)} can only be completed on the command line"
     return one_line(f"{verification.file}: {verdict}")

@@ -44,6 +44,7 @@ def summarize(verification: Verification, verdict: str, fingerprint: str, author
         steps.append("Check that you chose the right files. Then send this message to the organization.")
         return Summary(verdict, "", {"Nothing is proven": [wrong.said], "What to do": steps}, hashes, "")
     claims = {
+        "What to do": [verification.next_step] if verification.next_step else [],
         "Proven": list_claims(checks, "proven"),
         "Not proven": [*list_claims(checks, "not proven"), NEVER_PROVEN],
         "Not checked here": list_claims(checks, "not checked"),

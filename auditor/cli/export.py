@@ -8,6 +8,7 @@ import click
 from auditor import api
 from auditor.cli import common, options
 from auditor.words import plural
+lazy from auditor.runs.bundle import example_key
 
 FILE = click.Path(path_type=Path, dir_okay=False, exists=True)
 
@@ -15,7 +16,7 @@ FILE = click.Path(path_type=Path, dir_okay=False, exists=True)
 @click.command("export")
 @click.argument("evidence", required=False, type=click.Path(path_type=Path, readable=False))
 @common.with_globals("config", "no_progress", "offline", "replay", "record", "engine")
-@common.option("--demo", is_flag=True, help="Export the example organization.")
+@common.option("--demo", is_flag=True, help="Export the example organization, signed with an example key.")
 @options.store
 @options.servers
 @common.option("--framework", default="soc2", metavar="NAME", help="Compliance framework (default: soc2).")
@@ -64,8 +65,8 @@ def command(
 ) -> int:
     """Write an evidence bundle for an assessor.
 
-    The ZIP file contains the runs and the register of changes in the run store, and a report for the assessor. To
-    verify it, run `auditor verify`.
+    The ZIP file contains the runs and the register of changes in the run store, and a report for the assessor. Sign
+    it, because `auditor verify` accepts only a signed bundle.
 
     The bundle uses the auditor.yaml of the last official run, in any folder, unless you select another file with -c. For a
     personal store, it uses your working copy.
@@ -97,4 +98,9 @@ def command(
             common.print_note(line)
         if sign_key or sign_command:
             common.print_note(f"To verify the bundle, run `auditor verify {shlex.quote(target)} --key PUBLIC_KEY`.")
+        elif demo and not sign_keyless:
+            words = shlex.join(["auditor", "verify", target, "--key", str(example_key.public_key_file())])
+            common.print_note(f"The bundle is signed with an example key. To verify the bundle, run `{words}`.")
+        elif not bundle.is_signed:
+            common.print_note("`auditor verify` accepts only a signed bundle. To sign it, add --sign-key KEY.")
     return 0

@@ -78,7 +78,8 @@ def command(
     cannot read later runs. Unpack the bundle, and delete store/register and the later runs in store/runs. With that
     release, run `auditor export --store store --period FROM..TO` for the dates of its runs, and verify the new bundle.
 
-    The exit code is 0 if the bundle is valid, 1 if it is not, and 2 if this version cannot verify it completely.
+    The exit code is 0 if the signature, the results and the pages are proven, and 1 if the bundle is invalid. Otherwise,
+    it is 3, and the output names the next step.
     """
 
     if key and identity:
@@ -137,7 +138,9 @@ def _lines(verification: Verification) -> Iterator[str]:
         yield one_line(
             f"{verification.manifest['organization']}, {selection}; written by auditor {verification.manifest['tool'].get('version', '?')}"
         )
-    if verification.exit_code == 0 and any(check.state == "not proven" for check in verification.checks):
+    if verification.next_step:
+        yield encode_for_stdout(one_line(f"Next step: {verification.next_step}"))
+    elif verification.exit_code == 0 and any(check.state == "not proven" for check in verification.checks):
         yield "A check is not proven if it can be neither confirmed nor disproved. An arrow marks the next step."
     yield ""
     for check in verification.checks:

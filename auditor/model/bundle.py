@@ -121,4 +121,7 @@ class Verification(Record, frozen=True, kw_only=True):
     conclusion: str = ""
     """What is proven and what is not, as in the last line of the text output."""
     exit_code: int
-    """0: no check failed, but some can be `not proven`; 1: a check failed; 2: this version does not support a part of the bundle."""
+    """0: `signature`, `judgement` and `pages` are proven, and no check is `wrong` or `not checked`; 1: a check is
+    `wrong`; 3: otherwise."""
+    next_step: str = ""
+    """For exit code 3, what to do next. Otherwise empty."""

@@ -97,7 +97,7 @@ def assert_incomplete(worker, bundle, what, options="", **trusted):
     """Assert that the page leaves one check to the command line, and return it."""
     last = worker.verify(bundle, **trusted)[-1]
     (check,) = (check for check in last["verification"]["checks"] if check["state"] == "not checked")
-    assert (check["what"], last["verification"]["exit_code"]) == (what, 2)
+    assert (check["what"], last["verification"]["exit_code"]) == (what, 3)
     assert "not checked here" in check["said"]
     assert f"`auditor verify evidence.zip{options}`" in check["hint"]
     assert last["verdict"].startswith("evidence.zip: incomplete")
@@ -407,7 +407,7 @@ def test_large_file_shows_progress(worker):
 @pytest.mark.parametrize("name", ["../a/b.zip", "", "key", "-it's <b>\n ü 😀.zip", "x" * 300])
 def test_file_name_is_only_text(worker, name):
     last = worker.verify(empty_bundle(), name)[-1]
-    assert (last["verification"]["file"], last["verification"]["exit_code"]) == (name, 0)
+    assert (last["verification"]["file"], last["verification"]["exit_code"]) == (name, 3)
 
 
 def test_next_bundle_gets_nothing_from_the_previous_one(worker):

@@ -150,7 +150,7 @@ def test_missing_clone_fixes_nothing_and_forgets_nothing(night, tmp_path):
     (tmp_path / "apps").rename("apps")
     assert list_regressions(night()) == ["orders"]
     bundle = str(tmp_path / "bundle.zip")
-    assert (run(["export", "--store", str(tmp_path / "store"), "-o", bundle]), run(["verify", bundle])) == (0, 0)
+    assert (run(["export", "--store", str(tmp_path / "store"), "-o", bundle]), run(["verify", bundle])) == (0, 3)
 
 
 def test_waiver_ends_the_regression_of_a_deleted_repository(night, tmp_path):

@@ -200,7 +200,7 @@ def test_the_bundle_names_the_control_and_can_be_verified(team):
     assert f"{PROVEN}: signatures." in plain(files["index.html"])
     assert f"Your control {OWN} replaces it" in plain(files["index.html"])
     assert PROVEN in plain(files["readiness.csv"])
-    assert run(["verify", "evidence.zip"]) == 0
+    assert run(["verify", "evidence.zip"]) == 3  # unsigned
 
 
 @pytest.mark.parametrize("is_ignored", [False, True])

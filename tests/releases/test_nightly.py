@@ -25,9 +25,9 @@ def _sample(request, monkeypatch, tmp_path):
 
 
 def verify(auditor, *arguments):
-    """Return the state of each check of a bundle, which must be valid."""
+    """Return the state of each check of a bundle, which must not be invalid."""
     outcome = auditor("verify", *arguments, "--format", "json")
-    assert outcome.code == 0, outcome.out
+    assert outcome.code in {0, 3}, outcome.out
     return {check["what"]: check["state"] for check in json.loads(outcome.out)["checks"]}
 
 

@@ -135,7 +135,8 @@ def test_the_results_of_a_stored_bundle_are_proven(auditor, release, bundle):
     folder = STORED / release
     outcome = auditor("verify", folder / f"{bundle}.zip", "--key", folder / f"{bundle}.pub", "--format", "json")
     states = {check["what"]: check["state"] for check in json.loads(outcome.out)["checks"]}
-    assert outcome.code == 0, outcome.out
+    names_release = f"verify it with release {release}" in json.loads(outcome.out)["next_step"]
+    assert (outcome.code, names_release) == ((0, False) if states["pages"] == "proven" else (3, True)), outcome.out
     assert [states[name] for name in ("signature", "runs", "answers", "register", "judgement")] == ["proven"] * 5
     is_earlier = has_earlier_rules({"version": release}, "another")
     assert ("declares a version before 1.1" in outcome.out) == is_earlier

@@ -62,7 +62,7 @@ def test_the_store_is_verified_listed_and_exported_with_all_runs(auditor, store)
     assert auditor("export", "--store", store, "--output", "evidence.zip").code == 0
     outcome = auditor("verify", "evidence.zip", "--format", "json")
     states = {check["what"]: check["state"] for check in json.loads(outcome.out)["checks"]}
-    assert (outcome.code, states["runs"], states["judgement"]) == (0, "proven", "proven"), outcome.out
+    assert (outcome.code, states["runs"], states["judgement"]) == (3, "proven", "proven"), outcome.out
     shutil.unpack_archive("evidence.zip", "exported")
     assert Store("exported/store").runs() == Store(str(store)).runs()
     page = Path("exported/index.html").read_text()

@@ -1,4 +1,4 @@
-"""State in one line what the checks of a bundle prove, and what they do not."""
+"""Decide the exit code of a verification, and state what its checks prove and what they do not."""
 
 from collections.abc import Sequence
 
@@ -20,6 +20,30 @@ _CLAIMS = {
 }
 """Name of a check -> what it proves."""
 NEVER_PROVEN = "that the evidence is a true and complete copy of the systems"
+REQUIRED = ("signature", "judgement", "pages")
+"""Checks that must be proven for exit code 0. Without any of them, the report that an assessor reads can be forged."""
+
+
+def decide_exit_code(checks: Sequence[Check]) -> int:
+    """Return 1 if a check is wrong, 3 if the verification is incomplete, and otherwise 0."""
+    if any(check.state == "wrong" for check in checks):
+        return 1
+    return 3 if _find_obstacle(checks) else 0
+
+
+def find_next_step(checks: Sequence[Check]) -> str:
+    """Return the step that settles exit code 3. "" for other exit codes."""
+    obstacle = _find_obstacle(checks)
+    if obstacle is None or decide_exit_code(checks) != 3:
+        return ""
+    return obstacle.hint or obstacle.said
+
+
+def _find_obstacle(checks: Sequence[Check]) -> Check | None:
+    """Return the first check that prevents exit code 0. One that did not run could still be wrong."""
+    skipped = [check for check in checks if check.state == "not checked"]
+    unproven = [check for check in checks if check.what in REQUIRED and check.state != "proven"]
+    return next(iter([*skipped, *unproven]), None)
 
 
 def list_claims(checks: Sequence[Check], state: str) -> list[str]:
@@ -44,12 +68,13 @@ def conclude(checks: Sequence[Check]) -> str:
 
 def state_verdict(verification: Verification) -> str:
     """Return whether the bundle is valid, as it follows the name of the file."""
-    open_points = sum(check.state == "not proven" for check in verification.checks)
-    verb = inflect(open_points, "is", "are")
-    return {
-        0: f"valid, but {open_points} of {len(verification.checks)} checks {verb} not proven"
-        if open_points
-        else "valid",
-        1: "invalid: do not rely on this bundle",
-        2: "this version of auditor cannot verify the bundle completely",
-    }[verification.exit_code]
+    checks = verification.checks
+    if verification.exit_code == 1:
+        return "invalid: do not rely on this bundle"
+    if any(check.state == "not checked" for check in checks):
+        return "this version of auditor cannot verify the bundle completely"
+    if verification.exit_code == 3:
+        return "not proven: do not rely on this bundle yet"
+    if count := sum(check.state == "not proven" for check in checks):
+        return f"valid, but {count} of {len(checks)} checks {inflect(count, 'is', 'are')} not proven"
+    return "valid"

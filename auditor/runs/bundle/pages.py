@@ -23,6 +23,7 @@ from auditor.words import inflect, plural, shorten_lines
 
 WHAT = "pages"
 READ_DERIVED = "To read the files that follow from the runs instead, add --write-pages FOLDER."
+READ_UNTIL_PROVEN = "To read what follows from the runs in the meantime, add --write-pages FOLDER."
 _PAGES = re.compile(
     r"index\.html|evidence\.xlsx|oscal\.json|(csv|tables)/[\w.-]+\.csv|register/register\.(html|xlsx|json)"
 )
@@ -114,18 +115,21 @@ def check(archive: BundleArchive, inputs: ExportInputs, derived: Mapping[str, by
         else "No outcome in these files could be compared.",
         *shorten_lines([f"{path} is missing." for path in differences if path not in packed]),
         *_declarations(inputs),
+        READ_UNTIL_PROVEN,
     )
 
 
 def unverified(inputs: ExportInputs, *details: str) -> Check:
     """Return the check for pages that another build wrote, according to the bundle."""
-    author = f"a later version, {inputs.version}," if is_later(inputs) else "another build of `auditor`"
-    hint = f"{READ_DERIVED} Or ask the organization for an export with this build."
+    author, hint = "another build of `auditor`", "Ask the organization for an export with this build."
     release = releases.find(inputs.version)
-    if release and parse_version(release.version) < parse_version(__version__):
+    if is_later(inputs):
+        author = f"a later version, {inputs.version},"
+        hint = "Use the version of `auditor` that wrote the bundle, or a later one."
+    elif release and parse_version(release.version) < parse_version(__version__):
         author = f"release {release.name}"
         if inputs.build:  # a release that does not record the inputs cannot derive the pages again
-            hint = f"{READ_DERIVED} To prove those in the bundle, verify it with release {release.name}. {INSTALL}"
+            hint = f"To prove the pages of the bundle, verify it with release {release.name}. {INSTALL}"
     return Check(
         what=WHAT,
         state="not checked" if is_later(inputs) else "not proven",

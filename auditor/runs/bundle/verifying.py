@@ -12,7 +12,6 @@ from typing import BinaryIO
 
 import msgspec
 from msgspec import Struct
-from msgspec.structs import replace
 
 from auditor import __version__
 from auditor.errors import BundleError, EvidenceError, StoreError
@@ -33,6 +32,7 @@ from auditor.runs.bundle import (
     compare_replay,
     coverage,
     earlier_releases,
+    example_key,
     keyless,
     pages,
     provenance,
@@ -50,7 +50,7 @@ from auditor.runs.bundle.archive import (
     NotCheckedHere,
     decompress,
 )
-from auditor.runs.bundle.conclusion import conclude
+from auditor.runs.bundle.conclusion import conclude, decide_exit_code, find_next_step
 from auditor.runs.bundle.earlier_releases import format_runs
 from auditor.runs.bundle.inputs import check_selection, read_inputs
 from auditor.runs.bundle.primitives import Primitives
@@ -187,7 +187,6 @@ def _run_check(bundle: _BundleChecks, name: str) -> Check | None:
 
 
 def _summarize(bundle: _BundleChecks, checks: list[Check], sha256: str) -> Verification:
-    states = {check.state for check in checks}
     return Verification(
         file=bundle.name,
         sha256=sha256,
@@ -196,7 +195,8 @@ def _summarize(bundle: _BundleChecks, checks: list[Check], sha256: str) -> Verif
         else {},
         checks=checks,
         conclusion=conclude(checks),
-        exit_code=1 if "wrong" in states else 2 if "not checked" in states else 0,
+        exit_code=decide_exit_code(checks),
+        next_step=find_next_step(checks),
     )
 
 
@@ -302,7 +302,7 @@ class _BundleChecks:
             return Check.not_proven(
                 "signature",
                 "The bundle is not signed. Anyone who had access to it could have changed the files and their hashes.",
-                hint="To sign a bundle, use `auditor export --sign-key KEY`.",
+                hint="Ask the organization to sign the bundle with `auditor export --sign-key KEY`.",
             )
         signature = self._zip.content(SIGNATURE)
         if keyless.is_keyless(signature):
@@ -310,11 +310,13 @@ class _BundleChecks:
         if identity.name:
             raise InvalidBundle("The bundle was signed with a key, but --identity requires a keyless signature.")
         fingerprint = signing.verify_signature(signature, self._manifest, key, self._primitives.keys)
+        details = [example_key.NOTE] if fingerprint == example_key.FINGERPRINT else []
         if key is not None:
-            return Check.proven("signature", f"The bundle was signed with the specified key, {fingerprint}.")
+            return Check.proven("signature", f"The bundle was signed with the specified key, {fingerprint}.", details)
         return Check.not_proven(
             "signature",
             f"The bundle was signed with the key {fingerprint}. Its owner is not verified.",
+            details,
             hint="Get the public key from the organization through a separate channel, and specify it with --key.",
         )
 
@@ -437,7 +439,8 @@ class _BundleChecks:
         """Evaluate the runs again, and compare the results with the reports."""
         name = "judgement"
         if not self._runs:
-            return Check.not_proven(name, "There is no run to evaluate.")
+            hint = "Ask the organization for a bundle that contains at least one run."
+            return Check.not_proven(name, "There is no run to evaluate.", hint=hint)
         reevaluation = reevaluate.check(
             self._store, self._runs, self._sizes, self._most, self._progress, self._primitives.workers
         )
@@ -531,7 +534,7 @@ class _BundleChecks:
         if not pages.is_later(self._inputs):
             pages.check_names(self._zip, self._inputs, self._all_runs)
         if not self.derived:
-            return replace(pages.unverified(self._inputs, problem), hint="Use the build that wrote the bundle.")
+            return pages.unverified(self._inputs, problem)
         return pages.check(self._zip, self._inputs, self.derived)
 
 

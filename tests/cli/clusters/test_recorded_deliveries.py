@@ -94,7 +94,7 @@ def test_secrets_reach_no_output_and_a_replay_needs_none(auditor, serve, monkeyp
         assert b"my-org/shop" in content, path.name  # so the content is readable
         assert b"CANARY" not in content, path.name
     assert not any("CANARY" in each.out + each.err for each in outcomes)
-    assert auditor("verify", bundle).code == 0
+    assert auditor("verify", bundle).code == 3  # unsigned
     check_results(json.loads((reports / "json").read_text()), EXPECTED[name])
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "empty"))
     assert report_of(auditor, *options, "--replay", responses)["results"] == recorded["results"]

@@ -269,7 +269,7 @@ def test_a_stored_run_is_evaluated_offline_and_its_bundle_is_proven(auditor, com
     assert auditor("export", "--store", "runs").code == 0
     outcome = auditor("verify", "evidence.zip", "--format", "json")
     checks = {each["what"]: each for each in json.loads(outcome.out)["checks"]}
-    assert (outcome.code, checks["judgement"]["state"], checks["pages"]["state"]) == (0, "proven", "proven")
+    assert (outcome.code, checks["judgement"]["state"], checks["pages"]["state"]) == (3, "proven", "proven")
     assert "match the evidence" in checks["answers"]["said"]
     with zipfile.ZipFile("evidence.zip") as bundle:
         page = bundle.read(next(name for name in bundle.namelist() if name.endswith("index.html"))).decode()

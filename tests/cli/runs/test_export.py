@@ -1,10 +1,13 @@
 """`auditor export` writes a bundle, and `auditor verify` verifies it."""
 
 import json
+import re
+import shlex
 import zipfile
 
 import pytest
 
+from auditor.runs.bundle import example_key
 from tests.runs.bundle import making
 
 
@@ -45,20 +48,17 @@ def test_export_of_an_evidence_file(auditor, tmp_path):
     assert auditor("export", "evidence.json", "-o", "b.zip").code == 0
     assert (tmp_path / "a.zip").read_bytes() == (tmp_path / "b.zip").read_bytes()
     got = auditor("verify", "a.zip", "--format", "json")
-    assert (got.code, json.loads(got.out)["exit_code"]) == (0, 0)
+    assert (got.code, json.loads(got.out)["exit_code"]) == (3, 3)
 
 
 def test_bundle_contains_the_responses(auditor):
-    """The bundle contains the responses and the configuration. Only the signature, the times and the responses of the
-    cluster remain open."""
-    assert auditor("export", "--demo").code == 0
-    checks = json.loads(auditor("verify", "evidence.zip", "--format", "json").out)["checks"]
-    assert [check["what"] for check in checks if check["state"] != "proven"] == [
-        "signature",
-        "time",
-        "origin",
-        "answers",
-    ]
+    """The bundle contains the responses and the configuration. With the example key, only the times and the responses
+    of the cluster remain open."""
+    command = re.search(r"run `auditor (verify .*?)`", auditor("export", "--demo").err)[1]
+    got = auditor(*shlex.split(command), "--format", "json")
+    checks = json.loads(got.out)["checks"]
+    assert (got.code, checks[2]["details"]) == (0, [example_key.NOTE])
+    assert [check["what"] for check in checks if check["state"] != "proven"] == ["time", "origin", "answers"]
     answers = next(check for check in checks if check["what"] == "answers")
     assert answers["said"].startswith("The recorded responses of 1 run match the evidence")
     assert answers["details"] == ["run 1: a part was not compared: responses of running clusters are not compared"]
@@ -87,6 +87,20 @@ def test_verify_exit_codes(auditor, tmp_path):
     assert (got.code, got.out) == (2, "")
     assert "other.zip: not an evidence bundle" in got.err
     assert auditor("verify", "nowhere.zip").code == 2
+
+
+@pytest.mark.parametrize(("signer", "step"), [((), "sign the bundle"), (("--sign-key", "key.pem"), "with --key")])
+def test_without_a_proven_signature_verify_exits_with_3_and_names_the_step(auditor, tmp_path, signer, step):
+    from auditor.runs.store import Store
+
+    Store(str(tmp_path / "runs")).claim("my-org")
+    (tmp_path / "key.pem").write_bytes(making.KEY)
+    assert auditor("export", "--store", "runs", *signer).code == 0
+    got = auditor("verify", "evidence.zip")
+    verdict, _, next_step = got.out.splitlines()[:3]
+    assert (got.code, verdict) == (3, "evidence.zip: not proven: do not rely on this bundle yet")
+    assert next_step.startswith("Next step: ")
+    assert step in next_step
 
 
 def test_period_without_runs(auditor, run_store):
@@ -120,12 +134,10 @@ def test_pruned_runs_are_reported(auditor, tmp_path):
     assert prune(store, 86400)
     got = auditor("export", "--store", "runs")
     assert got.err.startswith("1 run of this period was pruned.")
-    assert auditor("verify", "evidence.zip").code == 0
-    assert auditor("export", "--store", "runs", "--period", "..2026-11-24").err.endswith(
-        "with 0 runs. The bundle is not signed.\n"
-    )
+    assert auditor("verify", "evidence.zip").code == 3  # unsigned
+    assert "with 0 runs." in auditor("export", "--store", "runs", "--period", "..2026-11-24").err
     got = auditor("verify", "evidence.zip")
-    assert (got.code, "Only the record is left of run 1 of 2026-11-24" in got.out) == (0, True)
+    assert (got.code, "Only the record is left of run 1 of 2026-11-24" in got.out) == (3, True)
 
 
 @pytest.mark.parametrize(
@@ -163,5 +175,5 @@ def test_sample_and_pseudonyms(auditor, run_store, tmp_path):
         assert (selection["sample"], selection["pseudonyms"]) == ("sample of 2, seed 7", "names of people replaced")
         assert file.read("original-records.txt").count(b"\n") == 3
         assert b"Names of people are replaced by pseudonyms" in file.read("index.html")
-    assert auditor("verify", "evidence.zip").code == 0
+    assert auditor("verify", "evidence.zip").code == 3  # unsigned
     assert sorted(path.name for path in (tmp_path / "runs").rglob("*")) == before

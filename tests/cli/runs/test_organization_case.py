@@ -17,4 +17,4 @@ def test_the_store_accepts_both_spellings(tmp_path, monkeypatch):
     assert [each.organization for each in Store(store).runs()] == ["my-org", "my-org"]
     assert run(["store", "verify", "--store", store]) == 0
     assert run(["export", "--store", store, "-o", str(tmp_path / "bundle.zip")]) == 0
-    assert run(["verify", str(tmp_path / "bundle.zip")]) == 0
+    assert run(["verify", str(tmp_path / "bundle.zip")]) == 3  # unsigned

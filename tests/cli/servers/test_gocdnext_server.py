@@ -186,7 +186,7 @@ def test_bundle_is_valid_and_names_what_is_not_compared(auditor, team, tmp_path,
     for options in ([], ["--pseudonyms"]):
         assert auditor("export", "--store", "../runs", "-o", "../bundle.zip", *options).code == 0
         got = auditor("verify", "../bundle.zip")
-        assert got.code == 0, got.out + got.err
+        assert got.code == 3, got.out + got.err
         with zipfile.ZipFile(tmp_path / "bundle.zip") as bundle:
             text = "".join(bundle.read(name).decode(errors="replace") for name in bundle.namelist())
             tables = "".join(bundle.read(name).decode() for name in bundle.namelist() if name.endswith(".csv"))

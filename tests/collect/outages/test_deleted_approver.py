@@ -73,7 +73,7 @@ def test_the_nights_stay_green_and_a_bundle_without_the_proving_run_in_its_perio
     for period in ([], ["--period", "2026-12-01..2026-12-31"]):
         assert verify(shop, capfd, *period)["state"] == "proven"
     assert run(["export", "--store", str(shop.store), "--pseudonyms"]) == 0
-    assert run(["verify", "evidence.zip"]) == 0
+    assert run(["verify", "evidence.zip"]) == 3  # unsigned
 
 
 def test_the_approval_follows_a_renamed_repository(shop):

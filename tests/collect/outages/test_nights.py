@@ -171,7 +171,7 @@ def test_bundle_with_an_outage_is_valid(shop, night, tmp_path):
     night(as_of="2026-11-25T03:00:00Z")
     bundle = str(tmp_path / "evidence.zip")
     assert run(["export", "--store", str(tmp_path / "store"), "-o", bundle]) == 0
-    assert run(["verify", "--jobs", "1", bundle]) == 0
+    assert run(["verify", "--jobs", "1", bundle]) == 3  # unsigned
 
 
 def test_unread_repository_leaves_other_services_alone(shop, night):
@@ -205,7 +205,7 @@ def test_verify_names_the_failed_request_and_suspects_no_change(shop, night, tmp
     night(OWNER)
     assert run(["export", "--store", str(tmp_path / "store")]) == 0
     capfd.readouterr()
-    assert run(["verify", "evidence.zip"]) == 0
+    assert run(["verify", "evidence.zip"]) == 3  # unsigned
     screen = " ".join(capfd.readouterr().out.split())
     assert "run 1: a request to a server failed in this run" in screen
     assert "changed after the audit" not in screen

@@ -349,7 +349,7 @@ def test_the_bundle_matches_its_responses(run, auditor, github, clock, tmp_path,
         clock.now += HOUR + 2
     assert auditor("export", *store, "-o", "bundle.zip").code == 0
     outcome = auditor("verify", "bundle.zip")
-    assert outcome.code == 0
+    assert outcome.code == 3  # unsigned
     assert re.search(r"✓ proven +responses", outcome.out), outcome.out
 
 

@@ -31,7 +31,7 @@ def test_signed_bundle_is_verified(tmp_path):
     result = verify(making.make_bundle(), tmp_path, key=signing.public_key(making.PUBLIC, "key"))
     states = {check.what: check.state for check in result.checks}
     assert [name for name, state in states.items() if state != "proven"] == ["time", "origin", "pages"]
-    assert result.exit_code == 0
+    assert result.exit_code == 3
     assert result.manifest["asked"] == making.ASKED
     assert "All reports are identical" in judgement(result).said
 
@@ -77,16 +77,15 @@ def test_other_build_compares_statuses(tmp_path, monkeypatch):
     monkeypatch.setattr(reevaluate.json, "sha256", lambda _: str(next(numbers)))
     monkeypatch.setattr(reevaluate, "_changed_policies", lambda _: ["policies/controls/duties/gate_quorum.rego"])
     result = verify(data, tmp_path)
-    assert result.exit_code == 0
+    assert result.exit_code == 3
     assert "All statuses are the same, but other content differs in 3 reports" in judgement(result).said
     assert judgement(result).details[0].startswith("1 built-in policy differs from this build")
 
 
 def test_earlier_version_cannot_evaluate(tmp_path, monkeypatch):
-    """The exit code is 2."""
     monkeypatch.setattr(reevaluate, "__version__", "0.0.9")
     result = verify(making.make_bundle(), tmp_path)
-    assert result.exit_code == 2
+    assert result.exit_code == 3
     assert judgement(result).state == "not checked"
 
 
@@ -101,7 +100,7 @@ def test_versions_are_compared_as_numbers(versions, later):
 def test_bundle_without_runs_proves_nothing(tmp_path):
     result = verify(making.make_bundle(4, signed=False), tmp_path)
     output = {check.what: (check.state, check.said) for check in result.checks}
-    assert result.exit_code == 0
+    assert result.exit_code == 3
     assert output["runs"] == ("not proven", "The bundle contains no runs.")
     assert output["judgement"][0] == "not proven"
 
@@ -140,7 +139,16 @@ def test_verification_as_json(tmp_path):
     import msgspec
 
     result = json.loads(msgspec.json.encode(verify(making.make_bundle(), tmp_path)))
-    assert {"schema_version", "conclusion", "file", "sha256", "manifest", "checks", "exit_code"} == result.keys()
+    assert {
+        "schema_version",
+        "conclusion",
+        "file",
+        "sha256",
+        "manifest",
+        "checks",
+        "exit_code",
+        "next_step",
+    } == result.keys()
     assert {"what", "state", "said", "details", "hint"} == result["checks"][0].keys()
 
 
@@ -161,5 +169,5 @@ def test_run_without_guarded_rule_heads_is_verified_only_for_another_build(tmp_p
     assert "pass in the report, fail in the new evaluation" in judgement(verify(data, tmp_path)).details[0]
     monkeypatch.setattr(reevaluate.package_data, "build_hash", lambda: "another")
     result = verify(data, tmp_path)
-    assert result.exit_code == 0
+    assert result.exit_code == 3
     assert judgement(result).details[0].startswith("Findings of custom policies can be missing in 1 run:")

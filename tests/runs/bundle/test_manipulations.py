@@ -21,7 +21,6 @@ from tests.cli.conftest import auditor  # noqa: F401 (a fixture)
 from tests.runs.bundle import making, manipulations
 from tests.runs.bundle.manipulations import MANIPULATIONS, honest_bundle
 
-EXIT_CODES = {"wrong": 1, "not checked": 2, "not proven": 0}
 _CACHE = {}
 
 
@@ -86,7 +85,8 @@ def test_manipulation_is_rejected_or_marked(name, tmp_path):
     assert states(result).get(manipulation.check) == manipulation.state, result.checks[-1]
     check = next(check for check in result.checks if check.what == manipulation.check)
     assert re.search(manipulation.reason, " ".join([check.said, *check.details])), check
-    assert result.exit_code == EXIT_CODES[manipulation.state]
+    is_required = manipulation.check in {"judgement", "pages"} or name.endswith("no inputs")
+    assert result.exit_code == (1 if manipulation.state == "wrong" else 3 if is_required else 0)
 
 
 @pytest.mark.usefixtures("_cached_steps")

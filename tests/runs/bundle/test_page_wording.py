@@ -1,7 +1,6 @@
 """verify.html replaces the hints of the command line by their text."""
 
 from auditor.browser.primitives import WORDING
-from auditor.runs.bundle import pages
 from tests.helpers import sources
 
 
@@ -13,5 +12,4 @@ def test_each_replaced_text_is_in_a_message():
         if path.startswith("auditor/runs/")
         for _, text in module.strings
     ]
-    originals = [original.removeprefix(f"{pages.READ_DERIVED} ") for original in WORDING]
-    assert [original for original in originals if not any(original in text for text in texts)] == []
+    assert [original for original in WORDING if not any(original in text for text in texts)] == []

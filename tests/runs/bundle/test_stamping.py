@@ -196,7 +196,7 @@ def test_audit_export_and_verify_with_timestamps(folder, authority, tmp_path, mo
     assert run("export")[0] == 0
     code, output, _ = run("verify", "evidence.zip", "--timestamp-ca", str(folder / "root.crt"), "--format", "json")
     states = {check["what"]: check["state"] for check in json.loads(output)["checks"]}
-    assert (code, states["origin"], states["time"]) == (0, "proven", "not proven")
+    assert (code, states["origin"], states["time"]) == (3, "proven", "not proven")
 
 
 def test_certificates_in_any_order_are_accepted(folder):
