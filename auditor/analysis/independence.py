@@ -23,7 +23,7 @@ UNKNOWN_REQUESTER_HINT = (
     "If it is an update or release bot that no one can direct, add it to `changes.standard` in auditor.yaml."
 )
 _WORKFLOWS = "github-actions[bot]"
-_REQUESTER = re.compile(
+REQUESTER = re.compile(
     r"^[ \t>*_-]*requested[ -]by\b[^\n]{0,80}?(?<![\w.])@([\w-]*[a-z\d])", re.IGNORECASE | re.MULTILINE
 )
 
@@ -77,7 +77,7 @@ class ReviewRules(Struct, frozen=True):
             program_writers=sorted(each.name for each in programs),
             agents=agents,
             unknown_requester=bool(agents) and not people,
-            named_requesters=_REQUESTER.findall(description) if is_delegated else [],
+            named_requesters=REQUESTER.findall(description) if is_delegated else [],
         )
 
     def list_program_approvers(self, reviews: Iterable[Review]) -> list[str]:

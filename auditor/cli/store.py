@@ -348,7 +348,7 @@ def answers(run: str, folder: Path, store: str | None) -> int:
     )
     if chosen.left_out:
         common.print_note(
-            f"{plural(chosen.left_out, 'other response')}, such as archives of repositories, "
+            f"{plural(chosen.left_out, 'other response')}, such as files of repositories, "
             f"{inflect(chosen.left_out, 'is', 'are')} not in the run store."
         )
     return 0

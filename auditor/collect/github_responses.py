@@ -1,7 +1,7 @@
 """Keep GitHub's responses in the cache of the run store, because a CI job starts without the user's cache.
 
 With them, the next run sends conditional requests, and continues a run that reached the rate limit. More people
-can read a store than a repository, so archives and responses with secrets are omitted, and requested again.
+can read a store than a repository, so files and responses with secrets are omitted, and requested again.
 """
 
 import contextlib
@@ -14,7 +14,8 @@ from typing import Protocol
 
 import msgspec
 
-from auditor.readers.http.response_store import ResponseStore, StoredResponse
+from auditor.collectors.github.response_texts import without_texts
+from auditor.readers.http.response_store import ResponseStore, StoredResponse, has_files
 from auditor.readers.text import redact
 
 NAME = "github-responses"
@@ -78,10 +79,14 @@ def _pack(requests: Iterable[str], answers: ResponseStore) -> bytes:
 
 def _find_without_secrets(request: str, answers: ResponseStore) -> _Record | None:
     """Return a stored response, or None if it may contain a secret. A redacted response could give other facts."""
-    record = None if request.endswith("/tarball") else answers.find_with_audience(request)
+    record = None if has_files(request) else answers.find_with_audience(request)
     if record is None or not _GITHUB.match(request):  # a checkpoint contains only names and times
         return record
     answer, audience = record
+    if (
+        without_texts(request, answer.body) != answer.body
+    ):  # it is from an earlier cache, and was not needed in this run
+        return None
     body = _CLONE_TOKEN.sub(rb"\1" + redact.MARK.encode(), answer.body)
     text = body.decode(errors="replace")
     return (msgspec.structs.replace(answer, body=body), audience) if redact.remove_secrets(text) == text else None

@@ -28,6 +28,7 @@ class ChangeSources:
     def __init__(self, configuration: Configuration) -> None:
         """Raises ConfigurationError."""
         self._configuration = configuration
+        self.ticket_pattern = configuration.changes.ticket if configuration.changes else ""
         self._all = without_inherited(create_tasks(configuration), configuration.root)
         self.tasks = [task for task in self._all if task.collector.read_changes is not None and task.reads_server]
 
@@ -44,6 +45,7 @@ class ChangeSources:
             scope,
             places=find_repositories(root, scope.organization, of_files) if of_files else [],
             own=repository_at(root, root, scope.organization, named=False),
+            ticket_pattern=self.ticket_pattern,
             answers=answers,
             read_labels=find_label_reader(self._all),
             progress=progress,

@@ -211,6 +211,8 @@ class CollectContext(Struct, frozen=True):
     """The audit period, None if no source covers activity."""
     products: frozenset[str] = frozenset()
     """Products whose pipelines are read."""
+    ticket_pattern: str = ""
+    """`changes.ticket` while the register of changes is read. Descriptions keep only its matches."""
     required_people: int = 2
     """Number of people that the plan of a service leads to."""
     merge_waivers: Sequence[WaiverSpec] = ()

@@ -32,7 +32,10 @@ class Request(Record, frozen=True, kw_only=True):
     title: str
     """Title of the pull request, or the first line of the commit message."""
     text: str = ""
-    """The description, without secrets, and shortened if it is long. Tickets are searched in it."""
+    """The trailers of the description or the commit body. For a push, also the titles of its earlier commits."""
+    tickets: dict[str, list[str]] | UnsetType = UNSET
+    """Each value of `changes.ticket` with which the description was read -> its matches. Missing if `text` has all that
+    can be searched, such as for an empty description."""
     head_branch: str = ""
     """Name of the branch that was merged. Empty for a push."""
     edited: str = ""

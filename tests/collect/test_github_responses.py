@@ -11,7 +11,7 @@ SECRET = b"ghp_" + b"s" * 36
 CHECKPOINT = "CHECKPOINT https://api.github.com/my-org"
 
 
-def test_secrets_and_archives_do_not_reach_the_store(tmp_path):
+def test_secrets_files_and_descriptions_do_not_reach_the_store(tmp_path):
     store = Store(str(tmp_path / "store"))
     store.claim("my-org")
     cache = StoreCache(store)
@@ -21,6 +21,8 @@ def test_secrets_and_archives_do_not_reach_the_store(tmp_path):
         "GET /repos/my-org/pay/tags": b"[]",
         "GET /repos/my-org/pay/pulls": b'[{"body":"%b"}]' % SECRET,
         "GET /repos/my-org/pay/tarball": gzip.compress(SECRET),
+        "GET /repos/my-org/ci/contents/action.yml?ref=main": b'{"content":"cnVuczoge30="}',
+        "POST /graphql#pulls {}": b'{"body":"Log in as demo."}',
         CHECKPOINT: b'{"my-org/api-token":"2026-11-24T03:00:00Z"}',
     }
     with github_responses.kept(cache, answers):

@@ -22,6 +22,7 @@ from auditor.model.register import Register
 from auditor.readers.github_servers import format_source, is_enterprise, may_be_github
 from auditor.readers.text.durations import parse_duration
 from auditor.runs.register import build_register, intervals, load_readings, planning, register_settings
+from auditor.runs.register.patterns import select_searched
 from auditor.runs.store import Store
 
 DEFAULT_SINCE = "365d"
@@ -71,7 +72,9 @@ def read_changes(
         reread
         or save
         or not period
-        or not planning.is_covered(readings, settings.renamed, intervals.of_dates(first, last))
+        or not planning.is_covered(
+            select_searched(readings, settings.ticket), settings.renamed, intervals.of_dates(first, last)
+        )
     ):
         start = max(intervals.midnight(first), _earlier(as_of, MAX_DAYS * intervals.DAY))
         notices = _read(configuration, opened, readings, start, runtime, reread=reread, wait=wait, save=save)

@@ -18,6 +18,7 @@ from auditor.readers.text import times
 from auditor.runs.register import has_register, intervals, load_readings, planning, register_settings
 from auditor.runs.register.facts import combine
 from auditor.runs.register.imports import select_own
+from auditor.runs.register.patterns import select_searched
 from auditor.runs.register.requests import Tickets
 from auditor.runs.register.storing import ReadingWriter
 from auditor.runs.register.words import explain
@@ -45,7 +46,8 @@ class Update:
         self.new: list[Reading] = []
         self.interruptions: list[Interruption] = []
         """Why the last attempt did not read everything."""
-        self._store, self._sources, self._earlier, self._renamed = store, sources, select_own(earlier), renamed
+        self._store, self._sources, self._renamed = store, sources, renamed
+        self._earlier = select_searched(select_own(earlier), sources.ticket_pattern)
         self._runtime, self._as_of = runtime, runtime.time()
         self._writer: ReadingWriter | None = None
 
@@ -120,12 +122,12 @@ def _update(store: Store, configuration: Configuration, runtime: Runtime) -> Non
         return
     settings, earlier = register_settings(configuration), load_readings(store)
     update = Update(store, sources, earlier, settings.renamed, runtime)
-    start = planning.start_of_update(earlier, settings.renamed, runtime.time())
+    start = planning.start_of_update(earlier, settings.renamed, runtime.time(), settings.ticket)
     update.run(store.organization, start, wait=False)
     stored = [*earlier, *update.new]
     imported = import_readings(configuration.root, store, stored, settings.renamed, runtime)
     if imported and not update.interruptions:
-        first = planning.start_of_update([*stored, *imported], settings.renamed, runtime.time())
+        first = planning.start_of_update([*stored, *imported], settings.renamed, runtime.time(), settings.ticket)
         if first < start:
             update.run(store.organization, first, wait=False)
     tickets, people = (
@@ -133,7 +135,8 @@ def _update(store: Store, configuration: Configuration, runtime: Runtime) -> Non
         AccountIndex(settings.people, settings.machine_accounts),
     )
     before, after = (
-        combine(readings, settings.renamed, tickets.search, people) for readings in (earlier, [*earlier, *update.new])
+        combine(readings, settings.renamed, tickets.in_description, people)
+        for readings in (earlier, [*earlier, *update.new])
     )
     known = {(each.commit, each.message) for repository in before for each in repository.conflicts.values()}
     problems = [f"The register of changes is incomplete. {notice}" for notice in update.notices()]

@@ -6,6 +6,7 @@ import re
 import threading
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any
 from urllib.parse import quote, urlencode, urlsplit
 
@@ -22,6 +23,7 @@ from auditor.collectors.github.credentials.granting import (
     permission_hint,
 )
 from auditor.collectors.github.credentials.quota import Quota
+from auditor.collectors.github.response_texts import without_texts
 from auditor.collectors.github.variable_values import without_values
 from auditor.errors import UsageError
 from auditor.evidence.context import CollectContext
@@ -92,6 +94,7 @@ class Api:
             key_prefix=key_prefix,
             has_failed=limits.has_failed,
             locate=_locate,
+            reduce=partial(without_texts, ticket_pattern=context.ticket_pattern),
         )
         self.client = Client(server, credentials, context.answers, self._connect, attempts.current)
         if not context.answers.replay:
@@ -198,6 +201,8 @@ class Api:
         SHA-256 `follows` has not changed.
         """
         key = query_key(name, **variables)
+        if follows and "body" in text.lower():  # a stored description has only the tickets of one pattern
+            follows += self.context.ticket_pattern
         answer = self.client.query("/graphql", {"query": text, "variables": variables}, key, follows=follows)
         recorded = self._record_response(answer, needs, page)
         value = recorded.value if isinstance(recorded.value, dict) else {}

@@ -22,7 +22,7 @@ from auditor.readers.text.json_locations import ResponseDocument
 from auditor.readers.text.redact import MARK
 from auditor.words import clip
 
-MAX_REQUESTS = 50
+MAX_REQUESTS = 100
 """Requests of one run for files and releases of repositories that the audit does not contain."""
 _COMMIT = re.compile(r"[0-9a-f]{40}")
 _NOT_FOUND = frozenset({404, 422})

@@ -109,6 +109,8 @@ class Server:
     """Returns whether a response with status 200 shows a failure of the server. It is repeated like status 502."""
     locate: Callable[[str], str] = lambda _: ""
     """Returns the `Outage.place` of a path. Empty if each failed request becomes a gap."""
+    reduce: Callable[[str, bytes], bytes] = lambda _, body: body
+    """Returns what is kept of a body, for the key of a request. A second call must change nothing."""
 
 
 @dataclass(frozen=True)
@@ -249,7 +251,7 @@ class Client:
 
     def get_stored(self, path: str) -> StoredResponse | None:
         """Return the stored response for `path` without checking with the server whether it is still current."""
-        stored = self.answers.find(self._key("GET", path), self.audience)
+        stored = self._find_stored(self._key("GET", path))
         if stored is not None:
             self.answers.record_use(stored)
         return stored
@@ -325,9 +327,19 @@ class Client:
         self.answers.record_use(answer)
         return answer
 
+    def _find_stored(self, key: str) -> StoredResponse | None:
+        """Return a stored response, reduced like a new one. Another program or version can have stored all of it."""
+        stored = self.answers.find(key, self.audience)
+        if stored is None or (body := self.server.reduce(key, stored.body)) == stored.body:
+            return stored
+        reduced = msgspec.structs.replace(stored, body=body)
+        if not self.answers.replay:
+            msgspec.structs.replace(self.answers, now=stored.given).save(reduced, self.audience, instead_of=stored)
+        return reduced
+
     def _find_or_request(self, request: _Request, follows: str) -> StoredResponse:
         """Return the stored response if it is still valid, or request it."""
-        stored = self.answers.find(request.key, self.audience)
+        stored = self._find_stored(request.key)
         if stored is not None and follows and stored.follows == follows:
             if not request.path_has_version or f"sha256:{stored.sha256}" == follows:
                 return stored
@@ -476,7 +488,8 @@ class Client:
         if response.status == 304 and stored is not None:
             return self._refresh(stored, headers)
         follows = request.version if response.status == 200 else ""
-        answer = StoredResponse(request.key, response.status, response.body, headers, follows)
+        body = self.server.reduce(request.key, response.body)
+        answer = StoredResponse(request.key, response.status, body, headers, follows)
         if delay:
             raise _RetryLater(answer, self._backoff.record_limit(number, delay))
         self._backoff.record_success(number)

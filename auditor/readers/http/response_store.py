@@ -11,6 +11,7 @@ The folder contains everything that the credentials can read, so treat it as con
 import contextlib
 import hashlib
 import os
+import re
 import time
 from collections.abc import Mapping
 from functools import cached_property
@@ -34,6 +35,12 @@ KEPT_HEADERS = frozenset(
         "x-github-enterprise-version",
     }
 )
+_FILES = re.compile(r"GET \S*?/repos/[^/]+/[^/]+/(?:tarball$|contents/|pulls/\d+/files)")
+
+
+def has_files(request: str) -> bool:
+    """Return whether the response to a request contains files of a repository, which no run store keeps."""
+    return _FILES.match(request) is not None
 
 
 class Response(NamedTuple):

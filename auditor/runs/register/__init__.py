@@ -2,6 +2,7 @@
 
 storing.py      the readings in the run store
 planning.py     what must still be read
+patterns.py     descriptions that were read with another ticket pattern
 facts.py        the first known value of each fact, and contradictions
 imports.py      readings from a file in the repository, which only supply missing values
 differences.py  how two readings of a fact differ

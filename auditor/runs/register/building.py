@@ -94,7 +94,7 @@ def _build(
     scope = rename_in_scope(Scope(services=settings.services), identities.former_names)
     settings = replace(settings, services=scope.services)
     waivers = Waivers(settings, last_read_at[:10] or end, identities.list_former_subjects)
-    repositories = combine(readings, settings.renamed, tickets.search, people, lacks)
+    repositories = combine(readings, settings.renamed, tickets.in_description, people, lacks)
     marker = Marker(settings.emergency, repositories, people, waivers)
     rows: list[Row] = []
     marked: dict[str, MarkedChange] = {}

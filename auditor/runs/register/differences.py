@@ -5,6 +5,8 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Literal, NamedTuple
 
+from msgspec import UNSET
+
 from auditor.model.facts.hosting import DELETED_REVIEWER, GHOST
 from auditor.model.readings import (
     Approvals,
@@ -18,8 +20,8 @@ from auditor.runs.register.accounts import AccountComparison
 from auditor.runs.register.words import join_names
 
 Part = Literal["request", "approvals", "checks"]
-type TicketSearch = Callable[[ChangeRecord], dict[str, list[str]]]
-"""Returns the tickets of a change, by the name of the text that contains them."""
+type TicketSearch = Callable[[ChangeRecord], list[str] | None]
+"""Returns the tickets in the description of a change, or None if they are unknown."""
 
 
 class Difference(NamedTuple):
@@ -92,9 +94,11 @@ def _of_request(
     is_edited = later.request.edited and not later.request.title_kept and not is_earlier
     if first.request.title != later.request.title and not is_edited:
         yield Difference("The title", f'"{first.request.title}"', f'"{later.request.title}"')
-    tickets = [sorted(find_tickets(record).get("description", ())) for record in (first, later)]
-    if tickets[0] != tickets[1]:
-        yield Difference("The ticket in the description", *map(_listed, tickets))
+    if first.request.tickets is UNSET and first.request.text and later.request.tickets is not UNSET:
+        return  # a stored text can be shortened, while `tickets` is from the whole description
+    old, new = find_tickets(first), find_tickets(later)
+    if old is not None and new is not None and sorted(old) != sorted(new):
+        yield Difference("The ticket in the description", _listed(sorted(old)), _listed(sorted(new)))
 
 
 def _of_approvals(

@@ -31,6 +31,7 @@ from auditor.runs.register.differences import Difference, Part, TicketSearch
 from auditor.runs.register.earlier_rules import Step
 from auditor.runs.register.identities import with_current_names
 from auditor.runs.register.intervals import DAY
+from auditor.runs.register.patterns import add_patterns
 
 PARTS: tuple[Part, ...] = ("request", "approvals", "checks")
 OBSERVED_WITHIN = 7 * DAY
@@ -378,6 +379,8 @@ def _complete(first: ChangeRecord, later: ChangeRecord, first_login: Callable[[s
     """Return the first record, with the values that only the later one knows. `first_login` returns the login that an
     account of the later record has in the first."""
     values = {part: getattr(later, part) for part in PARTS if getattr(first, part) is None}
+    if first.request is not None and later.request is not None:
+        values["request"] = add_patterns(first.request, later.request)
     if first.approvals is not None and later.approvals is not None:
         proven = {(first_login(review.by), review.when): review for review in later.approvals.reviews}
         reviews = [
@@ -406,7 +409,7 @@ def _add_reviews(first: list[Review], later: list[Review]) -> list[Review]:
 def combine(
     readings: Iterable[Reading],
     renamed: Mapping[str, str],
-    find_tickets: TicketSearch = lambda _: {},
+    find_tickets: TicketSearch = lambda _: None,
     people: AccountIndex | None = None,
     lacks: Collection[Step] = (),
 ) -> list[Repository]:

@@ -12,6 +12,7 @@ from auditor.runs.register.completeness import not_read
 from auditor.runs.register.facts import Branch, Deployment, change_key, combine
 from auditor.runs.register.identities import with_current_names
 from auditor.runs.register.intervals import DAY, Interval
+from auditor.runs.register.patterns import is_span_searched
 
 READ_AGAIN = 14 * DAY
 """Changes of this many seconds are always read again, to find late reviews and contradictions."""
@@ -72,16 +73,20 @@ def _is_settled(deployment: Deployment) -> bool:
     return is_known and deployment.has_ended
 
 
-def start_of_update(readings: Sequence[Reading], renamed: Mapping[str, str], as_of: str) -> str:
+def start_of_update(
+    readings: Sequence[Reading], renamed: Mapping[str, str], as_of: str, ticket_pattern: str = ""
+) -> str:
     """Return from when an audit reads: early enough to close the gaps of the past year, also those that an interrupted
-    reading left. The changes of an imported reading must be read too."""
+    reading left. The changes of an imported reading must be read too, and those that were read with another pattern."""
     read: dict[tuple[str, str], list[Interval]] = {}
     requested: dict[str, str] = {}
     for reading in with_current_names(readings, renamed):
         name = reading.repository
         for span in reading.spans if reading.read_at <= as_of else ():
             if not reading.imported:
-                read.setdefault((name, span.branch), []).append((span.start, span.end))
+                times = read.setdefault((name, span.branch), [])
+                if is_span_searched(span, ticket_pattern):
+                    times.append((span.start, span.end))
         # releases are read before the changes, and do not expire, so their coverage shows what was requested
         starts = [coverage.start for coverage in reading.coverage if coverage.topic == "releases" and coverage.start]
         requested[name] = min([requested.get(name, as_of), *starts, *(span.start for span in reading.spans)])

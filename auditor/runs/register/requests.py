@@ -2,17 +2,21 @@
 
 from collections.abc import Iterable
 
-from auditor.errors import ConfigurationError
+from auditor.analysis.descriptions import search_tickets
 from auditor.model.readings import ChangeRecord, Reading
 from auditor.model.register import RegisterSettings, TestResult
 from auditor.policy.waivers import matches_any
-from auditor.readers.text.regular_expressions import SearchError, search_all
 from auditor.runs.register.facts import Change
+from auditor.runs.register.patterns import is_searched
 from auditor.runs.register.words import explain, join_names, unknown
 
 _NOT_CONFIGURED = TestResult(
     status="not_applicable",
     detail=r"No ticket pattern is configured. Add one to auditor.yaml, such as `changes: {ticket: 'PAY-\d+'}`.",
+)
+_OTHER_PATTERN = (
+    "The description was read before `changes.ticket` had its current value. The next audit reads it again, and so does "
+    "`auditor changes`."
 )
 
 
@@ -29,24 +33,29 @@ class Tickets:
             self._search_all(text for record in records for text in _places(record).values())
 
     def _search_all(self, texts: Iterable[str]) -> None:
-        try:
-            self._found |= search_all(self._pattern, texts)
-        except SearchError as error:
-            hint = r"Use a simpler regular expression in auditor.yaml, such as 'PAY-\d+'."
-            raise ConfigurationError(f"changes.ticket {error}", hint) from None
+        self._found |= search_tickets(self._pattern, texts)
 
     def search(self, record: ChangeRecord) -> dict[str, list[str]]:
         """Return the tickets in each text of a change that has any, by the name of the text."""
         places = _places(record) if self._pattern else {}
         if missing := [text for text in places.values() if text not in self._found]:
             self._search_all(missing)
-        return {place: tickets for place, text in places.items() if (tickets := self._found[text])}
+        found = {place: self._found[text] for place, text in places.items()}
+        if record.request is not None and record.request.tickets and self._pattern:
+            place = "description" if record.number else "commit message"
+            found[place] = list(dict.fromkeys([*found[place], *record.request.tickets.get(self._pattern, ())]))
+        return {place: tickets for place, tickets in found.items() if tickets}
+
+    def in_description(self, record: ChangeRecord) -> list[str] | None:
+        """Return the tickets in the description of a pull request. None if it was read with another pattern."""
+        return self.search(record).get("description", []) if is_searched(record, self._pattern) else None
 
     def of_change(self, record: ChangeRecord) -> list[str] | None:
         """Return the tickets of a change. None if they are unknown."""
         if record.request is None:
             return None
-        return list(dict.fromkeys(ticket for tickets in self.search(record).values() for ticket in tickets))
+        found = list(dict.fromkeys(ticket for tickets in self.search(record).values() for ticket in tickets))
+        return found if found or is_searched(record, self._pattern) else None
 
     def evaluate(self, change: Change) -> TestResult:
         """Return whether a change was requested."""
@@ -70,6 +79,8 @@ class Tickets:
                 f"The {place} refers to {join_names(tickets)}, but the pull request was edited on {edited[:10]}, after "
                 f"the merge. It was first read on {change.origin('request').on}."
             )
+        if not is_searched(record, self._pattern):
+            return unknown(_OTHER_PATTERN)
         if self._standard and record.approvals is None and record.number:
             reason = explain(record.unread.get("approvals"))
             return unknown(f"There is no ticket, and it is unknown whether this is a standard change. {reason}")

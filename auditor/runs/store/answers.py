@@ -14,7 +14,7 @@ from typing import Any
 import msgspec
 
 from auditor.model.run import ResponseReference
-from auditor.readers.http.response_store import ResponseStore, StoredResponse, UsedResponse
+from auditor.readers.http.response_store import ResponseStore, StoredResponse, UsedResponse, has_files
 from auditor.readers.text import redact
 
 KEPT_HEADERS = frozenset({"link", "content-type", "location", "x-github-enterprise-version"})
@@ -49,9 +49,9 @@ def keep_responses(answers: ResponseStore, keep: Callable[[bytes], str]) -> tupl
 
 
 def _redacted_body(answers: ResponseStore, used: UsedResponse) -> bytes | None:
-    """Return the content without secrets. Return None for archives, for responses that are no longer available or not
+    """Return the content without secrets. Return None for files and archives, for responses that are no longer available or not
     text, and if a secret could remain."""
-    body = answers.read_body(used)
+    body = None if has_files(used.request) else answers.read_body(used)
     if body is None or body.startswith(b"\x1f\x8b"):
         return None
     try:

@@ -12,8 +12,8 @@ from auditor.collectors.github.changes.connection import PAGE_INFO, commit_field
 from auditor.collectors.github.changes.writers import actor_login
 from auditor.collectors.github.register.requests import explain
 from auditor.collectors.github.register.retention import Retention
-from auditor.collectors.github.register.texts import clean_title
 from auditor.collectors.github.repository import GithubRepository
+from auditor.collectors.github.texts import clean_title
 from auditor.model.readings import BranchRules, CheckResult, Coverage, Unread
 from auditor.readers.http.errors import RequestError
 

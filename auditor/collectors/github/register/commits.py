@@ -6,6 +6,8 @@ import json
 from collections.abc import Collection, Iterator
 from typing import Any
 
+from msgspec import UNSET, UnsetType
+
 from auditor.collectors.github import moment
 from auditor.collectors.github.changes import history
 from auditor.collectors.github.changes.connection import PAGE_INFO, commit_fields, query_repository, read_pages
@@ -112,8 +114,8 @@ class BranchCommits:
     def __init__(self, repository: GithubRepository, branch: str, graph: CommitGraph) -> None:
         self._graph = graph
         self.history = History()
-        self.descriptions: dict[str, str] = {}
-        """Commit -> its message without the first line."""
+        self.descriptions: dict[str, tuple[str, dict[str, list[str]] | UnsetType]] = {}
+        """Commit -> the trailers and the tickets of its body, as in `Request`."""
         self.tip: Tip | None = None
         self._pages: Iterator[tuple[Any, dict[str, Any]]] = iter(())
         self._line: dict[str, int] = {}
@@ -177,7 +179,9 @@ class BranchCommits:
     def _add(self, page: dict[str, Any]) -> None:
         self.history.add(page)
         self._graph.add(page["nodes"])
-        self.descriptions |= {commit["oid"]: commit["messageBody"] for commit in page["nodes"]}
+        self.descriptions |= {
+            commit["oid"]: (commit["messageBody"], commit.get("tickets", UNSET)) for commit in page["nodes"]
+        }
         self._newest_on_page = max((moment(commit["committedDate"]) for commit in page["nodes"]), default="")
         while (parents := self.history.parents.get(next(reversed(self._line)))) and parents[0] not in self._line:
             self._line[parents[0]] = len(self._line)

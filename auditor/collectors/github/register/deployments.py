@@ -19,8 +19,8 @@ from auditor.collectors.github.deployments.runs import Runs
 from auditor.collectors.github.register.commits import Commits
 from auditor.collectors.github.register.requests import Interrupted, explain
 from auditor.collectors.github.register.retention import Retention
-from auditor.collectors.github.register.texts import find_digest
 from auditor.collectors.github.repository import GithubRepository
+from auditor.collectors.github.texts import find_digest
 from auditor.model.evidence import Period
 from auditor.model.facts.hosting import Environment
 from auditor.model.ids import join_id

@@ -13,8 +13,8 @@ from auditor.collectors.github.register.commits import Commits
 from auditor.collectors.github.register.population import Change, Population, SourceName
 from auditor.collectors.github.register.requests import explain
 from auditor.collectors.github.register.reviews import Reviews, describe_push
-from auditor.collectors.github.register.texts import clean_description, clean_title
 from auditor.collectors.github.repository import GithubRepository
+from auditor.collectors.github.texts import clean_title
 from auditor.model.ids import branch_id
 from auditor.model.readings import (
     Approvals,
@@ -155,9 +155,9 @@ def _find_request(change: Change, population: Population, branch: str) -> Reques
         return None
     if change.is_reset:  # the message and its ticket belong to an earlier change
         return Request(title=f"Reset the branch to commit {change.entry.commit[:12]}", text="")
-    titles = [commits.history.titles.get(commit, "") for commit in change.commits]
-    text = "\n".join([commits.descriptions[change.entry.commit], *titles[1:]])
-    return Request(title=clean_title(titles[0]), text=clean_description(text))
+    title, *earlier = (clean_title(commits.history.titles.get(commit, "")) for commit in change.commits)
+    trailers, tickets = commits.descriptions[change.entry.commit]
+    return Request(title=title, text="\n".join(filter(None, [trailers, *earlier])), tickets=tickets)
 
 
 def _describe_pull(pull: Pull) -> Request:
@@ -166,7 +166,8 @@ def _describe_pull(pull: Pull) -> Request:
     edited = max(value["lastEditedAt"] or "", renamed)
     return Request(
         title=clean_title(value["title"]),
-        text=clean_description(value["body"] or ""),
+        text=value["body"] or "",
+        tickets=value.get("tickets", UNSET),
         head_branch=clean_title(value["headRefName"]),
         edited=edited if edited > pull.merged_at else "",
         title_kept=renamed <= pull.merged_at,

@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from auditor.collectors.github import moment
 from auditor.collectors.github.changes.connection import PAGE_INFO, read_pages
 from auditor.collectors.github.register.requests import explain
-from auditor.collectors.github.register.texts import clean_title, find_digest
 from auditor.collectors.github.repository import GithubRepository
+from auditor.collectors.github.texts import clean_title, find_digest
 from auditor.model.readings import Coverage, Reading, ReleaseRecord
 from auditor.readers.http.errors import RequestError
 

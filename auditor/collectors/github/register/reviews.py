@@ -13,8 +13,8 @@ from auditor.collectors.github.changes.pulls import Pull
 from auditor.collectors.github.changes.replaced import add_replaced_commits
 from auditor.collectors.github.register.population import Change, Population
 from auditor.collectors.github.register.requests import explain
-from auditor.collectors.github.register.texts import clean_title
 from auditor.collectors.github.repository import GithubRepository
+from auditor.collectors.github.texts import clean_title
 from auditor.model.facts.hosting import DELETED_REVIEWER, UNKNOWN_ACCOUNT
 from auditor.model.readings import Approvals, Contributor, Review, Unread
 from auditor.readers.http.errors import RequestError

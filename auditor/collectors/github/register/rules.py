@@ -11,11 +11,11 @@ from auditor.collectors.github import moment
 from auditor.collectors.github.credentials.granting import is_missing_in_plan
 from auditor.collectors.github.register import evaluations
 from auditor.collectors.github.register.requests import Interrupted, explain
-from auditor.collectors.github.register.texts import clean_title
 from auditor.collectors.github.repository import GithubRepository
 from auditor.collectors.github.rules import classic, rulesets
 from auditor.collectors.github.rules.rule_types import AppliedRule, BypassList
 from auditor.collectors.github.rules.tags import covers
+from auditor.collectors.github.texts import clean_title
 from auditor.model import Gap
 from auditor.model.facts.hosting import BranchRule
 from auditor.model.ids import branch_id

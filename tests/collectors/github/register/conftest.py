@@ -7,7 +7,7 @@ from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
 from auditor.model.readings import Wanted
 from auditor.readers.http.response_store import ResponseStore
-from tests.collectors.github.register.reading import START, Parts
+from tests.collectors.github.register.reading import START, TICKET, Parts
 from tests.servers.github import compliant, year
 from tests.servers.github.server import GitHub
 
@@ -28,7 +28,9 @@ def read(tmp_path, monkeypatch):
                 return run(server, start, token=token, names=names, scope=scope, **wanted)
         monkeypatch.setenv("GITHUB_TOKEN", token)
         answers = ResponseStore(tmp_path / "answers")
-        context = CollectContext(tmp_path, source.world.now, scope or Scope(organization="my-org"), answers=answers)
+        context = CollectContext(
+            tmp_path, source.world.now, scope or Scope(organization="my-org"), answers=answers, ticket_pattern=TICKET
+        )
         config = collector.Config(repositories=list(names), api_url=source.url)
         before = len(source.log)
         items = list(collector.read_changes(config, context, Wanted(start=start, **wanted)))

@@ -7,6 +7,7 @@ from tests.servers.github import year
 
 START = "2025-11-24T00:00:00Z"
 NOVEMBER = "2026-11-01T00:00:00Z"
+TICKET = r"PAY-\d+"
 BRANCH = f"{year.REPOSITORY}@main"
 
 

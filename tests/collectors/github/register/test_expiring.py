@@ -2,7 +2,7 @@
 
 import pytest
 
-from auditor.collectors.github.register.texts import find_digest
+from auditor.collectors.github.texts import find_digest
 from tests.collectors.github.register.reading import NOVEMBER
 from tests.servers.github import compliant, deployments, releases, resolvers, rulesets
 from tests.servers.github.world import Protection

@@ -5,9 +5,8 @@ import pytest
 
 from auditor.collectors.github.register.lists import MergedPulls
 from auditor.collectors.github.register.months import list_missing
-from auditor.collectors.github.register.texts import MAX_DESCRIPTION, clean_description
 from auditor.model.configuration import Scope
-from tests.collectors.github.register.reading import BRANCH, NOVEMBER, START, add
+from tests.collectors.github.register.reading import BRANCH, NOVEMBER, START, TICKET, add
 from tests.servers.github import checks, compliant, history, year
 from tests.servers.github.server import GitHub
 
@@ -31,7 +30,7 @@ def test_the_test_year_has_one_record_for_each_change(read):
         assert status in change.expected["approved"], change
         assert (record.checks is None) == (change.expected["tested"] == {"unknown"}), change
         assert record.checks is not None or record.unread["checks"].deleted
-        assert change.ticket in record.request.title + record.request.text
+        assert change.ticket in record.request.title + str(record.request.tickets)
         assert len(record.commits) == (3 if change.case == "rebase merge" else 1)
     by_case = {change.case: record for record, change in zip(parts.changes, built.changes, strict=True)}
     assert [(one.name, one.roles) for one in by_case["approver is co-author"].approvals.contributors] == [
@@ -81,7 +80,7 @@ def test_a_push_of_several_commits_is_one_change(short, read):
     history.push(made, "main", second.sha, "ada", time)
     (change,) = read(short.world, NOVEMBER).changes
     assert (change.commits, change.request.title) == ([second.sha, first.sha], "fix: typo")
-    assert change.request.text == "Urgent.\nfix: PAY-1"
+    assert change.request.text == "fix: PAY-1"
     assert [(one.name, one.roles) for one in change.approvals.contributors] == [
         ("ada", ["pusher"]), ("bo", ["commit author"]), ("eli", ["commit author"])
     ]  # fmt: skip
@@ -212,7 +211,7 @@ def test_edits_reviews_and_checks_without_a_push_are_current(short, read):
         checks.run(short.repository.commits[pull.head], "scan", "2026-11-05T10:00:00Z")
         (change,) = read(github, NOVEMBER).changes
     assert (change.request.title, change.request.edited) == ("Use [redacted]", "2026-11-07T09:00:00Z")
-    assert change.request.text == f"PAY-7  {'x' * 3980} [redacted]"
+    assert (change.request.text, change.request.tickets) == ("", {TICKET: ["PAY-7"]})
     assert [review.by for review in (*change.approvals.reviews, *change.late_reviews)] == ["cleo", "eli"]
     assert [review.by for review in change.late_comments] == ["dina"]
     assert "scan" in [check.name for check in change.checks]
@@ -262,10 +261,3 @@ def test_a_commit_without_a_known_pusher_is_not_only_by_the_app(short, read):
     made.activity = [entry for entry in made.activity if entry["ref"] != f"refs/heads/{pull.branch}"]
     names = [[one.name for one in change.approvals.contributors] for change in read(short.world, NOVEMBER).changes]
     assert names == [["renovate[bot]"], ["renovate[bot]", "?"]]
-
-
-def test_a_long_description_keeps_its_tickets():
-    versions = " ".join(f"v1.{number}" for number in range(2000))
-    text = clean_description(f"PAY-1 {versions} see PAY-2, {versions} Closes #3")
-    assert len(text) <= MAX_DESCRIPTION
-    assert (text[:6], "PAY-2" in text, text[-9:]) == ("PAY-1 ", True, "Closes #3")

@@ -84,8 +84,8 @@ def test_only_full_versions_are_requested(organization, github):  # noqa: F811
 
 def test_releases_get_the_requests_that_files_leave(organization, github):  # noqa: F811
     """The file of the second repository is read, although the first one has more versions than the limit."""
-    versions = [f"{{uses: actions/setup-go@v6.0.{number}}}" for number in range(60)]
+    versions = [f"{{uses: actions/setup-go@v6.0.{number}}}" for number in range(110)]
     organization.commit("api", {".github/workflows/ci.yml": using(*versions)})
     evidence = organization.collect(calling(f"vendor/ci/{WORKFLOW}@v1"), github.sources)
     assert targets(evidence.job[f"{JOB}/apply"]) == [("deploy", "prod", "")]
-    assert (len(file_requests(github)), len(release_requests(github))) == (2, 48)
+    assert (len(file_requests(github)), len(release_requests(github))) == (2, 98)

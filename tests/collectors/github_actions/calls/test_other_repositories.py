@@ -216,10 +216,10 @@ def test_known_actions_cost_no_request(organization, github):
     assert all(request.path.startswith(("/repos/my-org/", "/orgs/", "/graphql", "/user")) for request in github.log)
 
 
-def test_a_run_sends_at_most_50_requests(organization, github):
-    steps = [f"{{uses: vendor/ci/deploy-{number}@v1}}" for number in range(40)]
+def test_a_run_sends_at_most_100_requests(organization, github):
+    steps = [f"{{uses: vendor/ci/deploy-{number}@v1}}" for number in range(60)]
     evidence = organization.collect(using(*steps), github.sources)
-    assert len(file_requests(github)) == 50
+    assert len(file_requests(github)) == 100
     assert evidence.job[JOB].touches[-1].unread
 
 
