@@ -144,7 +144,7 @@ def _pack(
     if not request.pseudonyms and has_register(store):
         progress("Writing the register of changes")
         packed = register.pack(store, all_runs, settings.register, days, request.sample)
-    files, readings = (dict(packed.files), packed.objects) if packed else ({}, ())
+    files, readings = (dict(packed.files), packed.objects) if packed else ({}, {})
     people: dict[str, str] = {}
     unmatched: list[ManagementResponse] = []
     summary: list[str] = []
@@ -185,7 +185,7 @@ def _pack(
             description,
             steps,
             lambda step: progress(f"Packing {step}"),
-            readings=readings,
+            readings=list(readings),
             proving=proving,
         )
     _report_missing_runs(request.period, all_runs, selected, complete, runtime)

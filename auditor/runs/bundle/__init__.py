@@ -1,7 +1,7 @@
 """Evidence bundles: a ZIP file with runs and reports that third parties can verify offline.
 
     index.html, evidence.xlsx, csv/…   reports for assessors and other programs (auditor/runs/assessment)
-    register/                          the register of changes, if the store has one (`register`)
+    register/                          the register of changes for the period, if the store has one (`register`)
     inputs.json                        what the reports depend on besides the runs (`deriving`)
     store/                             run store with the records up to the end of the period (`selection`), and its contents
     manifest.json                      description of the bundle, with the SHA-256 of all files above

@@ -22,10 +22,11 @@ from auditor.runs.assessment.period import Period
 from auditor.runs.bundle import STORE
 from auditor.runs.bundle.archive import MAX_FILE, BundleArchive, InvalidBundle
 from auditor.runs.bundle.reevaluate import MALFORMED, SHOWN, check_contents, has_earlier_rules
-from auditor.runs.register import build_register, load_readings
+from auditor.runs.register import build_register, intervals, load_readings
 from auditor.runs.register.building import find_dates
 from auditor.runs.register.earlier_rules import Step, list_lacking
-from auditor.runs.register.storing import list_names, load_records, reading_path
+from auditor.runs.register.excerpt import select_period
+from auditor.runs.register.storing import encode_copies, list_names, load_records, reading_path
 from auditor.runs.store import Store, references
 from auditor.runs.store.contents import REGISTER, content_path
 from auditor.version import parse_version
@@ -43,8 +44,8 @@ class PackedRegister(msgspec.Struct, frozen=True):
     register: Register
     files: dict[str, bytes]
     """Path in the bundle -> content."""
-    objects: list[str]
-    """Paths of the readings and their contents in the store."""
+    objects: dict[str, bytes]
+    """The readings of the period and their contents: path in a store -> data."""
 
 
 def pack(
@@ -56,11 +57,12 @@ def pack(
     inputs = RegisterInputs(
         build=package_data.build_hash(), start=period.first, end=period.last, sample=sample, settings=settings
     )
+    readings = select_period(readings, settings, intervals.of_dates(*find_dates(readings, period.first, period.last)))
     register = _derive(readings, inputs, store.organization)
     files = render(register)
     files[INPUTS] = f"{encode_value(inputs)}\n".encode()
     # readings that were added in the meantime are not part of this register
-    return PackedRegister(register, files, _object_paths(store, load_records(store)[: len(readings)]))
+    return PackedRegister(register, files, encode_copies(load_records(store)[: len(readings)], readings))
 
 
 def _complete_period(requested: Period, all_runs: Sequence[Run], readings: Sequence[Reading]) -> Period:
@@ -166,7 +168,7 @@ def check(
         f"The signer declares the waivers and the patterns for tickets and emergency changes in {INPUTS}.",
         *(["The signer also declares `process` and `services` there."] if packed.services else []),
         *([summary.describe_imports(derived)] if derived.imports else []),
-        "The readings are not compared with their API responses.",
+        "The readings are not compared with the responses of servers.",
         "The bundle cannot show whether there were later readings.",
         *_describe_agents(derived, current),
         *(

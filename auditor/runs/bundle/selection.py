@@ -1,6 +1,6 @@
 """Select the part of a run store that a bundle contains."""
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from auditor.errors import StoreError
 from auditor.model.run import Run
@@ -30,14 +30,14 @@ def list_proving_runs(all_runs: Sequence[Run], runs: Sequence[Run], pruned: Coll
     return found
 
 
-def select(store: Store, runs: Iterable[Run], records: int, readings: Iterable[str] = ()) -> Store:
+def select(store: Store, runs: Iterable[Run], records: int, readings: Mapping[str, bytes] = {}) -> Store:
     """Return a read-only store with the first `records` records, their timestamps, the contents of `runs`, and
-    the objects of the register in `readings`. Objects that an audit adds later are not part of it. Raises
+    the register in `readings`, path -> data. Objects that an audit adds later are not part of it. Raises
     StoreError."""
-    paths = {FILE, *map(record_path, range(1, records + 1)), *list_timestamps(store.objects, records), *readings}
+    paths = {FILE, *map(record_path, range(1, records + 1)), *list_timestamps(store.objects, records)}
     for run in runs:
         paths |= referenced_paths(store, run)
-    return Store(_Selection(store.objects, paths))
+    return Store(_Selection(store.objects, paths, readings))
 
 
 class ReadOnlyObjects:
@@ -57,18 +57,19 @@ class ReadOnlyObjects:
 
 
 class _Selection(ReadOnlyObjects):
-    """Some objects of a store."""
+    """Some objects of a store, and further ones in memory."""
 
-    def __init__(self, objects: Objects, paths: set[str]) -> None:
-        self.name, self._objects, self._paths = objects.name, objects, paths
+    def __init__(self, objects: Objects, paths: set[str], added: Mapping[str, bytes]) -> None:
+        self.name, self._objects, self._paths, self._added = objects.name, objects, paths, added
 
     def read(self, path: str) -> bytes | None:
-        return self._objects.read(path) if path in self._paths else None
+        return self._objects.read(path) if path in self._paths else self._added.get(path)
 
     def read_all(self, paths: Iterable[str]) -> Iterator[bytes | None]:
         requested = list(paths)
         contents = self._objects.read_all([path for path in requested if path in self._paths])
-        return (next(contents) if path in self._paths else None for path in requested)
+        return (next(contents) if path in self._paths else self._added.get(path) for path in requested)
 
     def names(self, folder: str) -> Iterator[str]:
-        return (path for path in self._objects.names(folder) if path in self._paths)
+        stored = (path for path in self._objects.names(folder) if path in self._paths)
+        return iter(sorted([*stored, *(path for path in self._added if path.startswith(f"{folder}/"))]))

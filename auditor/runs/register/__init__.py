@@ -11,6 +11,7 @@ shipping.py     the deployments and the release that contain a change
 processes.py    the process and the other system of a change
 requests.py, approvals.py, checks.py, deployments.py    the tests
 ancestry.py     deployed commits that are on no production branch
+excerpt.py      the readings of one period, for a bundle
 building.py     the rows and the sample
 completeness.py whether the sources agree, and how far back they reach
 

@@ -9,6 +9,7 @@ this folder is pruned.
 
 import re
 import secrets
+import zlib
 from collections.abc import Callable, Iterable, Sequence
 from itertools import groupby
 from typing import Any
@@ -33,7 +34,7 @@ from auditor.readers.http.response_store import ResponseStore
 from auditor.readers.text.times import now
 from auditor.runs.store import UPGRADE_HINT, VERIFY_HINT, Store, retry_while_taken
 from auditor.runs.store.answers import keep_responses
-from auditor.runs.store.contents import REGISTER, ContentWriter
+from auditor.runs.store.contents import REGISTER, ContentWriter, content_path
 
 READINGS = f"{REGISTER}/readings"
 _RECORD = re.compile(rf"{READINGS}/(\d{{8}})\.json")
@@ -145,21 +146,8 @@ class ReadingWriter:
     def add(self, reading: Reading, answers: ResponseStore | None = None) -> StoredReading:
         """Save a reading, with the responses in `answers.used` as its proof."""
         responses, left_out = keep_responses(answers, self._contents.add) if answers is not None else ("", 0)
-        spans = [replace(span, changes=[]) for span in reading.spans]
-        record = StoredReading(
-            number=0,
-            previous="",
-            written_at=now(),
-            writer=secrets.token_hex(8),
-            reading=replace(reading, spans=spans, rules=[], bypasses=[], releases=[], deployments=[]),
-            changes=[self._divide(span.changes, lambda change: change.merged_at[:10]) for span in reading.spans],
-            rules=self._divide(reading.rules, lambda rules: rules.branch),
-            bypasses=self._divide(reading.bypasses, lambda bypass: bypass.when[:10]),
-            releases=self._divide(reading.releases, lambda release: release.published[:7]),
-            deployments=self._divide(reading.deployments, lambda deployment: deployment.when[:10]),
-            answers=responses,
-            left_out=left_out,
-        )
+        record = _create_record(reading, self._contents.add, now(), secrets.token_hex(8))
+        record = replace(record, answers=responses, left_out=left_out)
         self._contents.flush()
         for attempt in retry_while_taken():
             with attempt:
@@ -171,9 +159,48 @@ class ReadingWriter:
         self._number, self._hash = record.number, hash_content(data)
         return record
 
-    def _divide[T](self, items: Iterable[T], key: Callable[[T], str]) -> list[str]:
+
+def encode_copies(records: Sequence[StoredReading], readings: Sequence[Reading]) -> dict[str, bytes]:
+    """Return the objects of a register in which each reading takes the place of a record: path -> data. It has no API
+    responses."""
+    objects: dict[str, bytes] = {}
+
+    def add_content(data: bytes) -> str:
+        name = hash_content(data)
+        if (path := content_path(REGISTER, name)) not in objects:
+            objects[path] = zlib.compress(data, zlib.Z_BEST_SPEED)
+        return name
+
+    previous = ""
+    for original, reading in zip(records, readings, strict=True):
+        record = _create_record(reading, add_content, original.written_at, original.writer)
+        data = _encode(replace(record, number=original.number, previous=previous)) + b"\n"
+        objects[reading_path(original.number)], previous = data, hash_content(data)
+    return objects
+
+
+def _create_record(
+    reading: Reading, add_content: Callable[[bytes], str], written_at: str, writer: str
+) -> StoredReading:
+    """Return the record of a reading, without its place in the chain. `add_content` stores data and returns its name."""
+
+    def divide[T](items: Iterable[T], key: Callable[[T], str]) -> list[str]:
         """Store consecutive items with the same key as one content, and return the names of the contents."""
-        return [self._contents.add(_encode(list(group))) for _, group in groupby(items, key)]
+        return [add_content(_encode(list(group))) for _, group in groupby(items, key)]
+
+    spans = [replace(span, changes=[]) for span in reading.spans]
+    return StoredReading(
+        number=0,
+        previous="",
+        written_at=written_at,
+        writer=writer,
+        reading=replace(reading, spans=spans, rules=[], bypasses=[], releases=[], deployments=[]),
+        changes=[divide(span.changes, lambda change: change.merged_at[:10]) for span in reading.spans],
+        rules=divide(reading.rules, lambda rules: rules.branch),
+        bypasses=divide(reading.bypasses, lambda bypass: bypass.when[:10]),
+        releases=divide(reading.releases, lambda release: release.published[:7]),
+        deployments=divide(reading.deployments, lambda deployment: deployment.when[:10]),
+    )
 
 
 def _encode(value: StoredReading | Sequence[object]) -> bytes:

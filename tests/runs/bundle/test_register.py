@@ -145,3 +145,19 @@ def test_pseudonyms_without_a_run(run, tmp_path):
     files = export(run, tmp_path, "--pseudonyms")
     assert [path for path in files if "register" in path] == []
     assert b"The register of changes is not included" in files["index.html"]
+
+
+def read_readings(files):
+    """Return the text of the register's data in a bundle."""
+    parts = {path: data for path, data in files.items() if path.startswith("store/register/")}
+    return b"".join(data if path.endswith(".json") else zlib.decompress(data) for path, data in parts.items()).decode()
+
+
+def test_a_bundle_has_only_the_changes_of_its_period_and_the_same_register(run, tmp_path):
+    whole = json.loads(run("changes", "--offline", "--since", "365d", "--format", "json").out)["rows"]
+    options = ("--period", "2026-09-01..2026-10-15")
+    files = export(run, tmp_path, *options)
+    assert files[REGISTER].decode() == run("changes", "--offline", *options, "--format", "json").out
+    text, rows = read_readings(files), json.loads(files[REGISTER])["rows"]
+    assert [row["id"] for row in whole if f'"{row["title"]}"' in text] == [row["id"] for row in rows]
+    assert verify(run, tmp_path)["state"] == "proven"
