@@ -27,6 +27,7 @@ from auditor.reports.common import causes
 from auditor.reports.common.words import format_time, one_line
 from auditor.runs.assessment import observation, services
 from auditor.runs.history.wording import describe_change, describe_problem, format_run
+from auditor.runs.register.words import describe_people
 from auditor.words import capitalize, inflect, plural, shorten_list
 
 Result = Literal[Outcome, "nothing in scope", "not tested"]
@@ -308,10 +309,9 @@ def describe_sample(sampled: Sequence[Item], test: AspectTest) -> str:
 
 def describe_waiver(waiver: Exemption) -> str:
     """Return the reason of a waiver, its requester and its approver according to auditor.yaml."""
-    requester = one_line(waiver.requested_by) or "an unnamed person"
-    approver = one_line(waiver.approved_by) or "an unnamed person"
+    people = describe_people(one_line(waiver.requested_by), one_line(waiver.approved_by))
     return (
-        f"“{one_line(waiver.reason)}” Requested by {requester} and approved by {approver}, according to the configuration. "
+        f"“{one_line(waiver.reason)}” The waiver {people}. "
         f"Valid until {one_line(waiver.expires)}. Applied in {format_runs(waiver.first, waiver.last)}."
     )
 

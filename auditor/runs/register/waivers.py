@@ -11,6 +11,7 @@ from auditor.model.configuration import REGISTER, WaiverSpec
 from auditor.model.record import group_by
 from auditor.model.register import RegisterSettings, TestName, TestResult
 from auditor.policy import waivers
+from auditor.runs.register.words import describe_people
 from auditor.words import sentence
 
 
@@ -71,8 +72,8 @@ class Waivers:
 
 def describe_waiver(waiver: WaiverSpec | Exemption) -> str:
     """Return the reason of a waiver, its people and its expiry date."""
-    people = f"Requested by {waiver.requested_by}, approved by {waiver.approved_by}"
-    return f"{sentence(waiver.reason.strip())} {people}, valid until {waiver.expires}."
+    people = describe_people(waiver.requested_by, waiver.approved_by)
+    return f"{sentence(waiver.reason.strip())} The waiver {people}, and is valid until {waiver.expires}."
 
 
 def _is_valid(waiver: WaiverSpec, today: str, maximum_days: int) -> bool:

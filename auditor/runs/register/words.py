@@ -32,3 +32,8 @@ def name_deployment(record: DeploymentRecord) -> str:
 def unknown(detail: str) -> TestResult:
     """Return the result of a test whose values are unknown."""
     return TestResult(status="unknown", detail=detail)
+
+
+def describe_people(requester: str, approver: str) -> str:
+    """Return who an entry of `auditor.yaml` names, as a predicate. Anyone who edits the file can write any name."""
+    return f"names {requester or 'no one'} as requester and {approver or 'no one'} as approver"

@@ -262,6 +262,7 @@ def test_a_valid_waiver_covers_changes_until_its_expiry(fields, status):
     register = build(reading(change(approvals=approvals())), waivers=[waiver(**fields)])
     assert register.rows[0].status == status
     assert ("Incident" in register.rows[0].tests["approved"].waiver) == (status == "waived")
+    assert ("as approver" in register.rows[0].tests["approved"].waiver) == (status == "waived")
 
 
 def waiver(**fields):
