@@ -234,7 +234,7 @@ class _Anonymizer:
     # Step 1: the names
 
     def _anonymize_scope(self, scope: Scope) -> Scope:
-        """Replace the names and accounts in `people`, and remove the locations of its entries, which contain names."""
+        """Replace the people in the scope, and remove the locations of the entries in `people`, which contain names."""
         names = self._names
         people = {
             names.replace_actor(person): [names.replace_account(account) for account in accounts]
@@ -244,7 +244,13 @@ class _Anonymizer:
         credentials = {secret: names.replace_account(account) for secret, account in (scope.credentials or {}).items()}
         authors = [names.replace_actor(author) for author in scope.standard_authors or ()]
         return replace(
-            scope, people=people, places=places, credentials=credentials or UNSET, standard_authors=authors or UNSET
+            scope,
+            bypass_actors=list(map(names.replace_declared, scope.bypass_actors)),
+            releasers=list(map(names.replace_declared, scope.releasers)),
+            people=people,
+            places=places,
+            credentials=credentials or UNSET,
+            standard_authors=authors or UNSET,
         )
 
     def _collect_names(self) -> None:
@@ -330,6 +336,8 @@ class _Anonymizer:
         `change.title`. `actor`: for a field of a bypass, who has the bypass."""
         if path in EMPTIED_FIELDS:
             return type(value)()  # an empty value of the same type
+        if path.endswith(".declared_actors"):
+            return {self._names.replace_actor(name): way for name, way in value.items()}
         if isinstance(value, dict):
             actor = value.get("actor", "") if path in _ACTOR_IN_ID else ""
             return {key: self._replace_values(item, f"{path}.{key}", actor) for key, item in value.items()}

@@ -55,6 +55,23 @@ def replace_known_resource_name(resource: str, pseudonyms: Mapping[str, str]) ->
     return resource
 
 
+def _list_bypassing_people(evidence: Evidence) -> set[str]:
+    """Return the entries of `scope.bypass_actors` and `scope.releasers` that name one person. A name without `user` can
+    also be that of a team or an App, and a glob could not match a pseudonym."""
+    scope, bypasses = evidence.scope, (*evidence.bypass.values(), *evidence.tag_bypass.values())
+    users = {each.name for each in bypasses if each.name and each.actor.startswith("user ")}
+    others = {each.name for each in bypasses if not each.actor.startswith("user ")}
+    known = {*users, *scope.people, *(account for accounts in scope.people.values() for account in accounts)} - others
+
+    def is_person(entry: str) -> bool:
+        name = entry.removeprefix("user ")
+        # Pseudonyms ignore the case, so an entry that the controls do not match would begin to match.
+        has_other_case = any(user != name and user.lower() == name.lower() for user in users)
+        return (name != entry or name in known) and not has_other_case and not set(name) & set("*?[")
+
+    return set(filter(is_person, (*scope.bypass_actors, *scope.releasers)))
+
+
 class NameReplacer:
     """Assigns the pseudonyms for one evidence document.
 
@@ -68,7 +85,9 @@ class NameReplacer:
         self._salt = secrets.token_bytes(32) if shared_pseudonyms is None else b""
         self._pseudonyms: dict[str, str] = {} if shared_pseudonyms is None else shared_pseudonyms
         """Name in lower case -> pseudonym."""
-        self._kept_globs = [*scope.bypass_actors, *scope.releasers, *scope.machine_accounts]
+        self._bypassing_people = _list_bypassing_people(evidence)
+        declared = (entry for entry in (*scope.bypass_actors, *scope.releasers) if entry not in self._bypassing_people)
+        self._kept_globs = [*declared, *scope.machine_accounts]
         """Globs of the actors that keep their names, because the controls compare them with these settings."""
         for waiver in evidence.configuration.waivers:
             self._kept_globs += [glob.replace("[", "[[]") for glob in waiver.authors]  # `[bot]` is no character class
@@ -102,7 +121,7 @@ class NameReplacer:
 
     def replace_actor(self, actor: str) -> str:
         """Replace the name of a person, such as `dana`, `user dana`, `@dana` or `dana@example.com`. Keep teams, apps and
-        the accounts that the configuration lists as bypass actors, releasers, machines or authors of a waiver."""
+        the accounts that match `_kept_globs`."""
         if actor.startswith(DEPLOY_KEY_PREFIX):
             return DEPLOY_KEY_PREFIX + self.pseudonym(actor)
         if actor.startswith("sub:"):  # without its prefix, an approver of gocdnext would count as a display name
@@ -120,6 +139,10 @@ class NameReplacer:
         login, at_sign, domain = name.removeprefix("@").partition("@")
         new_domain = self._replace_domain(login, domain) if at_sign else ""
         return f"{prefix}{user_marker}{mention_marker}{self.pseudonym(login)}{new_domain}"
+
+    def replace_declared(self, entry: str) -> str:
+        """Replace an entry of `scope.bypass_actors` or `scope.releasers`, if it names one person."""
+        return self.replace_actor(entry) if entry in self._bypassing_people else entry
 
     def _is_kept(self, actor: str) -> bool:
         return any(fnmatchcase(actor, glob) for glob in self._kept_globs)

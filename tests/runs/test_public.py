@@ -3,8 +3,10 @@
 import re
 
 import msgspec
+import pytest
 
 from auditor import evidence as documents
+from auditor.analysis.questions.accepted_bypasses import is_declared
 from auditor.model import Gap
 from auditor.model.evidence import KINDS, can_be_in_files
 from auditor.model.facts.hosting import Bypass
@@ -21,7 +23,7 @@ PUBLIC_FIELDS = {
     *("branch.changed", "branch.created", "branch.name", "branch.possible_bypasses.requirements", "branch.reports"),
     "branch.pushing_jobs",
     "branch_rule.saved",
-    *("branch.questions.declared_actors", "ref_rules.questions.declared_actors"),  # `scope` contains them
+    *("branch.questions.declared_actors", "ref_rules.questions.declared_actors"),  # the values; the keys are replaced
     *(f"{kind}.questions.{field}" for kind in ("branch", "ref_rules") for field in ("answer", "id", "known")),
     *("branch_rule.branch", "branch_rule.checks.app", "branch_rule.checks.name", "branch_rule.merge_queue"),
     *("branch_rule.inherited_from", "branch_rule.name", "branch_rule.reviews.merge_methods", "branch_rule.workflows"),
@@ -166,6 +168,20 @@ def test_a_name_with_a_dotless_i_gets_the_pseudonym_of_its_login():
 def test_names_in_the_scope_are_kept():
     """Controls compare these names with the configuration."""
     assert next(iter(anonymize(demo()).tag_bypass.values())).name == "release-bot"
+
+
+@pytest.mark.parametrize(("entry", "matches"), [("zoe", True), ("user zoe", True), ("user yan", False)])
+def test_a_person_who_may_bypass_the_rules_gets_a_pseudonym_and_the_same_result(entry, matches):
+    whole, identity = demo(), "my-org/pay@main#user zoe"
+    at = whole.branch["my-org/pay@main"].at
+    let = Bypass(
+        at=at, origin="live", target="my-org/pay@main", actor="user zoe", name="zoe", way="always", lets_off=["checks"]
+    )
+    scope = msgspec.structs.replace(whole.scope, bypass_actors=[entry])
+    result = anonymize(msgspec.structs.replace(whole, bypass={identity: let}, scope=scope))
+    assert not re.search(r"\b(zoe|yan)\b", text(result))
+    (bypass,) = result.bypass.values()
+    assert is_declared(result.scope.bypass_actors, bypass.actor) == matches
 
 
 def test_every_text_field_is_classified():
