@@ -14,11 +14,12 @@ from typing import Protocol
 
 import msgspec
 
-from auditor.collectors.github.response_texts import without_texts
 from auditor.readers.http.response_store import ResponseStore, StoredResponse, has_files
 from auditor.readers.text import redact
 
 NAME = "github-responses"
+_HEADER = b"reduced\n"
+"""The beginning of the cache. Without it, a cache can have whole descriptions, and is replaced instead of restored."""
 MAX_BYTES = 256 * 1024 * 1024
 """The compressed size from which further responses are omitted."""
 _GITHUB = re.compile(r"POST /graphql#|GET (?:credential-\d+:)?/(?:repos|repositories|orgs|users?)\b")
@@ -55,9 +56,11 @@ def kept(cache: RunCache, answers: ResponseStore) -> Iterator[None]:
 
 def _restore(data: bytes, answers: ResponseStore) -> set[str]:
     """Store the responses that are newer than those in the folder. Return the requests of all."""
-    requests = set()
+    requests: set[str] = set()
+    if not data.startswith(_HEADER):
+        return requests
     errors = (OSError, EOFError, zlib.error, msgspec.MsgspecError)
-    with contextlib.suppress(*errors), gzip.GzipFile(fileobj=io.BytesIO(data)) as stream:
+    with contextlib.suppress(*errors), gzip.GzipFile(fileobj=io.BytesIO(data[len(_HEADER) :])) as stream:
         while size := int.from_bytes(stream.read(4)):
             answer, audience = msgspec.msgpack.decode(stream.read(size), type=_Record)
             requests.add(answer.request)
@@ -74,7 +77,7 @@ def _pack(requests: Iterable[str], answers: ResponseStore) -> bytes:
             if packed.tell() < MAX_BYTES and (record := _find_without_secrets(request, answers)):
                 data = msgspec.msgpack.encode(record)
                 stream.write(len(data).to_bytes(4) + data)
-    return packed.getvalue()
+    return _HEADER + packed.getvalue()
 
 
 def _find_without_secrets(request: str, answers: ResponseStore) -> _Record | None:
@@ -83,10 +86,6 @@ def _find_without_secrets(request: str, answers: ResponseStore) -> _Record | Non
     if record is None or not _GITHUB.match(request):  # a checkpoint contains only names and times
         return record
     answer, audience = record
-    if (
-        without_texts(request, answer.body) != answer.body
-    ):  # it is from an earlier cache, and was not needed in this run
-        return None
     body = _CLONE_TOKEN.sub(rb"\1" + redact.MARK.encode(), answer.body)
     text = body.decode(errors="replace")
     return (msgspec.structs.replace(answer, body=body), audience) if redact.remove_secrets(text) == text else None

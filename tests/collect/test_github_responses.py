@@ -2,6 +2,8 @@
 
 import gzip
 
+import msgspec
+
 from auditor.collect import github_responses
 from auditor.readers.http.response_store import ResponseStore, StoredResponse
 from auditor.runs.store import Store
@@ -11,7 +13,7 @@ SECRET = b"ghp_" + b"s" * 36
 CHECKPOINT = "CHECKPOINT https://api.github.com/my-org"
 
 
-def test_secrets_files_and_descriptions_do_not_reach_the_store(tmp_path):
+def test_secrets_and_files_do_not_reach_the_store(tmp_path):
     store = Store(str(tmp_path / "store"))
     store.claim("my-org")
     cache = StoreCache(store)
@@ -22,7 +24,6 @@ def test_secrets_files_and_descriptions_do_not_reach_the_store(tmp_path):
         "GET /repos/my-org/pay/pulls": b'[{"body":"%b"}]' % SECRET,
         "GET /repos/my-org/pay/tarball": gzip.compress(SECRET),
         "GET /repos/my-org/ci/contents/action.yml?ref=main": b'{"content":"cnVuczoge30="}',
-        "POST /graphql#pulls {}": b'{"body":"Log in as demo."}',
         CHECKPOINT: b'{"my-org/api-token":"2026-11-24T03:00:00Z"}',
     }
     with github_responses.kept(cache, answers):
@@ -37,3 +38,15 @@ def test_secrets_files_and_descriptions_do_not_reach_the_store(tmp_path):
             "GET /repos/my-org/pay/tags": (b"[]", {"etag": "1"}),
             CHECKPOINT: (bodies[CHECKPOINT], {"etag": "1"}),
         }
+
+
+def test_a_cache_that_can_have_whole_descriptions_is_replaced(tmp_path):
+    store = Store(str(tmp_path / "store"))
+    store.claim("my-org")
+    cache, request = StoreCache(store), "POST /graphql#pulls {}"
+    record = msgspec.msgpack.encode((StoredResponse(request, 200, b'{"body":"Log in as demo."}'), ""))
+    cache.save(github_responses.NAME, whole := gzip.compress(len(record).to_bytes(4) + record))
+    answers = ResponseStore(tmp_path / "answers")
+    with github_responses.kept(cache, answers):
+        assert answers.find(request) is None
+    assert cache.load(github_responses.NAME) != whole
