@@ -21,7 +21,7 @@ def map_regressions(report: Report) -> dict[Key, Regression]:
 
 def list_tolerated(report: Report) -> set[Key]:
     """Return the findings and unknown results that do not fail the run, because they are no regressions."""
-    if report.regressions is None:
+    if report.regressions is None or report.regressions.start is None:
         return set()
     unsettled = {result.key for result in report.results if result.status in {"fail", "unknown"}}
     return unsettled - map_regressions(report).keys()

@@ -27,6 +27,7 @@ def audit(
     store: str | Path | None = None,
     save: bool = True,
     reuse: bool = True,
+    starting_point: bool = False,
     probe: bool = False,
     imports: Sequence[str | Path] = (),
     publish: Sequence[Destination] = (),
@@ -41,6 +42,7 @@ def audit(
 
     `store`: folder or bucket of the run store (default: `store` in auditor.yaml). `save`: whether to use the store.
     `reuse`: whether to use the cache of GitHub's responses in the store.
+    `starting_point`: make this run the starting point for `fail_for: regressions`, in a store that has none.
     `probe`: test whether clusters reject unsigned images.
     `imports`: SARIF files of other tools. `publish`: destinations on GitHub; with `exit_zero`, findings do not fail
     the check run. `with_register`: whether to add the months of the register of changes, which only HTML and JSON show.
@@ -59,7 +61,9 @@ def audit(
             project = load_project(folder, run)
             if keeper:
                 keeper.watch(project.configuration)
-            history = open_history(project, run, alerts, place=str(store or ""), save=save, reuse=reuse)
+            history = open_history(
+                project, run, alerts, place=str(store or ""), save=save, reuse=reuse, starts=starting_point
+            )
             if history.has_store or run.record:  # their files can be in the folder
                 end_listing()
             project = history.with_previous_run()

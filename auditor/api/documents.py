@@ -20,7 +20,6 @@ from auditor.readers.text.encoding import as_utf8, mixes_encodings
 lazy import auditor.reports.json as json_format
 lazy from auditor.analysis.readiness import matches_results
 lazy from auditor.policy import verdict
-lazy from auditor.policy.baseline import exit_code
 lazy from auditor.readers import sarif
 
 MAX_DOCUMENT = 2 * 1024**3
@@ -89,7 +88,7 @@ def _check_verdicts(report: Report) -> None:
         raise EvidenceError("the report is inconsistent: `prerequisites` does not match its results", hint)
     if not matches_results(report):
         raise EvidenceError("the report is inconsistent: `readiness` does not match its results", hint)
-    if report.fail_on not in SEVERITIES or report.exit_code != exit_code(report):
+    if report.fail_on not in SEVERITIES or report.exit_code != verdict.decide_run(report):
         raise EvidenceError("the report is inconsistent: `exit_code` does not match its results", hint)
 
 

@@ -35,6 +35,11 @@ from auditor.model.report import Report
 )
 @common.option("--no-store", is_flag=True, help="Do not save this run, or compare it with earlier ones.")
 @common.option("--no-reuse", is_flag=True, help="Do not use the cache of GitHub's responses in the run store.")
+@common.option(
+    "--starting-point",
+    is_flag=True,
+    help="With `fail_for: regressions`, tolerate the current problems in later runs. Use it once for each run store.",
+)
 @options.publish
 @options.all_findings
 @options.report_formats
@@ -47,6 +52,7 @@ def command(
     store: str | None,
     no_store: bool,
     no_reuse: bool,
+    starting_point: bool,
     publish: tuple[Destination, ...],
     everything: bool,
     formats: tuple[str, ...],
@@ -69,6 +75,7 @@ def command(
         store=store,
         save=not no_store,
         reuse=not no_reuse,
+        starting_point=starting_point,
         probe=probe,
         imports=imports,
         publish=publish,

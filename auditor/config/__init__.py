@@ -354,7 +354,8 @@ class _Root(Record, frozen=True, kw_only=True):
     """Lowest severity that fails the audit: `low`, `medium`, `high` or `critical`."""
     fail_for: FailFor = "problems"
     """`problems`: each finding and unknown result fails the audit. `regressions`: only those that are new or worse since
-    the first run in `store`. An audit without a run store fails for each problem. `auditor check` is not affected."""
+    the starting point in `store`, which is the first run that a person starts. An audit without a starting point fails for
+    each problem. `auditor check` is not affected."""
     allow_unknown: list[str] = []
     """IDs or globs of the controls whose unknown results do not affect the exit code."""
 

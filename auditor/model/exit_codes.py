@@ -1,4 +1,4 @@
-"""The exit codes of an audit and of a comparison. `policy/verdict.py` and `compare` decide which one applies."""
+"""The exit codes of an audit and of a comparison. `policy/verdict.py` decides which one applies."""
 
 OK = 0
 FAILED = 1

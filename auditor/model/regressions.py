@@ -10,7 +10,7 @@ from auditor.model.history import Seen
 from auditor.model.record import Record
 
 Completeness = Literal["complete", "incomplete"]
-"""`incomplete`: the run has an outage or an error, or nothing to evaluate. Later runs are not compared with it."""
+"""`incomplete`: the run has an outage, an error, no starting point or nothing to evaluate. Later runs are not compared with it."""
 
 
 class Unread(Record, frozen=True, kw_only=True):
@@ -26,7 +26,7 @@ class Existing(KnownFailure, frozen=True, kw_only=True):
     """A finding or unknown result of the starting point. It is removed when it is fixed or accepted."""
 
     state: Literal["fail", "unknown", "unread"] = "fail"
-    """`unread`: the result passed or was waived until a token with less access made it unknown."""
+    """`unread` comes from a run of format 1: the result passed or was waived until a weaker token made it unknown."""
     unread: list[Unread] | UnsetType = UNSET
     """The entry is kept as it is until this evidence is read again. Missing if there is none."""
 
@@ -59,13 +59,14 @@ class Regressions(Record, frozen=True, kw_only=True):
     """The results that can fail a run with `fail_for: regressions`, and those that cannot."""
 
     start: Seen | None
-    """The starting point: the first complete run with this setting. null if there is none yet."""
+    """The starting point: the first complete run with this setting that a person started. null if there is none.
+    Each problem then fails the run."""
     run: Completeness
     """Whether later runs are compared with this one."""
     results: list[Regression] = []
     """The regressions, also those of advised and less severe controls. Only they can give the exit code 1."""
     existing: list[Existing] = []
-    """What remains of the starting point, and what another token, version or scope has shown for the first time."""
+    """What remains of the starting point, and what another version or other rules have shown for the first time."""
     taken_from: int | UnsetType = UNSET
     """Number of the run whose starting point this run took over from another job or account. Missing otherwise."""
     replaces: int | UnsetType = UNSET

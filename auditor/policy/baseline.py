@@ -10,17 +10,14 @@ from msgspec.structs import replace
 from auditor.analysis.counted_findings import select_counted
 from auditor.analysis.extents import Excess, Extent, accepted_by, exceeds, has_fields, measure
 from auditor.analysis.outages import ReportOutages
-from auditor.analysis.regressions import list_tolerated, list_unread
-from auditor.model import exit_codes
 from auditor.model.configuration import Known
 from auditor.model.control import PEOPLE_CONTROL, Key
 from auditor.model.ids import is_within
 from auditor.model.place import At
-from auditor.model.report import Finding, KnownLine, Report, Result, State, needs_unconfigured_source
+from auditor.model.report import Finding, KnownLine, Report, Result, State
 from auditor.policy import verdict
 from auditor.policy.finding_changes import changed_findings, compare_failures, find_unaccepted
 from auditor.policy.items.renamed_deliveries import follow_deliveries
-from auditor.policy.selection import matches_any
 
 if TYPE_CHECKING:
     from auditor.model.evidence import Evidence
@@ -127,7 +124,7 @@ def with_baseline(report: Report, baseline: Iterable[Known]) -> Report:
         summary={**report.summary, "known": sum(entry.state == "known" for entry in lines)},
         results=[worse.get(result.key, result) for result in report.results] if worse else report.results,
     )
-    return replace(report, exit_code=exit_code(report))
+    return replace(report, exit_code=verdict.decide_run(report))
 
 
 def _with_current_deliveries(entry: Known, result: Result, report: Report) -> Known:
@@ -191,26 +188,3 @@ def _state(entry: Known, current: Result | None, report: Report) -> State:
     new, fixed = changed_findings(previous, current)
     change = compare_failures(previous, current, new, fixed)
     return "worse" if change == "worse" else "known"
-
-
-def exit_code(report: Report) -> int:
-    """Return the exit code of a report. Existing findings count as waived, as do the results of a starting point.
-    A regression whose evidence is no longer read counts as an unknown result."""
-    existing, tolerated = {result.key for result in report.known if result.state == "known"}, list_tolerated(report)
-    results = [
-        replace(result, status="waived")
-        if (result.status == "fail" and result.key in existing)
-        or (result.key in tolerated and not needs_unconfigured_source(result, report.gaps))
-        else result
-        for result in (report.results if existing or tolerated else ())
-    ]
-    code = verdict.exit_code(
-        results or report.results,
-        report.controls,
-        report.fail_on,
-        report.allow_unknown,
-        report.no_production,
-        report.gaps,
-    )
-    is_unread = any(not matches_any(entry.control, report.allow_unknown) for entry in list_unread(report))
-    return exit_codes.UNKNOWN if code == exit_codes.OK and is_unread else code

@@ -1,8 +1,14 @@
-"""Summarize results: the status of each prerequisite, the number of results by status, and the exit code."""
+"""Summarize results: the status of each prerequisite, the number of results by status, and the exit code.
+
+The exit code 0 means that everything was evaluated or compared, and that nothing fails. What could not be gives 3.
+"""
 
 from collections.abc import Iterable, Mapping, Sequence
 
+from msgspec.structs import replace
+
 from auditor.analysis import outages
+from auditor.analysis.regressions import list_tolerated, list_unread
 from auditor.model.control import PREREQUISITES, SEVERITIES, STATUSES, worst_status
 from auditor.model.exit_codes import ERROR, FAILED, NOTHING, OK, UNKNOWN
 from auditor.model.gap import Gap
@@ -11,10 +17,35 @@ from auditor.model.report import (
     AskedControl,
     MissingProduction,
     Prerequisite,
+    Report,
     Result,
     needs_unconfigured_source,
 )
 from auditor.policy.selection import matches_any
+
+
+def decide_run(report: Report) -> int:
+    """Return the exit code of an audit. Existing findings count as waived, as do the results of a starting point."""
+    existing, tolerated = {result.key for result in report.known if result.state == "known"}, list_tolerated(report)
+    results = [
+        replace(result, status="waived")
+        if (result.status == "fail" and result.key in existing)
+        or (result.key in tolerated and not needs_unconfigured_source(result, report.gaps))
+        else result
+        for result in (report.results if existing or tolerated else ())
+    ]
+    code = exit_code(
+        results or report.results,
+        report.controls,
+        report.fail_on,
+        report.allow_unknown,
+        report.no_production,
+        report.gaps,
+    )
+    # A lost starting point can have had regressions that no result shows, so its loss must not end them.
+    lacks_start = report.regressions is not None and report.regressions.start is None
+    is_unread = any(not matches_any(entry.control, report.allow_unknown) for entry in list_unread(report))
+    return UNKNOWN if code == OK and (lacks_start or is_unread) else code
 
 
 def exit_code(

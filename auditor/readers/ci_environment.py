@@ -67,6 +67,21 @@ def find_trigger() -> Trigger:
     return Trigger()
 
 
+def is_started_by_hand() -> bool:
+    """Return whether the CI system states that a person has started this job. Repeating a workflow does not count."""
+    if _variable("GITHUB_ACTIONS") == "true":
+        is_first_attempt = _variable("GITHUB_RUN_ATTEMPT") in {"", "1"}
+        is_person = not _variable("GITHUB_ACTOR").endswith("[bot]")
+        return _variable("GITHUB_EVENT_NAME") == "workflow_dispatch" and is_first_attempt and is_person
+    return _variable("GOCDNEXT") == "true" and _variable("CI_CAUSE") == "manual"
+
+
+def is_scheduled_job() -> bool:
+    """Return whether the CI system states that a schedule has started this job."""
+    causes = (_variable(name) for name in ("GITHUB_EVENT_NAME", "CI_CAUSE", "CI_PIPELINE_SOURCE"))
+    return any(cause in {"schedule", "cron"} for cause in causes)
+
+
 def is_public_workflow() -> bool:
     """Return whether this is a job of GitHub Actions whose log and artifacts anyone can read."""
     return _variable("GITHUB_ACTIONS") == "true" and not read_github_event(_Event).repository.private

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from auditor.api.store.starting_point import find_predecessors
 from auditor.model.run import Document, Provenance, Run
-from auditor.readers.ci_environment import find_provenance
+from auditor.readers.ci_environment import find_provenance, is_started_by_hand
 from auditor.runs.store.origin import is_same_reader
 
 NIGHT = Provenance(system="GitHub Actions", job="audit #1", official=True)
@@ -16,6 +16,7 @@ RENAMED = replace(NIGHT, job="nightly audit #1")
 BRANCH = replace(NIGHT, person="ana", official=False)
 LAPTOP = Provenance(person="ana")
 UNRECORDED = Provenance(system="gocdnext", job="audit #1")
+DISPATCH = {"GITHUB_ACTIONS": "true", "GITHUB_EVENT_NAME": "workflow_dispatch", "GITHUB_ACTOR": "ana"}
 _DOCUMENT = Document(sha256="", tree="", head={})
 _create_run = functools.partial(
     Run, previous="", organization="my-org", as_of="", written_at="", tool={}, exit_code=0, summary={}, policies=""
@@ -59,6 +60,24 @@ def test_job_is_identified_without_its_run_number_or_pod_suffix(first, second, o
 def test_variable_names_the_job_of_another_scheduler(monkeypatch):
     monkeypatch.setattr(os, "environ", {"AUDITOR_JOB_NAME": "nightly", "LOGNAME": "ana"})
     assert find_provenance() == Provenance(system="another scheduler", job="nightly")
+
+
+@pytest.mark.parametrize(
+    ("variables", "expected"),
+    [
+        (DISPATCH, True),
+        (DISPATCH | {"GITHUB_ACTOR": "timer[bot]"}, False),
+        (DISPATCH | {"GITHUB_RUN_ATTEMPT": "2"}, False),
+        (DISPATCH | {"GITHUB_EVENT_NAME": "schedule"}, False),
+        (DISPATCH | {"GITHUB_EVENT_NAME": "push"}, False),
+        ({"GOCDNEXT": "true", "CI_CAUSE": "manual"}, True),
+        ({"GOCDNEXT": "true", "CI_CAUSE": "schedule"}, False),
+        ({"LOGNAME": "ana"}, False),
+    ],
+)
+def test_only_a_job_that_a_person_starts_needs_no_option(monkeypatch, variables, expected):
+    monkeypatch.setattr(os, "environ", variables)
+    assert is_started_by_hand() is expected
 
 
 @pytest.mark.parametrize(

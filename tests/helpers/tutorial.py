@@ -103,7 +103,9 @@ class Reader:
                 _run_in_shell("git merge -q @{-1}")
             case ["gh", "workflow", "run", name]:
                 self.runs.append((name, self._run_workflow(name, self.secrets)))
-                assert self.runs[-1][1] == 0
+                # The second run is the first with the App, which shows results that stage 3 accepts.
+                is_second = [each for each, _ in self.runs].count(name) == 2
+                assert self.runs[-1][1] in ({1, 3} if is_second else {0})
             case ["gh", "secret", "set", name]:
                 self._create_the_token(name)
             case ["gh", "run", "download", "--name", name, "--dir", folder]:

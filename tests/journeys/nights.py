@@ -9,12 +9,12 @@ from tests.journeys.terminal import Output
 from tests.servers.github.deployments import later
 
 
-def run_night(journey: Journey, code: int | None = 0) -> Output:
-    """Wait for the next time in the schedule of the workflow, and run it."""
+def run_night(journey: Journey, code: int | None = 0, *, by_hand: bool = False) -> Output:
+    """Wait for the next time in the schedule of the workflow, and run it. `by_hand`: whether a person starts it."""
     minute, hour = journey.clone.read(journey.nightly_workflow).partition('cron: "')[2].split()[:2]
     journey.clone.wait(days=1)
     journey.world.now = later(f"{journey.world.now[:10]}T{hour:0>2}:{minute:0>2}:00Z")
-    output = journey.runner.run(journey.nightly_workflow)
+    output = journey.runner.run(journey.nightly_workflow, by_hand=by_hand)
     journey.night_count += 1
     assert code in {None, output.code}, f"The nightly audit exits with {output.code}, not {code}"
     journey.clone.wait(hours=6)

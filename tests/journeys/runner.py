@@ -39,11 +39,12 @@ class Runner:
         self.artifacts.mkdir(parents=True)
         self.reports = folder / "reports"
 
-    def run(self, path: str, pull: Pull | None = None) -> Output:
-        """Run the workflow for a pull request, which gets the result as a check, or else on its schedule."""
+    def run(self, path: str, pull: Pull | None = None, *, by_hand: bool = False) -> Output:
+        """Run the workflow for a pull request, which gets the result as a check, or else on its schedule or by hand."""
         self.count += 1
+        event = "pull_request" if pull else "workflow_dispatch" if by_hand else "schedule"
         workflow = yaml.safe_load(self.clone.read(path))
-        assert ("pull_request" if pull else "schedule") in workflow[True]  # YAML reads the key `on` as a Boolean
+        assert event in workflow[True]  # YAML reads the key `on` as a Boolean
         [(name, job)] = workflow["jobs"].items()
         [step] = [step for step in job["steps"] if step.get("id") == "auditor"]
         temporary = Path(tempfile.mkdtemp(dir=self.folder))
@@ -60,6 +61,7 @@ class Runner:
         python.parent.mkdir(parents=True)
         python.write_text(_RECORDER)
         python.chmod(0o700)
+        given["GITHUB_EVENT_NAME"] = event
         ended = action.run(workspace, temporary, self._list_variables(workspace, pull) | given, **inputs)
         assert not ended.failed, ended.log
         arguments, variables = ((temporary / each).read_text().split("\0")[:-1] for each in ("arguments", "variables"))
@@ -117,7 +119,6 @@ class Runner:
             "GITHUB_ACTOR": pull.author if pull else self.clone.team.owner,
             "GITHUB_API_URL": self.github.url,
             "GITHUB_BASE_REF": pull.base if pull else "",
-            "GITHUB_EVENT_NAME": "pull_request" if pull else "schedule",
             "GITHUB_EVENT_PATH": os.fspath(event),
             "GITHUB_REF": f"refs/pull/{pull.number}/merge" if pull else "refs/heads/main",
             "GITHUB_REPOSITORY": self.clone.team.repository,

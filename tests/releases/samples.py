@@ -216,7 +216,7 @@ def write_cluster(output: Path) -> None:
         with server.running() as cluster, flux.with_flux_kinds(cluster):
             cluster.apply(recording.objects(additions=recording.read(Path(__file__).with_name("cluster.yaml"))))
             run = partial(_run, KUBECONFIG=str(cluster.kubeconfig(server.AUDITOR)))
-            run("audit", "--as-of", FIRST_RUN, "--format=json=report.json")
+            run("audit", "--as-of", FIRST_RUN, "--starting-point", "--format=json=report.json")
             report = json.loads(Path("report.json").read_bytes())
             waived = [problem["id"] for problem in report["problems"] if problem["controls"] != [TOLERATED]]
             run("waive", *waived, "--as-of", FIRST_RUN, "--reason", "The shop gets digests in December.", *_PEOPLE)

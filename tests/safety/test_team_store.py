@@ -139,7 +139,7 @@ def test_only_an_official_run_announces_its_failure(team, start_host):
 def test_laptop_follows_the_starting_point_of_the_job_and_never_creates_one(team):
     team.append(CONFIG, "fail_for: regressions\n")
     team.keep_runs()
-    assert [team.audit().code, team.audit_in_job().code, team.audit().code] == [1, 0, 0]
+    assert [team.audit().code, team.audit_in_job(event="workflow_dispatch").code, team.audit().code] == [1, 0, 0]
     team.append(DEPLOY, EXPOSED_SECRET)
     assert team.audit().code == 1
 

@@ -9,6 +9,7 @@ from auditor.model.report import Report
 lazy from auditor.api.store.history import StoredHistory
 lazy from auditor.api.store.lookup import has_place
 lazy from auditor.api.store.runs import open_for_run
+lazy from auditor.api.store.starting_point import check_request
 lazy from auditor.collect.github_responses import RunCache
 
 
@@ -43,11 +44,19 @@ class History:
             note_default_register(self._project.configuration.root, self._runtime)
 
 
-def open_history(project: Project, runtime: Runtime, alerts: Alerts, *, place: str, save: bool, reuse: bool) -> History:
-    """Open the store in `place`, or the one in auditor.yaml. Raises StoreError and UsageError."""
-    if not place and project.configuration.store is None:
+def open_history(
+    project: Project, runtime: Runtime, alerts: Alerts, *, place: str, save: bool, reuse: bool, starts: bool
+) -> History:
+    """Open the store in `place`, or the one in auditor.yaml. `starts`: whether this run is to be the starting point.
+    Raises StoreError and UsageError."""
+    has_store = bool(place) or project.configuration.store is not None
+    runs = None
+    if has_store:
+        runs = alerts.runs = open_for_run(project.configuration, runtime, place, save=save, starts=starts)
+    if starts:
+        check_request(project.configuration, is_saved=runs is not None and runs.objection is None)
+    if not has_store:
         return History(project, runtime, is_expected=save and not runtime.demo)
-    runs = alerts.runs = open_for_run(project.configuration, runtime, place, save=save)
     if runs is None:  # `store` has no place, or the run is not saved
         return History(project, runtime, is_expected=save and not place and not has_place(project.configuration))
     return StoredHistory(project, runs, alerts, reuse=reuse)

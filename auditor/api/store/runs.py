@@ -34,6 +34,7 @@ from auditor.runs.store.pruning import prune
 lazy from auditor.api.checks import check_since
 lazy from auditor.api.store.starting_point import CompareWith, add_regressions
 lazy from auditor.compare import Changes, Sides, compare
+lazy from auditor.compare.regressions import without_start
 lazy from auditor.compare.removed_results import LOSSES, count_losses
 lazy from auditor.reports.common.regressions import describe_starting_point
 lazy from auditor.runs.bundle.timestamp import stamp_run
@@ -58,6 +59,8 @@ class Runs(Struct, frozen=True):
     """Path -> text of auditor.yaml and the files that it refers to."""
     root: Path | None = None
     """Folder of auditor.yaml."""
+    starts: bool = False
+    """Whether a person has asked for a starting point."""
 
     def with_audited_files(self, configuration: Configuration, evidence: Evidence) -> Runs:
         """Return the store for a run that has read these files. An uncommitted one can end its permission to write."""
@@ -116,16 +119,25 @@ class Runs(Struct, frozen=True):
         cannot be read, each problem counts."""
 
         def evaluate_again(run: Run) -> Report:
-            earlier = msgspec.structs.replace(self.store.evidence(run), scope=evidence.scope)
+            earlier = self.store.evidence(run)
+            # The earlier waivers and confirmations stay, because a finding whose waiver ends is a regression.
+            settings = msgspec.structs.replace(earlier.configuration, controls=evidence.configuration.controls)
+            earlier = msgspec.structs.replace(earlier, scope=evidence.scope, configuration=settings)
             return run_policies(earlier, library, self.runtime)
 
         try:
             report, followed = add_regressions(
-                report, self.store, self.provenance, compare_with, evaluate_again, is_saved=self.objection is None
+                report,
+                self.store,
+                self.provenance,
+                compare_with,
+                evaluate_again,
+                is_saved=self.objection is None,
+                is_requested=self.starts,
             )
         except (EvidenceError, StoreError) as error:
             self.runtime.warn(f"The starting point cannot be read, so each problem fails this run: {error}", error.hint)
-            return report, None
+            return without_start(report), None
         if report.regressions is not None and report.regressions.replaces:
             self.runtime.warn(f"{describe_starting_point(report)}.", "Review the problems of this run.")
         return report, followed
@@ -242,7 +254,9 @@ def describe_saved(run: Run, store: Store) -> str:
     return note
 
 
-def open_for_run(configuration: Configuration, runtime: Runtime, place: str, *, save: bool) -> Runs | None:
+def open_for_run(
+    configuration: Configuration, runtime: Runtime, place: str, *, save: bool, starts: bool = False
+) -> Runs | None:
     """Open the run store of this run. Returns None if the run does not use it. Raises StoreError and UsageError."""
     if place and not save:
         raise UsageError("--store and --no-store cannot be combined.", "Remove one of the options.")
@@ -271,7 +285,7 @@ def open_for_run(configuration: Configuration, runtime: Runtime, place: str, *, 
     if latest is not None and (wrong := lookup.clock_problem(latest, now())):
         runtime.warn(f"{store.objects.name}: {wrong}")
     files = configured.configuration_files(configuration)
-    return Runs(store, settings, latest, runtime, provenance, objection, files, configuration.root)
+    return Runs(store, settings, latest, runtime, provenance, objection, files, configuration.root, starts)
 
 
 def _find_writer(

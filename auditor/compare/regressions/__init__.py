@@ -1,7 +1,7 @@
 """Find the regressions of a run with `fail_for: regressions`.
 
 The comparison with the last complete run shows what is new or worse. That run also lists the earlier regressions and
-what remains of the starting point, so no older run is needed. `first_seen` decides which new results are no regressions,
+what remains of the starting point, so no older run is needed. `tolerance` decides which new results are no regressions,
 and `unread` which improvements are no fixes.
 """
 
@@ -17,8 +17,7 @@ from auditor.analysis.outages import ReportOutages
 from auditor.compare import Sides, match_results
 from auditor.compare.facts import rename_id
 from auditor.compare.lost_evidence import UNUSED
-from auditor.compare.regressions.edited_scope import EditedScope, EvaluateEarlier
-from auditor.compare.regressions.first_seen import FirstSeen
+from auditor.compare.regressions.tolerance import EvaluateEarlier, Tolerance
 from auditor.compare.regressions.unread import UnreadEvidence
 from auditor.model.comparison import FAILING, REGRESSIONS, Comparison, Difference
 from auditor.model.configuration import Known, KnownFailure
@@ -27,26 +26,31 @@ from auditor.model.history import Seen
 from auditor.model.ids import prefixes
 from auditor.model.regressions import Existing, Regression, Regressions, Unread
 from auditor.model.report import Report, Result, WaiverLine
-from auditor.policy import baseline, waivers
+from auditor.policy import baseline, verdict, waivers
 
 
 def start(report: Report, number: int, *, replaces: int | UnsetType = UNSET) -> Report:
     """Return the report of the run with this number as the starting point, or without one if it is incomplete.
     `replaces`: the last run with an earlier starting point, which is lost."""
     if not _is_complete(report):
-        return _apply(report, Regressions(start=None, run="incomplete"))
+        return without_start(report)
     findings = baseline.record_findings(report)
     existing = [_record(result, findings, report) for result in _list_unsettled(report)]
     this_run = Seen(run=number, as_of=report.as_of)
     return _apply(report, Regressions(start=this_run, run="complete", existing=existing, replaces=replaces))
 
 
+def without_start(report: Report) -> Report:
+    """Return the report of a run that has no starting point to compare with, and does not create one."""
+    return _apply(report, Regressions(start=None, run="incomplete"))
+
+
 def follow(sides: Sides, comparison: Comparison, evaluate_earlier: EvaluateEarlier, *, has_other_token: bool) -> Report:
     """Return the newer report with its regressions. The older one must have a starting point."""
     earlier, report = sides.old.regressions, sides.new
     assert earlier is not None
-    first_seen = FirstSeen(sides, comparison.causes, EditedScope(sides, evaluate_earlier), has_other_token)
-    step = _Step(sides, earlier, comparison, first_seen, UnreadEvidence(sides), _is_complete(report))
+    tolerance, unread = Tolerance(sides, comparison.causes, evaluate_earlier), UnreadEvidence(sides, has_other_token)
+    step = _Step(sides, earlier, comparison, tolerance, unread, _is_complete(report))
     states = list(step.list_states())
     found = Regressions(
         start=earlier.start,
@@ -59,12 +63,13 @@ def follow(sides: Sides, comparison: Comparison, evaluate_earlier: EvaluateEarli
 
 def _apply(report: Report, found: Regressions) -> Report:
     report = replace(report, regressions=found)
-    return replace(report, exit_code=baseline.exit_code(report))
+    return replace(report, exit_code=verdict.decide_run(report))
 
 
 def _is_complete(report: Report) -> bool:
     """Return whether only findings, and gaps that are not transient, can fail a run."""
-    return not _apply(report, Regressions(start=None, run="complete")).exit_code
+    tolerates_all = Regressions(start=Seen(run=0, as_of=report.as_of), run="complete")
+    return not _apply(report, tolerates_all).exit_code
 
 
 def _list_unsettled(report: Report) -> list[Result]:
@@ -118,7 +123,7 @@ class _Step(Struct, frozen=True, dict=True):
     sides: Sides
     earlier: Regressions
     comparison: Comparison
-    first_seen: FirstSeen
+    tolerance: Tolerance
     unread: UnreadEvidence
     is_complete: bool
 
@@ -138,9 +143,6 @@ class _Step(Struct, frozen=True, dict=True):
             key, state = (control, aspect, rename_id(name, self.sides.renamed)), remaining[control, aspect, name]
             if key not in former:
                 yield self._follow_missing(key, older.get((control, aspect, name)), state.rename(key[2]))
-        for key, was in before.items():
-            if was.key not in remaining and key not in self._statuses:
-                yield self._remember_pass(key, was)
 
     def _follow_result(self, was: Result | None, now: Result, state: _State) -> _State:
         """Return the state of a finding or an unknown result."""
@@ -162,14 +164,6 @@ class _Step(Struct, frozen=True, dict=True):
         was_hidden = state.regression is not None and state.regression.hidden and not state.unread
         is_still_hidden = is_gone and was is None and was_hidden
         return state.wait_for([]).hide() if is_still_hidden or self._is_unread(key) else _State()
-
-    def _remember_pass(self, key: Key, was: Result) -> _State:
-        """Return the state of a passed result that is gone. If a server was not read, a later finding is a regression,
-        and not something that the server shows for the first time."""
-        if was.status not in {"pass", "waived"} or was.aspect == "operation" or not self.unread.lost_servers:
-            return _State()
-        entry = replace(_record(was, {}, self.sides.new), subject=key[2], state="unread")
-        return _State(entry).wait_for(self.unread.lost_servers)
 
     def _list_unread(self, key: Key, state: _State, *, is_changed: bool) -> list[Unread]:
         """Return the missing evidence that can make a result look better. `is_changed`: whether it does since this run."""
@@ -206,12 +200,9 @@ class _Step(Struct, frozen=True, dict=True):
         if regression is not None and is_new and not has_failed:  # more evidence has proven an unknown regression
             return _State(existing, replace(regression, questions=[], hidden=False))
         if difference is not None and is_new:
-            has_passed = (was is not None and was.status == "pass") or bool(existing and existing.state == "unread")
-            if not self.first_seen.explains(difference, was, now, has_passed=has_passed):
+            if not self.tolerance.covers(difference, was, now):
                 return _State(existing, self._create(now))
-        elif existing is not None and (
-            self.first_seen.may_read_less or self._outages.may_hide(now.control, now.subject)
-        ):
+        elif existing is not None and (self.unread.may_read_less or self._outages.may_hide(now.control, now.subject)):
             return _State(existing if is_within else tolerated)  # the missing part of the finding is not fixed
         return _State(tolerated)
 
@@ -220,14 +211,13 @@ class _Step(Struct, frozen=True, dict=True):
         if not self.is_complete or (any(state) and self._outages.may_hide(now.control, now.subject)):
             return state.hide() if was is not None and was.status == "fail" else state
         if was is not None and was.status == "fail":
-            if self.first_seen.may_read_less:
+            if self.unread.may_read_less:
                 return state.hide()
             # The finding is fixed, and questions remain. If it returns, it is a regression.
             return _State(_record(now, {}, self.sides.new, existing)) if existing is not None else state
         difference = self._differences.get(now.key)
         is_new = difference is not None and difference.change in REGRESSIONS
-        has_passed = was is not None and was.status == "pass"
-        if difference and is_new and not self.first_seen.explains(difference, was, now, has_passed=has_passed):
+        if difference and is_new and not self.tolerance.covers(difference, was, now):
             if existing is None:
                 return _State(None, regression or self._create(now))
             if difference.questions and (regression is None or regression.questions):
@@ -235,15 +225,13 @@ class _Step(Struct, frozen=True, dict=True):
                 return _State(existing, replace(regression or self._create(now), questions=sorted(asked)))
         if regression is not None and self._continues(regression, existing):
             return state
-        tolerated = existing or _record(now, {}, self.sides.new)
-        is_unread = was is not None and was.status in {"pass", "waived"} and self.first_seen.may_read_less
-        return _State(replace(tolerated, state="unread") if is_unread else tolerated)
+        return _State(existing or _record(now, {}, self.sides.new))
 
     def _continues(self, regression: Regression, existing: Existing | None) -> bool:
         """Return whether an earlier regression still applies to a result that is unknown."""
         if regression.questions:
             return not self._open_questions.isdisjoint(regression.questions)
-        return existing is None or (regression.hidden and not self.first_seen.may_read_more)
+        return existing is None or regression.hidden
 
     def _is_unread(self, key: Key) -> bool:
         """Return whether a result is only missing, or an error, because its evidence could not be read."""

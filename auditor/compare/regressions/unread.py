@@ -25,6 +25,18 @@ class UnreadEvidence(Struct, frozen=True, dict=True):
     """The evidence that the newer of two runs lacks."""
 
     sides: Sides
+    has_other_token: bool
+    """Whether the runs have different credentials, and are not from the same job."""
+
+    @cached_property
+    def may_read_less(self) -> bool:
+        """Whether the newer run may have access to less evidence."""
+        old, new = self.sides.old, self.sides.new
+        if self.has_other_token or self._lost_servers:
+            return True
+        lacking = (gap.source for gap in new.gaps if not gap.transient and gap.source in new.sources)
+        refused = (name for name in lacking if new.sources[name].kind == "live" and new.sources[name].status != "read")
+        return any(name in old.sources and old.sources[name].status == "read" for name in refused)
 
     def find_lost(self, key: Key) -> list[Unread]:
         """Return the evidence for a result that the older run has read, and the newer one has not."""
@@ -32,16 +44,16 @@ class UnreadEvidence(Struct, frozen=True, dict=True):
         # Any repository can matter. For example, only a manifest in another one shows that a job builds for production.
         repositories = self._lost_repositories
         reasons = {gap.reason for gap in self._new_gaps if self._may_hide(gap, control, subject)}
-        return [*repositories, *self.lost_servers, *(Unread(type="file", name=reason) for reason in sorted(reasons))]
+        return [*repositories, *self._lost_servers, *(Unread(type="file", name=reason) for reason in sorted(reasons))]
 
     def select_missing(self, lost: Iterable[Unread]) -> list[Unread]:
         """Return the part of the evidence that earlier runs have lost, and that the newer run still lacks."""
         return [each for each in lost if self._is_missing(each)]
 
     @cached_property
-    def lost_servers(self) -> list[Unread]:
+    def _lost_servers(self) -> list[Unread]:
         """The servers that only the older run has read."""
-        return [Unread(type="server", name=name) for name in sorted(list_servers(self.sides.old) - self._servers)]
+        return [Unread(type="server", name=name) for name in sorted(_list_servers(self.sides.old) - self._servers)]
 
     def _is_missing(self, evidence: Unread) -> bool:
         if evidence.type == "repository":
@@ -68,7 +80,7 @@ class UnreadEvidence(Struct, frozen=True, dict=True):
 
     @cached_property
     def _servers(self) -> set[str]:
-        return list_servers(self.sides.new)
+        return _list_servers(self.sides.new)
 
     @cached_property
     def _reasons(self) -> set[str]:
@@ -91,6 +103,6 @@ class UnreadEvidence(Struct, frozen=True, dict=True):
         ]
 
 
-def list_servers(report: Report) -> set[str]:
+def _list_servers(report: Report) -> set[str]:
     """Return the collectors that have read from a server."""
     return {source.collector for source in report.sources.values() if source.kind == "live" and source.status == "read"}

@@ -13,6 +13,10 @@ NO_REGRESSION = "no regression"
 NEWLY_VISIBLE = "newly visible finding"
 """The verdict for the exit code 0 if the run is the first to show that too few people can change production."""
 WITHOUT_STORE = "`fail_for: regressions` applies only to runs in a run store"
+_WITHOUT_START = (
+    "there is no starting point to compare with, so each problem counts. To tolerate the current problems, start the "
+    "workflow by hand. Outside of GitHub Actions and gocdnext, run the audit once with `--starting-point`"
+)
 
 
 def lacks_store(report: Report) -> bool:
@@ -48,7 +52,9 @@ def explain(report: Report) -> str:
     found = report.regressions
     if found is None or report.exit_code not in (0, 1, 3):
         return ""
-    if found.start is None or (report.exit_code == 3 and found.run == "incomplete"):
+    if found.start is None:
+        return _WITHOUT_START
+    if report.exit_code == 3 and found.run == "incomplete":
         meaning = "an outage can hide a regression"
     elif _is_starting_point(report, found):
         meaning = "this run is the starting point, and later runs fail for new or worse results"
@@ -84,7 +90,7 @@ def _describe_first_seen(report: Report, found: Regressions) -> str:
     first_seen = (_list_new_findings(report) & added) - {entry.key for entry in found.results}
     if not first_seen or _is_starting_point(report, found):
         return ""
-    return f"Another token, version or scope shows {plural(len(first_seen), 'more finding')}"
+    return f"Another version or an edit of the rules shows {plural(len(first_seen), 'more finding')}"
 
 
 def _list_new_findings(report: Report) -> set[Key]:

@@ -1,7 +1,7 @@
 """The exit code of a report of format 1, for `earlier_runs`. Do not change these rules when those of an audit change."""
 
 from auditor.analysis import outages
-from auditor.analysis.regressions import list_tolerated, list_unread
+from auditor.analysis.regressions import list_unread, map_regressions
 from auditor.model.control import SEVERITIES
 from auditor.model.report import Report, needs_unconfigured_source
 from auditor.policy.selection import matches_any
@@ -12,7 +12,9 @@ def find_exit_code(report: Report) -> int:
     controls, severe = report.controls, SEVERITIES[SEVERITIES.index(report.fail_on) :]
     existing = {line.key for line in report.known if line.state == "known"}
     accepted = {each.key for each in report.results if each.status == "fail" and each.key in existing}
-    accepted |= list_tolerated(report)
+    if report.regressions is not None:  # also without a starting point
+        unsettled = {each.key for each in report.results if each.status in {"fail", "unknown"}}
+        accepted |= unsettled - map_regressions(report).keys()
     results = [each for each in report.results if not needs_unconfigured_source(each, report.gaps)]
     statuses = {
         each.status

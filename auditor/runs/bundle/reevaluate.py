@@ -24,7 +24,7 @@ from auditor.model.evidence import Evidence
 from auditor.model.formats import FIRST_RELEASE, FORMAT
 from auditor.model.report import Report
 from auditor.model.run import DeclaredProcesses, Run, Tree
-from auditor.policy import baseline, evaluation
+from auditor.policy import evaluation, verdict
 from auditor.policy import library as policies
 from auditor.policy.engine.embedded import EmbeddedEngine
 from auditor.policy.engine.linking import find_overriding
@@ -314,7 +314,7 @@ def _compare_reports(run: Run, old: Report, new: Report) -> _Match:
         raise _refuse(run, differences)
     if old.regressions is not None and new.fail_for:  # it depends on earlier runs, and changes no result
         new = replace(new, regressions=old.regressions)
-        new = replace(new, exit_code=baseline.exit_code(new))
+        new = replace(new, exit_code=verdict.decide_run(new))
     same_build = run.build == package_data.build_hash()
     # for another build, nothing has compared the hash in the record with the stored report
     expected = run.report.sha256 if same_build else json.sha256(old)

@@ -95,7 +95,7 @@ def test_unrelated_edit_does_not_resolve_a_weakened_rule(organization):
 
 def test_regression_is_announced_once_and_fails_each_run(organization):
     organization.edit("auditor.yaml", "controls:\n", "fail_for: regressions\ncontrols:\n")
-    organization.next_run()
+    organization.next_run("--starting-point")
     organization.edit(".gocdnext/prod.yaml", "required: 2", "required: 1")
     [message] = organization.next_run()
     assert (message["failing"] > 0, organization.outcome.code) == (True, 1)
@@ -106,10 +106,10 @@ def test_starting_point_that_replaces_a_pruned_one_is_announced(organization, mo
     setting = "fail_for: regressions\n"
     organization.edit("auditor.yaml", "controls:\n", setting + "controls:\n")
     monkeypatch.setattr("auditor.runs.store.now", lambda: "2024-01-01T03:00:00Z")
-    organization.next_run()
+    organization.next_run("--starting-point")
     organization.edit("auditor.yaml", setting, "")
     monkeypatch.setattr("auditor.runs.store.now", lambda: "2026-11-01T03:00:00Z")
     organization.next_run()
     organization.next_run()
     organization.edit("auditor.yaml", "controls:\n", setting + "controls:\n")
-    assert "The former starting point was pruned with run 1" in str(organization.next_run())
+    assert "The former starting point was pruned with run 1" in str(organization.next_run("--starting-point"))

@@ -67,14 +67,14 @@ def test_other_namespaces_and_an_outage_are_no_change_of_the_rules(auditor, clus
     (tmp_path / "auditor.yaml").write_text(NIGHTLY)
     days = count(1)
 
-    def night(objects):
+    def night(objects, *options):
         clusters("prod-us", objects)
-        outcome = auditor("audit", *CONTEXT, "--as-of", f"2026-11-{next(days):02}T02:00:00Z")
+        outcome = auditor("audit", *CONTEXT, "--as-of", f"2026-11-{next(days):02}T02:00:00Z", *options)
         text = flat(outcome.out + auditor("diff", "previous", "latest").out)
-        assert not re.search(r"Weaker rules|Another token|scope\.running|scope\.production\.namespaces", text)
+        assert not re.search(r"Weaker rules|Another version|scope\.running|scope\.production\.namespaces", text)
         return outcome.code
 
-    assert night(company()) == 0
+    assert night(company(), "--starting-point") == 0
     assert night(None) == 3
     assert night(company()) == 0
     assert night(company() + running(shop__web="ghcr.io/my-org/web:1")) == 1

@@ -42,8 +42,9 @@ def screen(report, form="text"):
 
 
 @pytest.fixture
-def next_night(shop, night):
-    """Audits on consecutive days from 2026-11-24. At first, any branch can use the environment."""
+def next_night(shop, night, monkeypatch):
+    """Audits that a person starts on consecutive days from 2026-11-24. At first, any branch can use the environment."""
+    monkeypatch.setattr("auditor.readers.ci_environment.is_started_by_hand", lambda: True)
     edit("controls:", SETTING + "controls:")
     shop.made.environments[0].refs = None
     days = itertools.count(24)
@@ -138,13 +139,13 @@ def test_run_after_an_outage_is_compared_with_the_last_complete_one(shop, next_n
 
 def test_outage_is_no_starting_point(shop, next_night):
     shop.network.fail("/installations")
-    assert next_night().exit_code == 3
+    assert next_night().exit_code == 1
     shop.network.fail()
     report = next_night()
     assert (report.exit_code, report.regressions.start.run) == (0, 2)
 
 
-def test_what_a_better_token_shows_is_no_regression(shop, next_night):
+def test_what_a_better_token_shows_fails_until_it_is_waived(shop, next_night):
     shop.made.environments[0].refs = ["main"]
     shop.expose_secret()
     shop.install_approving_app()
@@ -152,12 +153,10 @@ def test_what_a_better_token_shows_is_no_regression(shop, next_night):
     first = next_night(APP)
     shop.permissions["secrets"] = "read"
     second = next_night(APP)
-    assert second.summary["fail"] > first.summary["fail"]
-    assert "Another token, version or scope shows" in screen(second)
-    for form in ("text", "markdown", "html"):
-        text = screen(second, form)
-        assert ("Newly visible finding" in text, "No regression" in text) == (True, False), form
-    assert [first.exit_code, second.exit_code, next_night(ENGINEER).exit_code, next_night().exit_code] == [0] * 4
+    assert [first.exit_code, second.exit_code] == [0, 1]
+    waive_all(second)
+    waive_all(next_night(APP))  # the number of people also depends on other paths
+    assert next_night(APP).exit_code == 0
 
 
 def test_other_token_does_not_excuse_a_changed_setting(shop, next_night):
@@ -190,7 +189,7 @@ def test_regression_that_a_better_token_proves_keeps_failing(shop, next_night):
     shop.made.rulesets[0].bypass_actors = [{"actor_type": "OrganizationAdmin", "actor_id": 1, "bypass_mode": "always"}]
     assert [next_night(each).exit_code for each in (APP, OWNER, APP)] == [3, 1, 3]
     shop.made.rulesets[0].bypass_actors = []
-    assert [next_night(each).exit_code for each in (OWNER, APP)] == [0, 0]
+    assert next_night(OWNER).exit_code == 0
 
 
 def test_finding_whose_waiver_is_removed_is_a_regression(next_night):
@@ -240,7 +239,7 @@ def test_expired_shared_waiver_fails_through_an_outage_and_another_token_until_i
     waive_all(report)
     waive_all(next_night(APP))  # with this token, the number of people also depends on other paths
     report = next_night(APP)
-    assert (report.exit_code, {each.state for each in report.waivers}) == (0, {"in force"})
+    assert (report.exit_code, {each.state for each in report.waivers}) == (3, {"in force"})  # the App reads less
 
 
 def test_waiver_that_expires_while_the_token_cannot_read_its_finding_hides_nothing(shop, next_night):
@@ -334,6 +333,10 @@ def test_what_a_further_production_job_shows_is_no_regression(shop, next_night):
     edit("    - deploy.yml/deploy\n", "    - deploy.yml/deploy\n    - deploy.yml/other\n")
     second = next_night()
     assert (second.exit_code, second.summary["fail"] > first.summary["fail"]) == (0, True)
+    assert "Another version or an edit of the rules shows" in screen(second)
+    for form in ("text", "markdown", "html"):
+        text = screen(second, form)
+        assert ("Newly visible finding" in text, "No regression" in text) == (True, False), form
 
 
 def test_renamed_workflow_keeps_its_regression(next_night):

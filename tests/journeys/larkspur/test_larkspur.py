@@ -42,7 +42,7 @@ def see_and_record(team, quarter):
 
     adoption.store_token(team, created, company.ENGINEER)
     steps.merge(team, team.clone, "LRK-500 Audit every night")
-    assert "No regression" in nights.run_night(team, 0)
+    assert "No regression" in nights.run_night(team, 0, by_hand=True)
     nights.export_and_verify(team)
     assert f"{company.LEAVER} left on {quarter.last_day}, and kept access" in nights.read_cover(team)
 
@@ -87,7 +87,7 @@ def require_check(team):
 
 def name_app_of_key(team):
     """Give the true answer about the deploy key, which the report of the night asks for."""
-    nights.run_night(team, 0)
+    assert "larkspur/website" in nights.run_night(team, 1)  # the App shows findings that the token could not read
     page = html.unescape(re.sub(r"<[^>]+>", "", (team.runner.reports / "report.html").read_text()))
     [entry] = set(re.findall(r'Add (\w+: "APP\[bot\]") to scope.credentials', page))
     credentials = entry.replace("APP[bot]", company.DEPLOYER)
@@ -97,7 +97,7 @@ def name_app_of_key(team):
 
 def accept_the_rest(team):
     """Stage 3 needs no token. The team confirms only the bypass lists, which GitHub hides from the night."""
-    night = nights.run_night(team, 0)  # the true answer about the key is no regression
+    night = nights.run_night(team, 1)
     assert "--name audit-runs" in night
     del team.terminal.variables["GITHUB_TOKEN"]
     report = team.runner.reports / "report.json"

@@ -37,7 +37,7 @@ def see_and_record(team, quarter):
     team.run(printed.find_command(created, "auditor audit"), 1)
     adoption.store_token(team, created, company.ENGINEER)
     steps.merge(team, team.clone, "ci: audit every night (TW-500)")
-    night = nights.run_night(team, 0)
+    night = nights.run_night(team, 0, by_hand=True)
     assert ("No regression" in night, "Passed" in night) == (True, False)
     nights.export_and_verify(team)
     assert len(team.commands) + team.runner.count <= 6

@@ -14,7 +14,7 @@ from auditor.analysis.questions import with_results
 from auditor.model.control import STATUSES
 from auditor.model.regressions import Regressions
 from auditor.model.report import KnownLine, Result
-from auditor.policy import baseline, evaluation, library, verdict
+from auditor.policy import evaluation, library, verdict
 from auditor.policy.engine.linking import find_overriding
 from auditor.runs.bundle import reevaluate, verifying
 from auditor.runs.bundle.archive import InvalidBundle
@@ -134,7 +134,7 @@ def forge(report, choose):
     report = with_results(report, [*results, replace(result, status=status)] if status else results)
     known = [replace(line, state="mended") if line.key == result.key else line for line in report.known]
     report = replace(report, known=known, summary=report.summary | verdict.counts(report.results))
-    return replace(report, exit_code=baseline.exit_code(report))
+    return replace(report, exit_code=verdict.decide_run(report))
 
 
 @pytest.mark.slow
