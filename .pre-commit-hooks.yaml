@@ -2,7 +2,7 @@
 - id: auditor-check
   name: auditor check
   description: Report the regressions of a change.
-  entry: auditor check --offline
+  entry: auditor check --offline --allow-unknown * # only the check of the pull request can read the settings
   language: python
   language_version: python3.15
   additional_dependencies: ["helm-python-sdk==0.2.2"] # renders charts

@@ -21,6 +21,19 @@ def reads_any(control: AskedControl, types: set[str]) -> bool:
     )
 
 
+def find_unread_server(report: Report) -> Gap | None:
+    """Return the gap of a configured server from which nothing was read, or nothing about the changed repository."""
+    read = {one.collector for one in report.sources.values() if one.kind == "live" and one.status == "read"}
+    own = report.checkout.uri.lower() if report.checkout else ""
+    for gap in report.gaps:
+        if gap.origin == "live" and not gap.unconfigured:
+            source = report.sources.get(gap.source)
+            is_read = source.collector in read if source is not None and source.kind == "live" else bool(read)
+            if not is_read or (gap.kind == "hosted_repository" and own.endswith(f"/{gap.path.lower()}")):
+                return gap
+    return None
+
+
 class ReportOutages:
     """The transient gaps of a report."""
 

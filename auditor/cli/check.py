@@ -54,8 +54,9 @@ def command(
 
     The command compares your files with the commit at which your branch left the target branch (the merge base). It
     uses the configuration, waivers and policies of that commit, and does not change your files. The exit code is 1 for
-    a new or worse finding, and 3 for a new unknown result. It is also 3 if the change removes the evidence for a
-    prerequisite, such as all admission policies, while the service still deploys. It is 2 if the check could not run.
+    a new or worse finding, and 3 if an effect of the change is unknown. It is also 3 if the change removes the evidence
+    for a prerequisite, such as all admission policies, while the service still deploys. It is 2 if the check could not
+    run.
     """
     targets = output.parse_targets(formats)
     report = api.check(

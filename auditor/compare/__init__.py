@@ -16,7 +16,7 @@ longer evaluated. A *service* is a repository that changes production, and a *ga
 4. Correct the differences that a single pair cannot explain, such as a finding that only an outage hides.
 5. Add the new questions, which are the causes of unknown results, and the evidence that the change removes.
 6. Find the cause of each difference, such as a commit, a setting or an upgrade of `auditor` (`causes`).
-7. Decide which removed findings count as fixed, and compute the exit code.
+7. Decide which removed findings count as fixed, and let `policy/verdict.py` compute the exit code.
 """
 
 from collections import Counter
@@ -32,7 +32,7 @@ from auditor.compare.causes.policies import has_other_built_ins
 from auditor.compare.declarations import find_changed_entries, find_new_assumptions
 from auditor.compare.facts import Changes
 from auditor.compare.fewer_people import find_fewer_people, with_renamed_paths
-from auditor.compare.lost_evidence import Losses, affects_exit_code
+from auditor.compare.lost_evidence import Losses
 from auditor.compare.marks import find_mark_changes
 from auditor.compare.matching import Results, match_results
 from auditor.compare.new_questions import NewQuestion, add_questions, find_new_questions, list_question_ids
@@ -41,9 +41,7 @@ from auditor.compare.paths import find_opened_to_outsiders, find_service_changes
 from auditor.compare.removed_dangers import RemovedDangers
 from auditor.compare.result_changes import compare_results
 from auditor.compare.sides import Sides
-from auditor.compare.still_unknown import LOST_ENVIRONMENT
 from auditor.compare.upgrades import add_renamed, list_numbers, mark_differences, mark_services
-from auditor.model import exit_codes
 from auditor.model.cause import Cause, UpgradeRole
 from auditor.model.comparison import (
     CHANGES,
@@ -57,9 +55,10 @@ from auditor.model.comparison import (
 )
 from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, Aspect, Key, worst_status
 from auditor.model.ids import repository_of
-from auditor.model.report import Report, Result, lacks_gate_settings, needs_unconfigured_source
+from auditor.model.report import Report, Result
+from auditor.policy import verdict
 
-__all__ = ["Changes", "Sides", "compare", "exit_code", "match_results"]
+__all__ = ["Changes", "Sides", "compare", "match_results"]
 
 type _DroppedControls = Mapping[tuple[str, Aspect], str]
 """Each control and aspect that only the older report evaluates -> the reason."""
@@ -96,7 +95,7 @@ def compare(sides: Sides) -> Comparison:
 
     obscured = _find_obscured(dangers, differences, causes, sides)
     with_unlisted = {repository_of(difference.subject) for difference in sides.unlisted}
-    return Comparison(
+    comparison = Comparison(
         old=Side(name=sides.name, as_of=old.as_of, evidence_sha256=old.evidence_sha256),
         differences=dangers.mark_fixed(differences, obscured),
         causes=add_renamed(causes, before, after),
@@ -108,18 +107,8 @@ def compare(sides: Sides) -> Comparison:
         added=added,
         assumed=find_new_assumptions(old, new, with_unlisted) or UNSET,
         questions=list_question_ids(questions, sides.unlisted) or UNSET,
-        exit_code=_decide_exit_code(differences, lost_evidence, new),
     )
-
-
-def exit_code(differences: Iterable[Difference], report: Report) -> int:
-    """Return 1 if a finding is new or worse, 3 if a result is newly unknown or missing, else 0."""
-    changes = {difference.change for difference in _select_blocking(differences, report)}
-    if changes & FAILING:
-        return exit_codes.FAILED
-    if changes & REGRESSIONS:
-        return exit_codes.UNKNOWN
-    return exit_codes.OK
+    return replace(comparison, exit_code=verdict.decide_change(new, comparison))
 
 
 def _find_dropped_controls(old: Report, new: Report) -> _DroppedControls:
@@ -240,34 +229,8 @@ def _find_lost_evidence(differences: list[Difference], sides: Sides) -> tuple[li
     if not sides.has_same_rules or sides.changes is None:
         return differences, []
     losses = Losses(sides.old, sides.new, sides.all_renamed, sides.changes)
-    lost_evidence = losses.find({difference.key for difference in _select_blocking(differences, sides.new)})
+    lost_evidence = losses.find({difference.key for difference in verdict.select_blocking(differences, sides.new)})
     return losses.without_used_waivers(differences, lost_evidence), lost_evidence
-
-
-def _select_blocking(differences: Iterable[Difference], report: Report) -> list[Difference]:
-    """Return the regressions that affect the exit code.
-
-    Only enforced controls with at least the severity `fail_on` count, and no unknown results that `allow_unknown`
-    accepts. A difference that only an upgrade causes is no regression.
-    """
-    with_unread_gate = {result.key for result in report.results if lacks_gate_settings(result, report.gaps)}
-    without_source = {result.key for result in report.results if needs_unconfigured_source(result, report.gaps)}
-
-    def is_blocking(difference: Difference) -> bool:
-        if not difference.is_regression:
-            return False
-        if not affects_exit_code(difference.control, report, is_unknown=difference.after == "unknown"):
-            return False
-        if difference.key not in without_source:
-            return True
-        # A result that is unknown only because a source is not configured does not count, with three exceptions.
-        # Without the first one, adding the line `environment` to a job would be enough to remove its finding.
-        hides_finding_behind_gate = difference.before == "fail" and difference.key in with_unread_gate
-        removes_environment = difference.why == LOST_ENVIRONMENT
-        adds_question = bool(difference.questions)
-        return hides_finding_behind_gate or removes_environment or adds_question
-
-    return [difference for difference in differences if is_blocking(difference)]
 
 
 def _sort_differences(differences: Iterable[Difference], sides: Sides) -> list[Difference]:
@@ -331,11 +294,3 @@ def _find_obscured(
         changed_entries = find_changed_entries(sides.old.scope, sides.new.scope, sides.old.services)
         obscured |= {entry.repository for entry in changed_entries}
     return obscured
-
-
-def _decide_exit_code(differences: Iterable[Difference], lost_evidence: Iterable[LostEvidence], new: Report) -> int:
-    """Return the exit code of the differences. If they pass, lost evidence can still make the outcome unknown."""
-    code = exit_code(differences, new)
-    if code == exit_codes.OK and any(loss.regression for loss in lost_evidence):
-        return exit_codes.UNKNOWN
-    return code

@@ -14,7 +14,7 @@ from auditor.analysis.vocabulary.controllers import CONTROLLERS
 from auditor.compare.facts import Changes, rename_id
 from auditor.compare.marks import ChangedCell, find_changed_cells
 from auditor.model.comparison import Difference, LostEvidence
-from auditor.model.control import PARTS, PREREQUISITE_FAMILIES, SEVERITIES, Key, Part
+from auditor.model.control import PARTS, PREREQUISITE_FAMILIES, Key, Part
 from auditor.model.evidence import KINDS, Evidence
 from auditor.model.facts.organization import CONFIRMATIONS
 from auditor.model.ids import container_of, resource_id
@@ -23,7 +23,7 @@ from auditor.model.readiness import PartState
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result, WaiverLine
 from auditor.policy import waivers
-from auditor.policy.selection import matches_any
+from auditor.policy.verdict import affects_exit_code
 
 _UNPROVEN: frozenset[PartState] = frozenset({"unknown", "unread", "unavailable"})
 _COUNTED: dict[Part, str] = {"migrations_evaluated": "migration"}
@@ -37,17 +37,6 @@ def _list_unmatched(report: Report) -> set[str]:
     return {f"organization/waiver/{waivers.name(each)}" for each in report.waivers if each.state in UNUSED} | {
         CONFIRMATIONS + each.question for each in report.confirmations if each.state in UNUSED
     }
-
-
-def affects_exit_code(name: str, report: Report, *, is_unknown: bool) -> bool:
-    """Return whether a control is enforced and severe enough. `is_unknown`: whether `allow_unknown` applies."""
-    control = report.controls.get(name)
-    return (
-        control is not None
-        and control.enforced
-        and SEVERITIES.index(control.severity) >= SEVERITIES.index(report.fail_on)
-        and not (is_unknown and matches_any(name, report.allow_unknown))
-    )
 
 
 def _deploys(footprint: Footprint, prerequisite: str) -> bool:

@@ -21,14 +21,13 @@ from auditor.compare.facts import Changes
 from auditor.compare.matching import with_pipeline_of
 from auditor.compare.sides import Sides
 from auditor.compare.still_unknown import (
-    LOST_ENVIRONMENT,
     REASON,
     UNEVALUATED,
     is_unevaluated,
     loses_environment,
     may_have_changed,
 )
-from auditor.model.comparison import FAILING, Change, Difference, FactChange
+from auditor.model.comparison import FAILING, LOST_ENVIRONMENT, Change, Difference, FactChange
 from auditor.model.control import PEOPLE_CONTROL, Key
 from auditor.model.ids import prefixes
 from auditor.model.place import At

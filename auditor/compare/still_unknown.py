@@ -3,17 +3,19 @@ file cannot be evaluated, or a job loses an environment whose settings were not 
 
 from collections.abc import Collection, Mapping
 
+from auditor.analysis.outages import find_unread_server
 from auditor.compare.facts import Changes
 from auditor.model.comparison import Comparison
+from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.pipelines import Job
 from auditor.model.gap import UNUSABLE_EVIDENCE
 from auditor.model.report import Report, Result
 from auditor.policy.selection import matches_any
 from auditor.policy.status_changes import UNDETERMINED
+from auditor.policy.verdict import affects_exit_code
 
 REASON = "its evidence changed, and the evidence of the live systems is missing"
 UNEVALUATED = "its files changed, but cannot be evaluated"
-LOST_ENVIRONMENT = "the job no longer uses an environment that may require an approval"
 
 
 def is_unevaluated(result: Result | None, report: Report, gaps: Collection[int]) -> bool:
@@ -38,19 +40,24 @@ def may_have_changed(result: Result | None, report: Report, changes: Changes | N
 
 
 def list_undecided(report: Report, comparison: Comparison, changes: Changes) -> list[int]:
-    """Return the indexes of the unknown results that can hide an effect of the change. Advice and results that a
-    confirmation or `allow_unknown` accepts do not count."""
+    """Return the indexes of the unknown results that can hide an effect of the change. Only results that can
+    affect the exit code count."""
     reported, added = {difference.key for difference in comparison.differences}, set(comparison.added)
+    lacks_server = find_unread_server(report) is not None
+    with_new_path = {change.service for change in comparison.services if change.opened}
 
     def is_edited(result: Result) -> bool:
+        if result.control == PEOPLE_CONTROL and result.subject in with_new_path:
+            return True
+        # Without the settings of the server, the facts cannot show which other resources an edit reaches.
         facts = changes.relevant_changes(report.controls[result.control], result)
-        return any(changes.is_near(fact, result) for fact in facts)
+        return any(lacks_server or changes.is_near(fact, result) for fact in facts)
 
     return [
         number
         for number, result in enumerate(report.results)
-        if result.status in UNDETERMINED and result.enforced and not result.confirmed_by
-        if result.key not in reported and not matches_any(result.control, report.allow_unknown)
+        if result.status in UNDETERMINED and not result.confirmed_by
+        if result.key not in reported and affects_exit_code(result.control, report, is_unknown=True)
         if number in added or is_edited(result)
     ]
 

@@ -43,6 +43,9 @@ REGRESSIONS: frozenset[Change] = FAILING | {"newly unknown", "no longer judged"}
 SHOWN_WITH_FINDINGS: frozenset[Change] = REGRESSIONS | {"fails otherwise"}
 """Changes that are shown with their findings and their location."""
 
+LOST_ENVIRONMENT = "the job no longer uses an environment that may require an approval"
+"""`why` of a result that is unknown on both sides, although the change may remove an approval gate."""
+
 
 class FactChange(Record, frozen=True, kw_only=True):
     """A field of a fact with both values as JSON. A value is empty if only the other side has the fact."""
@@ -281,10 +284,18 @@ class SettingChange(Record, frozen=True, kw_only=True):
     """What the newer versions of all these files would no longer evaluate, or only to a lesser extent."""
     owner_review: bool | UnsetType = UNSET
     """Whether the target branch requires the review of `owners`. Missing if this is unknown, or if there are none."""
+    unread_review: bool | UnsetType = UNSET
+    """`true` if the file relaxes the audit, and the rules that would require the review of `owners` were not read. This
+    gives the exit code 3. Missing otherwise."""
     accepts: list[str] | UnsetType = UNSET
     """Each added or edited waiver and confirmation, with its people and expiry. Missing if there are none."""
     runs_auditor: bool | UnsetType = UNSET
     """`true` for a pipeline file or script that runs `auditor`. Its newer version was evaluated. Missing otherwise."""
+
+    @property
+    def is_weaker(self) -> bool:
+        """Return whether the change prevents audits, or relaxes them although no code owner has to review it."""
+        return self.breaks or (bool(self.switches_off) and (not self.owners or self.owner_review is False))
 
 
 class Side(Record, frozen=True, kw_only=True):
@@ -329,7 +340,10 @@ class Comparison(Record, frozen=True, kw_only=True):
     """Indexes of the gaps that explain `unread`. Missing if there are none."""
     undecided: list[int] | UnsetType = UNSET
     """Indexes of the unknown results that are no differences, although a proposed change adds their resource or edits
-    what their control reads. They do not affect the exit code. Missing if there are none."""
+    what their control reads. They give the exit code 3. Missing if there are none."""
+    unreviewed: list[str] | UnsetType = UNSET
+    """Changed files whose effect is unknown, and that need no proven review from a code owner. They give the exit code
+    3. Missing if there are none."""
     assumed: list[Assumed] | UnsetType = UNSET
     """New and changed assumptions that jobs which `services` does not list are not production. Missing if there are
     none."""
@@ -343,6 +357,6 @@ class Comparison(Record, frozen=True, kw_only=True):
     """Whether the differences determine the exit code. `false` for a comparison with the previous run: then the results
     determine it."""
     exit_code: int = 0
-    """1: a result newly fails or is worse; 3: a result is newly unknown or no longer evaluated, there is a new open
-    question, or lost evidence is a regression; otherwise 0. Differences that only another version of `auditor` causes
+    """1: a result newly fails or is worse, or the rules are weaker; 3: a result is newly unknown or no longer evaluated,
+    there is a new open question, lost evidence is a regression, or an effect is unknown; otherwise 0. Differences that only another version of `auditor` causes
     do not count."""

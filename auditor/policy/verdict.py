@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from auditor.analysis import outages
 from auditor.analysis.regressions import list_tolerated, list_unread
+from auditor.model.comparison import FAILING, LOST_ENVIRONMENT, Comparison, Difference
 from auditor.model.control import PREREQUISITES, SEVERITIES, STATUSES, worst_status
 from auditor.model.exit_codes import ERROR, FAILED, NOTHING, OK, UNKNOWN
 from auditor.model.gap import Gap
@@ -19,6 +20,7 @@ from auditor.model.report import (
     Prerequisite,
     Report,
     Result,
+    lacks_gate_settings,
     needs_unconfigured_source,
 )
 from auditor.policy.selection import matches_any
@@ -46,6 +48,58 @@ def decide_run(report: Report) -> int:
     lacks_start = report.regressions is not None and report.regressions.start is None
     is_unread = any(not matches_any(entry.control, report.allow_unknown) for entry in list_unread(report))
     return UNKNOWN if code == OK and (lacks_start or is_unread) else code
+
+
+def decide_change(report: Report, comparison: Comparison) -> int:
+    """Return 1 if a change makes a finding or the rules worse, 3 if one of its effects is unknown, and otherwise 0."""
+    changes = {difference.change for difference in select_blocking(comparison.differences, report)}
+    if changes & FAILING or any(setting.is_weaker for setting in comparison.settings):
+        return FAILED
+    is_unknown = (
+        changes
+        or comparison.undecided
+        or comparison.unreviewed
+        or any(loss.regression for loss in comparison.lost_evidence or ())
+        or any(setting.unread_review for setting in comparison.settings)
+    )
+    return UNKNOWN if is_unknown else OK
+
+
+def select_blocking(differences: Iterable[Difference], report: Report) -> list[Difference]:
+    """Return the regressions that affect the exit code.
+
+    Only enforced controls with at least the severity `fail_on` count, and no unknown results that `allow_unknown`
+    accepts. A difference that only an upgrade causes is no regression.
+    """
+    with_unread_gate = {result.key for result in report.results if lacks_gate_settings(result, report.gaps)}
+    without_source = {result.key for result in report.results if needs_unconfigured_source(result, report.gaps)}
+
+    def is_blocking(difference: Difference) -> bool:
+        if not difference.is_regression:
+            return False
+        if not affects_exit_code(difference.control, report, is_unknown=difference.after == "unknown"):
+            return False
+        if difference.key not in without_source:
+            return True
+        # A result that is unknown only because a source is not configured does not count, with three exceptions.
+        # Without the first one, adding the line `environment` to a job would be enough to remove its finding.
+        hides_finding_behind_gate = difference.before == "fail" and difference.key in with_unread_gate
+        removes_environment = difference.why == LOST_ENVIRONMENT
+        adds_question = bool(difference.questions)
+        return hides_finding_behind_gate or removes_environment or adds_question
+
+    return [difference for difference in differences if is_blocking(difference)]
+
+
+def affects_exit_code(name: str, report: Report, *, is_unknown: bool) -> bool:
+    """Return whether a control is enforced and severe enough. `is_unknown`: whether `allow_unknown` applies."""
+    control = report.controls.get(name)
+    return (
+        control is not None
+        and control.enforced
+        and SEVERITIES.index(control.severity) >= SEVERITIES.index(report.fail_on)
+        and not (is_unknown and matches_any(name, report.allow_unknown))
+    )
 
 
 def exit_code(

@@ -337,7 +337,7 @@ def test_pull_request_with_the_upgrade_passes_if_the_file_has_an_owner(capfd):
     save()
     git(Path(), "switch", "-q", "-c", "work")
     upgrade(capfd)
-    assert run(["check", "--offline"]) == 0
+    assert run(["check", "--offline", "--allow-unknown", "duties.code_owner_review_required"]) == 0
     output = " ".join(capfd.readouterr().out.split())
     assert "my-org/shop#a.yml/deploy: in the baseline" in output
     assert "--upgrade" not in output

@@ -1,5 +1,6 @@
 """Compare the evaluations of both sides of a change."""
 
+from collections.abc import Container
 from pathlib import Path
 
 from msgspec import UNSET, Struct
@@ -28,7 +29,9 @@ from auditor.compare.still_unknown import list_undecided
 from auditor.model import exit_codes
 from auditor.model.comparison import REGRESSIONS, Comparison
 from auditor.model.configuration import Scope
+from auditor.model.control import PEOPLE_CONTROL, Key
 from auditor.model.report import Report
+from auditor.policy import verdict
 
 _EXIT_CODES = (exit_codes.OK, exit_codes.UNKNOWN, exit_codes.FAILED)
 """The exit codes of a comparison, the least serious first."""
@@ -66,6 +69,7 @@ def compare_evaluations(
     unknown = unknown_files.find(before.evidence, after.evidence, after.report, moves, subfolder)
     unread = unread_changes.find(before.report, after.report, moves, subfolder, unknown, (sides.old.top, sides.new.top))
     unsupported = {entry.product for entry in after.report.unsupported}
+    incomplete = find_incomplete(before, after)
     comparison = compare(
         Sides(
             before.report,
@@ -84,15 +88,28 @@ def compare_evaluations(
             ],
             lapsing=list(app_files.find_lapsing(before.evidence, after.evidence, after.report, own.renewed)),
             harmless=list_harmless_questions(before.evidence, after.evidence),
-            incomplete=find_incomplete(before, after),
+            incomplete=incomplete,
         )
     )
     missing_files.require_for_deployments(changes, moves, subfolder, comparison.exit_code)
     edits = lines.Edits(moves.files, sides.old.top, sides.new.top, sides.new.top / subfolder, after.report)
     gaps = unread_changes.list_gaps(unread, after.report, moves, subfolder, unknown.paths)
-    undecided = list_undecided(after.report, comparison, changes) or UNSET
-    comparison = replace(comparison, unread=unread, unread_gaps=gaps or UNSET, undecided=undecided, of_change=True)
+    undecided = _select_open(list_undecided(after.report, comparison, changes), before, after, incomplete)
+    comparison = replace(
+        comparison, unread=unread, unread_gaps=gaps or UNSET, undecided=undecided or UNSET, of_change=True
+    )
+    comparison = replace(comparison, exit_code=verdict.decide_change(after.report, comparison))
     return add_locations(comparison, after.report, edits.in_source, changes)
+
+
+def _select_open(undecided: list[int], before: Evaluation, after: Evaluation, incomplete: Container[Key]) -> list[int]:
+    """Return the unknown results that no other rule of the check decides. A new safeguard makes nothing worse, and a new
+    source has a question of its own, which an entry in auditor.yaml settles."""
+    results = after.report.results
+    numbers = [number for number in undecided if results[number].key not in incomplete]
+    if numbers and new_sources.has_new(before.evidence, after.evidence):
+        return [number for number in numbers if results[number].control != PEOPLE_CONTROL]
+    return numbers
 
 
 def list_variants(

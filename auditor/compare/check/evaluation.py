@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable
 from pathlib import Path
 
-from msgspec import Struct
+from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor import evidence as documents
@@ -62,6 +62,16 @@ class Evaluator(Struct, frozen=True):
     """Cache with the output of collectors for the older side."""
     servers: TargetServers = TargetServers(None)
     """The only servers that any evaluation may read."""
+
+    def without_exceptions(self) -> Evaluator:
+        """Return an evaluator that applies no waivers, confirmations or baseline, for rules that the change itself has
+        written."""
+
+        def override(configuration: Configuration, library: Library) -> Configuration:
+            settings = replace(configuration.resolved, waivers=[], confirmations=UNSET)
+            return self.override(replace(configuration, resolved=settings, known=[]), library)
+
+        return replace(self, override=override)
 
     def evaluate(self, loaded: LoadedConfiguration, library: Library, other: Evaluation | None = None) -> Evaluation:
         """Evaluate one side. If the evidence is the same as that of the other side, reuse its results.

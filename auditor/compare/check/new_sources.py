@@ -16,7 +16,6 @@ from auditor.analysis.questions.identities import build_id
 from auditor.analysis.scope.declared import matches_any, on_production
 from auditor.analysis.scope.entry_lines import format_setting, place_entry
 from auditor.analysis.scope.services import find_service, is_glob
-from auditor.compare.lost_evidence import affects_exit_code
 from auditor.evidence.compressed import with_entries
 from auditor.model.comparison import Difference
 from auditor.model.configuration import Scope, ServiceEntry
@@ -27,12 +26,13 @@ from auditor.model.facts.inputs import Input
 from auditor.model.place import At
 from auditor.model.question import Answer, append_answers
 from auditor.model.report import Report
+from auditor.policy.verdict import affects_exit_code
 from auditor.readers.git.revisions import parse_revision
 from auditor.readers.text.flow_style import flow_style
 
 _USUAL_DEFAULTS = ("", "main", "master")
 _MUTABLE_ORIGINS = ("ref", "release", "run")
-_DEFAULT, _TAGS, _FIXED = "default branch", "tags", "fixed version"
+_DEFAULT, _TAGS, _FIXED, _VARIABLE = "default branch", "tags", "fixed version", "variable address"
 _RISK = "One person may now be able to change production through"
 
 
@@ -40,9 +40,9 @@ class _Source(NamedTuple):
     """A repository that production depends on."""
 
     repository: str
-    """`OWNER/NAME`, or its address if it does not belong to the organization."""
+    """`OWNER/NAME`, or its address if it does not belong to the organization or contains a variable."""
     ref: str
-    """`branch NAME`, `_DEFAULT`, `_TAGS` or `_FIXED`. All versions are one source, so that an update adds none."""
+    """`branch NAME`, `_DEFAULT`, `_TAGS`, `_FIXED` or `_VARIABLE`. All versions are one source, so that an update adds none."""
     at: At
     is_own: bool = True
     """Whether it belongs to the organization."""
@@ -54,16 +54,15 @@ def list_questions(before: Evidence, after: Evidence, report: Report, own: Scope
     """Yield an open question for each new source that nothing evaluates. `own`: the scope after the change."""
     if not affects_exit_code(PEOPLE_CONTROL, report, is_unknown=True):
         return
-    sources_before = _Sources(before)
-    earlier = [*sources_before.list_all(before), *sources_before.list_commit_targets()]
-    known = {(each.repository.lower(), ref) for each in earlier for ref in (each.ref, _FIXED)}
     asked: set[str] = set()
-    for current in _Sources(after).list_all(before):
-        source = _doubt_default(current, earlier)
+    for source in _list_new(before, after):
         name = source.repository.lower()
-        if (name, source.ref) in known or name in asked:
+        if name in asked:
             continue
-        found = _ask_for_rules(source, after, own) if source.is_own else _ask_for_trust(source, own)
+        if source.ref == _VARIABLE:
+            found = _ask_for_address(source)
+        else:
+            found = _ask_for_rules(source, after, own) if source.is_own else _ask_for_trust(source, own)
         if found is not None:
             asked.add(name)
             question, answers = found
@@ -77,6 +76,21 @@ def list_questions(before: Evidence, after: Evidence, report: Report, own: Scope
                 questions=[build_id(source.repository, "new-source")],
                 answers=answers or UNSET,
             )
+
+
+def has_new(before: Evidence, after: Evidence) -> bool:
+    """Return whether production has a new source, also one that auditor.yaml lists."""
+    return any(_list_new(before, after))
+
+
+def _list_new(before: Evidence, after: Evidence) -> Iterator[_Source]:
+    sources_before = _Sources(before)
+    earlier = [*sources_before.list_all(before), *sources_before.list_commit_targets()]
+    known = {(each.repository.lower(), ref) for each in earlier for ref in (each.ref, _FIXED)}
+    for current in _Sources(after).list_all(before):
+        source = _doubt_default(current, earlier)
+        if (source.repository.lower(), source.ref) not in known:
+            yield source
 
 
 def _doubt_default(source: _Source, earlier: Iterable[_Source]) -> _Source:
@@ -113,6 +127,8 @@ class _Sources:
         with_question = {each.repository.lower() for each in mutable if not each.is_own}
         for identity, delivery in self._evidence.delivery.items():
             home, name = delivery.source.lower().rpartition("/")[0], delivery.source.partition("/")[2]
+            if delivery.result == "production" and is_open(delivery.source):
+                yield _Source(delivery.source, _VARIABLE, delivery.at)
             if delivery.result != "production" or not self._is_unread_folder(delivery) or name.lower() in with_question:
                 continue
             if home in self._homes:
@@ -139,8 +155,13 @@ class _Sources:
 
     def _list_inputs(self, inputs: Iterable[Input]) -> Iterator[_Source]:
         for each in inputs:
-            if each.repository and each.origin in _MUTABLE_ORIGINS and "$" not in each.repository + each.ref:
-                yield self._describe(each.repository, each.ref, each.at)
+            if each.type == "code" and each.origin == "variable":
+                yield _Source(each.name, _VARIABLE, each.at)
+            elif each.repository and each.origin in _MUTABLE_ORIGINS:
+                if "$" in each.repository:
+                    yield _Source(each.repository, _VARIABLE, each.at)
+                else:
+                    yield self._describe(each.repository, "*" if "$" in each.ref else each.ref, each.at)
 
     def _describe(self, repository: str, ref: str, at: At) -> _Source:
         typed = ref if " " in ref or ref == "*" else parse_revision(ref) or ""
@@ -167,6 +188,14 @@ class _Sources:
         """Return whether the manifests of another owner are more than an add-on in a namespace of its own."""
         applied_own_files = was is not None and was.source.lower() in self._remotes
         return applied_own_files or matches_any(self._evidence.scope.production.namespaces, delivery.namespace)
+
+
+def _ask_for_address(source: _Source) -> tuple[str, list[Answer]] | None:
+    """Return the question about a source that a variable selects. No entry in auditor.yaml can name it."""
+    return (
+        f"{_RISK} `{source.repository}`, which can be any repository or branch. Write its address without a variable.",
+        [],
+    )
 
 
 def _ask_for_rules(source: _Source, evidence: Evidence, own: Scope) -> tuple[str, list[Answer]] | None:

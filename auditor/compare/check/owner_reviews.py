@@ -5,6 +5,10 @@ from msgspec import UNSET, UnsetType
 from auditor.model.evidence import Evidence
 from auditor.model.gap import contains_kind
 from auditor.model.ids import branch_id, is_within
+from auditor.model.report import Report
+from auditor.policy.selection import matches_any
+
+_CONTROL = "duties.code_owner_review_required"
 
 
 def requires_owner_review(evidence: Evidence, target: str) -> bool | UnsetType:
@@ -32,3 +36,8 @@ def requires_owner_review(evidence: Evidence, target: str) -> bool | UnsetType:
         for gap in evidence.gaps
     )
     return UNSET if is_unread else False
+
+
+def counts_as_required(review: bool | UnsetType, report: Report) -> bool:
+    """Return whether the review is required, or `allow_unknown` accepts that this is unknown."""
+    return matches_any(_CONTROL, report.allow_unknown) if review is UNSET else review

@@ -122,7 +122,7 @@ def without_applied_fixes(causes: list[Cause], old: Configuration | None, new: C
     corrected = {entry.line for entry in before if entry.path not in remaining}
     fix = (
         f"The change already corrects `{new.source[1].uri}`. The new path applies after the merge, or at once if "
-        "CODEOWNERS has an owner for this file and only `sources` changes."
+        "a code owner must review this file and only `sources` changes."
     )
     return [replace(cause, fix=fix) if cause.fix and cause.line in corrected else cause for cause in causes]
 

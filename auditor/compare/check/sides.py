@@ -17,26 +17,29 @@ from auditor.compare.check import (
     rules,
     settings,
     unlisted_jobs,
+    unread_changes,
 )
 from auditor.compare.check.change import Change
 from auditor.compare.check.differences import Declarations, compare_evaluations, list_variants, weigh
 from auditor.compare.check.early_enforcement import add_rejections
-from auditor.compare.check.edited_rules import apply_deciding_rules, describe_edits, evaluate_edits
+from auditor.compare.check.edited_rules import BothRules, apply_deciding_rules, describe_edits, evaluate_edits
 from auditor.compare.check.evaluation import NO_RULES, CheckedSides, Evaluation, Evaluator, evaluate_sides
-from auditor.compare.check.owner_reviews import requires_owner_review
+from auditor.compare.check.owner_reviews import counts_as_required, requires_owner_review
 from auditor.config import Configuration
 from auditor.model import exit_codes
 from auditor.model.comparison import Comparison, SettingChange
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
-from auditor.reports.common.changes import weakens
+from auditor.policy import verdict
+from auditor.readers.git import trees
 
 
 def compare_sides(change: Change, sides: CheckedSides, evaluator: Evaluator) -> Report:
     """Evaluate both sides with the rules of the older one, and list what edited rules would change."""
     both, library = apply_deciding_rules(sides, evaluator)
     before, after = both.before, both.after
-    configuration, old, new = evaluate_sides(sides, evaluator, library, same_rules=not both.edited)
+    deciding_evaluator = evaluator.without_exceptions() if both.note else evaluator
+    configuration, old, new = evaluate_sides(sides, deciding_evaluator, library, same_rules=not both.edited)
     subfolder, own_scope = configuration.root.relative_to(sides.old.top), (after.configuration or NO_RULES).scope
     own = Declarations(own_scope, app_files.list_renewed(before.configuration, after.configuration))
     compare_pair = partial(compare_evaluations, change, sides, subfolder, old.report, own)
@@ -45,7 +48,7 @@ def compare_sides(change: Change, sides: CheckedSides, evaluator: Evaluator) -> 
         deciding = (before.configuration or NO_RULES).scope
         answered += new_sources.describe_declarations(old.evidence, new.evidence, new.report, deciding, own.scope)
     merged, declared = (
-        variant and evaluate_sides(sides, evaluator, library, variant=variant)[1:]
+        variant and evaluate_sides(sides, deciding_evaluator, library, variant=variant)[1:]
         for variant in list_variants(old, new, before, before if both.note else after, sides)
     )
     old, new = merged or (old, new)
@@ -55,14 +58,15 @@ def compare_sides(change: Change, sides: CheckedSides, evaluator: Evaluator) -> 
         *_describe_pipelines(sides, configuration, old, new, comparison),
         *readings.describe_edit(sides, configuration),
     ]
-    add_settings = partial(_add_settings, change, sides, subfolder, old.evidence)
+    add_settings = partial(_add_settings, change, sides, configuration, old.evidence, both)
     if not both.edited:
         missing_files.require_for_change(sides.moves, edits_rules=False)
         return add_settings(reported.report, comparison, others)
     candidates = [(declared[1].report, compare_pair(*declared))] if declared else []
     owners = rules.find_owners(both.edited, configuration, sides.old.top)
     edits = evaluate_edits(both, owners, sides.new, new, evaluator)
-    is_owned = all(map(owners.get, both.edited)) and requires_owner_review(old.evidence, change.branch) is not False
+    is_required = counts_as_required(requires_owner_review(old.evidence, change.branch), new.report)
+    is_owned = is_required and all(map(owners.get, both.edited))
     only_sources = rules.differ_only_in_sources(
         before.configuration, rules.read_rules(sides.new).configuration, both.edited
     )
@@ -102,21 +106,44 @@ def _describe_pipelines(
 def _add_settings(
     change: Change,
     sides: CheckedSides,
-    subfolder: Path,
+    configuration: Configuration,
     old: Evidence,
+    both: BothRules,
     report: Report,
     comparison: Comparison,
     changed: list[SettingChange],
 ) -> Report:
-    """Return the report with its comparison, which fails if one of the changed files weakens the audit."""
+    """Return the report with its comparison, the edited rules, the files that lack a review, and the final exit code."""
+    review = requires_owner_review(old, change.branch)
+    is_required = counts_as_required(review, report)
+    is_unread = review is UNSET and not is_required
     if changed:
-        edits = lines.Edits(sides.moves.files, sides.old.top, sides.new.top, sides.new.top / subfolder, report)
-        is_reviewed = requires_owner_review(old, change.branch)
+        root = sides.new.top / configuration.root.relative_to(sides.old.top)
+        edits = lines.Edits(sides.moves.files, sides.old.top, sides.new.top, root, report)
         changed = [
             replace(
-                one, line=lines.first_line(edits.in_file(one.file)), owner_review=is_reviewed if one.owners else UNSET
+                one,
+                line=lines.first_line(edits.in_file(one.file)),
+                owner_review=review if one.owners else UNSET,
+                unread_review=bool(is_unread and one.owners and one.switches_off) or UNSET,
             )
             for one in changed
         ]
-    code = 1 if any(map(weakens, changed)) else comparison.exit_code
-    return replace(report, comparison=replace(comparison, settings=changed, exit_code=code))
+    paths = [*unread_changes.list_unknown_pipelines(comparison.unread, report), *_list_unproven_rules(both, sides)]
+    unreviewed = [path.as_posix() for path in paths]
+    if paths and is_required:
+        with trees.borrow_folders(sides.moves.old, sides.moves.new):  # CODEOWNERS can be in a shared folder
+            owners = rules.find_owners(paths, configuration, sides.old.top)
+        unreviewed = [path.as_posix() for path in paths if not owners.get(path)]
+    comparison = replace(comparison, settings=changed, unreviewed=unreviewed or UNSET)
+    return replace(report, comparison=replace(comparison, exit_code=verdict.decide_change(report, comparison)))
+
+
+def _list_unproven_rules(both: BothRules, sides: CheckedSides) -> list[Path]:
+    """Return the edited rules if they decide about other edits of the same change, because the older ones are invalid.
+    Their `scope` and `sources` could leave these edits out."""
+    if not both.note:
+        return []
+    old, new = sides.moves.old.files, sides.moves.new.files
+    changed = (path for path in old.keys() | new.keys() if old.get(path) != new.get(path))
+    return list(both.edited) if any(Path(path) not in both.edited for path in changed) else []

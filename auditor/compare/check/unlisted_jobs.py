@@ -9,7 +9,6 @@ from typing import NamedTuple
 from auditor.analysis.questions.identities import build_id
 from auditor.analysis.scope.declared import is_excluded, remove_variants
 from auditor.analysis.scope.entry_lines import list_scope_keys, propose_entry
-from auditor.compare.lost_evidence import affects_exit_code
 from auditor.config.answers import place_exclusion
 from auditor.evidence.compressed import with_entries
 from auditor.model.comparison import Difference
@@ -23,6 +22,7 @@ from auditor.model.place import At
 from auditor.model.question import Answer, append_answers
 from auditor.model.record import group_by
 from auditor.model.report import Report
+from auditor.policy.verdict import affects_exit_code
 from auditor.words import join_quoted
 
 _CONTROLS = (PEOPLE_CONTROL, "duties.production_gated")

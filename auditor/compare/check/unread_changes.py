@@ -9,10 +9,13 @@ from auditor.analysis.scope.services import names_system
 from auditor.compare.check.edited_jobs import may_affect_job
 from auditor.compare.check.renames import Moves
 from auditor.compare.check.unknown_files import UnknownFiles, list_confirmed_gaps
+from auditor.discovery import unsupported_ci
 from auditor.discovery.base import NOT_LIVE
 from auditor.discovery.platforms import find_platforms
+from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.evidence import Unsupported
 from auditor.model.report import Report
+from auditor.policy.verdict import affects_exit_code
 from auditor.readers.git import submodules
 
 MIGRATIONS = "database migration"
@@ -55,6 +58,15 @@ def find(
     if others := unknown.paths.keys() - listed - files_by_product.get(MIGRATIONS, set()):
         files_by_product[UNKNOWN_RESULTS] = others
     return [Unsupported(product=product, files=sorted(paths)) for product, paths in files_by_product.items()]
+
+
+def list_unknown_pipelines(unread: Iterable[Unsupported], report: Report) -> list[Path]:
+    """Return the files of `unread` that can open a path to production. The other files describe what runs there, as
+    code does, or have unknown results of their own."""
+    if not affects_exit_code(PEOPLE_CONTROL, report, is_unknown=True):
+        return []
+    entries = (entry for entry in unread if entry.product in {*unsupported_ci.PRODUCTS, UNKNOWN_JOB})
+    return list(dict.fromkeys(Path(file) for entry in entries for file in entry.files))
 
 
 def list_gaps(

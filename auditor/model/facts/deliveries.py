@@ -92,7 +92,7 @@ class Delivery(Fact, frozen=True, kw_only=True):
     name: str
     """Name of the object, or of the generated Application."""
     source: str = ""
-    """Address of the Git repository or of the registry. Empty if it is unknown."""
+    """Address of the Git repository or of the registry, as written if it contains a variable. Empty if it is unknown."""
     revision: str = ""
     """Branch, tag, commit or version as written. Empty for the default branch."""
     path: str = ""

@@ -64,6 +64,8 @@ def describe_in_one_line(report: Report, comparison: Comparison) -> str:
         outcome = _WEAKENS
     else:
         outcome, _unchanged = changes.headlines(comparison)
+    if changes.is_undecided(comparison):
+        return sentences([outcome, *unverified.explain_undecided(report, comparison)])
     limits = "" if comparison.exit_code else describe_limits(report, comparison)
     return sentences([outcome, limits])
 
@@ -104,11 +106,12 @@ def describe_limits(report: Report, comparison: Comparison) -> str:
 
 
 def list_unknown(report: Report, comparison: Comparison) -> list[str]:
-    """Return why changed files cannot be evaluated, or else which effects a passed check can miss."""
-    if reasons := changes.explain_unread(report, comparison):
+    """Return why changed files cannot be evaluated, why the check cannot decide, or what a passed check did not read."""
+    reasons = changes.explain_unread(report, comparison)
+    if changes.is_undecided(comparison):
+        return list(dict.fromkeys([*reasons, *unverified.explain_undecided(report, comparison)]))
+    if reasons or comparison.exit_code:
         return reasons
-    if comparison.exit_code:
-        return []
     effects = unverified.describe_effects(report, comparison)
     return [effects] if effects else []
 

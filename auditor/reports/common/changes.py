@@ -103,7 +103,15 @@ def count_all(comparison: Comparison) -> list[str]:
     if comparison.unread:
         differences.append(f"cannot evaluate {_unread_files(comparison)}")
         differences[0] = capitalize(differences[0])
+    elif is_undecided(comparison):
+        differences.insert(0, "The check cannot decide")
     return differences
+
+
+def is_undecided(comparison: Comparison) -> bool:
+    """Return whether a check has found nothing worse, but cannot determine an effect of the change."""
+    has_questions = any(one.is_regression and one.change not in FAILING for one in comparison.differences)
+    return comparison.exit_code == 3 and bool(comparison.unreviewed or (comparison.undecided and not has_questions))
 
 
 def _count_opened(comparison: Comparison, opened: set[str]) -> str:
@@ -185,6 +193,8 @@ def outcome(comparison: Comparison) -> str:
     """Return what the exit code means, as the rest of a sentence."""
     if comparison.exit_code == 3 and any(loss.regression for loss in comparison.lost_evidence or ()):
         return "the change removes the evidence for a prerequisite"
+    if is_undecided(comparison):
+        return "an effect of the change is unknown"
     return {
         0: "no regression",
         3: "there is a new open question"
@@ -243,7 +253,7 @@ def _describe_owners(setting_change: SettingChange) -> str:
     if setting_change.owner_review is False:
         return f"{owned}, but the target branch does not require a review from code owners."
     if setting_change.owner_review is UNSET and setting_change.switches_off:
-        return f"{owned}. Assumed: the target branch requires this review. Its rules were not read."
+        return f"{owned}, but it is unknown whether the target branch requires this review."
     return f"{owned}."
 
 
@@ -256,6 +266,11 @@ def describe_setting_fix(setting_change: SettingChange) -> str:
     """Return what to do about a change that `weakens` the audit."""
     if setting_change.breaks:
         return "Correct the file."
+    if setting_change.unread_review:
+        return (
+            "Require the review from code owners in a ruleset, which any token can read. Then run the check with a token "
+            "and the source `github`, or with `--evidence`."
+        )
     if setting_change.owners:
         return (
             'If the change is correct, turn on "Require review from Code Owners" for the target branch under Settings > '
@@ -269,9 +284,8 @@ def describe_setting_fix(setting_change: SettingChange) -> str:
 
 
 def weakens(setting_change: SettingChange) -> bool:
-    """Return whether the change prevents audits, or disables checks without approval of a code owner."""
-    is_reviewed = bool(setting_change.owners) and setting_change.owner_review is not False
-    return setting_change.breaks or (bool(setting_change.switches_off) and not is_reviewed)
+    """Return whether the change prevents audits, or disables checks without a proven review from a code owner."""
+    return setting_change.is_weaker or bool(setting_change.unread_review)
 
 
 def results_by_key(report: Report, differences: Iterable[Difference] | None = None) -> dict[Key, Result]:

@@ -2,11 +2,11 @@
 
 from collections.abc import Iterable
 
+from auditor.analysis.outages import find_unread_server
 from auditor.analysis.questions.commands import AUDIT
-from auditor.analysis.questions.identities import remove_variants
+from auditor.analysis.questions.identities import MISSING_PERMISSION, remove_variants
 from auditor.analysis.scope.services import get_process
 from auditor.model.comparison import Comparison
-from auditor.model.gap import Gap
 from auditor.model.ids import rsplit_id
 from auditor.model.report import Report, Result, lacks_gate_settings
 from auditor.reports.common import services, view
@@ -16,6 +16,9 @@ from auditor.reports.common.words import one_line, sentences
 from auditor.words import inflect, plural, shorten_list
 
 _CONTROL = "duties.production_gated"
+_REQUIRE_OWNER = (
+    "First give the file an owner in CODEOWNERS, and require this review in a ruleset that the check can read."
+)
 
 
 def jobs(report: Report) -> list[Result]:
@@ -80,27 +83,33 @@ def describe_effects(report: Report, comparison: Comparison) -> str:
     """Return the main reason why the comparison of a proposed change can miss an effect. Return "" if there is none."""
     if not comparison.of_change:
         return ""
-    if gap := _find_unread_server(report):
-        return sentences(["A configured source was not read", one_line(gap.reason)])
-    results = [report.results[number] for number in comparison.undecided or () if number < len(report.results)]
-    if not results:
-        return ""
-    names = dict.fromkeys(f"`{one_line(rsplit_id(remove_variants(one.subject)).name)}`" for one in results)
-    reasons = [cause.reason for cause in unknown_reasons(report, results[0])]
-    return sentences([f"The effect on {shorten_list(list(names), 1)} is unknown", *reasons[:1]])
+    if results := _list_undecided(report, comparison):
+        names = dict.fromkeys(f"`{one_line(rsplit_id(remove_variants(one.subject)).name)}`" for one in results)
+        reasons = [cause.reason for cause in unknown_reasons(report, results[0])]
+        return sentences([f"The effect on {shorten_list(list(names), 1)} is unknown", *reasons[:1]])
+    gap = find_unread_server(report)
+    return sentences(["A configured source was not read", one_line(gap.reason)]) if gap else ""
 
 
-def _find_unread_server(report: Report) -> Gap | None:
-    """Return the gap of a configured server from which nothing was read, or nothing about the changed repository."""
-    read = {one.collector for one in report.sources.values() if one.kind == "live" and one.status == "read"}
-    own = report.checkout.uri.lower() if report.checkout else ""
-    for gap in report.gaps:
-        if gap.origin == "live" and not gap.unconfigured:
-            source = report.sources.get(gap.source)
-            is_read = source.collector in read if source is not None and source.kind == "live" else bool(read)
-            if not is_read or (gap.kind == "hosted_repository" and own.endswith(f"/{gap.path.lower()}")):
-                return gap
-    return None
+def explain_undecided(report: Report, comparison: Comparison) -> list[str]:
+    """Return what keeps a check from deciding although no result differs, each followed by the step that settles it."""
+    texts = []
+    if results := _list_undecided(report, comparison):
+        gaps = [report.gaps[reason.gap] for reason in results[0].reasons if reason.gap is not None]
+        # A pull request can read the token of its check, so the evidence is safer than a token that reads more.
+        if any(gap.topic and gap.topic.id.startswith(MISSING_PERMISSION) for gap in gaps):
+            step = "Pass the evidence of your scheduled audit with `--evidence`, or give the check this permission."
+        else:
+            step = next((one_line(gap.hint) for gap in gaps if gap.hint), "For the cause, add `--all`.")
+        texts += [describe_effects(report, comparison), step]
+    if comparison.unreviewed:
+        files = shorten_list([f"`{one_line(file)}`" for file in comparison.unreviewed], 1)
+        texts += [f"The effect of the edit of {files} is unknown, so a code owner must review it.", _REQUIRE_OWNER]
+    return texts
+
+
+def _list_undecided(report: Report, comparison: Comparison) -> list[Result]:
+    return [report.results[number] for number in comparison.undecided or () if number < len(report.results)]
 
 
 def describe_findings(report: Report, comparison: Comparison) -> str:

@@ -11,6 +11,8 @@ from tests.helpers.repositories import git
 PAY = Path(__file__).parents[3] / "fixtures/demo/my-org/pay"
 GATE = ".gocdnext/prod.yaml"
 HARMLESS = "This change makes nothing worse, compared with "
+ASSUME_REVIEW = ("--allow-unknown", "duties.code_owner_review_required")
+"""Lets a code owner excuse an edit in a check that reads no rules of GitHub."""
 
 
 @pytest.fixture

@@ -47,7 +47,7 @@ def test_the_page_does_not_pass_an_unevaluated_file(app, capfd):
     assert 'class="verdict pass"' in summarize(capfd, "--format", "html")
     edit(app / ".gitlab-ci.yml", "x", "y")
     page = summarize(capfd, "--format", "html")
-    assert ('class="verdict pass"' in page, ">Needs review<" in page) == (False, True)
+    assert ('class="verdict pass"' in page, "a code owner must review it" in page) == (False, True)
 
 
 def test_the_fix_for_an_injected_value_closes_the_path(app, capfd):

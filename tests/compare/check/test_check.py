@@ -66,11 +66,11 @@ def test_renamed_job_has_no_differences(pay, capfd):
     assert (code, output.out.startswith(HARMLESS)) == (0, True)
 
 
-def test_new_job_has_no_new_unknown_results(pay, capfd):
+def test_new_job_with_an_unknown_result_cannot_be_decided(pay, capfd):
     """gocdnext 0.93 does not show whether authors can approve, so this result is always unknown."""
     edit(pay / GATE, "  watch-canary:\n", JOB + "  watch-canary:\n")
     code, output = check(capfd)
-    assert (code, "new unknown result" in output.out) == (0, False)
+    assert (code, "The check cannot decide" in output.out) == (3, True)
 
 
 def test_extended_allow_unknown_is_reported(pay, capfd):

@@ -37,9 +37,9 @@ def workflow(job="deploy", environment="production"):
         pytest.param(workflow(), workflow(environment="blue"), 3, id="replaced"),
         pytest.param(workflow(), WORKFLOW.replace("  deploy:", "  ship:"), 3, id="removed from a renamed job"),
         pytest.param(workflow("approve"), WORKFLOW, 3, id="removed from an earlier job"),
-        pytest.param(workflow(), workflow(environment="Production"), 0, id="other case"),
+        pytest.param(workflow(), workflow(environment="Production"), 3, id="other case"),
         pytest.param(workflow(), workflow().replace("  deploy:", "  ship:"), 0, id="renamed job"),
-        pytest.param(WORKFLOW, workflow(), 0, id="added"),
+        pytest.param(WORKFLOW, workflow(), 3, id="added"),
     ],
 )
 def test_a_production_job_must_keep_its_environment(tmp_path, monkeypatch, capfd, before, after, expected):

@@ -77,7 +77,7 @@ def test_a_token_that_reads_only_another_repository_is_stated(team):
     assert "A configured source was not read" in check(team)[1]
 
 
-def test_an_edited_job_with_an_unknown_result_is_stated(team):
+def test_an_edited_job_with_an_unknown_result_cannot_be_decided(team):
     settings = team.root / "auditor.yaml"
     settings.write_text(re.sub(r", github: \{.*?\}", "", settings.read_text()))
     commit(team.root, "Read only files")
@@ -85,9 +85,9 @@ def test_an_edited_job_with_an_unknown_result_is_stated(team):
 
     code, output, page, report = check(team)
 
-    assert code == 0
-    assert output.startswith("? No regression was found. The effect on `ship.yml/deploy` is unknown."), output
-    assert (page.count("\n"), "✅" in page) == (1, False)
+    assert code == 3
+    assert output.startswith("The check cannot decide. ? The effect on `ship.yml/deploy` is unknown."), output
+    assert ("The check cannot decide" in page, "✅" in page) == (True, False)
     assert [report["results"][number]["status"] for number in report["comparison"]["undecided"]] == ["unknown"]
 
 

@@ -9,7 +9,7 @@ import pytest
 
 from auditor.cli import run
 from tests import real
-from tests.compare.check.clones import GATE, PAY, check, commit, edit, init_for_files, weaken
+from tests.compare.check.clones import ASSUME_REVIEW, GATE, PAY, check, commit, edit, init_for_files, weaken
 from tests.helpers.repositories import git
 
 
@@ -553,6 +553,8 @@ def test_harmless_changes_pass(repositories, tmp_path, monkeypatch, capfd, name,
     git(folder, "switch", "-q", "-c", "work")
     change(folder)
     commit(folder, "change")
-    code, output = check(capfd, "--head", "work")
+    # Who can approve and change a new service depends on settings that are not read.
+    options = ("--allow-unknown", "duties.*") if name == "a new service" else ASSUME_REVIEW
+    code, output = check(capfd, "--head", "work", *options)
     assert "newly" not in output.out
     assert code == 0

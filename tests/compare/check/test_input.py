@@ -217,7 +217,7 @@ def test_new_configuration_is_listed(origin, capfd):
     git(origin, "switch", "-q", "-c", "later")
     init_for_files()
     code, output = check(capfd)
-    assert code == 0
+    assert code == 3  # the rules that would require the review of its owner are not read
     assert "`auditor.yaml` relaxes the audit in 1 way\n    Added." in output.out
 
 

@@ -74,7 +74,7 @@ def test_the_printed_waiver_works_after_its_merge(orders, capfd, folder, has_set
     waiver = dedent("\n".join(lines))
     git(orders, "restore", folder)
     configure(waiver.replace("REASON", "Moved").replace("REQUESTER", "ana").replace("APPROVER", "ben"))
-    assert check(capfd, "--fail-on=low")[0] == (0 if has_settings else 1)  # each new waiver needs a code owner
+    assert check(capfd, "--fail-on=low")[0] == (3 if has_settings else 1)  # each new waiver needs a proven review
     commit(orders, "Add the waiver")
     shutil.rmtree(folder)
     code, output = check(capfd, "--fail-on=medium")

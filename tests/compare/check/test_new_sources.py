@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from tests.collectors.kubernetes.gitops.fleet import DECLARED, DIGEST, WEB, Delivery, commit
-from tests.compare.check.clones import HARMLESS, check, edit
+from tests.compare.check.clones import ASSUME_REVIEW, HARMLESS, check, edit
 
 POSTPONED = 'controls: {advise: ["signatures.*", "digests.*", "migrations.*", "rollouts.*", "attestations.*"]}\n'
 PAY = Delivery(image=f"ghcr.io/acme/pay{DIGEST}")
@@ -68,8 +68,8 @@ def declare(folder, tool, **changes):
     (folder / delivery.file).write_text(text.replace("branch: v", "tag: v"))
 
 
-def run_check(capfd):
-    code, output = check(capfd)
+def run_check(capfd, *options):
+    code, output = check(capfd, *options)
     return code, " ".join(output.out.split())
 
 
@@ -81,7 +81,7 @@ def test_another_repository_of_the_organization_blocks_until_services_lists_it(t
     assert (code, "through acme/handbook, whose rules were not read" in text, line in text) == (3, True, True)
 
     edit(tmp_path / "auditor.yaml", "controls:", f"{line}\ncontrols:")
-    assert run_check(capfd)[0] == 0
+    assert run_check(capfd, *ASSUME_REVIEW)[0] == 0
 
 
 @pytest.mark.parametrize("tool", ["argo"], indirect=True)
@@ -130,6 +130,25 @@ def test_another_unread_source_blocks(tool, tmp_path, capfd, changes, named):
     declare(tmp_path, tool, **changes)
     code, text = run_check(capfd)
     assert (code, named in text) == (3, True)
+
+
+def test_an_address_with_a_variable_blocks_only_when_it_is_added(tool, tmp_path, capfd):
+    declare(tmp_path, tool, url="https://github.com/acme/${REPOSITORY}")
+    code, text = run_check(capfd, "-v")
+    assert (code, "Write its address without a variable" in text) == (3, True)
+
+    commit(tmp_path, {})
+    (tmp_path / "README.md").write_text("# Deliveries\n")
+    assert run_check(capfd)[0] == 0
+
+
+@pytest.mark.parametrize("tool", ["argo"], indirect=True)
+def test_a_checkout_that_a_variable_selects_blocks(tool, tmp_path, capfd):
+    commit(tmp_path, {".github/workflows/deploy.yml": WORKFLOW})
+    step = '      - {uses: actions/checkout@v7, with: {repository: "${{ vars.TOOLS }}"}}\n'
+    edit(tmp_path / ".github/workflows/deploy.yml", "      - run:", f"{step}      - run:")
+    code, text = run_check(capfd, "-v")
+    assert (code, "Write its address without a variable" in text) == (3, True)
 
 
 @pytest.mark.parametrize("tool", ["flux"], indirect=True)

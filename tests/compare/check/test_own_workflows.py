@@ -189,15 +189,17 @@ def test_the_target_of_the_pull_request_as_the_base_weakens_nothing(shop, capfd,
     assert compare(capfd) == (0, [])
 
 
-def test_a_code_owner_excuses_a_deletion_if_the_rules_are_unknown(shop, capfd):
+def test_a_deletion_with_a_code_owner_is_unknown_if_the_rules_are_unread(shop, capfd):
     write_file(shop, ".github/CODEOWNERS", "/.github/ @my-org/security\n")
     commit(shop, "add owners")
     (shop / AUDIT).unlink()
     code, output = check(capfd, "--control", "audit.check_blocks")
-    assert code == 0
-    assert "Removed. Owned by @my-org/security. Assumed: the target branch requires" in " ".join(output.out.split())
+    assert code == 3
+    assert "Removed. Owned by @my-org/security, but it is unknown whether the target branch" in " ".join(
+        output.out.split()
+    )
     comment = check(capfd, "--control", "audit.check_blocks", "--format", "markdown")[1].out
-    assert comment.startswith("## auditor: ⚠️")
+    assert "The change weakens the audit" in comment.partition("\n")[0]
 
 
 @pytest.mark.parametrize(("is_required", "code"), [(True, 0), (False, 1)])

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from auditor.cli import run
-from tests.compare.check.clones import commit
+from tests.compare.check.clones import ASSUME_REVIEW, commit
 from tests.helpers.repositories import git
 from tests.helpers.workflows import call, job, step, write, write_file
 
@@ -38,7 +38,7 @@ class Shop:
 
     def run(self, *options):
         controls = [word for name in CONTROLS for word in ("--control", name)]
-        code = run(["check", "--offline", "--base", "HEAD", "--fail-on", "low", *controls, *options])
+        code = run(["check", "--offline", "--base", "HEAD", "--fail-on", "low", *controls, *ASSUME_REVIEW, *options])
         return code, self.capfd.readouterr().out
 
     def check(self):

@@ -24,7 +24,7 @@ def test_new_files_are_named(pay, capfd, path, label):  # noqa: F811
     (pay / path).parent.mkdir(parents=True, exist_ok=True)
     (pay / path).write_text('resource "helm_release" "web" {}\n')
     code, output = check(capfd)
-    assert code == 0
+    assert code == (3 if label in {"GitLab CI", "database migration"} else 0)
     assert f"cannot evaluate {path} ({label})." in output.out.partition("\n")[0].replace("Cannot", "cannot")
 
 

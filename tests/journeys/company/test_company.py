@@ -135,7 +135,7 @@ def test_company_with_five_repositories(tmp_path):
         assert [each.bypass_actors for each in team.remote.rulesets] == [[fernbill.BYPASS]]
         assert len(quarter.infra.remote.rulesets) == 1
         assert settle(team) == STATEMENTS
-        assert ANSWER in nights.run_night(team)
+        assert ANSWER in nights.run_night(team, by_hand=True)
         assert len(team.commands) + team.runner.count <= 15
         assert not (team.clone.folder / "auditor-baseline.yaml").exists()
 

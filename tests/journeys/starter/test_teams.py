@@ -53,7 +53,9 @@ def test_check_passes_each_step(name, request, tmp_path):
         for base, tag in itertools.pairwise(TAGS):
             if git(clone, "diff", "--name-only", base, tag):
                 git(clone, "checkout", "-q", tag)
-                assert run_auditor(clone, "check", "--base", base).code == 0, (clone.name, tag)
+                # No server is read, so the approvals of the edited production jobs are unknown.
+                output = run_auditor(clone, "check", "--base", base, "--allow-unknown", "duties.*")
+                assert output.code == 0, (clone.name, tag)
 
 
 def test_check_fails_a_policy_that_enforces_before_the_release_signs(billing, tmp_path):

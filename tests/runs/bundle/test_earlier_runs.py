@@ -18,6 +18,7 @@ from auditor.policy import evaluation, library, verdict
 from auditor.policy.engine.linking import find_overriding
 from auditor.runs.bundle import reevaluate, verifying
 from auditor.runs.bundle.archive import InvalidBundle
+from auditor.runs.bundle.earlier_exit_code import find_exit_code
 from auditor.runs.bundle.earlier_runs import EarlierRun, with_stored_facts
 from auditor.runs.store import Store, record_path
 from tests import auditing
@@ -290,3 +291,8 @@ def test_added_policy_text(tmp_path, release, added, state, text):
 def test_which_custom_policies_can_change_built_in_controls(source, overrides):
     modules = auditing.library().modules
     assert find_overriding({**modules, CUSTOM: source}, modules) == [CUSTOM] * overrides
+
+
+def test_format_1_tolerates_the_problems_of_a_run_without_a_starting_point():
+    report = replace(stored_run("1.3.0").report, regressions=Regressions(start=None, run="incomplete"))
+    assert (find_exit_code(report), verdict.decide_run(report)) == (0, 3)

@@ -15,6 +15,7 @@ from auditor.analysis.kubernetes.applied.sources import AppliedSource, remove_cr
 from auditor.analysis.kubernetes.applied.walk import find_reachable
 from auditor.analysis.kubernetes.installation import CHART
 from auditor.analysis.kubernetes.objects import ManifestGap, Manifests, Object
+from auditor.analysis.kubernetes.values import is_open
 from auditor.collectors.kubernetes.gitops.revisions import Revisions
 from auditor.collectors.kubernetes.gitops.unread_sources import find_other_source, list_unread_sources
 from auditor.collectors.kubernetes.manifests.clusters import is_policy
@@ -243,11 +244,13 @@ class Deliveries:
 def describe_delivery(source: AppliedSource, result: DeliveryResult, rule: str) -> Delivery:
     """Return the fields of a delivery that its object shows, in a file or in a cluster."""
     switch = source.by.node.get("spec", "upgrade", "disableHooks")
+    # An address with a placeholder names no repository, but a check must notice when it is new.
+    is_repository = source.is_from_git and not is_open(source.url)
     return Delivery(
         at=source.by.at(),
         kind=source.by.kind,
         name=source.name,
-        source=remote_name(source.url) if source.is_from_git else remove_credentials(source.url),
+        source=remote_name(source.url) if is_repository else remove_credentials(source.url),
         revision=source.revision,
         path=source.path or source.release.chart.rpartition("/")[2],
         values=source.values_files,
