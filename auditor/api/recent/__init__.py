@@ -1,12 +1,12 @@
-"""Keep the report of an audit in the user's cache, so that `auditor explain` does not have to repeat the audit.
+"""Keep the report of the latest audit in the user's cache, so that `auditor explain` does not have to repeat the audit.
 
 A stale report could hide a finding, so it is used only while everything that this machine can check is unchanged:
 `conditions` lists the options, the environment and the paths, and `file_states` shows whether a file has changed. Changes
-on servers cannot be noticed without requests, so a report is used only for MAX_AGE. If anything here fails, there is no
-kept report, and `explain` audits again.
+on servers cannot be noticed without requests, so a report is used only for MAX_AGE, and it records whether it depends on
+a server. If anything here fails, there is no kept report, and `explain` audits again.
 """
 
-import os
+import shutil
 import time
 from collections.abc import Iterable
 from contextlib import suppress
@@ -24,14 +24,15 @@ from auditor.model.report import Report
 from auditor.readers import cache_files
 from auditor.readers.http.response_store import cache_folder
 lazy from auditor.api.projects import omits_files
+lazy from auditor.collect.runner import create_tasks
 
 MAX_AGE = 15 * 60
 """Seconds after the start of an audit for which its report is used."""
-MAX_REPORTS = 5
 MAX_BYTES = 64 * 1024 * 1024
 MAX_RESULTS = 30_000
 """A report with more results is not encoded, because it would exceed MAX_BYTES."""
 FOLDER = "reports"
+_FILE = f"{FOLDER}/latest.bin"
 
 
 class RecentAudit(Struct, frozen=True):
@@ -41,11 +42,15 @@ class RecentAudit(Struct, frozen=True):
     production: ProductionFacts
     root: str
     """The folder that paths in the report are relative to."""
+    reads_servers: bool
+    """Whether its results can have changed although no file has."""
 
 
 class _Entry(Struct, frozen=True):
     """The content of a file in the cache."""
 
+    settings: str
+    """Hash of the version, the folder, the options and the environment."""
     started: float
     """Seconds since 1970."""
     paths: list[str]
@@ -62,7 +67,8 @@ class Keeper:
 
     def __init__(self, folder: Path, runtime: Runtime, *, probe: bool, reads_files: bool) -> None:
         self._started, self._is_demo = time.time(), runtime.demo
-        self._name = _name_file(folder, runtime, probe=probe)
+        self._settings = conditions.hash_settings(folder, runtime, probe=probe)
+        self._is_offline, self._has_servers = runtime.offline or runtime.demo, False
         self._states = FileStates()
         self._states.add(conditions.list_paths(folder, runtime, reads_files=reads_files))
 
@@ -70,6 +76,7 @@ class Keeper:
         """Also watch the files that the configuration names."""
         if not self._is_demo:  # its temporary copy is deleted
             self._states.add(conditions.list_configured_paths(configuration))
+        self._has_servers = any(task.reads_server for task in create_tasks(configuration))
 
     def keep(self, report: Report, evidence: Evidence, root: Path, written: Iterable[Path]) -> None:
         """Write the report to the cache. `written`: the files to which this audit has written its report."""
@@ -77,38 +84,41 @@ class Keeper:
         self._states.add(conditions.list_outside_sources(report, root))
         if not self._states.is_reliable or len(report.results) > MAX_RESULTS:
             return
+        # A configured server counts even if it did not respond. A file can also name one, as for a remote chart.
+        has_responses = any(source.kind == "live" for source in report.sources.values())
+        reads_servers = not self._is_offline and (self._has_servers or has_responses)
         with suppress(OSError, RuntimeError, UnicodeEncodeError):  # the last one: a file name that is not UTF-8
-            audit = msgspec.json.encode(RecentAudit(report, ProductionFacts.of(evidence), str(root.absolute())))
-            entry = _Entry(self._started, self._states.paths, self._states.digest(), msgspec.Raw(audit))
+            recent = RecentAudit(report, ProductionFacts.of(evidence), str(root.absolute()), reads_servers)
+            audit = msgspec.json.encode(recent)
+            entry = _Entry(self._settings, self._started, self._states.paths, self._states.digest(), msgspec.Raw(audit))
             if len(audit) <= MAX_BYTES:
-                cache_files.save(self._name, msgspec.json.encode(entry))
-            _delete_old_reports()
+                cache_files.save(_FILE, msgspec.json.encode(entry))
 
 
 def start_keeping(path: str | Path | None, runtime: Runtime, *, probe: bool) -> Keeper | None:
     """Return the keeper for an audit of a folder (default: the current one). None if `explain` cannot use its report."""
     folder = current_folder() if path is None else Path(path).absolute()
-    forget_audit(folder, runtime, probe=probe)
+    _forget_audit()
     is_home = omits_files(folder, runtime)
     if _is_for_assessor(runtime) or (is_home and path is not None):  # `explain` would not read the files in this folder
         return None
     return Keeper(folder, runtime, probe=probe, reads_files=not is_home)
 
 
-def forget_audit(folder: Path, runtime: Runtime, *, probe: bool) -> None:
+def _forget_audit() -> None:
     """Delete the kept report before a new audit, which can find that a server has changed."""
     with suppress(OSError, RuntimeError):  # RuntimeError: the user has no home folder
-        (cache_folder() / _name_file(folder, runtime, probe=probe)).unlink()
+        shutil.rmtree(cache_folder() / FOLDER)
 
 
 def find_audit(folder: Path, runtime: Runtime, *, probe: bool) -> tuple[RecentAudit, float] | None:
-    """Return the last audit of a folder and its age in seconds. None if it is too old, or if anything has changed."""
+    """Return the latest audit and its age in seconds. None if it is too old, or if anything has changed."""
     if _is_for_assessor(runtime):
         return None
     with suppress(msgspec.MsgspecError):
-        entry = msgspec.json.decode(cache_files.load(_name_file(folder, runtime, probe=probe)), type=_Entry)
+        entry = msgspec.json.decode(cache_files.load(_FILE), type=_Entry)
         age = time.time() - entry.started
-        if not 0 <= age < MAX_AGE:
+        if not 0 <= age < MAX_AGE or entry.settings != conditions.hash_settings(folder, runtime, probe=probe):
             return None
         states = FileStates()
         states.add(entry.paths)
@@ -120,16 +130,3 @@ def find_audit(folder: Path, runtime: Runtime, *, probe: bool) -> tuple[RecentAu
 def _is_for_assessor(runtime: Runtime) -> bool:
     """Return whether responses are recorded or replayed. Such results must not depend on the cache."""
     return bool(runtime.record or runtime.replay)
-
-
-def _name_file(folder: Path, runtime: Runtime, *, probe: bool) -> str:
-    return f"{FOLDER}/{conditions.hash_settings(folder, runtime, probe=probe)}.bin"
-
-
-def _delete_old_reports() -> None:
-    """Delete the reports that have expired, and the oldest ones beyond MAX_REPORTS. Raises OSError."""
-    with os.scandir(cache_folder() / FOLDER) as entries:
-        newest_first = sorted(((entry.stat().st_mtime, entry.path) for entry in entries), reverse=True)
-    for position, (written, path) in enumerate(newest_first):
-        if position >= MAX_REPORTS or time.time() - written > MAX_AGE:
-            Path(path).unlink(missing_ok=True)

@@ -123,8 +123,9 @@ def command(
 
     With release-workflow and a section, such as sign, the output is this part of a complete release workflow.
 
-    For 15 minutes after `auditor audit`, the command uses the report of that audit, unless a file, an option or a token
-    has changed. This report does not show later changes on servers. --settings always audits again.
+    For 15 minutes after an audit, the command explains problems, questions and edits from its report, unless a file,
+    an option or a token has changed. Output that can contain a ✓ needs a new audit, unless the last one read only
+    files. --settings always audits again. To explain an earlier audit, use --report.
     """
     if script is not None and (control or document or demo or waiver or settings or edits):
         raise UsageError("--command cannot be combined with other arguments.", "Write the whole command in quotes.")
@@ -143,7 +144,7 @@ def command(
     runtime, location = common.open_runtime(demo=demo, controls=controls), _parse_location(control)
     if edits or settings:
         if edits:
-            print_edits(find_audit("", document, store, runtime).report, prerequisite)
+            print_edits(find_audit("", document, store, runtime, shows_passes=False).report, prerequisite)
         else:
             print_settings(*find_settings(document, store, runtime))
         return 0
@@ -156,15 +157,15 @@ def command(
             raise UsageError(
                 f"{control}: a number cannot be combined with SUBJECT.", f"Run `auditor explain {control}`."
             )
-        return _explain_entry(find_audit("", document, store, runtime), control, waiver)
+        return _explain_entry(find_audit("", document, store, runtime, shows_passes=False), control, waiver)
     if may_name_question(control):
         if subject:
             raise UsageError(f"{control}: a question cannot be combined with SUBJECT.", "Remove the second argument.")
-        audit = find_audit("", document, store, runtime)
-        if location is None or not _match_sources(audit.report, location.path, audit.root):
-            return _explain_question(audit.report, control, waiver)
+        asked = find_audit("", document, store, runtime, shows_passes=False)
+        if location is None or not _match_sources(asked.report, location.path, asked.root):
+            return _explain_question(asked.report, control, waiver)
     if not (subject or waiver) and _may_name_service(control, runtime, is_local=not (demo or document)):
-        audit = audit or find_audit("", document, store, runtime)
+        audit = find_audit("", document, store, runtime)
         report = mark_existing(audit.report)
         files = _match_sources(report, location.path, audit.root) if location else set()
         has_findings = any(each.at.source in files for result in report.results for each in result.findings)

@@ -36,12 +36,14 @@ class Audit(NamedTuple):
     """None for a saved report."""
 
 
-def find_audit(control: str, document: Path | None, store: str | None, runtime: Runtime) -> Audit:
-    """Return the saved report in `document`, or else the recent audit, or else a new one. Raises UsageError if
-    `control` does not exist."""
+def find_audit(
+    control: str, document: Path | None, store: str | None, runtime: Runtime, *, shows_passes: bool = True
+) -> Audit:
+    """Return the saved report in `document`, or else the recent audit, or else a new one. `shows_passes`: whether the
+    output can contain a ✓, which must hold now. Raises UsageError if `control` does not exist."""
     if document is not None:
         return _read_report(document, store, control, runtime)
-    if audit := _reuse_audit(runtime):
+    if audit := _reuse_audit(runtime, shows_passes=shows_passes):
         is_known = not control or control in audit.report.controls
         return audit._replace(control=control if is_known else resolve_id(control, load_controls(runtime)))
     return _run_audit(control, runtime)[0]
@@ -65,31 +67,38 @@ def find_production(document: Path | None, store: str | None, runtime: Runtime) 
                 f"{document}: a report does not contain the jobs.", "Remove --report, or use it with a run."
             )
         return ProductionFacts.of(run.evidence)
-    if (audit := _reuse_audit(runtime)) and audit.production:
+    if (audit := _reuse_audit(runtime, shows_passes=False)) and audit.production:
         return audit.production
     return ProductionFacts.of(collect_project(load_project(None, runtime), runtime, probe=False))
 
 
-def _reuse_audit(runtime: Runtime) -> Audit | None:
+def _reuse_audit(runtime: Runtime, *, shows_passes: bool) -> Audit | None:
     """Return the last audit if nothing has changed since then, and tell the user."""
     arguments = click.get_current_context().params
     found = None if arguments["no_reuse"] else recent.find_audit(current_folder(), runtime, probe=arguments["probe"])
     if found is None:
         return None
     audit, age = found
+    if shows_passes and audit.reads_servers:
+        return None
     elapsed = plural(int(age // 60), "minute") if age >= 60 else "less than a minute"
     common.print_note(f"Using the audit from {elapsed} ago. To audit again, add --no-reuse.")
     return Audit(audit.report, "", current_folder() if runtime.demo else Path(audit.root), audit.production)
 
 
 def _run_audit(control: str, runtime: Runtime) -> tuple[Audit, Evidence]:
-    """Return a new audit and its evidence. If the control does not exist, this is an error before the audit starts."""
+    """Return a new audit and its evidence, and keep its report as the latest one. If the control does not exist, this
+    is an error before the audit starts."""
+    probe = click.get_current_context().params["probe"]
+    keeper = recent.start_keeping(None, runtime, probe=probe)
     project = load_project(None, runtime)
     control = resolve_id(control, project.library.controls) if control else ""
-    probe = click.get_current_context().params["probe"]
-    recent.forget_audit(current_folder(), runtime, probe=probe)
+    if keeper:
+        keeper.watch(project.configuration)
     evidence = collect_project(project, runtime, probe=probe)
     report = run_policies(evidence, project.library, runtime)
+    if keeper:
+        keeper.keep(report, evidence, project.configuration.root, ())
     root = current_folder() if runtime.demo else project.configuration.root
     return Audit(report, control, root, ProductionFacts.of(evidence)), evidence
 

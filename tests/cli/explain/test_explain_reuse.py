@@ -26,6 +26,7 @@ metadata: {name: shop, namespace: prod}
 spec: {containers: [{name: app, image: "ghcr.io/my-org/shop:v1"}]}
 """
 OPTIONS = ("--offline", "--control", "digests.*")
+ON_GITHUB = ("--as-of", "2026-11-24T14:30:00Z", "--control", "branches.*")
 
 
 def git(*arguments):
@@ -142,28 +143,43 @@ def test_a_run_store_in_the_folder_is_no_change(auditor):
     assert is_reused(auditor, "--offline")
 
 
-def test_explain_makes_no_request_except_for_the_settings(auditor, monkeypatch, reports):
+@pytest.fixture
+def github(monkeypatch):
     monkeypatch.setenv("GITHUB_TOKEN", compliant.AUDITOR)
-    options = ("--as-of", "2026-11-24T14:30:00Z", "--control", "branches.*")
-    with GitHub(compliant.world()) as github:
-        source = f"{{api_url: '{github.url}', repositories: [my-org/shop]}}"
+    with GitHub(compliant.world()) as server:
+        source = f"{{api_url: '{server.url}', repositories: [my-org/shop]}}"
         Path("auditor.yaml").write_text(f"organization: my-org\nsources: {{github: {source}}}\n")
-        auditor("audit", *options)
-        requests, (file,) = len(github.log), reports.iterdir()
-        assert compliant.AUDITOR.encode() not in file.read_bytes()
-        assert file.stat().st_mode & 0o077 == 0
-        assert is_reused(auditor, *options)
-        assert len(github.log) == requests
-        assert REUSED not in auditor("explain", "--settings", *options).err
-        assert len(github.log) > requests
-        assert not is_reused(auditor, *options)  # the kept report is older than what the user has just seen
+        yield server
 
 
-def test_the_number_of_reports_has_a_limit(auditor, monkeypatch, reports):
-    monkeypatch.setattr(recent, "MAX_REPORTS", 1)
-    for severity in ("low", "high"):
-        auditor("audit", *OPTIONS, "--fail-on", severity)
+def test_a_problem_needs_no_request_and_the_report_no_token(auditor, github, reports):
+    auditor("audit", *ON_GITHUB)
+    requests, (file,) = len(github.log), reports.iterdir()
+    assert compliant.AUDITOR.encode() not in file.read_bytes()
+    assert file.stat().st_mode & 0o077 == 0
+    assert is_reused(auditor, *ON_GITHUB)
+    assert len(github.log) == requests
+
+
+@pytest.mark.parametrize("arguments", ["--settings", "shop", "digests", "branches.no_bypass shop"])
+def test_settings_and_passes_are_read_again_from_a_server(auditor, github, arguments):
+    auditor("audit", *ON_GITHUB)
+    requests = len(github.log)
+    assert REUSED not in auditor("explain", *arguments.split(), *ON_GITHUB).err
+    assert len(github.log) > requests
+    assert is_reused(auditor, *ON_GITHUB)  # the new audit is now the latest one
+
+
+def test_marks_that_follow_from_files_alone_need_no_new_audit(auditor):
+    auditor("audit", "--control", "digests.*")
+    assert REUSED in auditor("explain", "digests", "--control", "digests.*").err
+
+
+def test_an_audit_with_other_options_replaces_the_kept_report(auditor, reports):
+    auditor("audit", *OPTIONS)
+    auditor("audit", *OPTIONS, "--fail-on", "low")
     assert len(list(reports.iterdir())) == 1
+    assert not is_reused(auditor)
 
 
 @pytest.mark.parametrize(
