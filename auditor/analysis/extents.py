@@ -1,6 +1,7 @@
 """Compare findings by their fields with what a waiver, a baseline entry or an earlier report accepts."""
 
 import re
+import sys
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import Any, NamedTuple, Protocol, Self
@@ -12,6 +13,8 @@ from auditor.words import plural, shorten_list
 
 PART = ": "
 """Separates an item from a part of it. The item `role admin` includes `role admin: always`."""
+HIDDEN_MODE = "without a record"
+"""Last part of the item for a bypass that GitHub does not record. No shorter name includes it."""
 _ACTOR = re.compile(r"(?:^|(?<=bypass by ))(?:team|app|user) [^\s:]+")
 """Matches an actor in an item. GitHub returns only its number to a token that cannot read its name."""
 
@@ -68,10 +71,16 @@ def has_fields(findings: Iterable[Measured]) -> bool:
     return any(each.items is not UNSET or each.amount is not UNSET for each in findings)
 
 
-def accepted_by(entry: DeclaredWaiver | KnownFailure) -> Extent | None:
-    """Return what a waiver or baseline entry accepts. None if it is unbounded."""
-    if entry.items is UNSET and entry.count is UNSET and entry.amount is UNSET:
-        return None
+def has_bounds(entry: DeclaredWaiver | KnownFailure) -> bool:
+    """Return whether a waiver or baseline entry has `items`, `count` or `amount`."""
+    return entry.items is not UNSET or entry.count is not UNSET or entry.amount is not UNSET
+
+
+def accepted_by(entry: DeclaredWaiver | KnownFailure) -> Extent:
+    """Return what a waiver or baseline entry accepts. Without bounds, these are the findings that have neither items
+    nor an amount."""
+    if not has_bounds(entry):
+        return Extent(others=sys.maxsize)
     others = int(entry.amount is not UNSET and not entry.items) if entry.count is UNSET else entry.count
     return Extent(frozenset(entry.items or ()), others, None if entry.amount is UNSET else entry.amount)
 
@@ -84,7 +93,8 @@ def find_excess(accepted: Extent, findings: Sequence[Measured]) -> Excess | None
     if others:
         texts.append(plural(others, "further finding"))
     if amount:
-        texts.append(f"an amount of {found.amount:g} instead of {accepted.amount:g}")
+        instead = "" if accepted.amount is None else f" instead of {accepted.amount:g}"
+        texts.append(f"an amount of {found.amount:g}{instead}")
     indexes = [
         index
         for index, each in enumerate(findings)
@@ -105,25 +115,18 @@ def exceeds(found: Extent, accepted: Extent) -> bool:
     return any(_find_growth(accepted, found))
 
 
-def accepts_more(after: Extent | None, before: Extent) -> bool:
-    """Return whether an edit of a bounded waiver or baseline entry widens it."""
-    return after is None or exceeds(after, before) or (after.amount is None and before.amount is not None)
-
-
 def _find_growth(accepted: Extent, found: Extent) -> tuple[set[str], int, bool]:
     """Return the new items, the number of further findings without items, and whether the amount is higher."""
     items = {item for item in found.items if not is_listed(item, accepted.items)}
-    is_higher = found.amount is not None and accepted.amount is not None and not found.amount <= accepted.amount
+    is_higher = found.amount is not None and (accepted.amount is None or not found.amount <= accepted.amount)
     return items - set(_match_unnamed(items, found, accepted)), max(found.others - accepted.others, 0), is_higher
 
 
 def is_listed(item: str, accepted: Collection[str]) -> bool:
-    """Return whether an item is accepted, also as a part of another one, or as `NAMESPACE|PATTERN` like the ID of an
-    admission coverage."""
+    """Return whether an item is accepted, also as a part of another one."""
     parts = item.split(PART)
-    pattern, _, namespace = parts[0].partition(" in namespace ")
-    if namespace and f"{namespace}|{pattern}" in accepted:
-        return True
+    if parts[-1] == HIDDEN_MODE:
+        return item in accepted
     return any(PART.join(parts[: end + 1]) in accepted for end in range(len(parts)))
 
 

@@ -8,7 +8,7 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 
-from auditor.analysis.extents import PART, Extent, exceeds
+from auditor.analysis.extents import HIDDEN_MODE, PART, Extent, exceeds
 from auditor.model.evidence import Evidence
 from auditor.model.facts.hosting import Way
 from auditor.model.facts.services import OUTSIDER, ProductionPath
@@ -26,7 +26,7 @@ _ALL_WRITERS = frozenset({"role write", "workflows"})
 _MODES: dict[Way, tuple[str, ...]] = {
     "pull requests": ("pull requests",),
     "always": ("pull requests", "always"),
-    "unseen": ("pull requests", "always", "without a record"),
+    "unseen": ("pull requests", "always", HIDDEN_MODE),
 }
 """Each mode includes the weaker ones, so that a change to a weaker mode adds no item."""
 

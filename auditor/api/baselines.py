@@ -7,7 +7,7 @@ from pathlib import Path
 
 from msgspec.structs import replace
 
-from auditor.analysis.extents import accepted_by
+from auditor.analysis.extents import accepted_by, has_bounds
 from auditor.api.collection import collect_project
 from auditor.api.edits import read_baseline
 from auditor.api.evaluation import run_policies
@@ -27,7 +27,7 @@ from auditor.model.configuration import Known
 from auditor.model.control import PEOPLE_CONTROL, Key
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
-from auditor.policy.baseline import as_entry, measure_like, record_findings, with_current_ids, without_fixed_messages
+from auditor.policy.baseline import as_entry, record_findings, with_current_ids, without_fixed_messages
 from auditor.readers.git.history import History
 from auditor.readers.git.uncommitted import list_uncommitted
 from auditor.readers.text.files import Unreadable, git_root
@@ -94,10 +94,9 @@ def _update(project: Project, runtime: Runtime, *, probe: bool) -> list[Known]:
 def _reduce(entry: Known, current: Known, report: Report) -> Known:
     """Return an entry without what was fixed. Paths to production stay if evidence is missing, because they can be
     hidden from this run."""
-    current = measure_like(current, entry)
-    accepted, found = accepted_by(entry), accepted_by(current)
+    is_smaller = has_bounds(entry) and has_bounds(current) and accepted_by(entry) != accepted_by(current)
     is_partial = entry.control == PEOPLE_CONTROL and not report.services[entry.subject].exact
-    if accepted and found and accepted != found and not is_partial:
+    if is_smaller and not is_partial:
         return replace(current, since=entry.since, line=entry.line)
     return without_fixed_messages(entry, current)
 

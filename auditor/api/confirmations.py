@@ -19,6 +19,7 @@ from auditor.api.waivers import NEW_FILE, check_approval
 from auditor.config.confirmations import join_reason
 from auditor.config.shared_edits import render_shared, render_statement, replace_acceptances
 from auditor.errors import UsageError
+from auditor.model.approvals import PEOPLE_FAULTS
 from auditor.model.configuration import ConfirmationSpec, WaiverSpec
 from auditor.model.question import Question
 from auditor.model.record import group_by
@@ -33,7 +34,7 @@ from auditor.words import shorten_list
 
 _KEY = "confirmations"
 _RENEW = "Run `auditor confirm` with an owner's token. If it offers no renewal either, remove the entry."
-_ENDED = frozenset({"expired", "lapsed"})
+_ENDED = frozenset({"expired", "lapsed", *PEOPLE_FAULTS})
 
 
 class Statement(NamedTuple):
@@ -138,6 +139,7 @@ class _Session:
         self._project = selection.load_project(runtime)
         check_approval(approval, runtime, find_maximum_days(self._project.configuration), "confirmation")
         self._audit = selection.open_audit(self._project, runtime)
+        self._audit.check_people(approval)
         self._file = read_configuration(self._project.configuration)
         self._declared = self._project.configuration.resolved.confirmations or []
         self._offered: set[str] = set()

@@ -1,11 +1,11 @@
 """Edit the existing waivers in `auditor.yaml`, for `auditor waive --renew` and `auditor waive --narrow`.
 
 A *waiver* is an approved exception for the findings of one control, with an expiry date. Its *bounds* (`items`, `amount`
-or `count`) state what it accepts. An *unbounded* waiver also accepts later findings. For example, a waiver for the
-bypass of administrators then also covers a team that gets the bypass next month.
+or `count`) state what it accepts. A waiver of an earlier release can lack them, and then accepts no finding that has
+items or an amount.
 
 - `renew_waivers` gives the waivers that expire soon a new date and new approvers.
-- `narrow_waivers` adds today's findings as bounds to unbounded waivers.
+- `narrow_waivers` adds the bounds of the findings that such a waiver accepted.
 
 Both evaluate the audit first, and return the lines to print. A waiver has the same index in the report and in the file.
 """
@@ -16,8 +16,7 @@ from typing import Any
 from msgspec.structs import replace
 
 from auditor import config
-from auditor.analysis.counted_findings import can_be_narrowed
-from auditor.analysis.extents import accepted_by
+from auditor.analysis.extents import has_bounds
 from auditor.analysis.outages import ReportOutages
 from auditor.api.acceptance import Selection, find_maximum_days
 from auditor.api.edits import read_configuration
@@ -25,9 +24,12 @@ from auditor.api.runtime import Runtime
 from auditor.api.waivers import check_approval, find_bounds
 from auditor.config.shared_edits import narrow_entries, renew_entries
 from auditor.errors import UsageError
+from auditor.model.approvals import PEOPLE_FAULTS
 from auditor.model.configuration import WaiverSpec
 from auditor.model.report import Report, Result, WaiverLine
-from auditor.policy.waivers import SOON
+from auditor.policy.upgrade.entries import accept_as_earlier
+from auditor.policy.upgrade.extents import needs_bounds
+from auditor.policy.waivers import SOON, lists_events
 from auditor.policy.waivers import name as waiver_name
 from auditor.reports.common.unapplied import is_expiring
 from auditor.reports.common.words import one_line
@@ -38,13 +40,15 @@ type _CoveredResults = Mapping[int, Sequence[Result]]
 
 
 def renew_waivers(selection: Selection, approval: WaiverSpec, runtime: Runtime) -> list[str]:
-    """Give the waivers that expire soon the people and the date of `approval`, and its reason if it has one. They
-    accept no more than before. Return the lines to print. Raises AuditorError."""
+    """Give the waivers that expire soon or need other people the people and the date of `approval`, and its reason if
+    it has one. They accept no more than before. Return the lines to print. Raises AuditorError."""
     project = selection.load_project(runtime)
     max_days = find_maximum_days(project.configuration)
     with_reason = replace(approval, reason=approval.reason or "unchanged")  # the check requires a reason
     expires = check_approval(with_reason, runtime, max_days).expires
-    report, _ = selection.open_audit(project, runtime).evaluate()
+    audit = selection.open_audit(project, runtime)
+    audit.check_people(approval)
+    report, _ = audit.evaluate()
 
     due = {index: waiver for index, waiver in enumerate(report.waivers) if _is_due(waiver, report, expires)}
     notes = _describe_expired(report)
@@ -61,20 +65,20 @@ def renew_waivers(selection: Selection, approval: WaiverSpec, runtime: Runtime) 
 
 
 def narrow_waivers(selection: Selection, runtime: Runtime) -> list[str]:
-    """Limit each unbounded waiver to the findings that it covers today. Return the lines to print. Raises
+    """Give each waiver that does not list its findings the bounds of today's. Return the lines to print. Raises
     AuditorError."""
     project = selection.load_project(runtime)
-    report, _ = selection.open_audit(project, runtime).evaluate()
+    report = accept_as_earlier(selection.open_audit(project, runtime).evaluate()[0], project.library)
 
     covered = group_by_waiver(report)
     narrower = find_narrower_bounds(report, covered)
     _refuse_outage(report, narrower, covered)
     partly_read = _find_partly_read(report, narrower)
     bounds = {index: keys for index, keys in narrower.items() if index not in partly_read}
-    notes = _describe_still_unbounded(report, covered, partly_read)
+    notes = _describe_hidden(report, covered, partly_read)
     path = project.configuration.path
     if path is None or not bounds:
-        return ["No unbounded waiver covers a finding of this audit, so nothing was changed.", *notes]
+        return ["No waiver lacks a finding of this audit, so nothing was changed.", *notes]
 
     file = read_configuration(project.configuration)
     file.write(narrow_entries(path, file.data or b"", _select_declared(project.configuration, bounds), bounds))
@@ -83,9 +87,10 @@ def narrow_waivers(selection: Selection, runtime: Runtime) -> list[str]:
 
 
 def _is_due(waiver: WaiverLine, report: Report, new_expiry: str) -> bool:
-    """Return whether a waiver expires soon, and the new date extends it. If `--control` limits the audit, its control
-    must have a result."""
-    if not is_expiring(waiver, report.as_of, SOON) or waiver.expires >= new_expiry:
+    """Return whether a waiver needs other people, or expires soon and the new date extends it. If `--control` limits
+    the audit, its control must have a result."""
+    is_extended = is_expiring(waiver, report.as_of, SOON) and waiver.expires < new_expiry
+    if not is_extended and waiver.state not in PEOPLE_FAULTS:
         return False
     return not report.only or any(result.control == waiver.control for result in report.results)
 
@@ -118,12 +123,12 @@ def group_by_waiver(report: Report) -> _CoveredResults:
 
 
 def find_narrower_bounds(report: Report, covered: _CoveredResults) -> dict[int, dict[str, Any]]:
-    """Return the index of each waiver that would also accept other findings -> the bounds of those that it covers."""
+    """Return the index of each waiver that does not list the findings that it covered -> their bounds."""
     bounds = {}
     for index, results in sorted(covered.items()):
-        accepted = accepted_by(report.waivers[index])
-        is_too_wide = any(can_be_narrowed(result.control, accepted, result.findings) for result in results)
-        if is_too_wide and (keys := find_bounds(results)):
+        waiver = report.waivers[index]
+        is_incomplete = any(not lists_events(waiver, it.aspect) and needs_bounds(waiver, it.findings) for it in results)
+        if is_incomplete and (keys := find_bounds(results)):
             bounds[index] = keys
     return bounds
 
@@ -148,13 +153,13 @@ def _find_partly_read(report: Report, indexes: Iterable[int]) -> set[int]:
     partly_read = set()
     for index in indexes:
         waiver = report.waivers[index]
-        if accepted_by(waiver) and any((waiver.control, subject) in unknown for subject in waiver.matched):
+        if has_bounds(waiver) and any((waiver.control, subject) in unknown for subject in waiver.matched):
             partly_read.add(index)
     return partly_read
 
 
-def _describe_still_unbounded(report: Report, covered: Container[int], partly_read: Container[int]) -> list[str]:
-    """Return the lines that name the unbounded waivers whose findings can be hidden by missing evidence."""
+def _describe_hidden(report: Report, covered: Container[int], partly_read: Container[int]) -> list[str]:
+    """Return the lines that name the waivers whose findings can be hidden by missing evidence."""
     # Past activity (the aspect `operation`) gets no bounds.
     unknown_controls = {
         result.control for result in report.results if result.status == "unknown" and result.aspect != "operation"
@@ -162,7 +167,7 @@ def _describe_still_unbounded(report: Report, covered: Container[int], partly_re
     waivers = []
     for index, waiver in enumerate(report.waivers):
         may_cover_unknown = index not in covered and waiver.control in unknown_controls
-        if index in partly_read or (may_cover_unknown and accepted_by(waiver) is None):
+        if index in partly_read or (may_cover_unknown and not has_bounds(waiver)):
             waivers.append(waiver)
-    heading = "Still unbounded, because results are unknown. Run this command with a token that can read more:"
+    heading = "Not narrowed, because results are unknown. Run this command with a token that can read more:"
     return _list_below(heading, waivers)

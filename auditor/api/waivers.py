@@ -49,11 +49,11 @@ from auditor.config.baseline import is_date
 from auditor.config.shared_edits import render_waiver_entry, replace_acceptances
 from auditor.errors import UsageError
 from auditor.model.configuration import WaiverSpec
-from auditor.model.control import SCHEDULE_CONTROL, Key
+from auditor.model.control import Key
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result, WaiverLine
 from auditor.policy.library import aliases
-from auditor.policy.waivers import SOUND, find_fault, names_accounts
+from auditor.policy.waivers import SOUND, find_fault, is_past_event, names_accounts
 from auditor.readers.text.encoding import decode_text
 from auditor.reports.common.baseline import mark_existing
 from auditor.reports.common.problems import Problem, list_problems
@@ -117,6 +117,7 @@ def waive_problems(selection: Selection, names: Sequence[str], approval: WaiverS
 
     events = _find_events(selection, [name for name in names if may_name_event(name)], runtime)
     audit = selection.open_audit(project, runtime)
+    audit.check_people(approval)
     report, _ = audit.evaluate()
     problems = _find_problems([name for name in names if not may_name_event(name)], report, audit.saved)
     targets = _select_targets(problems, events, report)
@@ -257,19 +258,17 @@ def _list_waivers(results: Iterable[Result], companions: Iterable[tuple[str, str
     for control_and_subject in companions:
         results_by_resource.setdefault(control_and_subject, [])  # it may fail only in a run with another token
     return [
-        WaiverSpec(control=control, subject=subject, **find_bounds(covered))
+        WaiverSpec(control=control, subject=subject, **({} if _are_past_events(covered) else find_bounds(covered)))
         for (control, subject), covered in results_by_resource.items()
     ]
 
 
-def find_bounds(results: Sequence[Result]) -> dict[str, Any]:
-    """Return the keys `items`, `amount` and `count` that limit a waiver to these results.
+def _are_past_events(results: Iterable[Result]) -> bool:
+    return all(is_past_event(result.control, result.aspect) for result in results)
 
-    Past activity (the aspect `operation`) needs none, because it cannot grow. The schedule is an exception, because it
-    is one resource for all runs.
-    """
-    if all(result.aspect == "operation" and result.control != SCHEDULE_CONTROL for result in results):
-        return {}
+
+def find_bounds(results: Sequence[Result]) -> dict[str, Any]:
+    """Return the keys `items`, `amount` and `count` that limit a waiver to these results."""
     extent = reduce(Extent.unite, (measure(result.findings) for result in results))
     return {key: value for key, value in extent.as_fields().items() if value is not UNSET}
 

@@ -27,9 +27,9 @@ def command(*, path: Path | None, document: Path | None, store: str | None, prob
     """Convert auditor.yaml and the baseline after an upgrade.
 
     The command audits the folder, so use the token and the options of your scheduled audit, in a clone with the full
-    Git history. It converts confirmations, limits unbounded waivers and baseline entries to the findings of today, and
-    replaces IDs that have changed. Like `auditor baseline --upgrade`, it adds to the baseline what this version finds
-    in the commit of the baseline.
+    Git history. It converts confirmations, adds the findings of today to waivers and baseline entries that do not
+    list them, and replaces IDs that have changed. Like `auditor baseline --upgrade`, it adds to the baseline what this
+    version finds in the commit of the baseline.
 
     People, reasons, dates and comments stay, and the run store does not change. You can repeat the command. Review its
     edits, and commit them together with the new version for your CI.

@@ -32,8 +32,8 @@ def with_approval[Command: Callable[..., int]](noun: str, reason: str) -> Callab
 @click.argument("arguments", metavar="NUMBER|ID... [PATH]", nargs=-1)
 @common.with_globals("config", "no_progress", "offline", "replay", "record", "as_of", "engine")
 @with_approval("waiver", "Why the risk is acceptable.")
-@click.option("--renew", is_flag=True, help="Renew the waivers that expire within 30 days; add none.")
-@click.option("--narrow", is_flag=True, help="Limit unbounded waivers to the findings of today; add none.")
+@click.option("--renew", is_flag=True, help="Renew waivers that expire within 30 days or need new people.")
+@click.option("--narrow", is_flag=True, help="List the findings of today in waivers that lack them.")
 @click.option("--control", "controls", multiple=True, metavar="GLOB", help="Controls of the audit; can be repeated.")
 @options.servers
 @options.probe

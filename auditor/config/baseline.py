@@ -113,7 +113,7 @@ def check_extent(entry: KnownFailure | DeclaredWaiver, node: Node) -> None:
     """Raise Mismatch if a key that limits a baseline entry or a waiver is empty or out of range."""
     for key in ("items", "count", "amount"):
         if (value := node.get(key)) is not None and value.is_null:
-            hint = "Enter what you accept. Without `items`, `count` and `amount`, the entry is unbounded."
+            hint = "Enter what you accept, or remove the key."
             raise Mismatch(f"`{key}` is empty", value, hint, place=node.keys[key])
     for key, number in (("count", entry.count), ("amount", entry.amount)):
         if number is not UNSET and not 0 <= number < 2**63:

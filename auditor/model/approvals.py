@@ -7,6 +7,8 @@ PLACEHOLDERS = frozenset({"", "na", "none", "nobody", "tbd", "todo", "unknown", 
 """Placeholders for a name or reason that is still missing."""
 EXAMPLE_VALUES = frozenset({"APPROVER", "REASON", "REQUESTER"})
 """Placeholders in the waivers that fixes show. Only capitals count, because an account can be named `approver`."""
+PEOPLE_FAULTS = ("names a leaver", "names an unknown person")
+"""States of a waiver or confirmation whose requester or approver is no current person of the organization."""
 
 
 def person(written: str) -> tuple[str, str]:

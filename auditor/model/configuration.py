@@ -300,13 +300,13 @@ class WaivedFinding(Record, frozen=True, kw_only=True):
     It does not change the number of people. `subject`, `subjects` and `authors` limit it further."""
     items: list[str] | msgspec.UnsetType = msgspec.UNSET
     """Accepted paths, actors, commands or other names, as `auditor waive` records them. A finding with another item
-    fails. `role admin` also accepts `role admin: always`. Without `items`, `count` and `amount`, the waiver accepts
-    every finding of its resources, except a path for outsiders."""
+    fails. `role admin` also accepts `role admin: always`, but no bypass without a record. A waiver needs no `items` if
+    it has `authors` or `approvers`, or if it names past changes or deployments exactly."""
     count: int | msgspec.UnsetType = msgspec.UNSET
-    """Accepted number of findings that `items` does not name, for each resource. A further finding fails. It does not
-    apply to the actors of a bypass, to exceptions from admission, or to the items of a custom control."""
+    """Accepted number of findings that have no items, for each resource. A further finding fails."""
     amount: float | msgspec.UnsetType = msgspec.UNSET
-    """Highest accepted amount, such as a share of traffic or a number of missing approvals. A higher one fails."""
+    """Highest accepted amount, such as a share of traffic or a number of missing approvals. A higher one fails. Without
+    this key, each finding with an amount fails."""
 
 
 class DeclaredWaiver(WaivedFinding, frozen=True, kw_only=True):
@@ -317,7 +317,8 @@ class DeclaredWaiver(WaivedFinding, frozen=True, kw_only=True):
     requested_by: str = ""
     """Person who requested the waiver."""
     approved_by: str = ""
-    """Person who approved the waiver. It must not be the person who requested it."""
+    """Person who approved the waiver. It must not be the person who requested it. Both must be current people of the
+    organization."""
     expires: str = ""
     """Expiry date (YYYY-MM-DD). A waiver is valid for at most one year."""
 
@@ -361,7 +362,8 @@ class DeclaredConfirmation(ConfirmedQuestion, frozen=True, kw_only=True):
     requested_by: str = ""
     """Person who requested the confirmation."""
     approved_by: str = ""
-    """Person who approved the confirmation. It must not be the person who requested it."""
+    """Person who approved the confirmation. It must not be the person who requested it. Both must be current people
+    of the organization."""
     expires: str = ""
     """Expiry date (YYYY-MM-DD). A confirmation is valid for at most one year. If its subject can change unnoticed, such
     as a setting that the token cannot read, it is valid for at most 90 days."""
@@ -479,11 +481,11 @@ class KnownFailure(Record, frozen=True, kw_only=True):
     since: str
     """Date when the finding was added (YYYY-MM-DD)."""
     findings: list[str]
-    """Messages of the finding. They are compared only if the entry has neither `items`, `count` nor `amount`."""
+    """Messages of the finding. They are compared only for findings without items, if the entry has no `count`."""
     items: list[str] | msgspec.UnsetType = msgspec.UNSET
     """Accepted paths, actors or other names. Another item is a regression."""
     count: int | msgspec.UnsetType = msgspec.UNSET
-    """Accepted number of findings that `items` does not name. A higher number is a regression."""
+    """Accepted number of findings that have no items. A higher number is a regression."""
     amount: float | msgspec.UnsetType = msgspec.UNSET
     """Highest accepted amount. A higher one is a regression."""
     people: int | msgspec.UnsetType = msgspec.UNSET

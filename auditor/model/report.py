@@ -329,6 +329,8 @@ ConfirmationState = Literal[
     "too long",
     "incomplete",
     "approved by its requester",
+    "names a leaver",
+    "names an unknown person",
     "lapsed",
     "contradicted",
     "not confirmable",

@@ -2,22 +2,22 @@
 
 from collections import Counter
 from collections.abc import Iterable, Mapping
+from functools import reduce
 from typing import TYPE_CHECKING
 
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from auditor.analysis.counted_findings import select_counted
-from auditor.analysis.extents import Excess, Extent, accepted_by, exceeds, has_fields, measure
+from auditor.analysis.extents import Excess, Extent, accepted_by, exceeds, find_excess, has_bounds, has_fields, measure
 from auditor.analysis.outages import ReportOutages
 from auditor.model.configuration import Known
-from auditor.model.control import PEOPLE_CONTROL, Key
+from auditor.model.control import Key
 from auditor.model.ids import is_within
 from auditor.model.place import At
 from auditor.model.report import Finding, KnownLine, Report, Result, State
 from auditor.policy import verdict
-from auditor.policy.finding_changes import changed_findings, compare_failures, find_unaccepted
-from auditor.policy.items.renamed_deliveries import follow_deliveries
+from auditor.policy.finding_changes import changed_findings, compare_failures
+from auditor.policy.upgrade.extents import ADVICE, restate, select_counted, was_accepted
 
 if TYPE_CHECKING:
     from auditor.model.evidence import Evidence
@@ -65,7 +65,7 @@ def without_fixed_messages(entry: Known, current: Known) -> Known:
     then accepts no more than the finding."""
     if Counter(current.findings) - Counter(entry.findings):
         return entry
-    is_reduced = len(current.findings) < len(entry.findings) and accepted_by(entry) and not is_worse(current, entry)
+    is_reduced = len(current.findings) < len(entry.findings) and has_bounds(entry) and not is_worse(current, entry)
     return replace(with_extent(entry, current) if is_reduced else entry, findings=current.findings)
 
 
@@ -75,18 +75,18 @@ def with_extent(entry: Known, other: Known) -> Known:
 
 
 def measure_like(current: Known, entry: Known) -> Known:
-    """Return a finding with a count instead of its items, if this is how an entry of the baseline accepts it."""
-    counted = select_counted(entry.control, accepted_by(entry) or Extent(), current.items or ())
-    if not counted:
+    """Return a finding with a count instead of its items, if this is how an entry of an earlier release has it."""
+    counted = select_counted(entry.control, accepted_by(entry), current.items or ())
+    if not (counted and has_bounds(entry)):
         return current
     items = [item for item in current.items or () if item not in counted]
     return replace(current, items=items or UNSET, count=min(len(current.findings), (current.count or 0) + len(counted)))
 
 
 def is_worse(current: Known, entry: Known) -> bool:
-    """Return whether a finding is worse than an entry of the baseline accepts."""
-    if (accepted := accepted_by(entry)) and (found := accepted_by(measure_like(current, entry))):
-        return exceeds(found, accepted)
+    """Return whether a finding is worse than an earlier one, which an earlier release can have recorded."""
+    if has_bounds(entry) and has_bounds(current):
+        return exceeds(accepted_by(measure_like(current, entry)), restate(accepted_by(entry)))
     previous, now = _as_result(entry), _as_result(current)
     return compare_failures(previous, now, *changed_findings(previous, now)) == "worse"
 
@@ -109,12 +109,10 @@ def with_baseline(report: Report, baseline: Iterable[Known]) -> Report:
     for key, variants in entries.items():
         entry = _combine_entries(variants, results.get(key), report)
         current = results.get(key)
-        if current is not None:
-            entry = _with_current_deliveries(entry, current, report)
         state = _state(entry, current, report)
         state = "open" if state == "mended" and outages.may_hide(entry.control, entry.subject) else state
         if state == "worse" and current and (excess := _find_excess(entry, current)):
-            worse[key] = _with_excess(current, excess)
+            worse[key] = _with_excess(entry, current, excess)
         lines.append(KnownLine(**{name: getattr(entry, name) for name in entry.__struct_fields__}, state=state))
     if not lines:
         return report
@@ -127,22 +125,27 @@ def with_baseline(report: Report, baseline: Iterable[Known]) -> Report:
     return replace(report, exit_code=verdict.decide_run(report))
 
 
-def _with_current_deliveries(entry: Known, result: Result, report: Report) -> Known:
-    if entry.control != PEOPLE_CONTROL or not entry.items or entry.subject not in report.services:
-        return entry
-    items = follow_deliveries(entry.items, measure(result.findings).items, report.services[entry.subject])
-    return replace(entry, items=items)
-
-
 def _find_excess(entry: Known, result: Result) -> Excess | None:
-    accepted = accepted_by(entry)
-    is_comparable = has_fields(result.findings)
-    return find_unaccepted(result.control, accepted, result.findings) if accepted and is_comparable else None
+    return find_excess(accepted_by(entry), result.findings) if has_fields(result.findings) else None
 
 
-def _with_excess(result: Result, excess: Excess) -> Result:
+def was_known(entry: Known, result: Result) -> bool:
+    """Return whether an entry accepted a failed result in format 1, which compared messages if it had no bounds."""
+    if has_bounds(entry) and has_fields(result.findings):
+        return was_accepted(entry, result.findings)
+    return not _has_worse_messages(entry, result)
+
+
+def _has_worse_messages(entry: Known, result: Result) -> bool:
+    previous = _as_result(entry)
+    return compare_failures(previous, result, *changed_findings(previous, result)) == "worse"
+
+
+def _with_excess(entry: Known, result: Result, excess: Excess) -> Result:
     """Return a result whose findings state what the baseline does not contain, unless they exceed a waiver."""
     text = excess.describe("Not in the baseline")
+    if was_known(entry, result):
+        text += f" {ADVICE}"
     findings = [
         replace(finding, unaccepted=finding.unaccepted or text) if index in excess.findings else finding
         for index, finding in enumerate(result.findings)
@@ -165,7 +168,9 @@ def _combine_entries(variants: list[Known], current: Result | None, report: Repo
             needed |= Counter(entry.findings)
         messages &= needed
     combined = replace(variants[0], findings=list(messages.elements()))
-    return replace(combined, items=UNSET, count=UNSET, amount=UNSET)  # those of one variant do not describe all
+    if all(entry.items or entry.amount is not UNSET for entry in variants):
+        return replace(combined, **reduce(Extent.unite, map(accepted_by, variants)).as_fields())
+    return replace(combined, items=UNSET, count=UNSET, amount=UNSET)  # the count of one variant does not describe all
 
 
 def _state(entry: Known, current: Result | None, report: Report) -> State:
@@ -182,9 +187,7 @@ def _state(entry: Known, current: Result | None, report: Report) -> State:
         return "mended" if evaluated and not hidden else "open"
     if current.status != "fail":
         return "open" if current.status in {"unknown", "error"} else "mended"
-    if accepted_by(entry) and has_fields(current.findings):
-        return "worse" if _find_excess(entry, current) else "known"
-    previous = _as_result(entry)
-    new, fixed = changed_findings(previous, current)
-    change = compare_failures(previous, current, new, fixed)
-    return "worse" if change == "worse" else "known"
+    if _find_excess(entry, current):
+        return "worse"
+    is_compared = has_bounds(entry) and has_fields(current.findings)
+    return "known" if is_compared or not _has_worse_messages(entry, current) else "worse"

@@ -44,7 +44,7 @@ def build_report(
     table = TableOfServices(report, evidence)
     report = table.add_questions(report)
     spell = FormerSubjects(evidence).spell_question if declared else list
-    confirmations = Confirmations(declared, report, spell, evidence)
+    confirmations = Confirmations(declared, report, spell, evidence, run.people)
     if declared:
         evaluation = run.evaluate_confirmations(evaluation, confirmations.list_facts())
         report = table.add_questions(assemble_report(evaluation))

@@ -15,6 +15,7 @@ from auditor.workers import Workers
 
 if TYPE_CHECKING:
     from auditor.policy.confirmations import Confirmations
+    from auditor.policy.current_people import CurrentPeople
     from auditor.policy.engine import Engine, Policies
 
 Progress = Callable[[str], None]
@@ -80,10 +81,11 @@ def evaluate(
     jobs: int = 0,
     progress: Progress = lambda _: None,
     workers: Workers | None = None,
+    people: CurrentPeople | None = None,
     on_confirmations: Callable[[Confirmations], None] = lambda _: None,
 ) -> Report:
     """Return the report of the evidence. `on_confirmations` receives the object that drafts new confirmations.
-    Raises PolicyError, EngineError, WorkerError."""
+    `people`: see `ControlRun`. Raises PolicyError, EngineError, WorkerError."""
     if loaded is None:
         with LoadedPolicies() as new:
             return evaluate(
@@ -95,6 +97,7 @@ def evaluate(
                 jobs=jobs,
                 progress=progress,
                 workers=workers,
+                people=people,
                 on_confirmations=on_confirmations,
             )
     parameters = resolve(library.controls, evidence.configuration.controls.parameters)
@@ -117,6 +120,7 @@ def evaluate(
         policies,
         parameters,
         in_production=controls_of_production(library.controls.values(), library.rules),
+        people=people,
         timeout=timeout,
         jobs=jobs,
         progress=progress,

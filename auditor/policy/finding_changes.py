@@ -2,38 +2,21 @@
 
 import re
 from collections import Counter
-from collections.abc import Iterable, Sequence
 from typing import Literal
 
-from auditor.analysis.counted_findings import hide_counted_items, select_counted
-from auditor.analysis.extents import Excess, Extent, Measured, accepts_more, find_excess, has_fields, measure
+from auditor.analysis.extents import Excess, has_fields, measure
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.report import Result
+from auditor.policy.upgrade.extents import find_earlier_excess
 
 _LIST = re.compile(r"(`[^`]*`(?:(?:,|,? and|,? or) `[^`]*`)*)(?: and (\d{1,9}) more)?")
 """Matches a list of names in a message, and the number of names that it omits."""
 
 
-def find_unaccepted(control: str, accepted: Extent, findings: Sequence[Measured]) -> Excess | None:
-    """Return what the findings of a control have beyond an extent, None if they are not worse."""
-    return find_excess(accepted, hide_counted_items(control, accepted, findings))
-
-
-def is_widened(control: str, after: Extent | None, before: Extent, results: Iterable[Result]) -> bool:
-    """Return whether an edit widens a bounded waiver or baseline entry. It does not if it only replaces a count with the
-    items of the findings. `results`: those of the entry's resources."""
-    if after is None or not (named := select_counted(control, before, after.items)):
-        return accepts_more(after, before)
-    accepted = (result.findings for result in results if not find_unaccepted(control, before, result.findings))
-    found = measure([finding for findings in accepted for finding in findings]).items
-    others = before.others if named <= found else before.others + 1 if named & found else len(named)
-    return accepts_more(after._replace(items=after.items - named, others=after.others + others), before)
-
-
 def find_worsening(previous: Result, current: Result) -> Excess | None:
     """Return what is new in a failed result. None if nothing is, or if only the messages can be compared."""
     is_comparable = has_fields(previous.findings) and has_fields(current.findings)
-    return find_unaccepted(current.control, measure(previous.findings), current.findings) if is_comparable else None
+    return find_earlier_excess(current.control, measure(previous.findings), current.findings) if is_comparable else None
 
 
 def changed_findings(previous: Result | None, current: Result | None) -> tuple[list[int], list[str]]:

@@ -10,7 +10,6 @@ from functools import cached_property
 
 from msgspec.structs import replace
 
-from auditor.analysis.extents import measure
 from auditor.analysis.questions.identities import spell_organization
 from auditor.model.configuration import Known, WaiverSpec
 from auditor.model.control import PEOPLE_CONTROL
@@ -85,14 +84,13 @@ class FormerSubjects:
     def update_for_results(self, waiver: WaiverSpec, results: Sequence[SubjectResult]) -> WaiverSpec:
         """Return a waiver that also follows a renamed workflow or delivery. `results` are those of its control."""
         waiver = self.update_waiver(waiver, (result.subject for result in results))
-        return self._renamed_workflows.follow(self._with_current_deliveries(waiver, results), results)
+        return self._renamed_workflows.follow(self._with_current_deliveries(waiver), results)
 
-    def _with_current_deliveries(self, waiver: WaiverSpec, results: Sequence[SubjectResult]) -> WaiverSpec:
-        if waiver.control != PEOPLE_CONTROL or not waiver.items or waiver.subject not in self._evidence.service:
-            return waiver
-        found = measure([each for result in results if result.subject == waiver.subject for each in result.failures])
-        service = self._evidence.service[waiver.subject]
-        return replace(waiver, items=follow_deliveries(waiver.items, found.items, service))
+    def _with_current_deliveries[T: (WaiverSpec, Known)](self, entry: T) -> T:
+        if entry.control != PEOPLE_CONTROL or not entry.items or entry.subject not in self._evidence.service:
+            return entry
+        service, deliveries = self._evidence.service[entry.subject], self._evidence.delivery.values()
+        return replace(entry, items=follow_deliveries(entry.items, service, deliveries))
 
     def _with_label(self, subject: str) -> Iterator[str]:
         """Yield the ID that a resource has if there is another variant of it."""
@@ -128,7 +126,7 @@ class FormerSubjects:
         subject = self._current_id(entry.subject)
         renamed = self.rename(entry.subject)
         messages = [rename_in_message(self._rename_in_message(message), renamed, subject) for message in entry.findings]
-        return replace(entry, subject=resource_id(subject), findings=messages)
+        return self._with_current_deliveries(replace(entry, subject=resource_id(subject), findings=messages))
 
     def rename(self, subject: str) -> str:
         """Return an ID with the current name of its repository, cluster or namespace."""

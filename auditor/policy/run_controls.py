@@ -22,6 +22,7 @@ from auditor.model.place import At
 from auditor.model.record import ORGANIZATION, group_by
 from auditor.policy import selection
 from auditor.policy import waivers as waive
+from auditor.policy.current_people import CurrentPeople
 from auditor.policy.discarded.other_namespaces import without_subjects, workloads_elsewhere
 from auditor.policy.discarded.settled_doubts import is_settled_by_cluster, without_settled
 from auditor.policy.engine import Policies
@@ -69,7 +70,7 @@ class ControlRun:
 
     The controls that read only evidence run at once. The others depend on their results, and run in `evaluate_table`,
     `conclude` and `evaluate_confirmations`. `in_production`: IDs of the controls that evaluate only workloads in
-    production namespaces.
+    production namespaces. `people`: who can request and approve entries (default: those in the evidence).
     """
 
     def __init__(
@@ -80,11 +81,13 @@ class ControlRun:
         parameters: Mapping[str, Mapping[str, Any]],
         *,
         in_production: Collection[str] = (),
+        people: CurrentPeople | None = None,
         timeout: float = TIMEOUT,
         jobs: int = 0,
         progress: Callable[[str], None] = lambda _: None,
     ) -> None:
         self._evidence, self._controls, self._parameters = evidence, controls, parameters
+        self.people = CurrentPeople.of(evidence) if people is None else people
         self._processes = ServiceProcesses(evidence)
         self._run = partial(
             run_groups, processes=self._processes, policies=policies, timeout=timeout, jobs=jobs, progress=progress
@@ -205,14 +208,14 @@ class ControlRun:
         """Return the results so far, with their waivers, and those of the controls that evaluate waivers."""
         evidence = self._evidence
         accounts, former = _list_change_accounts(evidence), FormerSubjects(evidence, self.former_marks)
-        waivers = _waiver_states(evidence, self._controls, self._rows, self._parameters, accounts, former)
+        waivers = _waiver_states(evidence, self._controls, self._rows, self._parameters, accounts, former, self.people)
         with_waivers = _with_waivers(evidence, waivers, self._table_gaps)
         rows = self._rows | self._run(with_waivers, [pair for pair in self._chosen if pair[0].reads_waivers])
         charts = {resource_id(each) for each in evidence.chart if resource_id(each) != each}
         all_results = []
         for control, aspect in self._chosen:
             results, population = rows[control.id, aspect]
-            waived = _with_waivers_applied(control, results, waivers, accounts, former)
+            waived = _with_waivers_applied(control, aspect, results, waivers, accounts, former)
             combined = combine_variants(waived)
             if combined is not waived:
                 combined = [(number_items(control.id, result), waiver) for result, waiver in combined]
@@ -278,6 +281,7 @@ def _waiver_states(
     parameters: Mapping[str, Mapping[str, Any]],
     accounts: waive.Accounts,
     former: FormerSubjects,
+    people: CurrentPeople,
 ) -> list[tuple[WaiverSpec, str, list[str]]]:
     """Return each waiver with its state and the resources that it covers."""
     as_of = date.fromisoformat(evidence.as_of[:10])
@@ -295,6 +299,8 @@ def _waiver_states(
         is_unused = state in {"expired", "matches nothing", "not judged"}
         if is_unused and is_for_register(translated, identity, subjects, evidence.containers):
             state = FOR_THE_REGISTER
+        elif state in {*waive.SOUND, "not judged"}:
+            state = people.find_fault(waiver) or state
         covered = waive.matching_subjects(translated, control_results or [], accounts)
         states.append((waiver, state, sorted(set(map(resource_id, covered)))))
     return states
@@ -344,6 +350,7 @@ def _unknown_matches_reason(waiver: Waiver) -> str:
 
 def _with_waivers_applied(
     control: Control,
+    aspect: Aspect,
     rows: list[SubjectResult],
     waivers: list[tuple[WaiverSpec, str, list[str]]],
     accounts: waive.Accounts,
@@ -355,4 +362,4 @@ def _with_waivers_applied(
         for number, (waiver, state, _) in enumerate(waivers)
         if state in waive.SOUND and waiver.control in {control.id, *control.aliases}
     }
-    return waive.apply_waivers(rows, sound, accounts)
+    return waive.apply_waivers(rows, aspect, sound, accounts)

@@ -10,14 +10,13 @@ from typing import Literal, NamedTuple
 
 from msgspec.structs import replace
 
-from auditor.analysis.extents import Excess, Extent, Measured, accepted_by, measure
+from auditor.analysis.extents import Excess, Measured, accepted_by, find_excess, has_bounds
 from auditor.model.approvals import EXAMPLE_VALUES, PLACEHOLDERS, keep_letters, person
 from auditor.model.configuration import ConfirmationSpec, WaiverSpec
-from auditor.model.control import Control
+from auditor.model.control import SCHEDULE_CONTROL, Aspect, Control
 from auditor.model.facts.hosting import UNKNOWN_ACCOUNT
-from auditor.model.facts.services import OUTSIDER
-from auditor.policy.finding_changes import find_unaccepted
 from auditor.policy.fold import SubjectResult
+from auditor.policy.upgrade.extents import ADVICE, was_accepted
 
 
 class ChangeAccounts(NamedTuple):
@@ -144,35 +143,45 @@ def evaluates_changes(control: Control) -> bool:
 
 
 def apply_waivers(
-    rows: list[SubjectResult], waivers: Mapping[int, WaiverSpec], accounts: Accounts = NO_ACCOUNTS
+    rows: list[SubjectResult], aspect: Aspect, waivers: Mapping[int, WaiverSpec], accounts: Accounts = NO_ACCOUNTS
 ) -> list[tuple[SubjectResult, int | None]]:
     """Return each result with the index of the valid waiver that covers it. The index is None if the result did not
     fail or no waiver covers it. The failures of a result that exceeds its waivers state what is new."""
-    return [_apply(row, waivers, accounts) if row.status == "fail" else (row, None) for row in rows]
+    return [_apply(row, aspect, waivers, accounts) if row.status == "fail" else (row, None) for row in rows]
 
 
 def _apply(
-    row: SubjectResult, waivers: Mapping[int, WaiverSpec], accounts: Accounts
+    row: SubjectResult, aspect: Aspect, waivers: Mapping[int, WaiverSpec], accounts: Accounts
 ) -> tuple[SubjectResult, int | None]:
     excess: Excess | None = None
+    can_upgrade = False
     for number, waiver in waivers.items():
         if matches(waiver, row.subject, accounts):
-            excess = find_uncovered(waiver, row.failures)
+            excess = find_uncovered(waiver, aspect, row.failures)
             if excess is None:
                 return row, number
+            can_upgrade |= was_accepted(waiver, row.failures)
     if excess is None:
         return row, None
     text = excess.describe("Not covered by the waiver")
+    if can_upgrade:
+        text += f" {ADVICE}"
     failures = (replace(each, unaccepted=text) if n in excess.findings else each for n, each in enumerate(row.failures))
     return replace(row, failures=tuple(failures)), None
 
 
-def find_uncovered(waiver: WaiverSpec, findings: Sequence[Measured]) -> Excess | None:
+def find_uncovered(waiver: WaiverSpec, aspect: Aspect, findings: Sequence[Measured]) -> Excess | None:
     """Return what the findings of a resource have beyond a waiver, None if it accepts all of them."""
-    return find_unaccepted(waiver.control, accepted_by(waiver) or _accept_unbounded(findings), findings)
+    return None if lists_events(waiver, aspect) else find_excess(accepted_by(waiver), findings)
 
 
-def _accept_unbounded(findings: Sequence[Measured]) -> Extent:
-    """Return what an unbounded waiver accepts of a result: everything except the paths for outsiders."""
-    found = measure(findings)
-    return found._replace(items=frozenset(item for item in found.items if not item.startswith(OUTSIDER)))
+def lists_events(waiver: WaiverSpec, aspect: Aspect) -> bool:
+    """Return whether a waiver needs no bounds, because it names past events exactly, or by their accounts."""
+    has_pattern = any("*" in subject or "?" in subject for subject in waiver.subjects)
+    names_events = is_past_event(waiver.control, aspect) and not has_pattern
+    return not has_bounds(waiver) and (names_accounts(waiver) or names_events)
+
+
+def is_past_event(control: str, aspect: Aspect) -> bool:
+    """Return whether the findings of a resource cannot grow. The schedule is one resource for all runs."""
+    return aspect == "operation" and control != SCHEDULE_CONTROL

@@ -392,14 +392,14 @@ def test_failing_audit_names_the_command(version, code, is_advised):
     tool = {"name": "auditor", "version": "1.0.0+g2"}
     report = replace(minimal.full(), baseline_version=version, exit_code=code, tool=tool)
     for output in (text.render(report), markdown.render(report), html.render(report)):
-        assert ("auditor baseline --upgrade" in output) == is_advised
+        assert ("auditor upgrade" in output) == is_advised
 
 
 @pytest.mark.slow
 def test_first_screen_names_the_command(capfd):
     write_earlier()
     assert run(["audit", "--offline"]) == 1
-    assert "Run `auditor baseline --upgrade`." in capfd.readouterr().out
+    assert "Run `auditor upgrade`." in capfd.readouterr().out
 
 
 def people(number):

@@ -10,6 +10,7 @@ from auditor import api, config
 from auditor.api.collection import collect_project
 from auditor.api.projects import load_project
 from auditor.cli import run
+from auditor.policy.upgrade.entries import accept_as_earlier
 from tests import auditing
 from tests.helpers.repositories import git
 from tests.helpers.upgrades import upgrade
@@ -37,9 +38,11 @@ def folder(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
 
 
-def list_accepted(**options):
+def list_accepted(*, as_earlier=False, **options):
     with api.Runtime(**(options or {"offline": True})) as runtime:
-        report = api.evaluate(collect_project(load_project(None, runtime), runtime))
+        project = load_project(None, runtime)
+        report = api.evaluate(collect_project(project, runtime))
+    report = accept_as_earlier(report, project.library) if as_earlier else report
     waived = {result.key for result in report.results if result.status == "waived"}
     return waived | {line.key for line in report.known if line.state == "known"}
 
@@ -72,7 +75,7 @@ def write_waiver(keys):
 def test_stored_entries_are_narrowed_once_and_accept_the_same(release):
     unpack(release)
     FILE.write_bytes(FILE.read_bytes().replace(b"\n", b"\r\n") + b"# Ours\r\n")
-    accepted = list_accepted(**NIGHT)
+    accepted = list_accepted(as_earlier=True, **NIGHT)
 
     outcome = upgrade(**NIGHT)
 
@@ -90,18 +93,19 @@ def test_stored_entries_are_narrowed_once_and_accept_the_same(release):
 def test_entries_stay_if_a_server_can_show_further_findings():
     unpack("1.1.0")
     BASELINE.write_text(BASELINE.read_text().replace('    items:\n      - "app release-bot"\n', ""))
-    accepted = list_accepted(**NIGHT)
+    accepted = list_accepted(as_earlier=True, **NIGHT)
 
     outcome = upgrade(offline=True, as_of=NIGHT["as_of"])
 
     assert {"  branches.tags_restricted:my-org/pay", "  duties.code_owners_valid:my-org/pay"} <= set(outcome.open)
-    assert list_accepted(**NIGHT) == accepted
+    assert list_accepted(as_earlier=True, **NIGHT) == accepted
     upgrade(**NIGHT)
+    assert list_accepted(**NIGHT) == accepted
     assert '"app release-bot"' in BASELINE.read_text()
 
 
 @pytest.mark.parametrize("keys", ["{}\n    {}\n    count: 1", "findings:\n      - {{{}, {}}}"])
-def test_a_narrowed_waiver_passes_the_check(keys, capfd):
+def test_the_items_that_a_waiver_gets_need_the_review_of_a_new_waiver(keys, capfd):
     create_shop(deploy=[PUSH])
     write_waiver(keys.format(f"control: {FORWARD}", 'subjects: ["*"]'))
     commit()
@@ -109,8 +113,9 @@ def test_a_narrowed_waiver_passes_the_check(keys, capfd):
     upgrade()
 
     assert (PUSH in FILE.read_text(), "count" in FILE.read_text(), "# ours" in FILE.read_text()) == (True, False, True)
-    assert run(["check", "--base", "main", "--offline"]) == 0
-    assert "widened" not in capfd.readouterr().out
+    assert (FORWARD, "design", "my-org/shop#deploy.yml/deploy") in list_accepted()
+    assert run(["check", "--base", "main", "--offline"]) == 1
+    assert "relaxes the audit" in " ".join(capfd.readouterr().out.split())
 
 
 def test_the_alias_of_a_control_is_replaced(capfd):

@@ -18,7 +18,13 @@ from tests.discovery.trees import tree
 
 RENDERS = "digests.chart_renders_digest"
 SECOND = {".github/workflows/another.yml": JOB % "us.yaml"}
-WAIVER = {"reason": "planned", "requested_by": "ana", "approved_by": "ben", "expires": "2027-01-31"}
+WAIVER = {
+    "items": ["container"],
+    "reason": "planned",
+    "requested_by": "ana",
+    "approved_by": "ben",
+    "expires": "2027-01-31",
+}
 
 
 def audit(root: Path, files: dict[str, str]) -> Report:
@@ -84,6 +90,7 @@ def test_a_baseline_with_an_entry_for_each_variant(tmp_path: Path) -> None:
     ]
     known = [
         {"control": RENDERS, "subject": row.subject, "since": "2026-01-01", "findings": [row.findings[0].message]}
+        | {"items": row.findings[0].items}
         for row in variants
     ]
     recorded = audit(tmp_path, {"auditor-baseline.yaml": json.dumps({"known": known})})

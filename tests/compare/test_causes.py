@@ -22,6 +22,8 @@ POLICY = "policies/controls/duties/gate_quorum.rego"
 WAIVER = """waivers:
   - control: duties.gate_quorum
     subjects: [{subject}]
+    items: [too-few-approvals]
+    amount: 1
     reason: Only one approver is available.
     requested_by: sam
     approved_by: ada

@@ -39,7 +39,7 @@ class Service:
 
 def fill_in(example: str) -> str:
     """Return a printed confirmation without placeholders."""
-    for value in ("Zoe has read the settings.", "ana", "ben") * example.count("question:"):
+    for value in ("Zoe has read the settings.", "ada", "bo") * example.count("question:"):
         example = example.replace("TODO", value, 1)
     return example
 

@@ -56,7 +56,7 @@ def test_a_confirmed_result_stays_unknown_and_does_not_affect_the_exit_code(acti
         ({"reason": "TODO"}, "is incomplete", "Replace the placeholders in the confirmation"),
         ({"approved_by": "pending"}, "is incomplete", "Replace the placeholders in the confirmation"),
         ({"fingerprint": ""}, "is incomplete", "Add `fingerprint`"),
-        ({"approved_by": "Ana"}, "was approved by the person who requested it", "Let another person"),
+        ({"approved_by": "Ada"}, "was approved by the person who requested it", "Let another person"),
         ({"expires": "2026-11-23"}, "has expired", "run `auditor confirm`"),
         ({"expires": "2027-11-25"}, "expires in more than 365 days", "within the next 365 days"),
         ({"fingerprint": "12345678"}, "has lapsed", "set `fingerprint: "),

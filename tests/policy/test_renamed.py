@@ -2,12 +2,12 @@
 
 import shutil
 
-import msgspec
 import pytest
 
 from auditor import collect, config
 from auditor import evidence as documents
 from auditor.policy import evaluation
+from auditor.policy.baseline import record_findings
 from tests import auditing
 
 QUORUM = "duties.gate_quorum"
@@ -19,7 +19,7 @@ sources:
 controls: {{select: [{QUORUM}]}}
 """
 RENAMED = "store: {place: runs, renamed: {my-org/shop: my-org/market, my-org/market: my-org/store}}\n"
-WAIVER = f"waivers: [{{control: {QUORUM}, %s, reason: r, requested_by: a, approved_by: b, expires: 2027-01-01}}]\n"
+WAIVER = f"waivers: [{{control: {QUORUM}, %s, items: [too-few-approvals], amount: 1, reason: r, requested_by: a, approved_by: b, expires: 2027-01-01}}]\n"
 JOB = "my-org/store#prod/deploy-prod"
 
 
@@ -63,11 +63,7 @@ def test_waiver_stays_with_a_resource_that_still_exists(tmp_path, loaded):
 
 def test_baseline_follows_a_rename(tmp_path, loaded):
     add_repository(tmp_path, "my-org/shop")
-    failed = [result for result in audit(tmp_path, "", loaded).results if result.status == "fail"]
-    entries = [
-        {"control": QUORUM, "subject": r.subject, "since": "2026-11-01", "findings": [f.message for f in r.findings]}
-        for r in failed
-    ]
-    (tmp_path / config.baseline.NAME).write_bytes(msgspec.json.encode({"known": entries}))
+    entries = record_findings(audit(tmp_path, "", loaded)).values()
+    (tmp_path / config.baseline.NAME).write_text(config.baseline.render(entries))
     (tmp_path / "my-org/shop").rename(tmp_path / "my-org/store")
     assert {entry.state for entry in audit(tmp_path, RENAMED, loaded).known} == {"known"}

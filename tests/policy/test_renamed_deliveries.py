@@ -1,4 +1,4 @@
-"""An accepted path passes only to a delivery that replaces its name, and only with the same items."""
+"""An accepted path takes the name of another delivery only if both read the same branch."""
 
 from types import SimpleNamespace
 
@@ -8,17 +8,18 @@ from auditor.policy.items.renamed_deliveries import follow_deliveries
 
 
 @pytest.mark.parametrize(
-    ("accepted", "found", "paths", "expected"),
+    ("branches", "paths", "expected"),
     [
-        ("pipeline pay: bypass", ["pipeline cart: bypass"], ["cart (Flux)"], "pipeline cart: bypass"),
-        ("pipeline pay: bypass", ["pipeline cart"], ["cart (Flux)"], "pipeline pay: bypass"),
-        ("pipeline pay", ["pipeline cart"], ["cart (Flux)", "pay (Flux)"], "pipeline pay"),
-        ("pipeline pay", ["pipeline cart", "pipeline web"], ["cart (Flux)", "web (Flux)"], "pipeline cart"),
-        ("pipeline deploy.yml", ["pipeline cart"], ["cart (Argo CD)"], "pipeline deploy.yml"),
-        ("pipeline pay", ["pipeline main"], ["main/deploy"], "pipeline pay"),
+        ({"pay": "main", "cart": "main"}, ["cart (Flux)"], "cart"),
+        ({"pay": "main", "cart": "next", "web": "main"}, ["cart (Flux)", "web (Argo CD)"], "web"),
+        ({"pay": "main", "cart": "next"}, ["cart (Flux)"], "pay"),
+        ({"pay": "main", "cart": "main"}, ["cart (Flux)", "pay (Flux)"], "pay"),
+        ({"cart": "main"}, ["cart (Flux)"], "pay"),
+        ({"pay": "main", "main": "main"}, ["main/deploy"], "pay"),
     ],
-    ids=["renamed", "worse", "second branch", "one successor", "from a workflow", "to a pipeline"],
+    ids=["same branch", "one of two", "other branch", "own path", "removed", "to a pipeline"],
 )
-def test_accepted_items(accepted, found, paths, expected):
+def test_accepted_items(branches, paths, expected):
     service = SimpleNamespace(paths=[SimpleNamespace(name=name) for name in paths])
-    assert follow_deliveries([accepted], found, service) == [expected]
+    deliveries = [SimpleNamespace(name=name, source="my-org/gitops", revision=ref) for name, ref in branches.items()]
+    assert follow_deliveries(["pipeline pay: bypass"], service, deliveries) == [f"pipeline {expected}: bypass"]

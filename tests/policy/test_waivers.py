@@ -5,8 +5,9 @@ from datetime import date
 import pytest
 
 from auditor.model.configuration import WaiverSpec
+from auditor.model.place import At
 from auditor.policy import waivers
-from auditor.policy.fold import SubjectResult
+from auditor.policy.fold import Failure, SubjectResult
 
 TODAY = date(2026, 11, 24)
 ROWS = [SubjectResult("o/a#p/j", "o/a", "fail"), SubjectResult("o/a#p/k", "o/a", "pass")]
@@ -68,7 +69,7 @@ def test_it_is_not_judged_where_its_subject_may_be_hidden():
 
 def test_only_failures_are_waived():
     """A waiver covers failures; a pass stays a pass."""
-    got = waivers.apply_waivers(ROWS, {3: WaiverSpec(**{**SOUND, "subject": "", "subjects": ["*"]})})
+    got = waivers.apply_waivers(ROWS, "design", {3: WaiverSpec(**{**SOUND, "subject": "", "subjects": ["*"]})})
     assert [(row.status, cover) for row, cover in got] == [("fail", 3), ("pass", None)]
 
 
@@ -108,10 +109,28 @@ def test_a_waiver_for_authors_needs_no_change_of_theirs():
     for accounts, expected in (([], "not judged"), (["dana"], "in force"), (["renovate[bot]"], "in force")):
         assert waivers.state(waiver, ROWS, TODAY, 365, {"o/a#p/j": waivers.ChangeAccounts(accounts)}) == expected
     assert [
-        cover for _, cover in waivers.apply_waivers(ROWS, {0: waiver}, {"o/a#p/j": waivers.ChangeAccounts([])})
+        cover
+        for _, cover in waivers.apply_waivers(ROWS, "design", {0: waiver}, {"o/a#p/j": waivers.ChangeAccounts([])})
     ] == [None, None]
     assert waivers.name(waiver) == "f.n:* by renovate[bot]"
 
 
-def test_an_earlier_release_accepted_a_pending_approver():
-    assert not waivers.find_fault(WaiverSpec(**SOUND | {"approved_by": "pending"}), TODAY, 365, ["acceptances"])
+@pytest.mark.parametrize(
+    ("keys", "aspect", "found", "is_covered"),
+    [
+        ({}, "design", {"items": ()}, True),
+        ({}, "design", {"items": ("a",)}, False),
+        ({}, "design", {"amount": 30}, False),
+        ({"items": ["a"]}, "design", {"items": ("a",), "amount": 30}, False),
+        ({"amount": 30}, "design", {"items": ("a",), "amount": 30}, False),
+        ({"items": ["a"], "amount": 30}, "design", {"items": ("a",), "amount": 30}, True),
+        ({}, "operation", {"items": ("a",)}, True),
+        ({"items": ["b"]}, "operation", {"items": ("a",)}, False),
+        ({"control": "audit.ran_on_schedule"}, "operation", {"items": ("a",)}, False),
+        ({"subject": "", "subjects": ["o/a*"]}, "operation", {"items": ("a",)}, False),
+        ({"subject": "", "authors": ["renovate[bot]"]}, "operation", {"items": ("a",)}, True),
+    ],
+)
+def test_a_waiver_covers_only_the_items_amounts_and_events_that_it_lists(keys, aspect, found, is_covered):
+    findings = [Failure("o/a#p/j", "", At(source=""), **found)]
+    assert (waivers.find_uncovered(WaiverSpec(**SOUND | keys), aspect, findings) is None) == is_covered

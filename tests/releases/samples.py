@@ -70,6 +70,7 @@ store: {place: store}
 waivers:
   - control: digests.deploy_by_digest
     subject: "my-org/pay#deploy.yml/deploy"
+    items: [tag]
     reason: The chart gets a digest with its next version.
     requested_by: bo
     approved_by: cleo

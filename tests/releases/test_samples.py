@@ -111,6 +111,7 @@ def test_a_new_store_imports_each_stored_reading(auditor, monkeypatch, release):
 def test_a_stored_project_keeps_its_baseline_waiver_review_and_runs(auditor, monkeypatch, release):
     monkeypatch.setenv("AUDITOR_JOB_NAME", "nightly")
     shutil.unpack_archive(STORED / release / "project.zip")
+    assert auditor("upgrade", *NEXT_AUDIT[1:5]).code == 0
     report = json.loads(auditor(*NEXT_AUDIT).out)
     assert {entry["state"] for entry in report["known"]} == {"known"}
     statuses = {(result["control"], result["status"]) for result in report["results"]}

@@ -29,7 +29,9 @@ from auditor.model.configuration import ConfirmationSpec, WaiverSpec
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.policy.confirmations import Confirmations
+from auditor.policy.current_people import CurrentPeople
 from auditor.policy.run_controls import DEFAULT_MAXIMUM_DAYS, WAIVER_CONTROL
+from auditor.reports.common.words import one_line
 
 
 class Selection(NamedTuple):
@@ -73,6 +75,19 @@ class Audit(Struct, frozen=True):
     evidence: Evidence | None
     saved: Report | None = None
     """The report whose numbers people use. None for a new audit."""
+
+    def check_people(self, approval: WaiverSpec) -> None:
+        """Raise UsageError if the evidence shows that the requester or the approver is no current person."""
+        people = CurrentPeople() if self.evidence is None else CurrentPeople.of(self.evidence)
+        for option, name in (("--requested-by", approval.requested_by), ("--approved-by", approval.approved_by)):
+            fault = people.check_name(name)
+            if fault == "names a leaver":
+                raise UsageError(f"{option}: `{one_line(name)}` has left the organization.", "Name a current person.")
+            if fault:
+                raise UsageError(
+                    f"{option}: `{one_line(name)}` is not in the organization on GitHub.",
+                    "Use the login of the person, or add this name to the person in `scope.people`.",
+                )
 
     def evaluate(
         self, waivers: Sequence[WaiverSpec] = (), confirmations: Sequence[ConfirmationSpec] | None = None

@@ -49,7 +49,8 @@ def apply_waivers(report: Report, waivers: Sequence[WaiverSpec], maximum_days: i
 def _covers(waiver: WaiverSpec, result: Result) -> bool:
     if result.subject.startswith(CONFIRMATIONS):  # an audit evaluates confirmations after it has applied the waivers
         return False
-    return bool(rules.matches(waiver, result.subject)) and rules.find_uncovered(waiver, result.findings) is None
+    is_named = bool(rules.matches(waiver, result.subject))
+    return is_named and rules.find_uncovered(waiver, result.aspect, result.findings) is None
 
 
 def _identify(waiver: WaiverSpec) -> bytes:

@@ -26,6 +26,7 @@ from auditor.model.control import Key
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.policy.baseline import as_entry, is_worse, record_findings, with_baseline, with_current_ids
+from auditor.policy.upgrade.entries import accept_as_earlier
 from auditor.readers.text import memo
 from auditor.readers.text.files import git_root
 from auditor.version import full_version, is_same_version
@@ -43,19 +44,20 @@ def upgrade_baseline(folder: Path | None, runtime: Runtime, commits: Sequence[st
     options = summary.repeat_options(folder, runtime, probe=probe)
     if is_same_version(origin.version, full_version()) and not commits:
         evidence = collect_completely(project, runtime, probe=probe)
-        report = run_policies(evidence, project.library, runtime)
+        report = accept_as_earlier(run_policies(evidence, project.library, runtime), project.library)
         existing = {line.key: as_entry(line) for line in report.known}
         outcome = f"{file} is already from this version, and was not changed."
         if (bounded := with_bounds(existing, report)) != existing:
             edit_baseline(project, evidence, bounded, origin)
             count = sum(entry != existing[key] for key, entry in bounded.items())
             outcome = f"Narrowed {plural(count, 'entry', 'entries')} of {file} to the findings of today."
+        report = with_baseline(report, bounded.values())
         return [outcome, *summary.describe_unread(report), *summary.list_remaining(report, options)]
     history = BaselineHistory(configuration, content)
     starts = history.find_starts(commits)
     with memo.share_caches():
         evidence = collect_completely(project, runtime, probe=probe)
-        report = run_policies(evidence, project.library, runtime)
+        report = accept_as_earlier(run_policies(evidence, project.library, runtime), project.library)
         upgrade = CommitComparison(project, runtime, history, starts, evidence, report)
         entries = with_bounds(upgrade.find_entries(is_selected=origin.selected), report)
     edit_baseline(project, evidence, entries, update_origin(origin, starts))

@@ -21,6 +21,7 @@ from auditor.errors import ConfigurationError, PolicyError, UsageError
 from auditor.model.configuration import Known
 from auditor.model.report import Report, Result
 from auditor.policy.baseline import record_findings
+from auditor.policy.upgrade.entries import accept_as_earlier
 from auditor.readers.git import submodules, trees
 from auditor.readers.git.commits import SUBMODULE
 from auditor.readers.git.partial_clone import require_read_files
@@ -28,7 +29,8 @@ from auditor.readers.text.files import git_root
 
 
 def evaluate_files(folder: Path, runtime: Runtime, config: Path | None, as_of: str) -> tuple[Project, Report]:
-    """Audit a folder without servers, so that each finding follows from its files alone."""
+    """Audit a folder without servers, so that each finding follows from its files alone. Its entries have their
+    earlier meaning, so that a waived finding does not enter the baseline."""
     options = Runtime(
         config=config,
         as_of=as_of,
@@ -39,7 +41,8 @@ def evaluate_files(folder: Path, runtime: Runtime, config: Path | None, as_of: s
     )
     with options:
         project = load_project(folder, options)
-        return project, run_policies(collect_project(project, options, use_store=False), project.library, options)
+        report = run_policies(collect_project(project, options, use_store=False), project.library, options)
+        return project, accept_as_earlier(report, project.library)
 
 
 def list_locations(result: Result, report: Report, root: Path) -> Iterator[Path]:

@@ -13,7 +13,7 @@ The upgrade calls `keep_unfixed`, `merge` and `with_bounds` in this order. The `
 
 An *entry* (`Known`) describes the failure of one control for one resource, and its field `findings` contains the
 messages. Findings that are not in the baseline have the same form here. An entry is *bounded* if it has `items`,
-`count` or `amount`, which are its *extent*. An audit then compares the extent instead of the messages. Entries of
+`count` or `amount`, which are its *extent*. An audit accepts only the items and the amount in it. Entries of
 `PEOPLE_CONTROL` are compared by the number of people who can change production, so a lower number is worse.
 """
 
@@ -23,12 +23,12 @@ from collections.abc import Container, Mapping
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from auditor.analysis.counted_findings import can_be_bounded
-from auditor.analysis.extents import Extent, accepted_by
+from auditor.analysis.extents import Extent, accepted_by, has_bounds, has_fields
 from auditor.model.configuration import Known
 from auditor.model.control import PEOPLE_CONTROL, Key
 from auditor.model.report import Report
 from auditor.policy.baseline import is_worse, measure_like, record_findings, with_extent, without_fixed_messages
+from auditor.policy.upgrade.extents import needs_bounds
 
 type Entries = Mapping[Key, Known]
 """Entries by their control, aspect and resource."""
@@ -86,12 +86,15 @@ def merge(
 
 
 def with_bounds(entries: Entries, report: Report) -> Entries:
-    """Narrow each entry to the extent of today's finding, if the entry accepts more and contains all its messages."""
+    """Narrow each entry to the extent of today's finding, if the entry does not list it but contains all its messages."""
     current = record_findings(report)
     results = {result.key: result for result in report.results}
     bounded = dict(entries)
     for key, entry in entries.items():
-        if key in current and can_be_bounded(entry, results[key]) and not is_worse(current[key], entry):
+        if key not in current or Counter(current[key].findings) - Counter(entry.findings):
+            continue
+        findings = results[key].findings
+        if has_fields(findings) and needs_bounds(entry, findings) and not is_worse(current[key], entry):
             bounded[key] = with_extent(entry, current[key])
     return bounded
 
@@ -100,17 +103,16 @@ def count_narrowed(before: Entries, after: Entries) -> int:
     """Return how many entries became bounded, or got items instead of a count or of wider items."""
     count = 0
     for key, entry in after.items():
-        if key not in before:
+        if key not in before or not has_bounds(entry):
             continue
-        old_extent, new_extent = accepted_by(before[key]), accepted_by(entry)
-        if new_extent and (old_extent is None or new_extent.items - old_extent.items):
+        if not has_bounds(before[key]) or accepted_by(entry).items - accepted_by(before[key]).items:
             count += 1
     return count
 
 
 def count_unread(report: Report) -> int:
-    """Return how many unbounded entries cannot be narrowed, because their results are unknown (the state `open`)."""
-    return sum(entry.state == "open" and not accepted_by(entry) for entry in report.known)
+    """Return how many entries without bounds cannot be narrowed, because their results are unknown (the state `open`)."""
+    return sum(entry.state == "open" and not has_bounds(entry) for entry in report.known)
 
 
 def _hides_new_message(in_commit: Known, today: Known) -> bool:
@@ -137,10 +139,8 @@ def _with_accepted_messages(new: Known, old: Known, current: Known) -> Known:
 
 def _unite_extents(new: Known, old: Known) -> Extent:
     """Return an extent that covers two entries. It is empty unless both are bounded."""
-    old_extent = accepted_by(old)
-    new_extent = accepted_by(measure_like(new, old))  # with a count instead of items where `old` has a count
-    if old_extent and new_extent:
-        return old_extent.unite(new_extent)
+    if has_bounds(old) and has_bounds(new):
+        return accepted_by(old).unite(accepted_by(measure_like(new, old)))  # with a count where `old` has a count
     return Extent()
 
 

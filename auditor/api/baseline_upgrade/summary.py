@@ -68,10 +68,10 @@ def describe_changes(file: Path, before: Entries, after: Entries, report: Report
 
 
 def describe_unread(report: Report) -> Iterator[str]:
-    """Yield how many entries stay unbounded because of a gap."""
+    """Yield how many entries get no bounds because of a gap."""
     if count := count_unread(report):
         yield (
-            f"Still unbounded, because results are unknown: {plural(count, 'entry', 'entries')}. Run this command with "
+            f"Not narrowed, because results are unknown: {plural(count, 'entry', 'entries')}. Run this command with "
             "a token that can read more."
         )
 

@@ -1,7 +1,7 @@
 """Upgrade the waivers, the baseline and the placeholder for images in `auditor.yaml`.
 
-Each entry gets the current IDs, and is limited to the findings that it accepts today. An entry keeps its bounds if this
-audit may not show all of its findings. The baseline also gets the findings that existed in its own commit.
+Each entry gets the current IDs, and lists those of today's findings that it accepted before. An entry keeps its bounds if
+this audit may not show all of its findings. The baseline also gets the findings that existed in its own commit.
 """
 
 from collections.abc import Iterable
@@ -12,8 +12,7 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor import config
-from auditor.analysis.counted_findings import can_be_narrowed
-from auditor.analysis.extents import accepted_by, has_fields
+from auditor.analysis.extents import has_fields
 from auditor.api.baseline_upgrade import CommitComparison, summary, update_origin
 from auditor.api.baseline_upgrade.entries import Entries
 from auditor.api.baseline_upgrade.history import BaselineHistory
@@ -31,11 +30,13 @@ from auditor.errors import ConfigurationError, UsageError
 from auditor.model.configuration import UNEDITED_IMAGES, Known, WaiverSpec
 from auditor.model.evidence import Evidence
 from auditor.model.facts.organization import CONFIRMATIONS
+from auditor.model.report import Report
 from auditor.policy import waivers
 from auditor.policy.baseline import as_entry, is_worse, record_findings, with_baseline, with_extent
 from auditor.policy.former_subjects import with_ids
 from auditor.policy.library import aliases
-from auditor.policy.upgrade.entries import map_changed_ids, restate_entries
+from auditor.policy.upgrade.entries import accept_as_earlier, map_changed_ids, restate_entries
+from auditor.policy.upgrade.extents import needs_bounds
 from auditor.readers.text import memo
 from auditor.readers.text.encoding import decode_text
 from auditor.reports.common.words import one_line, sentences
@@ -76,7 +77,8 @@ class _Upgrade:
         report = run_policies(evidence, project.library, runtime)
         self._ids, self._evidence = map_changed_ids(evidence, report), restate_entries(evidence, report)
         is_restated = (self._evidence.known, self._evidence.configuration) != (evidence.known, evidence.configuration)
-        self._report = run_policies(self._evidence, project.library, runtime) if is_restated else report
+        report = run_policies(self._evidence, project.library, runtime) if is_restated else report
+        self._report = accept_as_earlier(report, project.library)
         self._unread = UnreadEvidence(self._report)
         self.outcome = Outcome([], [])
 
@@ -141,7 +143,7 @@ class _Upgrade:
         return control in self._report.controls and self._report.controls[control].aspects != ["operation"]
 
     def _select_safe(self, bounds: _Bounds) -> _Bounds:
-        """Return the bounds that change no result, and report the others. For example, the items of two resources
+        """Return the bounds that accept no further result, and report the others. For example, the items of two resources
         together can cover a third resource that exceeds a `count`."""
         if not bounds:
             return bounds
@@ -152,7 +154,7 @@ class _Upgrade:
         evidence = replace(self._evidence, configuration=replace(self._evidence.configuration, waivers=narrowed))
         reports = self._report, run_policies(evidence, self._project.library, self._runtime)
         before, after = ({each.key for each in report.results if each.status == "waived"} for report in reports)
-        changed = {(control, subject) for control, _, subject in before ^ after}
+        changed = {(control, subject) for control, _, subject in after - before}
         unsafe = {
             index: waiver
             for index, waiver in enumerate(self._report.waivers)
@@ -212,18 +214,23 @@ class _Upgrade:
         self.outcome.open.extend(_list_below(heading, worse))
         # A confirmation that was not converted also lapses in that commit, but was no finding then.
         entries = {key: entry for key, entry in found.items() if not entry.subject.startswith(CONFIRMATIONS)} | kept
-        if any(summary.list_remaining(with_baseline(report, entries.values()), self._options)):
+        if any(summary.list_remaining(self._apply(entries), self._options)):
             command = f"auditor audit{self._options}"
             self.outcome.open.append(f"Some problems are not in the baseline. To see them, run: {command}")
         return entries, update_origin(origin, starts)
+
+    def _apply(self, entries: Entries) -> Report:
+        """Return the report with a baseline whose entries still have their earlier meaning."""
+        report = with_baseline(replace(self._report, known=[]), entries.values())
+        return accept_as_earlier(report, self._project.library)
 
     def _narrow_baseline(self, entries: Entries) -> Entries:
         """Return the entries that get the bounds of today's findings, and report those with missing evidence."""
         results, current = {result.key: result for result in self._report.results}, record_findings(self._report)
         narrowed, hidden = {}, []
-        for line in with_baseline(replace(self._report, known=[]), entries.values()).known:
+        for line in self._apply(entries).known:
             entry, findings = entries[line.key], results[line.key].findings if line.state == "known" else []
-            if has_fields(findings) and can_be_narrowed(entry.control, accepted_by(entry), findings):
+            if has_fields(findings) and needs_bounds(entry, findings):
                 if self._unread.may_hide(entry.control, entry.subject):
                     hidden.append(entry)
                 else:

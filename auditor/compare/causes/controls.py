@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from auditor.analysis.extents import accepted_by
+from auditor.analysis.extents import accepted_by, exceeds, has_bounds
 from auditor.analysis.parameter_direction import is_stricter
 from auditor.compare.causes.context import (
     Audits,
@@ -20,7 +20,6 @@ from auditor.model.cause import Cause
 from auditor.model.control import SCHEDULE_CONTROL, SEVERITIES, Key
 from auditor.model.ids import resource_id
 from auditor.model.report import AskedControl, Report
-from auditor.policy.finding_changes import is_widened
 from auditor.policy.selection import matches_any
 from auditor.readers.text.durations import parse_duration
 from auditor.words import plural
@@ -158,8 +157,8 @@ def _baseline_changes(audits: Audits) -> Iterator[RuleChange]:
         for known in audits.new.known
         for key in [(known.control, known.aspect, resource_id(known.subject))]
         if (
-            is_widened(known.control, accepted_by(known), bound, (it for it in audits.new.results if it.key == key))
-            if key in earlier and (bound := accepted_by(earlier[key]))
+            exceeds(accepted_by(known), accepted_by(earlier[key]))
+            if key in earlier and (has_bounds(known) or has_bounds(earlier[key]))
             else not after[key] <= before.get(key, unrenamed.get(key, set()))
         )
     ]

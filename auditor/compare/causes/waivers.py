@@ -5,22 +5,22 @@ from typing import Any, NamedTuple
 
 from msgspec.structs import replace
 
-from auditor.analysis.extents import accepted_by
+from auditor.analysis.extents import accepted_by, exceeds
 from auditor.analysis.readiness.identities import find_former_ids
 from auditor.compare.causes.checkouts import Checkouts
 from auditor.compare.causes.context import Audits, RuleChange, format_names
 from auditor.compare.facts import rename_id
 from auditor.config.shared_entries import expand_values
+from auditor.model.approvals import PEOPLE_FAULTS
 from auditor.model.cause import Cause
 from auditor.model.record import group_by
-from auditor.model.report import Report, Result, WaiverLine
+from auditor.model.report import Report, WaiverLine
 from auditor.policy import waivers
-from auditor.policy.finding_changes import is_widened
 from auditor.policy.former_subjects import with_ids
 
 MOST_WITH_COMMIT = 50
 """Maximum number of changed waivers whose commit is searched. Each search reads all waivers."""
-_INVALID = frozenset({"expired", "approved by its requester", "incomplete", "too long"})
+_INVALID = frozenset({"expired", "approved by its requester", "incomplete", "too long", *PEOPLE_FAULTS})
 """States in which a waiver accepts nothing."""
 _DETAILS = ("reason", "requested_by", "approved_by", "items", "count", "amount")
 
@@ -126,7 +126,7 @@ def _describe(audits: Audits, old: WaiverLine | None, new: WaiverLine | None) ->
     verbs = []
     if _is_wider(audits, old, new):
         verbs.append(f"was widened from {format_names([*_subjects(old), *old.authors, *(old.approvers or ())])}")
-    elif (before := accepted_by(old)) and is_widened(new.control, accepted_by(new), before, _list_results(audits, new)):
+    elif exceeds(accepted_by(new), accepted_by(old)):
         verbs.append("was widened to accept more")
     if new.expires > old.expires:
         verbs.append(f"was extended from {old.expires or 'no date'} to {new.expires}")
@@ -138,10 +138,6 @@ def _describe(audits: Audits, old: WaiverLine | None, new: WaiverLine | None) ->
     if is_edited and is_valid and old.state in _INVALID:
         return "was edited, and is now valid", True
     return "was edited" if is_edited else "", False
-
-
-def _list_results(audits: Audits, waiver: WaiverLine) -> Iterator[Result]:
-    return (each for each in audits.new.results if each.control == waiver.control and each.subject in waiver.matched)
 
 
 def _is_wider(audits: Audits, old: WaiverLine, new: WaiverLine) -> bool:

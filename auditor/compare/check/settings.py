@@ -7,7 +7,7 @@ from pathlib import Path
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from auditor.analysis.extents import accepted_by
+from auditor.analysis.extents import accepted_by, exceeds
 from auditor.analysis.parameter_direction import is_stricter
 from auditor.compare import declarations
 from auditor.compare.causes.confirmations import list_new_confirmations
@@ -22,7 +22,6 @@ from auditor.model.control import SEVERITIES, Key
 from auditor.model.facts.organization import CONFIRMATIONS
 from auditor.model.ids import prefixes
 from auditor.model.report import Report, Result
-from auditor.policy.finding_changes import is_widened
 from auditor.policy.selection import matches_any
 from auditor.policy.status_changes import UNDETERMINED
 from auditor.words import and_more
@@ -231,8 +230,7 @@ def _list_added_to_baseline(old_report: Report, new_report: Report) -> Iterator[
     bounds = {entry.key: accepted_by(entry) for entry in old_report.known}
     for entry in new_report.known:
         is_listed = (entry.control, entry.subject) in added
-        bound, results = bounds.get(entry.key), (each for each in new_report.results if each.key == entry.key)
-        if bound and not is_listed and is_widened(entry.control, accepted_by(entry), bound, results):
+        if entry.key in bounds and not is_listed and exceeds(accepted_by(entry), bounds[entry.key]):
             yield f"{entry.control} {entry.subject}: the baseline accepts more"
 
 

@@ -69,10 +69,11 @@ class Waiver(Fact, frozen=True, kw_only=True):
     expires: str
     """Expiry date (YYYY-MM-DD)."""
     state: str
-    """`in force`, `expires soon`, `expired`, `matches nothing`, `approved by its requester`, `incomplete`, `too long`
-    or `not judged`. The last one means that the waiver may match results that are unknown, or a control that was not
-    evaluated. A waiver is `for the register` if it names only changes without a result, such as those before the audit
-    period. A confirmation can also be `lapsed`, `contradicted`, `duplicate` or `not confirmable`."""
+    """`in force`, `expires soon`, `expired`, `matches nothing`, `approved by its requester`, `names a leaver`,
+    `names an unknown person`, `incomplete`, `too long` or `not judged`. The last one means that the waiver may match
+    results that are unknown, or a control that was not evaluated. A waiver is `for the register` if it names only changes
+    without a result, such as those before the audit period.
+    A confirmation can also be `lapsed`, `contradicted`, `duplicate` or `not confirmable`."""
     matched: list[str] | None
     """Resources that the waiver covers. `null` if its `state` is `not judged`. Empty for a confirmation."""
     confirms: Confirmed | UnsetType = UNSET

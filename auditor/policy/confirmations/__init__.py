@@ -36,6 +36,7 @@ from auditor.policy.confirmations.applying import apply_confirmations
 from auditor.policy.confirmations.drafts import Drafts, word_draft
 from auditor.policy.confirmations.questions import ConfirmableQuestions
 from auditor.policy.confirmations.states import ConfirmationStates
+from auditor.policy.current_people import CurrentPeople
 
 __all__ = ["Confirmations", "word_draft"]
 
@@ -49,13 +50,14 @@ class Confirmations:
         report: Report,
         spell: Callable[[str], list[str]],
         evidence: Evidence,
+        people: CurrentPeople,
     ) -> None:
         """Compare the confirmations that auditor.yaml has `declared` with the questions of a report.
 
         `spell` returns the IDs that the question of a confirmation can have today, such as after a rename.
         """
         self._questions = ConfirmableQuestions(declared, report, evidence)
-        self._states = ConfirmationStates(declared, self._questions, spell)
+        self._states = ConfirmationStates(declared, self._questions, spell, people)
         self._drafts = Drafts(self._questions, self._states, groups={})
         self.lines = self._states.lines
         """Each confirmation with its state, in the order of auditor.yaml."""

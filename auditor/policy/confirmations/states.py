@@ -34,6 +34,7 @@ from auditor.model.record import ORGANIZATION
 from auditor.model.report import ConfirmationLine, ConfirmationState
 from auditor.policy import waivers
 from auditor.policy.confirmations.questions import ConfirmableQuestions
+from auditor.policy.current_people import CurrentPeople
 
 _VALID_STATES = waivers.SOUND
 _MIN_SIMILARITY = 0.9
@@ -48,9 +49,10 @@ class ConfirmationStates:
         declared: Sequence[ConfirmationSpec],
         questions: ConfirmableQuestions,
         spell: Callable[[str], list[str]],
+        people: CurrentPeople,
     ) -> None:
         """`spell` returns the IDs that the question of a confirmation can have today."""
-        self._questions = questions
+        self._questions, self._people = questions, people
         self.question_ids = [select_id(spell(entry.question), questions.by_id) for entry in declared]
         """The current ID of the question of each confirmation."""
         self.index_by_id = {question_id: index for index, question_id in enumerate(self.question_ids)}
@@ -88,6 +90,8 @@ class ConfirmationStates:
         as_of = self._questions.as_of
         if fault := waivers.find_fault(entry, as_of, self._questions.find_days(question_id)):
             return fault
+        if absent := self._people.find_fault(entry):
+            return absent
         question = self._questions.by_id.get(question_id)
         if question is not None and not question.fingerprint:
             return "not confirmable"

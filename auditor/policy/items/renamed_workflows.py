@@ -9,13 +9,12 @@ from functools import cached_property
 
 from msgspec.structs import replace
 
-from auditor.analysis.extents import accepted_by, is_listed, measure
+from auditor.analysis.extents import accepted_by, find_excess, is_listed, measure
 from auditor.analysis.scope.services import get_entry
 from auditor.model.configuration import WaiverSpec
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.evidence import Evidence
 from auditor.model.ids import join_id, local_name, parse_pipeline_id, remove_label, repository_of, rsplit_id
-from auditor.policy.finding_changes import find_unaccepted
 from auditor.policy.fold import SubjectResult
 from auditor.policy.waivers import matches, matches_any
 
@@ -44,7 +43,7 @@ class RenamedWorkflows:
     def _find_successors(self, waiver: WaiverSpec, results: Sequence[SubjectResult]) -> Iterator[str]:
         """Yield the resources in listed workflows that have the name and the findings of the waiver, and no waiver."""
         old, accepted = parse_pipeline_id(waiver.subject), accepted_by(waiver)
-        if old is None or accepted is None or old.workflow in self._existing:
+        if old is None or old.workflow in self._existing:
             return
         repository = repository_of(old.workflow)
         others = [each for each in self._evidence.configuration.waivers if each.control == waiver.control]
@@ -56,7 +55,7 @@ class RenamedWorkflows:
                 and repository_of(new.workflow) == repository
                 and self._is_listed(new.workflow)
                 and not any(matches(each, result.subject) for each in others)
-                and not find_unaccepted(waiver.control, accepted, result.failures)
+                and not find_excess(accepted, result.failures)
             ):
                 yield result.subject
 

@@ -7,12 +7,36 @@ from collections.abc import Iterable
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from auditor.analysis.counted_findings import is_countable
+from auditor.model.control import PEOPLE_CONTROL, is_built_in
 from auditor.policy.fold import Failure, SubjectResult
 
 _NUMBER = re.compile(r" \(\d+\)$")
 _WITH_SHARED_ITEMS = frozenset({"signatures.admission_policy", "attestations.admission_requires"})
 """Controls whose findings all explain the same unverified images. A further rule adds a finding, but no risk."""
+_NEVER_COUNTED = frozenset(
+    {
+        PEOPLE_CONTROL,
+        "audit.cluster_matches_files",
+        "branches.no_bypass",
+        "branches.tags_restricted",
+        "credentials.no_direct_access",
+        "credentials.workload_identity",
+        "digests.plugins_pinned",
+        "duties.environments_guarded",
+        "signatures.no_exceptions",
+    }
+)
+"""Controls whose items name a risk, which stays the same however many findings show it."""
+_PARTLY_COUNTED = {
+    "attestations.running_images_attested": "invalid-attestation: ",
+    "rollouts.deployments_forbidden": "weak-policy: ",
+}
+"""Control -> start of its only items that are counted."""
+
+
+def is_countable(control: str, item: str) -> bool:
+    """Return whether each finding with this item counts separately. It never does for a custom control."""
+    return is_built_in(control) and control not in _NEVER_COUNTED and item.startswith(_PARTLY_COUNTED.get(control, ""))
 
 
 def join_equal(failures: Iterable[Failure]) -> tuple[Failure, ...]:

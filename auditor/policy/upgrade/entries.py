@@ -1,7 +1,7 @@
 """Restate stored waivers and baseline entries with the IDs and fields that an audit compares.
 
-Only `auditor upgrade` and the verification of runs in format 1 use this module. An audit itself applies a `count` to
-named findings (`analysis/counted_findings.py`), and follows renames (`policy/former_subjects.py`).
+Only the commands that upgrade them, and the verification of runs in format 1, use this module. An audit itself follows
+renames (`policy/former_subjects.py`).
 """
 
 import re
@@ -12,8 +12,13 @@ from auditor.analysis.readiness.identities import find_former_ids
 from auditor.model.configuration import Known
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.evidence import Evidence
-from auditor.model.report import Report
+from auditor.model.ids import resource_id
+from auditor.model.record import group_by
+from auditor.model.report import KnownLine, Report, Result
+from auditor.policy.baseline import was_known
 from auditor.policy.former_subjects import with_ids
+from auditor.policy.library import Library, aliases
+from auditor.policy.upgrade.extents import was_accepted
 
 _PEOPLE = re.compile(r"\d{1,3}(?= (?:person|people) )")
 
@@ -34,6 +39,30 @@ def restate_entries(evidence: Evidence, report: Report) -> Evidence:
     waivers = [with_ids(waiver, ids) for waiver in evidence.configuration.waivers]
     known = [_with_people(replace(entry, subject=ids.get(entry.subject, entry.subject))) for entry in evidence.known]
     return replace(evidence, configuration=replace(evidence.configuration, waivers=waivers), known=known)
+
+
+def accept_as_earlier(report: Report, library: Library) -> Report:
+    """Return the report in which entries also accept what they accepted in format 1 without listing it. Only the
+    statuses of results and the states of the baseline change, and no totals."""
+    current_ids = aliases(library.controls)
+    valid = ((index, line) for index, line in enumerate(report.waivers) if line.is_valid)
+    by_control = group_by(valid, lambda pair: current_ids.get(pair[1].control, pair[1].control))
+
+    def waive(result: Result) -> Result:
+        for index, line in by_control.get(result.control, ()) if result.status == "fail" else ():
+            if resource_id(result.subject) in line.matched and was_accepted(line, result.findings):
+                return replace(result, status="waived", waiver=index)
+        return result
+
+    def tolerate(line: KnownLine) -> KnownLine:
+        if line.state != "worse":
+            return line
+        if results[line.key].status == "waived":
+            return replace(line, state="mended")
+        return replace(line, state="known") if was_known(line, results[line.key]) else line
+
+    results = {result.key: waive(result) for result in report.results}
+    return replace(report, results=list(results.values()), known=list(map(tolerate, report.known)))
 
 
 def _with_people(entry: Known) -> Known:

@@ -6,8 +6,6 @@ on confirmations. In JSON, these results have the statuses `fail` and `unknown`.
 
 from msgspec.structs import replace
 
-from auditor.analysis.counted_findings import can_be_bounded, can_be_narrowed
-from auditor.analysis.extents import accepted_by
 from auditor.analysis.questions.accepted_bypasses import describe_number
 from auditor.model.comparison import Difference
 from auditor.model.control import Key, Status
@@ -17,7 +15,7 @@ from auditor.reports.common.changes import without_previous_run
 from auditor.reports.common.unapplied import announce_expiry
 from auditor.reports.common.words import CONFIRMED, KNOWN, one_line, worst_status
 from auditor.version import is_same_version
-from auditor.words import inflect, join_quoted, join_words, plural, shorten_lines
+from auditor.words import join_quoted, shorten_lines
 
 
 def mark_existing(report: Report) -> Report:
@@ -77,38 +75,10 @@ def list_notices(report: Report) -> list[str]:
 
 
 def _advise_upgrade(report: Report) -> list[str]:
-    """Return the advice for an audit with unbounded waivers or baseline entries, or that fails with the baseline of
-    another version."""
+    """Return the advice for an audit that fails with the baseline of another version."""
     written = report.baseline_version
     is_old = written and report.exit_code == 1 and not is_same_version(written, report.tool.get("version", ""))
-    advice = ["The baseline is from another version. Run `auditor upgrade`."] if is_old else []
-    waivers, entries = _count_unbounded(report)
-    counts = {"`auditor waive --narrow`": (waivers, "waiver", "waivers")} if waivers else {}
-    if entries and not is_old:
-        counts["`auditor baseline --upgrade`"] = entries, "baseline entry", "baseline entries"
-    if counts:
-        names = join_words([plural(*each) for each in counts.values()])
-        verb = inflect(sum(each[0] for each in counts.values()), "is", "are")
-        advice.append(f"{names} {verb} unbounded, so worse findings can go unnoticed. Run {join_words(list(counts))}.")
-    return advice
-
-
-def _count_unbounded(report: Report) -> tuple[int, int]:
-    """Return how many waivers and baseline entries accept items or an amount without recording them."""
-    if not report.waivers and not report.known:
-        return 0, 0
-    known = {line.key: line for line in report.known if line.state == "known"}
-    results = [
-        result
-        for result in report.results
-        if result.aspect != "operation" and any(each.items or each.amount for each in result.findings)
-    ]
-    waivers = {
-        it.waiver
-        for it in results
-        if it.waiver is not None and can_be_narrowed(it.control, accepted_by(report.waivers[it.waiver]), it.findings)
-    }
-    return len(waivers), sum(it.key in known and can_be_bounded(known[it.key], it) for it in results)
+    return ["The baseline is from another version. Run `auditor upgrade`."] if is_old else []
 
 
 def _mark(result: Result, line: KnownLine | None) -> Result:

@@ -7,6 +7,7 @@ from datetime import date, timedelta
 from auditor.analysis.questions.commands import CONFIRM, PEOPLE
 from auditor.analysis.questions.hidden_settings import is_about_hidden_settings
 from auditor.analysis.saved_commands import format_confirm, format_download
+from auditor.model.approvals import PEOPLE_FAULTS
 from auditor.model.facts.organization import CONFIRMATIONS
 from auditor.model.report import ConfirmationLine, Report, WaiverLine
 from auditor.reports.common.words import one_line
@@ -15,7 +16,9 @@ from auditor.words import inflect, plural
 TITLE = "Not applied"
 NOTICE = timedelta(days=14)
 """How long before its expiry a waiver or confirmation is announced."""
-_INVALID_WAIVERS = frozenset({"approved by its requester", "expired", "incomplete", "matches nothing", "too long"})
+_INVALID_WAIVERS = frozenset(
+    {"approved by its requester", "expired", "incomplete", "matches nothing", "too long", *PEOPLE_FAULTS}
+)
 _REASONS = {
     "approved by its requester": "was approved by the person who requested it",
     "contradicted": "is contradicted by the evidence",
@@ -24,6 +27,8 @@ _REASONS = {
     "incomplete": "is incomplete, or has a placeholder",
     "lapsed": "has lapsed. If you have upgraded `auditor`, run `auditor upgrade`. Otherwise, its subject has changed",
     "matches nothing": "matches no question",
+    "names a leaver": "names a requester or approver who has left",
+    "names an unknown person": "names a requester or approver who is not in the organization",
     "not confirmable": "names a question that cannot be confirmed",
     "too long": "expires too late",
 }

@@ -6,8 +6,8 @@ So the stored policies run on the stored evidence, and the report is compared wi
 1. No result is missing, and none is better than the new one. Otherwise, the report is wrong.
 2. Controls that read marks, waivers or confirmations get them from the stored report. If today's marks give worse
    results, only the release of the run can decide.
-3. An exception needs an entry in auditor.yaml or the baseline. If today's rules do not accept this entry, the result is
-   *unproven*, and only the release of the run can decide it.
+3. An exception needs an entry in auditor.yaml or the baseline. The entry need not list its findings. If today's other
+   rules do not accept it, the result is *unproven*, and only the release of the run can decide it.
 4. The settings, entries and gaps are those of the evidence, and the totals and the exit code follow from the statuses.
 
 Nothing checks the messages, the locations, the questions, or a mark that lists no failed result. As for the current
@@ -40,6 +40,7 @@ from auditor.model.report import ConfirmationLine, Report, Result, WaiverLine, n
 from auditor.policy import assemble, verdict, waivers
 from auditor.policy.baseline import with_baseline, with_current_ids
 from auditor.policy.confirmations import Confirmations
+from auditor.policy.current_people import CurrentPeople
 from auditor.policy.discarded import missing_production
 from auditor.policy.discarded.other_namespaces import controls_of_production
 from auditor.policy.evaluation import LoadedPolicies, evaluate
@@ -47,7 +48,7 @@ from auditor.policy.former_subjects import FormerSubjects
 from auditor.policy.library import Library
 from auditor.policy.parameters import resolve
 from auditor.policy.run_controls import ControlRun, Evaluation
-from auditor.policy.upgrade.entries import restate_entries
+from auditor.policy.upgrade.entries import accept_as_earlier, restate_entries
 from auditor.runs.bundle.earlier_exit_code import find_exit_code
 
 _COPIED = ("as_of", "period", "organization", "scope", "containers", "sources", "assumed", "services", "access")
@@ -99,6 +100,7 @@ class EarlierRun:
         self._parameters = resolve(library.controls, evidence.configuration.controls.parameters)
         _, policies = loaded.load("embedded", library, encode({"parameters": self._parameters}))
         production = controls_of_production(library.controls.values(), library.rules)
+        options["people"] = CurrentPeople()  # these releases accepted each name
         self._run = ControlRun(
             evidence, library.controls, policies, self._parameters, in_production=production, **options
         )
@@ -115,7 +117,7 @@ class EarlierRun:
         declared = len(self._declared.waivers), len(self._declared.confirmations or ())
         if (len(stored.waivers), len(stored.confirmations)) != declared:
             return Comparison(["the report does not list the waivers and confirmations of auditor.yaml"], [])
-        new = self._assemble(evaluation)
+        new = accept_as_earlier(self._assemble(evaluation), self._library)
         statuses = {result.key: result.status for result in new.results} | self._evaluate_entries(evaluation)
         faults, unproven = list(_find_better_statuses(stored, statuses)), list(_check_itself(stored))
         for key, name, is_declared in _find_unproven_exceptions(stored, self._accept(new)):
@@ -124,7 +126,7 @@ class EarlierRun:
         if stored.regressions is not None and not self._declared.fail_for:
             faults.append("the report tolerates existing findings, but auditor.yaml had no `fail_for`")
         if self._with_new_marks is not None:
-            unproven += _compare_marks(stored, self._with_new_marks())
+            unproven += _compare_marks(stored, accept_as_earlier(self._with_new_marks(), self._library))
         if (code := find_exit_code(stored)) != stored.exit_code:
             is_forged = (stored.exit_code, code) == (0, 1)
             (faults if is_forged else unproven).append(
@@ -187,9 +189,10 @@ class EarlierRun:
         evidence = self._evidence
         new = TableOfServices(new, evidence).add_questions(new)
         confirmations = Confirmations(
-            self._declared.confirmations or [], new, FormerSubjects(evidence).spell_question, evidence
+            self._declared.confirmations or [], new, FormerSubjects(evidence).spell_question, evidence, self._run.people
         )
-        return with_baseline(confirmations.apply(new), with_current_ids(evidence.known, evidence, self._library))
+        known = with_current_ids(evidence.known, evidence, self._library)
+        return accept_as_earlier(with_baseline(confirmations.apply(new), known), self._library)
 
 
 def _find_main_images(stored: Report, table: Readiness) -> dict[str, str]:

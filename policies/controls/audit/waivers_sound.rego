@@ -2,6 +2,8 @@
 # title: Waivers are justified, limited in time and independently approved
 # description: |
 #   - A waiver accepts findings of one control until its expiry date. An invalid waiver accepts no findings.
+#   - The requester and the approver must not be leavers. If the audit has read the members and outside
+#     collaborators of the organization, both must be among them.
 #   - `auditor` may be unable to tell whether a waiver is still needed. This happens if the waived control was
 #     not evaluated or has unknown results.
 #   - A waiver for a single change is neither unused nor expired if this run has no result for the change. The
@@ -39,6 +41,8 @@
 #       waivers:
 #         - control: duties.gate_quorum
 #           subject: my-org/my-app#prod/deploy-prod
+#           items: [too-few-approvals]
+#           amount: 1
 #           reason: The second approver starts in May.
 #           requested_by: ana@example.com
 #           approved_by: ben@example.com
@@ -128,6 +132,8 @@ _confirmation_fix(entry) := sprintf("Set `expires` to a date within the next %v.
 	entry.confirms.fingerprint == ""
 } else := "Answer the open question about the merge, or remove the confirmation." if {
 	_contradicted_by_merge(entry)
+} else := concat(" ", [_people[entry.state], "let two current people run `auditor confirm`."]) if {
+	entry.state in object.keys(_people)
 } else := {
 	"expired": "Let two people check the question again and run `auditor confirm`, or remove the confirmation.",
 	"contradicted": "Remove the confirmation, and close the path that `duties.two_people_at_least` reports.",
@@ -144,8 +150,15 @@ _maximum := data.lib.words.counted(data.parameters["audit.waivers_sound"].maximu
 _faults := {
 	"incomplete": "is incomplete",
 	"approved by its requester": "was approved by the person who requested it",
+	"names a leaver": "names a requester or approver who has left",
+	"names an unknown person": "names a requester or approver who is not in the organization",
 	"expired": "has expired",
 	"matches nothing": "matches no resource",
+}
+
+_people := {
+	"names a leaver": "Remove the entry, or",
+	"names an unknown person": "Use the logins on GitHub, add the names to `scope.people`, or",
 }
 
 _fix(waiver) := sprintf("Add %v to the waiver.", [data.lib.words.code(missing)]) if {
@@ -165,6 +178,8 @@ _fix(waiver) := sprintf("Add %v to the waiver.", [data.lib.words.code(missing)])
 ]) if {
 	waiver.state == "matches nothing"
 	count(waiver.authors) > 0
+} else := concat(" ", [_people[waiver.state], "let two current people run `auditor waive --renew`."]) if {
+	waiver.state in object.keys(_people)
 } else := "Remove the waiver." if {
 	waiver.state == "matches nothing"
 } else := "Let another person approve the waiver, and enter their name under `approved_by`."

@@ -28,6 +28,12 @@ test_fail_unsound if {
 	}
 }
 
+test_fail_no_current_person if {
+	every state in ["names a leaver", "names an unknown person"] {
+		_failures(state) == 1
+	}
+}
+
 test_fail_authors_of_nothing if {
 	named := {"control": "duties.changes_reviewed", "authors": ["renovate"]}
 	waiver := object.union(named, {"at": _at, "state": "matches nothing"})
@@ -73,6 +79,8 @@ test_fail_confirmation if {
 		"incomplete": "to the confirmation",
 		"approved by its requester": "approve the confirmation",
 		"expired": "run `auditor confirm`",
+		"names a leaver": "two current people",
+		"names an unknown person": "`scope.people`",
 		"too long": "90 days",
 		"lapsed": "fingerprint: 0a1b2c3d",
 		"contradicted": "about the merge",

@@ -81,12 +81,13 @@ failures contains {
 
 failures contains {
 	"subject": id, "message": message, "at": bypass.at, "absent": _absent, "fix": fix,
-	"items": [bypass.actor],
+	"items": array.concat([bypass.actor], hidden),
 } if {
 	some id, _ in data.lib.hosting.repositories
 	some bypass in input.tag_bypass
 	bypass.target == id
 	data.lib.hosting.undeclared(bypass, input.scope.releasers)
+	hidden := [concat(": ", [bypass.actor, "without a record"]) | bypass.way == "unseen"]
 	message := sprintf("In %v, %v can bypass the rules for release tags, but is not in `scope.releasers`.", [
 		id, data.lib.hosting.actor(bypass),
 	])

@@ -39,6 +39,12 @@ test_fail_another_releases if {
 	count(data.controls.branches.tags_restricted.failures) == 1 with input as doc
 }
 
+test_fail_a_bypass_without_a_record_has_its_own_item if {
+	doc := _document(["v1.4.0"], _rule, {"o/r#tags/app other": object.union(_bypass("other"), {"way": "unseen"})})
+	some failure in data.controls.branches.tags_restricted.failures with input as doc
+	failure.items == ["app other", "app other: without a record"]
+}
+
 test_fail_tags_can_be_moved if {
 	doc := _document(["v1.4.0"], object.union(_rule, {"blocks_update": false}), {})
 	some failure in data.controls.branches.tags_restricted.failures with input as doc

@@ -45,6 +45,7 @@
 #       waivers:
 #         - control: signatures.no_exceptions
 #           subject: default/prod/PolicyException/debug
+#           items: ["ghcr.io/my-org/* in namespace prod"]
 #           reason: Debugging until the January release
 #           requested_by: ana
 #           approved_by: ben

@@ -81,7 +81,7 @@ def test_a_waiver_for_the_chart_affects_only_the_service_with_the_finding(tmp_pa
     with (tmp_path / "auditor.yaml").open("a") as file:
         file.write(
             f"waivers:\n  - {{control: digests.chart_renders_digest, subject: {CHART}, reason: The digest comes later.,\n"
-            "     requested_by: ana, approved_by: ben, expires: 2026-12-31}\n"
+            "     items: [container], requested_by: ana, approved_by: ben, expires: 2026-12-31}\n"
         )
     report = audit(tmp_path)
     marks = {row.name: row.prerequisites["digests"].mark for row in report.readiness.shown}

@@ -22,6 +22,8 @@ WAIVER = f"""\
 waivers:
   - control: {QUORUM}
     subjects: ["*"]
+    items: [too-few-approvals]
+    amount: 1
     reason: One approver is on leave.
     requested_by: ana
     approved_by: ben

@@ -76,19 +76,19 @@ def test_another_item_fails_and_is_named(kind, capfd):
         assert re.search(rf"the {kind}: (`|<code>)?third/", output), name
 
 
-@pytest.mark.parametrize(("kind", "command"), [("waiver", "waive --narrow"), ("baseline", "baseline --upgrade")])
-def test_unbounded_entries_keep_their_meaning_until_they_are_narrowed(kind, command, capfd):
+@pytest.mark.parametrize(
+    ("kind", "command"),
+    [("waiver", "upgrade"), ("waiver", "waive --narrow"), ("baseline", "upgrade"), ("baseline", "baseline --upgrade")],
+)
+def test_an_entry_without_items_accepts_none_until_it_is_upgraded(kind, command, capfd):
     file = accept(kind)
     unbounded = UNBOUNDED.sub("", file.read_text(encoding="utf-8")) + "# Ours\n"
     file.write_text(unbounded, encoding="utf-8")
     code, output = audit(capfd)
-    assert (code, output.count("is unbounded"), output.count(f"auditor {command}")) == (0, 1, 1)
-    edit(DEPLOY, "other/login", "third/login")
-    assert audit(capfd)[0] == 0
-    edit(DEPLOY, "third/login", "other/login")
+    assert (code, "run `auditor upgrade`" in output) == (1, True)
     assert run([*command.split(), "--offline"]) == 0
     assert UNBOUNDED.sub("", file.read_text(encoding="utf-8")) == unbounded
-    assert "is unbounded" not in audit(capfd)[1]
+    assert audit(capfd)[0] == 0
     edit(DEPLOY, "other/login", "third/login")
     assert audit(capfd)[0] == 1
 
@@ -179,6 +179,7 @@ def test_a_higher_first_weight_fails_the_check(before, after, code, tmp_path, ca
     ("accepted", "found", "new"),
     [
         (["role admin"], ["role admin: always"], None),
+        (["role admin"], ["role admin: always", "role admin: without a record"], "`role admin: without a record`"),
         (["role admin: checks"], ["role admin: checks", "role admin: always"], "`role admin: always`"),
         (["role admin"], ["role admins: always", "role admins: checks"], "`role admins`"),
         (["app bot: checks"], ["app 7: checks"], None),

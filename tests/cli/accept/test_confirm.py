@@ -98,7 +98,7 @@ def test_a_lapsed_entry_is_renewed_at_its_place(team):
     rulesets.edit(team.pay.rulesets[0], "ada", "2026-11-24T09:00:00Z", name="renamed")
 
     shown = []
-    terms = {"reason": "Again", "requested_by": "ada", "approved_by": "cy"}
+    terms = {"reason": "Again", "requested_by": "ada", "approved_by": "eli"}
     outcome = api.confirm(
         runtime=api.Runtime(as_of="2026-11-24T14:30:00Z"),
         accept=lambda statement: shown.append(statement.text) or statement.question == BYPASS,
@@ -147,9 +147,9 @@ def test_a_renewed_waiver_keeps_its_reason_and_its_limits(team):
     before = read_entries(team, "waivers")
     assert "`auditor waive --renew --requested-by" in team.run("owner")[1]
 
-    code, output = team.run("owner", "waive", "--renew", "--requested-by", "cy", "--approved-by", "bo")
+    code, output = team.run("owner", "waive", "--renew", "--requested-by", "eli", "--approved-by", "bo")
 
-    changed = yaml.safe_load("{requested_by: cy, expires: 2027-02-22}")
+    changed = yaml.safe_load("{requested_by: eli, expires: 2027-02-22}")
     assert (code, read_entries(team, "waivers")) == (0, [each | changed for each in before]), output
 
 

@@ -16,7 +16,7 @@ from tests.compare.check.clones import commit, edit
 from tests.helpers.repositories import git
 from tests.helpers.workflows import write_file
 from tests.policy.confirming import fill_in
-from tests.servers.github import compliant
+from tests.servers.github import compliant, history
 from tests.servers.github.environments import Environment
 from tests.servers.github.server import GitHub
 
@@ -43,6 +43,8 @@ def github():
     pay = world.repositories["my-org/pay"]
     pay.environments = [Environment("production", 71, refs=["main"])]
     pay.stored["secrets", "production"] = {"PROD_KUBECONFIG": ""}
+    history.people(world, "yan", "zoe")
+    world.organizations["my-org"].members |= {"yan", "zoe"}
     with GitHub(world) as server:
         yield server
 
@@ -81,7 +83,7 @@ def append(root, text):
 
 def paste_confirmation(root, auditor):
     printed = re.search(r"(?ms)^ *confirmations:$.*?expires: \S+$", auditor("explain", "Q1")[1])
-    append(root, fill_in(dedent(printed[0])).replace("ana", "zoe").replace("ben", "yan") + "\n")
+    append(root, fill_in(dedent(printed[0])).replace("_by: ada", "_by: zoe").replace("_by: bo", "_by: yan") + "\n")
 
 
 def read_rows(data):

@@ -282,9 +282,9 @@ def test_a_token_that_cannot_read_the_bypass_reports_what_stays_unbounded(team, 
     file.write_text(re.sub(r"(?m)^version: .*", 'version: "1.0.0"', text))
     commit(team.root, "Accept the bypass as in 1.0.0")
 
-    assert "Still unbounded" in read(team, "app", *command.split())[1]
+    assert "Not narrowed" in read(team, "app", *command.split())[1]
     words = read(team, "owner", *command.split())[1]
-    assert ("Narrowed" in words, "Still unbounded" in words) == (True, False), words
+    assert ("Narrowed" in words, "Not narrowed" in words) == (True, False), words
 
 
 def test_the_waiver_names_the_mode_whoever_the_owners_are(team):

@@ -104,10 +104,8 @@ def test_a_bypass_that_only_a_classic_rule_prevents_gets_no_confirmation(team):
 
 def test_a_waived_bypass_is_not_confirmed_as_safe(team):
     team.pay.rulesets[0].bypass_actors = [ADMINISTRATORS]
-    terms = "reason: Needed during the migration., requested_by: ada, approved_by: bo, expires: 2026-12-01"
-    subjects = {"duties.two_people_at_least": "my-org/pay", "branches.no_bypass": "my-org/pay@main"}
-    entries = (f"{{control: {control}, subject: {subject}, {terms}}}" for control, subject in subjects.items())
-    team.configure(f"waivers: [{', '.join(entries)}]")
+    terms = "--reason", "Needed during the migration.", "--requested-by", "ada", "--approved-by", "bo"
+    assert team.run("owner", "waive", "1", *terms)[0] == 0
 
     output = team.run("owner")[1]
 

@@ -88,22 +88,16 @@ def test_the_same_command_is_accepted_only_once(migration, capfd):
 
 
 @KINDS
-def test_a_count_keeps_its_meaning_until_it_is_narrowed(migration, kind, narrow, capfd):
+def test_a_count_accepts_no_command_until_it_is_narrowed(migration, kind, narrow, capfd):
     file = accept(FORWARD, kind)
     named = file.read_text()
     file.write_text(ITEMS.sub("    count: 1\n", named))
-    commit()
     capfd.readouterr()
-    assert audit(FORWARD) == 0
-    assert f"auditor {narrow}" in " ".join(capfd.readouterr().out.split())
-    edit(DEPLOY, PUSH, RESET)
-    assert audit(FORWARD) == 0
-    edit(DEPLOY, RESET, PUSH)
+    assert audit(FORWARD) == 1
+    assert "auditor upgrade" in " ".join(capfd.readouterr().out.split())
     assert run([*narrow.split(), "--offline"]) == 0
     assert (ITEMS.search(named)[0] in file.read_text(), "count:" in file.read_text()) == (True, False)
-    capfd.readouterr()
-    assert check() == 0
-    assert not re.search("widened|accepts more", " ".join(capfd.readouterr().out.split()))
+    assert audit(FORWARD) == 0
     edit(DEPLOY, PUSH, RESET)
     assert audit(FORWARD) == 1
 
@@ -131,13 +125,12 @@ def test_a_skip_list_must_not_exempt_further_production_images(skip_list, skippe
 
 
 @KINDS
-def test_an_entry_without_the_skipped_pattern_keeps_its_meaning_until_it_is_narrowed(skip_list, kind, narrow):
+def test_an_entry_without_the_skipped_pattern_accepts_nothing_until_it_is_narrowed(skip_list, kind, narrow):
     item = "ghcr.io/my-org/* in namespace prod: exempts ghcr.io/my-org/legacy-cron*"
     edit(accept(EXEMPT, kind), item, "prod|ghcr.io/my-org/*")
-    edit(POLICY, "legacy-cron*", "pay*")
-    assert audit(EXEMPT) == 0
-    edit(POLICY, "pay*", "legacy-cron*")
+    assert audit(EXEMPT) == 1
     assert run([*narrow.split(), "--offline"]) == 0
+    assert audit(EXEMPT) == 0
     edit(POLICY, "legacy-cron*", "pay*")
     assert audit(EXEMPT) == 1
 

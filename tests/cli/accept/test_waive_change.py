@@ -9,7 +9,7 @@ from tests.cli.teams import open_team
 from tests.compare.check.clones import edit
 from tests.servers.github import history
 
-TERMS = ("--reason", "INC-12", "--requested-by", "ada", "--approved-by", "cleo")
+TERMS = ("--reason", "INC-12", "--requested-by", "ada", "--approved-by", "eli")
 
 
 @pytest.fixture
@@ -58,7 +58,7 @@ def test_the_waiver_covers_the_failed_tests_of_one_change_and_its_findings(team)
 def test_the_command_that_the_register_prints_accepts_the_change(team):
     merge_hotfix(team, "2026-11-24")
     [command] = [line for line in team.run("owner", "changes")[1].splitlines() if "auditor waive" in line]
-    command = command.replace("REASON", "INC-12").replace("REQUESTER", "ada").replace("APPROVER", "cleo")
+    command = command.replace("REASON", "INC-12").replace("REQUESTER", "ada").replace("APPROVER", "eli")
     _, verb, name, *options = shlex.split(command)
 
     code, output = team.run("owner", verb, name, *options)
@@ -77,7 +77,7 @@ def test_an_unknown_name_changes_nothing(team):
 
 def test_the_waiver_does_not_cover_a_change_with_a_similar_name(team):
     name = merge_hotfix(team, "2026-11-24")
-    terms = "reason: INC-12, requested_by: ada, approved_by: cleo, expires: 2027-01-30"
+    terms = "reason: INC-12, requested_by: ada, approved_by: eli, expires: 2027-01-30"
     others = name[:-1], f"{name}0", name.replace("pay", "shop"), name.partition("/")[2]
     team.configure("waivers:\n" + "".join(f'  - {{control: register, subject: "{it}", {terms}}}\n' for it in others))
 

@@ -27,7 +27,7 @@ sources:
   github: {{api_url: "{url}", repositories: ["{source}"]}}
 waivers:
   - {{control: duties.no_direct_pushes, subjects: ["my-org/payouts@*"], reason: "The payments were down.",
-     requested_by: ada, approved_by: bo, expires: 2026-12-31}}
+     items: [no-pull-request], requested_by: ada, approved_by: bo, expires: 2026-12-31}}
 """
 
 

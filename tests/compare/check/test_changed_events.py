@@ -105,7 +105,7 @@ def test_a_baseline_follows_the_pipeline(shop, capfd):
 )
 def test_a_waiver_follows_the_pipeline(shop, subject, events, waived):
     people = "reason: Migration in progress, requested_by: dana, approved_by: eli"
-    waiver = f"{{control: digests.deploy_by_digest, {subject}, {people}, expires: {auditing.AS_OF[:10]}}}"
+    waiver = f"{{control: digests.deploy_by_digest, {subject}, items: [tag], {people}, expires: {auditing.AS_OF[:10]}}}"
     (shop / "auditor.yaml").write_text(f"{CONFIGURATION}waivers: [{waiver}]\n")
     write(shop, events)
     found = [result.subject for result in auditing.audit(shop).results if result.status == "waived"]

@@ -33,9 +33,9 @@ WAIVED = "my-org/shop@main/60908a6aef0a"
 WAIVER = WaiverSpec(
     control="duties.bypasses_explained",
     subject=WAIVED,
-    reason="Nobody else was there, and customers could not pay. Ben read the change the next morning (INC-12).",
+    reason="Nobody else was there, and customers could not pay. Sam read the change the next morning (INC-12).",
     requested_by="ada",
-    approved_by="ben",
+    approved_by="sam",
     expires="2027-06-30",
 )
 

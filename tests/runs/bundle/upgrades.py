@@ -54,6 +54,7 @@ def mixed_bundle() -> bytes:
         previous = hashlib.sha256(Path("store", record_path(2)).read_bytes()).hexdigest()
         record = json.loads(Path("later/store", record_path(2)).read_bytes()) | {"number": 3, "previous": previous}
         Path("store", record_path(3)).write_text(json.dumps(record))
-        assert run_guarded(cli, ["audit", "--replay", "answers", "--as-of", "2026-11-25T14:30:00Z"]) == 0
+        for command in ("upgrade", "audit"):
+            assert run_guarded(cli, [command, "--replay", "answers", "--as-of", "2026-11-25T14:30:00Z"]) == 0
         assert run_guarded(cli, ["export"]) == 0
         return Path("evidence.zip").read_bytes()

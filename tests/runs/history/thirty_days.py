@@ -36,6 +36,7 @@ WAIVER = """\
 waivers:
   - control: credentials.workload_identity
     subjects: ["my-org/*"]
+    items: [PROD_KUBECONFIG]
     reason: The cluster learns to trust our pipelines with its next version (OPS-311).
     requested_by: sam
     approved_by: ada

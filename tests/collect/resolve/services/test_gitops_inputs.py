@@ -353,7 +353,7 @@ def test_the_fix_for_an_updated_image_changes_its_controller(tmp_path):
 
 
 @pytest.mark.parametrize("is_added", [True, False], ids=["comes", "goes"])
-def test_an_accepted_path_stays_accepted_when_the_first_application_changes(tmp_path, is_added):
+def test_an_accepted_path_stays_accepted_only_while_its_application_exists(tmp_path, is_added):
     sides = [{}, application(OWN, name="accounts")]
     old, new = (audit(tmp_path / str(number), files, rules=None) for number, files in enumerate(sides))
     old, new = (old, new) if is_added else (new, old)
@@ -361,10 +361,11 @@ def test_an_accepted_path_stays_accepted_when_the_first_application_changes(tmp_
     entry = record_findings(auditing.judge(old))[key]
     assert entry.items != record_findings(auditing.judge(new))[key].items
 
-    assert [each.state for each in auditing.judge(msgspec.structs.replace(new, known=[entry])).known] == ["known"]
+    [line] = auditing.judge(msgspec.structs.replace(new, known=[entry])).known
+    assert line.state == ("known" if is_added else "worse")
 
     approval = {"reason": "Until May.", "requested_by": "ana", "approved_by": "ben", "expires": "2027-03-01"}
     waiver = WaiverSpec(control=PEOPLE_CONTROL, subject=GITOPS, items=entry.items, **approval)
     configuration = msgspec.structs.replace(new.configuration, waivers=[waiver])
     report = auditing.judge(msgspec.structs.replace(new, configuration=configuration))
-    assert auditing.statuses(report)[key] == "waived"
+    assert auditing.statuses(report)[key] == ("waived" if is_added else "fail")

@@ -9,7 +9,7 @@ from auditor.collect.resolve.services.credentials import outsider_credentials
 from auditor.compare import Sides, compare
 from auditor.model.configuration import Known, WaiverSpec
 from auditor.model.control import PEOPLE_CONTROL
-from auditor.policy.baseline import with_baseline
+from auditor.policy.baseline import was_known, with_baseline
 from auditor.reports import html, markdown, text
 from tests import auditing
 from tests.collect.resolve.services.organization import (
@@ -246,8 +246,9 @@ def test_reports_start_with_outsiders_and_a_new_path_is_a_regression(tmp_path):
     assert entry.regression
     assert entry.text.startswith(f"open to outsiders: {ANYONE} controls the value")
     known = {"control": PEOPLE_CONTROL, "subject": PAY, "since": "2026-01-01", "findings": ["1 person"], "people": 1}
+    [result] = [each for each in after.results if (each.control, each.subject) == (PEOPLE_CONTROL, PAY)]
     assert with_baseline(after, [Known(**known)]).known[0].state == "worse"
-    assert with_baseline(after, [Known(**known, outsider_paths=1)]).known[0].state == "known"
+    assert [was_known(Known(**known, **keys), result) for keys in ({}, {"outsider_paths": 1})] == [False, True]
 
 
 def test_a_waiver_covers_only_the_paths_of_outsiders_that_it_names(tmp_path):
@@ -264,6 +265,7 @@ def test_a_waiver_covers_only_the_paths_of_outsiders_that_it_names(tmp_path):
 
     (finding,) = evaluate().findings
     assert finding.unaccepted.startswith("Not covered by the waiver: `outsider from other.yml to pipeline ")
+    assert "auditor upgrade" not in finding.unaccepted
     assert evaluate(items=[item for item in finding.items if "outsider" not in item]).status == "fail"
     assert evaluate(items=finding.items).status == "waived"
 

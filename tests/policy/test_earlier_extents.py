@@ -1,13 +1,13 @@
-"""A count in a waiver or baseline also accepts findings that have items, except those of some controls."""
+"""A count accepts no finding with items. Only an upgrade and a comparison with an earlier run still know what it meant."""
 
 import pytest
 
-from auditor.analysis.extents import Extent
 from auditor.model.configuration import WaiverSpec
 from auditor.model.place import At
 from auditor.model.report import Finding, Result
 from auditor.policy import baseline, waivers
-from auditor.policy.finding_changes import find_worsening, is_widened
+from auditor.policy.finding_changes import find_worsening
+from auditor.policy.upgrade.extents import ADVICE
 
 WATCHED, JOB = "rollouts.watched", "my-org/shop#release.yml/release"
 
@@ -36,25 +36,17 @@ def entry(control, size, **fields):
         ("rollouts.deployments_forbidden", ["UPDATE"], True),
     ],
 )
-def test_a_count_accepts_as_many_findings_as_before(control, names, is_worse):
+def test_a_count_can_be_upgraded_to_as_many_findings_as_it_stood_for(control, names, is_worse):
     result, known = failed(control, *([name] for name in names)), entry(control, 1, count=1)
     waiver = WaiverSpec(control=control, subject=JOB, count=1, reason="", requested_by="", approved_by="", expires="")
     row = waivers.SubjectResult(subject=JOB, container="", status="fail", failures=tuple(result.findings))
 
     assert bool(find_worsening(failed(control, []), result)) == is_worse
-    assert bool(baseline._find_excess(known, result)) == is_worse
+    assert baseline.was_known(known, result) != is_worse
     assert baseline.is_worse(entry(control, len(names), items=names), known) == is_worse
-    assert is_worse or waivers.apply_waivers([row], {0: waiver})[0][1] == 0
+    [(applied, number)] = waivers.apply_waivers([row], "design", {0: waiver})
+    assert (number, ADVICE in applied.failures[0].unaccepted) == (None, not is_worse)
 
 
 def test_an_entry_with_items_accepts_only_these():
     assert baseline.is_worse(entry(WATCHED, 1, items=["cart"]), entry(WATCHED, 1, items=["api"]))
-
-
-@pytest.mark.parametrize(
-    ("items", "others", "found", "expected"),
-    [("ab", 0, "ab", False), ("ab", 0, "a", True), ("a", 1, "a", True), ("a", 0, "", False), ("ab", 0, "", True)],
-)
-def test_items_that_replace_a_count_widen_it_only_if_they_name_further_findings(items, others, found, expected):
-    results = [failed(WATCHED, list(found))] if found else []
-    assert is_widened(WATCHED, Extent(frozenset(items), others), Extent(others=1), results) == expected
