@@ -116,10 +116,15 @@ def test_gocdnext(tmp_path):
         team.merge("ci: require two approvals")
 
         audit = team.run("auditor audit", 1)
-        assert "Q1: It is unknown who can publish the image" in audit
+        assert "Q1: It is unknown whether a maintainer in gocdnext can use `PROD_KUBECONFIG`" in audit
+        question = team.run(printed.find_command(audit, "auditor explain Q-"), 0)
+        answers.confirm(team, question, "The cluster accepts this kubeconfig only from the agents of deployments.")
+
+        audit = team.run("auditor audit", 1)
+        assert "It is unknown who can publish the image" in audit
         question = team.run(printed.find_command(audit, "auditor explain Q-"), 0)
         answers.confirm(team, question, "Only the pipeline of main has the token of the registry.")
-        team.merge("chore: confirm who publishes the image")
+        team.merge("chore: confirm who uses the kubeconfig and publishes the image")
 
         report = team.run("auditor audit -v", 1)
         assert "✓ A change to production needs 2 people" in report

@@ -1,5 +1,7 @@
 """The state of a gocdnext server: its settings, the pipelines that it runs, and the people who can approve."""
 
+from msgspec import UNSET, UnsetType
+
 from auditor.model.facts.pipelines import Start
 from auditor.model.record import Fact, Remark
 
@@ -104,6 +106,9 @@ class ServerGate(Fact, frozen=True, kw_only=True):
     enforced: bool | None = False
     """Whether a compliance policy of the server adds the gate before all stages of every pipeline of the project, so
     that no pipeline file can remove it or add an earlier job."""
+    only_frameworks: bool | UnsetType = UNSET
+    """`true` if the gate is enforced, but its policy applies only to the projects of some compliance frameworks. Missing
+    otherwise."""
     approvers: list[str] = []
     """Users who can approve without a group."""
     people: list[str] | None

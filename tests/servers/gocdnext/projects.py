@@ -29,10 +29,13 @@ class Projects(Accounts):
         self.projects.append(Project(self.new_id(), slug, name or slug, url, self.new_id(), now, now))
         return self.projects[-1]
 
-    def add_policy(self, name: str, text: str, before: str = "", after: str = "", enabled: bool = True) -> None:
-        """Add a compliance policy that injects the stages and jobs in `text` into the pipelines of all projects."""
+    def add_policy(
+        self, name: str, text: str, before: str = "", after: str = "", enabled: bool = True, to_all: bool = True
+    ) -> None:
+        """Add a compliance policy that injects the stages and jobs in `text` into the pipelines of the existing projects.
+        `to_all`: whether it also applies to projects without a framework."""
         actor = self.begin(None, "admin")
-        policy = {"id": self.new_id(), "name": name, "enabled": enabled, "mode": "inject", "applies_to_all": True}
+        policy = {"id": self.new_id(), "name": name, "enabled": enabled, "mode": "inject", "applies_to_all": to_all}
         self.policies.append(policy | {"position_before": before, "position_after": after, "config_yaml": text})
         for pipeline in (each for project in self.projects for each in project.pipelines.values()):
             pipeline.definition = definitions.with_policies(pipeline.definition, self.policies[-1:])

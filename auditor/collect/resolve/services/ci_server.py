@@ -1,6 +1,6 @@
 """Determine the groups, gates and settings of the gocdnext server that runs the pipelines of a repository."""
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from msgspec.structs import replace
 
@@ -12,6 +12,7 @@ from auditor.model.accounts import SERVICE_ACCOUNT
 from auditor.model.facts.ci_server import ServerGate, ServerProject
 from auditor.model.ids import id_prefix
 from auditor.model.place import At
+from auditor.words import join_quoted
 
 GATE_LIMITS = (
     "notifications of gocdnext, which can receive secrets after a rejected approval gate",
@@ -82,14 +83,22 @@ class CiServer:
         unread = self._unread or self._audit.gaps(self._repository.name, "server_project.pull_request_definitions")
         return (self._repository.at, unread) if unread else None
 
-    def list_direct_access(self) -> Iterator[DirectAccess]:
-        """Yield who can send a pipeline definition to the server."""
+    def list_direct_access(self, secrets: Mapping[str, At]) -> Iterator[DirectAccess]:
+        """Yield who can send a pipeline definition to the server. `secrets`: those with which jobs deploy, each with the
+        location of a deployment."""
         at = self.projects[0].at if self.projects else self._repository.at
         name = self.identity.rpartition("/")[2] or "gocdnext"
         maintainers = self.role("maintainer", at)
         text = "Remove the roles `maintainer` and `admin` in gocdnext from all people. Both allow sending a pipeline."
         fix = Fix(control="pipelines.definition_drift", text=text, at=maintainers.at)
-        yield DirectAccess(type="CI server", name=name, group=maintainers, gates=self.enforced, fix=fix)
+        access = DirectAccess(type="CI server", name=name, group=maintainers, gates=self.enforced, fix=fix)
+        yield access
+        avoidable = tuple(
+            replace(gate, unread=(*gate.unread, *self._doubt_new_projects(gate.name), *self._doubt_secrets(secrets)))
+            for gate in self.enforced
+        )
+        if avoidable != self.enforced:  # this path gives the lower bound, and the first one the upper bound
+            yield replace(access, gates=avoidable)
         server = self._audit.facts["ci_server"].get(self.identity)
         unread = self._audit.gaps_around(self.identity, "ci_server.anonymous") if server else maintainers.unread
         if server is None or server.anonymous is not False:
@@ -97,6 +106,31 @@ class CiServer:
             anyone = self._accounts.group("anyone who can reach the server", GOCDNEXT, [] if unread else ["?1"], at)
             fix = Fix(control="credentials.auth_enabled", text="Turn on authentication on the server.", at=at)
             yield DirectAccess(type="CI server", name=name, group=replace(anyone, unread=unread), fix=fix)
+
+    def _doubt_secrets(self, secrets: Mapping[str, At]) -> Unread:
+        """Return why a pipeline may reach production without passing any gate."""
+        if not secrets:
+            return ()
+        names = sorted(secrets)
+        reason = (
+            f"It is unknown whether a maintainer in gocdnext can use {join_quoted(names)} without an approval. "
+            "A notification receives secrets even if its run is rejected."
+        )
+        hint = "Deploy with `cluster` or `id_tokens`, and delete the secret from the server."
+        return doubt(reason, hint, secrets[names[0]], topic=ask("gocdnext", "notifications", known=" ".join(names)))
+
+    def _doubt_new_projects(self, name: str) -> Unread:
+        """Return why a new project may reach production without this enforced gate."""
+        facts = self._audit.select("server_gate", id_prefix(self._repository.name))
+        gate = next((gate for _, gate in facts if gate.name == name and gate.only_frameworks), None)
+        if gate is None:
+            return ()
+        reason = (
+            f"It is unknown whether a new project in gocdnext can deploy {self._repository.name}. "
+            f"The compliance policy with `{name}` applies only to the projects of some frameworks."
+        )
+        hint = "Set `applies_to_all` in the compliance policy."
+        return doubt(reason, hint, gate.at, topic=ask("gocdnext", "new-projects", name, hidden=True))
 
     def _find_group(self, path: str, name: str, at: At) -> Group:
         audit, identity = self._audit, f"{self.identity}/{path}"

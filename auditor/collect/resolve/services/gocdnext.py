@@ -31,9 +31,14 @@ class GocdnextJobs:
 
     def __init__(self, repository: Repository, deploying: Collection[str]) -> None:
         self._repository, self._server = repository, CiServer(repository, deploying)
+        self._secrets: dict[str, At] = {}
+        """The secrets with which the added jobs deploy."""
 
     def add(self, paths: ServicePaths, item: SelectedJob, later: tuple[Gate, ...]) -> list[Job]:
         """Add the runs of a job, and return them."""
+        if item.job.authentication == "secret":
+            deployments = (each for each in item.changes if each.verb == "deploy")
+            self._secrets |= {each.credential: each.at for each in deployments if each.credential}
         return add_gocdnext_job(paths, item, self._repository, self._server, later)
 
     def add_server_access(self, paths: ServicePaths) -> None:
@@ -43,7 +48,7 @@ class GocdnextJobs:
         paths.administrators.append(Administrators(system="gocdnext", people=repository.accounts.list_people(admins)))
         paths.others.append(Holding("change the rules", admins))
         if server.is_configured:
-            paths.direct += server.list_direct_access()
+            paths.direct += server.list_direct_access(self._secrets)
             paths.gate_limits.update(GATE_LIMITS if any(not gate.unread for gate in server.enforced) else ())
         else:
             paths.not_evaluated.add(SERVER_SETTINGS)

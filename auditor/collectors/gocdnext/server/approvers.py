@@ -3,11 +3,11 @@
 from collections.abc import Iterator, Sequence
 from functools import partial
 
-from msgspec import Struct
+from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor.collectors import Yielded
-from auditor.collectors.gocdnext.pipeline import Approval
+from auditor.collectors.gocdnext.pipeline import Approval, text_of
 from auditor.collectors.gocdnext.server.admin import Admin
 from auditor.collectors.gocdnext.server.definitions import POLICY_PREFIX, Definition
 from auditor.collectors.gocdnext.server.groups import APPROVING_ROLES
@@ -52,7 +52,8 @@ def gate_facts(project: Project, deployed: Sequence[AuthoredCommit], outage: Mis
             fact = _build_gate(gate, replace(approval, required=required), at, project, writers, fields)
             enforced = fields.read("enforced", partial(is_enforced, gate, definition, project.server.admin))
             project.server.gate_groups.update(fact.groups, _group_names(reviewed.get(gate, approval)))
-            yield fields.identity, replace(fact, enforced=enforced)
+            is_limited = bool(enforced) and not _applies_to_all(gate, definition, project.server.admin)
+            yield fields.identity, replace(fact, enforced=enforced, only_frameworks=is_limited or UNSET)
             yield from fields.gaps
 
 
@@ -209,6 +210,12 @@ def is_enforced(gate: str, definition: Definition, admin: Admin) -> bool:
         reason = f"No enabled compliance policy of gocdnext contains the gate `{gate}`."
         raise Missing(reason, RETRY_HINT, code="gocdnext.unknown-gate", values=(gate,))
     return _comes_first(stage.text, policies, frozenset())
+
+
+def _applies_to_all(gate: str, definition: Definition, admin: Admin) -> bool:
+    """Return whether a new project also gets an enforced gate."""
+    stage = text_of(definition.pipeline.jobs[gate].stage)
+    return any(policy.applies_to_all and stage in _stages(policy) for policy in admin.policies())
 
 
 def _comes_first(stage: str, policies: list[tuple[Policy, set[str]]], seen: frozenset[str]) -> bool:

@@ -183,6 +183,7 @@ class Policy(Struct, kw_only=True):
     mode: str
     position_before: str
     position_after: str
+    applies_to_all: bool = True
     config_yaml: str = ""
 
 

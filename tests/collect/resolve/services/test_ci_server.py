@@ -6,7 +6,7 @@ from msgspec.structs import replace
 from auditor.collect.resolve.services.ci_server import GATE_LIMITS
 from auditor.model.facts.ci_server import CiServer, ServerGate, ServerGroup, ServerProject
 from tests.collect.resolve.services.laws import check_lost_facts
-from tests.collect.resolve.services.organization import PAY, collect, count_again, github, pipeline
+from tests.collect.resolve.services.organization import HELM, PAY, collect, count_again, github, pipeline
 from tests.servers.gocdnext.accounts import VIEWER
 from tests.servers.gocdnext.auditing import audit
 from tests.servers.gocdnext.team import Team
@@ -14,6 +14,7 @@ from tests.servers.gocdnext.team import Team
 SERVER = "organization/gocdnext/ci.example.com"
 PEOPLE = {name: [name, f"{name}@example.com"] for name in ("ana", "ben", "cho", "vic", "wim", "xia")}
 APPROVERS = ["vic", "wim", "xia"]
+WITHOUT_SECRET = {"secrets": [], "cluster": "prod", "with": {"command": HELM.removeprefix("helm ")}}
 POLICY = """\
 stages: [_compliance_gate]
 jobs:
@@ -24,7 +25,7 @@ jobs:
 @pytest.fixture(scope="module")
 def evidence(tmp_path_factory):
     gate = {"approver_groups": ["release", "release"], "required": 2, "quorum_by_label": {"hotfix": 1}}
-    files = pipeline("prod", "manual", gate)
+    files = pipeline("prod", "manual", gate, **WITHOUT_SECRET)
     return collect(tmp_path_factory.mktemp("pay"), files, github(), people=PEOPLE)
 
 
@@ -79,7 +80,7 @@ def test_a_person_without_a_declared_login_can_have_one(evidence):
 
 
 def test_the_policy_of_one_project_does_not_protect_another(tmp_path):
-    files = pipeline("prod", "manual") | pipeline("other", "manual")
+    files = pipeline("prod", "manual", **WITHOUT_SECRET) | pipeline("other", "manual", **WITHOUT_SECRET)
     complete = with_server(collect(tmp_path, files, github(), people=PEOPLE), enforced=3)
     project = complete.server_project[f"{PAY}#projects/pay"]
     projects = {**complete.server_project, f"{PAY}#projects/other": replace(project, name="other")}
@@ -87,6 +88,26 @@ def test_the_policy_of_one_project_does_not_protect_another(tmp_path):
 
     assert count_again(complete, server_project=projects)[0][PAY].least == 1
     assert count_again(complete, server_project=projects, server_gate=gates)[0][PAY].least == 3
+
+
+@pytest.mark.parametrize("maintainers", [APPROVERS, []])
+def test_a_maintainer_may_send_the_secret_of_a_deployment_to_a_notification(tmp_path, maintainers):
+    evidence = collect(tmp_path, pipeline("prod", "manual"), github(), people=PEOPLE)
+
+    services, gaps = count_again(with_server(evidence, maintainers=maintainers, enforced=3))
+
+    assert (services[PAY].least, services[PAY].most) == ((1, 3) if maintainers else (5, 5))
+    assert [gap.topic.id for gap in gaps] == [f"{PAY}#gocdnext/notifications"] * bool(maintainers)
+
+
+@pytest.mark.parametrize("to_all", [True, False])
+def test_a_new_project_may_avoid_the_policy_of_a_framework(tmp_path, to_all):
+    with Team(tmp_path, "2026-11-24T14:30:00Z") as team:
+        team.server.add_policy("gate", POLICY, to_all=to_all)
+        evidence = audit(team).evidence
+
+    questions = {gap.topic.id for gap in evidence.gaps if gap.topic}
+    assert ("my-org/my-app#gocdnext/new-projects/_compliance_gate" in questions) != to_all
 
 
 def test_a_label_lowers_the_approvals_of_a_pull_request(tmp_path):
