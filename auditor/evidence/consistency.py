@@ -20,7 +20,7 @@ from auditor.words import clip
 
 ASPECTS = get_args(Aspect)
 MAX_LINE = 2**31
-_EMPTY_IF_UNKNOWN = frozenset(
+EMPTY_IF_UNKNOWN = frozenset(
     {
         "service.assumptions",
         "job.builds.pushes",
@@ -206,7 +206,7 @@ def _null_problems(evidence: Evidence, *, allows_surplus_gaps: bool) -> Iterator
                 if not any(gap.kind == null for gap in gaps_of_fact):
                     yield f"{kind} {identity}: {null} is null, but there is no gap for it"
             for gap in () if allows_surplus_gaps else gaps_of_fact:
-                if nulls.isdisjoint({gap.kind, gap.kind.rpartition(".")[0]}) and gap.kind not in _EMPTY_IF_UNKNOWN:
+                if nulls.isdisjoint({gap.kind, gap.kind.rpartition(".")[0]}) and gap.kind not in EMPTY_IF_UNKNOWN:
                     yield f"{kind} {identity}: there is a gap for {gap.kind}, but its value is known"
             for at in places:
                 if at.source not in evidence.sources:

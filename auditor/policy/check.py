@@ -9,8 +9,11 @@ from collections.abc import Iterable
 import msgspec
 
 from auditor.errors import AnnotationError, LintError, PolicyError, StyleError
-from auditor.model.control import Control
+from auditor.evidence.consistency import EMPTY_IF_UNKNOWN
+from auditor.model.control import ABSENT, Control
 from auditor.model.evidence import KINDS
+from auditor.model.facts.readiness import MISSING_MARK
+from auditor.model.gap import contains_kind
 from auditor.policy import fields
 from auditor.policy.dependencies import Rules
 from auditor.policy.engine.schema import mismatch
@@ -56,6 +59,7 @@ def findings(library: Library, *, only_users: bool = False) -> list[PolicyError]
     for control in (control for control in library.controls.values() if control.path not in built_in):
         problems += _reads(control, rules)
         problems += _fields(control.path, library.modules[control.path])
+        problems += () if control.path in library.ours else _unlisted_fields(control, library.modules[control.path])
         problems += _defaults(control)
         if control.title.endswith("."):
             problems.append(StyleError(control.path, control.line, 0, "metadata", "`title` must not end with a period"))
@@ -145,6 +149,25 @@ def _fields(path: str, source: str) -> Iterable[PolicyError]:
                 "fields",
                 f"{record} has no field `{field.field}`{suggestion(field.field, field_names)}",
             )
+
+
+def _unlisted_fields(control: Control, source: str) -> Iterable[PolicyError]:
+    """Report fields that can be unread, and that METADATA does not list. The control would pass a resource whose field
+    could not be read. For built-in controls, tests remove each field instead."""
+    listed = [name.removeprefix(ABSENT) for name in (*control.reads, *control.looks_up)]
+    listed.append(MISSING_MARK)  # each control that reads the marks gets it
+    lines: dict[str, int] = {}
+    for field in fields.read_fields(source):
+        name = f"{_KIND_OF.get(field.record)}.{field.field}"
+        if field.record in _KIND_OF and (field.can_be_null or name in EMPTY_IF_UNKNOWN):
+            lines.setdefault(name, field.line)
+    for name, line in lines.items():
+        if name not in control.subjects and not contains_kind(listed, name):
+            message = (
+                f"METADATA does not list `{name}`, so a resource would pass if this field could not be read. "
+                "Add it to `reads` if it belongs to the resource, otherwise to `looks_up`"
+            )
+            yield LintError(control.path, line, 0, "reads", message)
 
 
 def _defaults(control: Control) -> Iterable[PolicyError]:

@@ -36,6 +36,11 @@ class FieldRead(NamedTuple):
     line: int
     exists: bool
 
+    @property
+    def can_be_null(self) -> bool:
+        """Return whether the field can be `null`."""
+        return any(each.name == self.field and _allows_none(each.type) for each in msgspec.structs.fields(self.record))
+
 
 def read_fields(source: str) -> Iterator[FieldRead]:
     """Yield the fields that a module reads, as `job.name`, `job["name"]` or `object.get(job, "name", "")`. Each rule is
@@ -135,6 +140,10 @@ def _element_type(kind: Any) -> Any:
 def _fields(record: type[msgspec.Struct]) -> dict[str, Any]:
     """Return the type of each field of a record."""
     return {field.name: _without_annotation(field.type) for field in msgspec.structs.fields(record)}
+
+
+def _allows_none(kind: Any) -> bool:
+    return _allows_none(get_args(kind)[0]) if get_origin(kind) is Annotated else type(None) in get_args(kind)
 
 
 def _without_annotation(kind: Any) -> Any:

@@ -119,6 +119,12 @@ def test_a_fact_type_in_brackets_must_be_listed(tmp_path):
         load_policies([tmp_path])
 
 
+def test_a_field_that_can_be_unread_must_be_listed(tmp_path):
+    create(tmp_path, "images", "reads: [job.name, job.images]", "reads: [job.name]")
+    with pytest.raises(PolicyError, match=r"images.rego:\d+.*does not list `job.images`"):
+        load_policies([tmp_path])
+
+
 def test_the_other_annotations_of_opa_are_accepted(tmp_path):
     keys = "# scope: package\n# authors: [Ada]\n# organizations: [Acme]\n# related_resources: [https://example.com]\n"
     create(tmp_path, "images", "# custom:", f"{keys}# custom:")
