@@ -302,14 +302,23 @@ def _separate_ids(claim: str, value: str) -> Iterator[tuple[str, str]]:
 def _list_pairs(claim: str, pattern: str) -> Iterator[tuple[str, str]]:
     """Yield a claim with its pattern, and the claims that it contains."""
     for name, value in parse_subject(pattern).pairs if claim == "sub" else [(claim, pattern)]:
-        if name != "ref" or value.startswith("refs/"):
-            yield from _separate_ids(name, value)
+        yield from _list_refs(value) if name == "ref" else _separate_ids(name, value)
         if name in {"workflow_ref", "job_workflow_ref"}:
             workflow = parse_workflow_ref(value)
-            if workflow.ref.startswith("refs/"):
-                yield "ref", workflow.ref
+            yield from _list_refs(workflow.ref)
             if workflow.repository and name == "workflow_ref":
                 yield "repository", workflow.repository
+
+
+def _list_refs(pattern: str) -> Iterator[tuple[str, str]]:
+    """Yield the claim `ref` for a pattern. If a wildcard covers the type of the ref, yield it for both types:
+    `refs/*/main` also accepts a tag `main`, and a branch `x/main`."""
+    start, _, rest = pattern.partition("*")
+    folders = [folder for folder in ("refs/heads/", "refs/tags/") if folder.removesuffix("/").startswith(start)]
+    if folders and rest.strip("*"):
+        yield from (("ref", f"{folder}*{rest}") for folder in folders)
+    elif pattern.startswith("refs/"):
+        yield "ref", pattern
 
 
 def _find_repositories(alternative: list[ClaimPatterns]) -> set[str]:

@@ -217,3 +217,11 @@ def _list_deployments(fact: DeployedBranch, repository: Repository) -> Iterator[
     trigger = ON_PUSH if fact.automatic else MANUALLY
     for ref in refs:
         yield from repository.list_deployments(ref, fact.job_name, trigger, fact.at, starters)
+    name, hosted = fact.ref.removeprefix("branch "), repository.branches.repository
+    if fact.tool == "Argo CD" and name != fact.ref and repository.branches.refs.find("tag", name).exists:
+        # Argo CD takes either of them. Flux has separate keys for branches and tags.
+        reason = f"It is unknown whether `{fact.name}` deploys the branch or the tag `{name}` of {hosted}."
+        topic = ask("tag", name, "beside-branch", of=hosted)
+        unread = doubt(reason, f"Delete the tag `{name}`.", fact.at, topic=topic)
+        for job in repository.list_deployments(f"tag {name}", fact.job_name, trigger, fact.at, starters):
+            yield replace(job, unread=(*job.unread, *unread))
