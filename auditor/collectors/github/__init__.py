@@ -84,7 +84,8 @@ class Config(Record, frozen=True, kw_only=True):
     since: str = "28d"
     """How many days of changes and deployments to read. The maximum is one year."""
     insecure: bool = False
-    """Whether to allow plain HTTP to another machine."""
+    """Whether to allow plain HTTP to another machine. The server gets a token only if `GITHUB_API_URL` also
+    begins with `http://`."""
     max_wait: str = "0m"
     """How long a run may wait in total for the rate limit to reset, such as `90m` or `3h`. A run always waits for
     limits of up to two minutes. `auditor changes` and requests for attestations and shared workflows ignore this

@@ -86,7 +86,8 @@ class Config(Record, frozen=True, kw_only=True):
     """The URL of a proxy that provides the users, the groups and the audit log. It gets `GOCDNEXT_ADMIN_TOKEN` only
     if `GOCDNEXT_ADMIN_URL` also names it. It never gets `GOCDNEXT_TOKEN`."""
     insecure: bool = False
-    """Whether to allow plain HTTP to another machine."""
+    """Whether to allow plain HTTP to another machine. The server gets a token only if `GOCDNEXT_SERVER_URL` also
+    begins with `http://`."""
 
     def period(self, as_of: str) -> Period:
         """Return the audit period that ends at `as_of`."""
