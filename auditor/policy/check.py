@@ -158,9 +158,10 @@ def _unlisted_fields(control: Control, source: str) -> Iterable[PolicyError]:
     listed.append(MISSING_MARK)  # each control that reads the marks gets it
     lines: dict[str, int] = {}
     for field in fields.read_fields(source):
-        name = f"{_KIND_OF.get(field.record)}.{field.field}"
-        if field.record in _KIND_OF and (field.can_be_null or name in EMPTY_IF_UNKNOWN):
-            lines.setdefault(name, field.line)
+        if field.record in _KIND_OF:
+            name = f"{_KIND_OF[field.record]}.{field.field}"
+            if field.can_be_null or name in EMPTY_IF_UNKNOWN:
+                lines.setdefault(name, field.line)
     for name, line in lines.items():
         if name not in control.subjects and not contains_kind(listed, name):
             message = (

@@ -25,6 +25,7 @@ DEPLOY = """\
       kubeconfig: ${{ PROD_KUBECONFIG }}
       command: rollout restart deployment/ledger --namespace prod
 """
+KUBECONFIG = "The cluster accepts this kubeconfig only from the agents of deployments."
 CHANGES = (
     Change("feat: print a greeting", {"main.go": ("{}", '{ println("hello") }')}),
     Change("ci: run a linter", {PR: ("jobs:\n", f"jobs:\n{LINT}")}),
@@ -78,6 +79,12 @@ class Server(Gocdnext):
         return super()._answer(handler)
 
 
+def confirm_first_question(team, unknown, reason):
+    audit = team.run("auditor audit", 1)
+    assert f"It is unknown {unknown}" in audit
+    answers.confirm(team, team.run(printed.find_command(audit, "auditor explain Q-"), 0), reason)
+
+
 @pytest.mark.slow
 def test_gocdnext(tmp_path):
     server = Server()
@@ -115,15 +122,10 @@ def test_gocdnext(tmp_path):
         team.clone.wait(days=2)  # an approval on the day of joining a group counts as a bypass
         team.merge("ci: require two approvals")
 
-        audit = team.run("auditor audit", 1)
-        assert "Q1: It is unknown whether a maintainer in gocdnext can use `PROD_KUBECONFIG`" in audit
-        question = team.run(printed.find_command(audit, "auditor explain Q-"), 0)
-        answers.confirm(team, question, "The cluster accepts this kubeconfig only from the agents of deployments.")
-
-        audit = team.run("auditor audit", 1)
-        assert "It is unknown who can publish the image" in audit
-        question = team.run(printed.find_command(audit, "auditor explain Q-"), 0)
-        answers.confirm(team, question, "Only the pipeline of main has the token of the registry.")
+        confirm_first_question(team, "whether a maintainer in gocdnext can use `PROD_KUBECONFIG`", KUBECONFIG)
+        confirm_first_question(
+            team, "who can publish the image", "Only the pipeline of main has the token of the registry."
+        )
         team.merge("chore: confirm who uses the kubeconfig and publishes the image")
 
         report = team.run("auditor audit -v", 1)
