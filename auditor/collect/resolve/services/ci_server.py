@@ -97,7 +97,8 @@ class CiServer:
             replace(gate, unread=(*gate.unread, *self._doubt_new_projects(gate.name), *self._doubt_secrets(secrets)))
             for gate in self.enforced
         )
-        if avoidable != self.enforced:  # this path gives the lower bound, and the first one the upper bound
+        # This path gives the lower bound, and the first one the upper bound. Without GitHub, there is no lower bound.
+        if avoidable != self.enforced and not any(gap.unconfigured for gap in self._repository.branches.unhosted):
             yield replace(access, gates=avoidable)
         server = self._audit.facts["ci_server"].get(self.identity)
         unread = self._audit.gaps_around(self.identity, "ci_server.anonymous") if server else maintainers.unread

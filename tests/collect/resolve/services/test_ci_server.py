@@ -101,13 +101,22 @@ def test_a_maintainer_may_send_the_secret_of_a_deployment_to_a_notification(tmp_
 
 
 @pytest.mark.parametrize("to_all", [True, False])
-def test_a_new_project_may_avoid_the_policy_of_a_framework(tmp_path, to_all):
+def test_a_gate_shows_whether_its_policy_applies_only_to_frameworks(tmp_path, to_all):
     with Team(tmp_path, "2026-11-24T14:30:00Z") as team:
         team.server.add_policy("gate", POLICY, to_all=to_all)
-        evidence = audit(team).evidence
+        gates = audit(team).evidence.server_gate
 
-    questions = {gap.topic.id for gap in evidence.gaps if gap.topic}
-    assert ("my-org/my-app#gocdnext/new-projects/_compliance_gate" in questions) != to_all
+    assert {gate.only_frameworks is True for gate in gates.values() if gate.enforced} == {not to_all}
+
+
+def test_a_new_project_may_avoid_the_policy_of_a_framework(evidence):
+    complete = with_server(evidence, enforced=3)
+    gates = {name: replace(gate, only_frameworks=True) for name, gate in complete.server_gate.items()}
+
+    services, gaps = count_again(complete, server_gate=gates)
+
+    assert (services[PAY].least, services[PAY].most) == (1, 3)
+    assert [gap.topic.id for gap in gaps] == [f"{PAY}#gocdnext/new-projects/_compliance"]
 
 
 def test_a_label_lowers_the_approvals_of_a_pull_request(tmp_path):
