@@ -35,6 +35,7 @@ for a limited time, add a waiver.
     waivers:
       - control: signatures.no_exceptions
         subject: default/prod/PolicyException/debug
+        items: ["ghcr.io/my-org/* in namespace prod"]
         reason: Debugging until the January release
         requested_by: ana
         approved_by: ben
@@ -330,9 +331,9 @@ my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlie
     <testcase classname="digests.versions_fixed" name="* (design)"><skipped message="not applicable">not applicable</skipped></testcase>
   </testsuite>
   <testsuite name="Database migrations" tests="34" failures="7" errors="1" skipped="1" timestamp="2026-11-24T14:30:00">
-    <testcase classname="migrations.before_deploy" name="my-org/shop#prod/migrate-prod (design)"><failure message="Migrations can run too early or too late, or fail unnoticed. Job `deploy-prod` deploys without waiting for the migration job `migrate-prod`. Job `migrate-prod` can succeed although the migration has failed: `|| goose -dir migrations down` hides the failure." type="high">Migrations can run too early or too late, or fail unnoticed
+    <testcase classname="migrations.before_deploy" name="my-org/shop#prod/migrate-prod (design)"><failure message="Migrations can run too early or too late, or fail unnoticed. Job `deploy-prod` deploys without waiting for the migration job `migrate-prod`. Job `migrate-prod` can succeed although the migration has failed: `|| goose …` hides the failure." type="high">Migrations can run too early or too late, or fail unnoticed
 my-org/shop/.gocdnext/prod.yaml:60: Job `deploy-prod` deploys without waiting for the migration job `migrate-prod`.
-my-org/shop/Makefile:3: Job `migrate-prod` can succeed although the migration has failed: `|| goose -dir migrations down` hides the failure.
+my-org/shop/Makefile:3: Job `migrate-prod` can succeed although the migration has failed: `|| goose …` hides the failure.
 How to fix it: Add `migrate-prod` to `needs` of job `deploy-prod`.
 
     deploy-prod:
@@ -1653,8 +1654,8 @@ my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlie
     <testcase classname="pipelines.reviewed_definition_only" name="* (implementation)"><skipped message="not evaluated: requires sources.gocdnext.url">not evaluated: requires sources.gocdnext.url</skipped></testcase>
   </testsuite>
   <testsuite name="Credentials" tests="87" failures="6" errors="10" skipped="5" timestamp="2026-11-24T14:30:00">
-    <testcase classname="credentials.not_on_argv" name="my-org/shop#prod/smoke-prod (design)"><failure message="Secrets can leak through process lists, logs or image history. Job `smoke-prod` passes secret `PROD_SMOKE_TOKEN` as a command-line argument: `curl -fsS --retry 5 -H Authorization: Bearer ${PROD_SMOKE_TOKEN} https://shop.example.com/healthz`." type="high">Secrets can leak through process lists, logs or image history
-my-org/shop/.gocdnext/prod.yaml:91: Job `smoke-prod` passes secret `PROD_SMOKE_TOKEN` as a command-line argument: `curl -fsS --retry 5 -H Authorization: Bearer ${PROD_SMOKE_TOKEN} https://shop.example.com/healthz`.
+    <testcase classname="credentials.not_on_argv" name="my-org/shop#prod/smoke-prod (design)"><failure message="Secrets can leak through process lists, logs or image history. Job `smoke-prod` passes secret `PROD_SMOKE_TOKEN` as a command-line argument: `curl -fsS --retry … -H Authorization: Bearer ${PROD_SMOKE_TOKEN} https://shop.example.com/…`." type="high">Secrets can leak through process lists, logs or image history
+my-org/shop/.gocdnext/prod.yaml:91: Job `smoke-prod` passes secret `PROD_SMOKE_TOKEN` as a command-line argument: `curl -fsS --retry … -H Authorization: Bearer ${PROD_SMOKE_TOKEN} https://shop.example.com/…`.
 How to fix it: Pass the secret through standard input, a file or an environment variable.
 
 Example for docker:

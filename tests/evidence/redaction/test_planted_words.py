@@ -85,10 +85,7 @@ def plant_words(folder, generator):
 
 
 @pytest.mark.usefixtures("any_audit_saves")
-def test_no_report_evidence_store_bundle_or_notification_contains_a_planted_word(
-    auditor, tmp_path, receiver, monkeypatch
-):
-    monkeypatch.setattr("auditor.evidence.ledger.SourceLedger.quote", lambda *_: None)
+def test_no_report_evidence_store_bundle_or_notification_contains_a_planted_word(auditor, tmp_path, receiver):
     folder, out, webhook = tmp_path / "demo", tmp_path / "out", receiver()
     shutil.copytree(auditing.FIXTURES / "demo", folder)
     git_example.create_histories(folder)
