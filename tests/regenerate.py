@@ -35,6 +35,7 @@ from tests.generators import (
     role_table,
     trap_table,
 )
+from tests.helpers.source_lines import quote_folder
 from tests.policies import opa_data
 from tests.readers.oci import recipes
 
@@ -132,7 +133,8 @@ def readme() -> str:
     text, count = re.subn(r"\[\d+ controls\]", f"[{len(auditing.library().controls)} controls]", text)
     assert count == 1
     out = io.StringIO()
-    terminal.show(demo(), Console(file=out, width=80), explain="auditor explain --demo")
+    with quote_folder(auditing.FIXTURES / "demo"):
+        terminal.show(demo(), Console(file=out, width=80), explain="auditor explain --demo")
     return re.sub(r"(?ms)^```\n.*?^```$", lambda _: f"```\n{out.getvalue().rstrip()}\n```", text, count=1)
 
 
