@@ -61,8 +61,8 @@ def map_texts(value: Any, change: Callable[[str], str]) -> Any:
     if isinstance(value, list):
         items = [change(item) if type(item) is str else map_texts(item, change) for item in value]
         return value if items == value else items
-    if type(value) is tuple:
-        texts = tuple(map_texts(item, change) for item in value)
+    if type(value) is tuple:  # the answers of a topic stay, because a command that sets a token looks like a secret
+        texts = tuple(change(item) if type(item) is str else item for item in value)
         return value if texts == value else texts
     if isinstance(value, dict):
         entries = {key: _map_entry(key, item, change) for key, item in value.items()}

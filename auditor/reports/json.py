@@ -135,6 +135,8 @@ def _upgrade(data: bytes) -> bytes:
     """Return a report in the current format. Raises EvidenceError if it is no JSON object, or has a later format."""
     try:
         return upgrade_json(data)
+    except EvidenceError as error:
+        raise EvidenceError(str(error), f"{error.hint} {_WRITE_HINT}") from None
     except msgspec.ValidationError as error:
         raise EvidenceError(f"not a report: {_with_path_first(str(error))}") from None
     except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:

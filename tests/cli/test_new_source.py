@@ -52,7 +52,7 @@ def collect(config, context):
             document = context.document(path)
             (node,) = parse(document.data)
         except (Unreadable, TextError) as error:
-            yield from (Gap(kind=kind, path=file, reason=str(error)) for kind in KINDS)
+            yield from (Gap(kind=kind, path=file, reason=str(error), code="file.unreadable") for kind in KINDS)
             continue
         identity, at = f"{context.place_of(path).name}#{path.stem}", document.at(node)
         start = Start(cause="manual", at=at)

@@ -51,4 +51,4 @@ def test_an_expired_confirmation_is_the_cause(service, entry):
 def test_a_lapsed_confirmation_is_the_cause(service, entry, tmp_path):
     found = explain(service.evaluate([entry]), Service(tmp_path, ref="next").evaluate([entry]))
 
-    assert found == (["newly unknown"], "lapsed, because the subject of the question changed", False, 3)
+    assert found == (["newly unknown"], "lapsed, because its question changed", False, 3)

@@ -1,6 +1,5 @@
 """The `values` of a failure identify it in a fingerprint, and change no finding."""
 
-from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.model.place import At
@@ -12,6 +11,10 @@ from auditor.policy.run_shards import _control_output
 FAILURE = Failure("shop#ci.yml/go", "Job `go` may push.", At(source="s"), ("unread origins",), values=("push",))
 
 
+def list_values(control, **changes):
+    return _uncertain_reason(control, replace(FAILURE, **changes), dict, has_gap=False).values
+
+
 def test_failures_that_differ_only_in_values_are_one_finding() -> None:
     failure = {"subject": "shop", "message": "It pushes a version tag.", "at": {"source": "s"}}
     answer = Value(subjects=["shop"], failures=[failure | {"values": [name]} for name in ("minor", "major")])
@@ -20,9 +23,9 @@ def test_failures_that_differ_only_in_values_are_one_finding() -> None:
 
 def test_the_fingerprint_covers_values_quoted_code_and_missing_evidence() -> None:
     changes = [{}, {"values": ("tag",)}, {"message": "Job `ship` may push."}, {"absent": ("unread checks",)}]
-    assert len({_uncertain_reason(replace(FAILURE, **each), dict, has_gap=False).known for each in changes}) == 4
+    assert len({list_values("digests.pinned", **each) for each in changes}) == 4
 
 
-def test_the_whole_message_counts_if_the_values_are_not_known() -> None:
-    for failure in (replace(FAILURE, values=()), replace(FAILURE, message="Job `a`b` may push.")):
-        assert _uncertain_reason(failure, dict, has_gap=False).known is UNSET
+def test_the_whole_message_counts_only_for_a_custom_policy_without_values() -> None:
+    assert list_values("team.pinned", values=()) == (FAILURE.message,)
+    assert list_values("digests.pinned", values=()) == ("go", "unread origins")

@@ -3,7 +3,6 @@
 import pytest
 
 from auditor.compare.causes.scope import scope_settings
-from auditor.policy.former_subjects import FormerSubjects
 from tests import auditing
 from tests.helpers import service_entries
 from tests.helpers.workflows import job, step, write
@@ -32,11 +31,6 @@ def test_the_question_keeps_its_id_and_its_confirmation(tmp_path, organization, 
     report = auditing.judge(collect(tmp_path, organization, confirmations=[entry]))
 
     assert report.confirmations[0].state == "in force"
-
-
-def test_a_run_of_an_earlier_release_compares_the_exact_id(tmp_path):
-    evidence = collect(tmp_path, "MY-ORG")
-    assert f"my-org#{NAME}" not in FormerSubjects(evidence, ["letter_case"]).spell_question(f"MY-ORG#{NAME}")
 
 
 def test_another_letter_case_is_no_change_of_the_rules():

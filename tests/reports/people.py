@@ -6,6 +6,7 @@ from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.services import Administrators, PathStep, ProductionPath, ProvenFix, Service
 from auditor.model.gap import Gap
 from auditor.model.place import At
+from auditor.model.question import Answer, Assumption, Topic
 from auditor.model.report import Reason, Report, Result
 from auditor.policy.verdict import prerequisites
 from tests.reports import minimal
@@ -32,6 +33,13 @@ def path(least: int, most: int, **fields: Any) -> ProductionPath:
     return ProductionPath(least=least, most=most, **(values | fields))
 
 
+def assume(paths: str) -> Assumption:
+    """Return the assumption for paths that were not evaluated."""
+    answer = Answer(type="source", text="To see which source covers this, run `auditor doctor`.")
+    topic = Topic(id="#not-evaluated", known=paths, is_hidden=True, answers=(answer,))
+    return Assumption(topic=topic, text=f"Not evaluated, and assumed to be safe: {paths}.")
+
+
 def service(least: int, most: int, **fields: Any) -> Service:
     """Return a service with a path through a job, and one through the cluster. `fields` belong to the first."""
     return Service(
@@ -42,6 +50,7 @@ def service(least: int, most: int, **fields: Any) -> Service:
         paths=[path(least, most, **fields), path(6, 0, type="cluster", entry="", name="production", trigger="")],
         fixes=[ProvenFix(control="branches.no_bypass", text="Remove the bypass.", least=2, most=2, at=RULE)],
         not_evaluated=["permissions on the CI server"],
+        assumptions=[assume("permissions on the CI server")],
         administrators=[Administrators(system="GitHub", people=["ana", "ben"])],
     )
 

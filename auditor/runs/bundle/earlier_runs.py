@@ -288,7 +288,7 @@ def _check_itself(stored: Report) -> Iterator[str]:
     lines: list[WaiverLine | ConfirmationLine] = [*stored.waivers, *stored.confirmations]
     for line in lines:
         if line.is_valid and (fault := waivers.find_fault(line, today, (date.max - today).days)):
-            yield f"the entry in line {line.at.line if line.at else 0} of auditor.yaml is in force, but is {fault}"
+            yield f"the entry in line {line.at.line if line.at else 0} of auditor.yaml was applied, but is {fault}"
 
 
 def _find_different_fields(stored: Report, new: Report) -> Iterator[str]:

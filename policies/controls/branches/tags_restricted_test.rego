@@ -40,7 +40,8 @@ test_fail_another_releases if {
 }
 
 test_fail_a_bypass_without_a_record_has_its_own_item if {
-	doc := _document(["v1.4.0"], _rule, {"o/r#tags/app other": object.union(_bypass("other"), {"way": "unseen"})})
+	unseen := object.union(_bypass("other"), {"way": "unseen"})
+	doc := _document(["v1.4.0"], _rule, {"o/r#tags/app other": unseen})
 	some failure in data.controls.branches.tags_restricted.failures with input as doc
 	failure.items == ["app other", "app other: without a record"]
 }

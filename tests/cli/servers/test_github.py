@@ -200,12 +200,9 @@ def test_archived_repositories(collect, github):
     github.world.repositories["my-org/shop"].archived = True
     got = collect("my-org/*").evidence
     assert list(got["hosted_repository"]) == ["my-org/pay"]
-    assert {
-        "what": "excluded archived repositories",
-        "value": '["my-org/shop"]',
-        "line": "sources: {github: {repositories: [my-org/shop]}}",
-        "older": 0,
-    } in got["assumed"]
+    assert [
+        (each["value"], each["line"]) for each in got["assumed"] if each["code"] == "github.excluded-repositories"
+    ] == [('["my-org/shop"]', "sources: {github: {repositories: [my-org/shop]}}")]
     assert list(collect("my-org/shop").evidence["hosted_repository"]) == ["my-org/shop"]
 
 

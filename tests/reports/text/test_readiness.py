@@ -101,7 +101,7 @@ def test_a_family_has_the_mark_of_the_table(cell, status):
 
 def test_a_service_begins_with_its_six_rows(explain):
     assert explain(two(), "pay").startswith(
-        "my-org/pay is not ready for production. ✓ 2 people A change needs 2 people. "
+        "my-org/pay is not ready for production. ✓ 2 people A change needs 2 people, if 1 assumption holds. "
         "? signatures No policy was read. Next: Add the cluster. ✕ digests A tag can move. "
         + " ".join(f"✓ {title} It passed. Proven by files." for title in ("migrations", "rollouts", "SBOM"))
     )

@@ -5,9 +5,11 @@ import io
 import shutil
 from html.parser import HTMLParser
 
+import msgspec
 import openpyxl
 import pytest
 
+from auditor.evidence.upgrade import upgrade
 from auditor.model.configuration import Production, Scope
 from auditor.model.evidence import Assumed
 from auditor.runs.assessment import assessing, files, page, tables, wording
@@ -89,8 +91,11 @@ def test_unlisted_resources_are_no_items(kept):
     "reason", ["requires sources.github", "sources.github would answer", "no source answers it: sources.github"]
 )
 def test_reason_for_missing_evaluation(kept, reason):
-    """The reason is understandable without knowledge of `auditor`, also for reports of older versions."""
-    asked = minimal.control(QUORUM, assessed=[], reason={"design": reason})
+    """The reason is understandable without knowledge of `auditor`, also for reports of format 1."""
+    stored = minimal.control(QUORUM, assessed=[], reason={"design": reason})
+    report = minimal.make([], controls={QUORUM: stored})
+    upgraded = upgrade(msgspec.json.decode(msgspec.json.encode(report)) | {"schema_version": "1"})
+    asked = msgspec.convert(upgraded["controls"][QUORUM], type(stored))
     kept.run("02", controls=minimal.CONTROLS | {QUORUM: asked})
     result = assess(kept)
     assert wording.result(result.controls[QUORUM]) == "not tested"

@@ -105,7 +105,7 @@ def test_a_passed_service_keeps_its_limits(tmp_path):
     assert "passed, with limits" in text_of(contents["index.html"])
     assert "paths to production without a configured source" in text_of(contents["index.html"])
     [result] = json.loads(contents["oscal.json"])["assessment-results"]["results"]
-    assert "if 1 assumption holds" in result["findings"][0]["description"]
+    assert "passed on the evaluated paths. Always assumed:" in result["findings"][0]["description"]
     assert LIMIT in json.dumps(result)
 
 

@@ -8,6 +8,7 @@ from typing import get_args
 import openpyxl
 import pytest
 
+from auditor.evidence.upgrade.runs import upgrade_causes
 from auditor.model.assessment import OUTCOMES
 from auditor.model.cause import Cause
 from auditor.model.comparison import FactChange
@@ -74,7 +75,8 @@ def test_no_page_prints_internal_names(tmp_path, stored, shown):
     story = Story(tmp_path / "store")
     controls = {QUORUM: minimal.control(QUORUM)}
     story.run(2, "pass", controls=controls)
-    story.run(3, "fail", controls=controls, causes=[Cause(kind="file", text=stored, results=[(QUORUM, "design", JOB)])])
+    [cause] = upgrade_causes([{"kind": "file", "text": stored}])
+    story.run(3, "fail", controls=controls, causes=[Cause(**cause, results=[(QUORUM, "design", JOB)])])
     changes = samples.build(samples.reading(samples.change(checks=[samples.check("failed")]), samples.change(11)))
     files = {**story.files(register=changes), **register.render(changes)}
     texts = {path: read_text(path, data) for path, data in files.items() if not path.endswith(".json")}

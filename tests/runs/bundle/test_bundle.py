@@ -78,7 +78,7 @@ def test_other_build_compares_statuses(tmp_path, monkeypatch):
     monkeypatch.setattr(reevaluate, "_changed_policies", lambda _: ["policies/controls/duties/gate_quorum.rego"])
     result = verify(data, tmp_path)
     assert result.exit_code == 3
-    assert "All statuses are the same, but other content differs in 3 reports" in judgement(result).said
+    assert "but other content can differ in 3 reports" in judgement(result).said
     assert judgement(result).details[0].startswith("1 built-in policy differs from this build")
 
 
@@ -107,7 +107,7 @@ def test_bundle_without_runs_proves_nothing(tmp_path):
 
 def test_first_and_last_unchanged_run_are_evaluated():
     output = {"as_of": "", "tool": {}, "build": "", "exit_code": 0, "summary": {}, "policies": "", "processes": {}}
-    output["regressions"] = None
+    output |= {"regressions": None, "format": "2"}
 
     def run(number, tree):
         document = Named(tree=tree, head={"as_of": ""})
@@ -152,7 +152,7 @@ def test_verification_as_json(tmp_path):
     assert {"what", "state", "said", "details", "hint"} == result["checks"][0].keys()
 
 
-def test_run_without_guarded_rule_heads_is_verified_only_for_another_build(tmp_path, monkeypatch):
+def test_run_without_guarded_rule_heads_is_refused(tmp_path, monkeypatch):
     (tmp_path / "custom/team").mkdir(parents=True)
     name = "policies/controls/duties/gate_quorum.rego"
     metadata = auditing.library().modules[name].partition("\npackage ")[0]
@@ -168,6 +168,4 @@ def test_run_without_guarded_rule_heads_is_verified_only_for_another_build(tmp_p
     data = making.make_forged_bundle(report, policies.modules)
     assert "pass in the report, fail in the new evaluation" in judgement(verify(data, tmp_path)).details[0]
     monkeypatch.setattr(reevaluate.package_data, "build_hash", lambda: "another")
-    result = verify(data, tmp_path)
-    assert result.exit_code == 3
-    assert judgement(result).details[0].startswith("Findings of custom policies can be missing in 1 run:")
+    assert verify(data, tmp_path).exit_code == 1

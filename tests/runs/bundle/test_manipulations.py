@@ -12,6 +12,7 @@ import msgspec
 import pytest
 from msgspec.structs import replace
 
+from auditor import evidence as documents
 from auditor import schemas
 from auditor.policy import library
 from auditor.runs.bundle import MANIFEST, deriving, pages, reevaluate, signing, verifying
@@ -28,10 +29,10 @@ def cache(monkeypatch, module, name, key):
     """Call a function only once for arguments with the same key."""
     function = getattr(module, name)
 
-    def cached(*arguments):
+    def cached(*arguments, **options):
         entry = name, repr(key(*arguments))
         if entry not in _CACHE:
-            _CACHE[entry] = function(*arguments)
+            _CACHE[entry] = function(*arguments, **options)
         return _CACHE[entry]
 
     monkeypatch.setattr(module, name, cached)
@@ -42,7 +43,10 @@ def _cached_steps(monkeypatch):
     """Most bundles contain the same runs, so the slow steps get the same arguments."""
     cache(monkeypatch, library, "load_stored", lambda modules, version="": (hash(frozenset(modules.items())), version))
     cache(
-        monkeypatch, reevaluate, "_evaluate_again", lambda run, *_: (run.report, run.evidence, run.policies, run.build)
+        monkeypatch,
+        reevaluate.evaluation,
+        "evaluate",
+        lambda evidence, policies: (hash(documents.encode(evidence)), hash(frozenset(policies.modules.items()))),
     )
     cache(
         monkeypatch,

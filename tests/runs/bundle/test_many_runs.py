@@ -63,7 +63,7 @@ def test_a_module_with_the_path_of_a_built_in_test_is_not_built_in(tmp_path):
 @pytest.mark.slow
 def test_workers_give_the_same_outcome(tmp_path, monkeypatch):
     monkeypatch.setattr(parallel, "RUNS_PER_PROCESS", 1)
-    monkeypatch.setattr(reevaluate, "_evaluate_again", None)  # only the workers have the function
+    monkeypatch.setattr(reevaluate, "_compare_reports", None)  # only the workers have the function
     first, second, third = making.daily_runs()
     with Workers(2) as workers:
         assert evaluate(save(tmp_path / "a", [first, second, third]), workers) == reevaluate.Reevaluation(

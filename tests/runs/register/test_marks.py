@@ -147,12 +147,9 @@ def test_formats_show_the_later_review(name):
     assert "Approved by cleo on 2026-06-11" in text
 
 
-def test_a_pending_approver_counts_only_in_the_register_of_an_earlier_release():
+def test_a_pending_approver_waives_no_change():
     people = {"requested_by": "olga", "approved_by": "pending", "expires": "2026-09-01"}
     settings = RegisterSettings(waivers=[WaiverSpec(control="duties.changes_reviewed", reason="Outage", **people)])
     readings = [reading(change(approvals=approvals()))]
-    registers = (
-        build_register(readings, settings, organization="my-org", start="", end="", lacks=lacks)
-        for lacks in ([], ["acceptances"])
-    )
-    assert [register.rows[0].tests["approved"].status for register in registers] == ["fail", "waived"]
+    register = build_register(readings, settings, organization="my-org", start="", end="")
+    assert register.rows[0].tests["approved"].status == "fail"

@@ -7,7 +7,6 @@ import yaml
 
 from auditor import api
 from auditor import evidence as documents
-from auditor.analysis.questions.doubts import hash_texts
 from auditor.api.acceptance import Selection
 from auditor.api.waivers import waive_problems
 from auditor.compare import Sides, compare
@@ -350,15 +349,6 @@ def test_an_owner_confirms_an_app_for_tokens_that_cannot_list_apps(site):
     assert [each.id for each in site.report.questions if each.state == "open"] == []
     site.require(1)
     assert list_states()[for_others] == "lapsed"
-
-
-def test_a_confirmation_of_an_app_from_release_1_stays_valid(site):
-    site.install("mergify")
-    site.confirm(site.audit()["my-org#app/mergify"].answers[-1])
-    earlier = hash_texts(["app/mergify", "mergify (8000) in all: contents pull_requests"])
-    site.settings["confirmations"][0]["fingerprint"] = earlier
-    (site.folder / ".mergify.yml").write_text("pull_request_rules: []\n")
-    assert site.passes()
 
 
 def test_a_check_without_the_list_of_apps_notices_the_configuration_of_a_confirmed_app(site):
