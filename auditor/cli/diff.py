@@ -25,12 +25,12 @@ def command(old: Path, new: Path, store: str | None, formats: tuple[str, ...], e
     author. To find as many causes as possible, use a full clone, and compare runs or evidence files instead of JSON
     reports.
 
-    The exit code is 1 if NEW has a new or worse finding. A finding that only another version of `auditor` detects is
-    listed, and does not count. If the version or another change can be the cause, it counts. Runs show this most
-    precisely. Evidence files do not record the version.
+    The exit code is 1 if NEW has a new or worse finding, and otherwise 3 if a result has become unknown. A finding that
+    only another version of `auditor` detects is listed, and does not count. If the version or another change can be the
+    cause, it counts. Runs show this most precisely. Evidence files do not record the version.
     """
     targets = output.parse_targets(formats)
     report = compare_documents(old, new, store, common.open_runtime())
     output.emit(report, targets)
     assert report.comparison is not None
-    return 0 if exit_zero or report.comparison.exit_code == 3 else report.comparison.exit_code
+    return 0 if exit_zero else report.comparison.exit_code

@@ -1,9 +1,11 @@
 """The settings of the register in `auditor.yaml`."""
 
+from auditor.analysis.extents import has_bounds
 from auditor.config import Configuration
 from auditor.model.configuration import ChangeSettings
 from auditor.model.register import RegisterSettings
 from auditor.policy.run_controls import DEFAULT_MAXIMUM_DAYS, WAIVER_CONTROL
+from auditor.policy.waivers import lists_events
 from auditor.readers.text.scalars import unquote
 
 
@@ -17,7 +19,9 @@ def register_settings(configuration: Configuration | None) -> RegisterSettings:
         ticket=changes.ticket,
         standard=changes.standard,
         emergency=changes.emergency,
-        waivers=configuration.resolved.waivers,
+        waivers=[
+            each for each in configuration.resolved.waivers if has_bounds(each) or lists_events(each, "operation")
+        ],
         waiver_days=days if isinstance(days, int) else DEFAULT_MAXIMUM_DAYS,
         people=configuration.scope.people,
         machine_accounts=configuration.scope.machine_accounts,

@@ -151,7 +151,7 @@ def test_environment_alone_does_not_fix_the_finding(audit, auditor, github):
     assert all(part in details for part in ("only production branches", "gh secret list", COMMAND))
     for name in ("text", "markdown"):
         compared = auditor("diff", before, after, "--format", name)
-        assert compared.code == 0
+        assert compared.code == 3
         assert "1 finding is now unknown, not fixed" in compared.out
         assert "Weaker rules" not in compared.out
 

@@ -2,12 +2,13 @@
 
 import pytest
 
+from auditor import config
 from auditor.errors import ConfigurationError
 from auditor.model.configuration import WaiverSpec
 from auditor.model.readings import BypassRecord, Request
 from auditor.model.register import RegisterSettings
 from auditor.reports.common import register as formats
-from auditor.runs.register import build_register
+from auditor.runs.register import build_register, register_settings
 from tests.runs.register.samples import (
     FORBIDDEN,
     approvals,
@@ -153,3 +154,23 @@ def test_a_pending_approver_waives_no_change():
     readings = [reading(change(approvals=approvals()))]
     register = build_register(readings, settings, organization="my-org", start="", end="")
     assert register.rows[0].tests["approved"].status == "fail"
+
+
+@pytest.mark.parametrize(
+    ("scope", "status"),
+    [
+        ('subjects: ["my-org/*"]', "fail"),
+        ('subjects: ["my-org/*"], items: [no-approval]', "waived"),
+        (f"subject: my-org/pay@main/{change().commit[:12]}", "waived"),
+    ],
+)
+def test_a_pattern_waives_a_change_only_with_bounds(tmp_path, scope, status):
+    terms = "reason: Outage, requested_by: olga, approved_by: cleo, expires: 2026-09-01"
+    waiver = f"{{control: duties.changes_reviewed, {scope}, {terms}}}"
+    (tmp_path / "auditor.yaml").write_text(
+        f"organization: my-org\nsources: {{repository: {{}}}}\nwaivers: [{waiver}]\n"
+    )
+    settings = register_settings(config.load(tmp_path / "auditor.yaml"))
+    readings = [reading(change(approvals=approvals()))]
+    register = build_register(readings, settings, organization="my-org", start="", end="")
+    assert register.rows[0].tests["approved"].status == status
