@@ -14,6 +14,7 @@ from auditor.evidence.consistency import list_values
 from auditor.model.evidence import Assumed
 from auditor.model.gap import Gap
 from auditor.model.place import At
+from auditor.model.question import Answer
 from auditor.model.record import Fact
 from auditor.readers.text import redact
 from auditor.readers.text.text_cache import cache_by_text
@@ -61,13 +62,14 @@ def map_texts(value: Any, change: Callable[[str], str]) -> Any:
     if isinstance(value, list):
         items = [change(item) if type(item) is str else map_texts(item, change) for item in value]
         return value if items == value else items
-    if type(value) is tuple:  # the answers of a topic stay, because a command that sets a token looks like a secret
-        texts = tuple(change(item) if type(item) is str else item for item in value)
+    if type(value) is tuple:
+        texts = tuple(map_texts(item, change) for item in value)
         return value if texts == value else texts
     if isinstance(value, dict):
         entries = {key: _map_entry(key, item, change) for key, item in value.items()}
         return value if entries == value else entries
-    if type(value) is At or not isinstance(value, Struct):
+    # In an answer, the command that sets a token would look like a secret.
+    if type(value) in {At, Answer} or not isinstance(value, Struct):
         return value
     if isinstance(value, Gap | Assumed):
         value = _drop_changed_values(value, change)

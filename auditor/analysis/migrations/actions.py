@@ -186,12 +186,14 @@ def join_qualified_name(parts: list[str]) -> str:
 
 _MAX_SCANNED = 2000
 _DATA = re.compile(
-    r"""(?P<name>(?:\b(?i:add|column|constraint|drop|exists|from|index|into|on|table|to|type|update|view) +|\.)["`]\w+["`])"""
+    r"(?P<name>(?:\b(?i:add|column|constraint|drop|exists|from|index|into|on|table|type|update|view"
+    r"""|rename(?: +\S+){0,2} +to) +|\.)["`]\w+["`])"""
+    r"|(?i:(?<=\bvalues)|(?<=\bidentified by))[\s(].*"
     r"""|(?P<quote>['"`])(?:\\.|(?P=quote){2}|(?!(?P=quote)).)*+(?P=quote)?"""
     r"|(?P<tag>\$\w*\$).*?(?:(?P=tag)|\Z)|(?:--|# |//)[^\n]*|/\*.*?(?:\*/|\Z)|\b(?:\d[\d.-]{3,}|0x)\w*",
     re.DOTALL,
 )
-"""Strings, comments and long numbers. A quoted name after a keyword is none of them."""
+"""Rows, passwords, strings, comments and long numbers. A quoted name after a keyword is none of them."""
 
 
 def shorten(text: str) -> str:

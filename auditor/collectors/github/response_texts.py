@@ -1,4 +1,4 @@
-"""Remove descriptions, commit bodies, release notes and patches from a response of GitHub, before it is stored or read.
+"""Remove descriptions, commit bodies, release notes, payloads and patches from a response of GitHub, before it is stored.
 
 A description keeps its trailers, and gets the field `tickets`, as in `Request.tickets`. A reduced response stays the same
 if it is reduced again.
@@ -11,10 +11,12 @@ from typing import Any
 import msgspec
 
 from auditor.analysis.descriptions import select_tickets, select_trailers
-from auditor.collectors.github.texts import find_digest
+from auditor.collectors.github.texts import find_digest, list_digests
 
-_WITH_TEXTS = re.compile(r"/graphql#|/repos/[^/]+/[^/]+/(?:actions/runs|branches|commits|compare|releases)/")
-_TEXT_FIELD = re.compile(rb'"(?:body|message|messageBody|patch|tagName)"')
+_WITH_TEXTS = re.compile(
+    r"/graphql#|/repos/[^/]+/[^/]+/(?:actions/runs|actions/workflows|branches|commits|compare|releases)/"
+)
+_TEXT_FIELD = re.compile(rb'"(?:body|comment|message|messageBody|patch|payload|tagName)"')
 type _Object = dict[str, Any]
 
 
@@ -68,3 +70,7 @@ def _reduce_other_texts(value: _Object) -> None:
         value["verification"].pop("payload", None)
     if isinstance(value.get("description"), str) and "tagName" in value:
         value["description"] = find_digest(value["description"])
+    if isinstance(value.get("payload"), str):  # any data of the program that created a deployment
+        value["payload"] = " ".join(f"@{digest}" for digest in sorted(list_digests(value["payload"])))
+    if isinstance(value.get("comment"), str):  # of an approval
+        value["comment"] = ""

@@ -16,8 +16,14 @@ def clean_title(text: str) -> str:
 
 
 def find_digest(text: str) -> str:
-    """Return the digest of an image if the text names exactly one, otherwise "". Checksums of files do not count."""
+    """Return the digest of an image if the text names exactly one, otherwise ""."""
+    digests = list_digests(text)
+    return digests.pop() if len(digests) == 1 else ""
+
+
+def list_digests(text: str) -> set[str]:
+    """Return the digests of images in a text. Checksums of files do not count."""
     digests = {digest.lower() for digest in _IMAGE_DIGEST.findall(text)}
     if not _FILE.search(text):
         digests.update(_DIGEST.findall(text))
-    return digests.pop() if len(digests) == 1 else ""
+    return digests

@@ -27,9 +27,10 @@ from auditor.compare.check.rules import Rules
 from auditor.compare.declarations import find_new_errors
 from auditor.compare.still_unknown import list_undecided
 from auditor.model import exit_codes
-from auditor.model.comparison import REGRESSIONS, Comparison
+from auditor.model.comparison import REGRESSIONS, Comparison, ServiceChange
 from auditor.model.configuration import Scope
 from auditor.model.control import PEOPLE_CONTROL, Key
+from auditor.model.ids import join_id
 from auditor.model.report import Report
 from auditor.policy import verdict
 
@@ -94,7 +95,7 @@ def compare_evaluations(
     missing_files.require_for_deployments(changes, moves, subfolder, comparison.exit_code)
     edits = lines.Edits(moves.files, sides.old.top, sides.new.top, sides.new.top / subfolder, after.report)
     gaps = unread_changes.list_gaps(unread, after.report, moves, subfolder, unknown.paths)
-    undecided = _select_open(list_undecided(after.report, comparison, changes), before, after, incomplete)
+    undecided = _select_open(list_undecided(after.report, comparison, changes), comparison, before, after, incomplete)
     comparison = replace(
         comparison, unread=unread, unread_gaps=gaps or UNSET, undecided=undecided or UNSET, of_change=True
     )
@@ -102,14 +103,23 @@ def compare_evaluations(
     return add_locations(comparison, after.report, edits.in_source, changes)
 
 
-def _select_open(undecided: list[int], before: Evaluation, after: Evaluation, incomplete: Container[Key]) -> list[int]:
+def _select_open(
+    undecided: list[int], comparison: Comparison, before: Evaluation, after: Evaluation, incomplete: Container[Key]
+) -> list[int]:
     """Return the unknown results that no other rule of the check decides. A new safeguard makes nothing worse, and a new
     source has a question of its own, which an entry in auditor.yaml settles."""
     results = after.report.results
     numbers = [number for number in undecided if results[number].key not in incomplete]
     if numbers and new_sources.has_new(before.evidence, after.evidence):
-        return [number for number in numbers if results[number].control != PEOPLE_CONTROL]
+        others = {change.service for change in comparison.services if _opens_own_job(change, after)}
+        return [each for each in numbers if results[each].control != PEOPLE_CONTROL or results[each].subject in others]
     return numbers
+
+
+def _opens_own_job(change: ServiceChange, after: Evaluation) -> bool:
+    """Return whether a service has a new path through a job, which no new source explains."""
+    paths = (after.report.services[change.service].paths[each.path] for each in change.opened)
+    return any(path.type != "input" and join_id(change.service, path.name) in after.evidence.job for path in paths)
 
 
 def list_variants(

@@ -28,6 +28,7 @@ from auditor.compare.check.owner_reviews import counts_as_required, requires_own
 from auditor.config import Configuration
 from auditor.model import exit_codes
 from auditor.model.comparison import Comparison, SettingChange
+from auditor.model.configuration import Resolved
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.policy import verdict
@@ -140,10 +141,17 @@ def _add_settings(
 
 
 def _list_unproven_rules(both: BothRules, sides: CheckedSides) -> list[Path]:
-    """Return the edited rules if they decide about other edits of the same change, because the older ones are invalid.
-    Their `scope` and `sources` could leave these edits out."""
+    """Return the edited rules if the older ones are invalid, and the newer ones can hide something: they have exceptions,
+    which cannot be compared, or their `scope` and `sources` can leave out other edits of the same change."""
     if not both.note:
         return []
+    if both.after.configuration is not None and _has_exceptions(both.after.configuration.resolved):
+        return list(both.edited)
     old, new = sides.moves.old.files, sides.moves.new.files
     changed = (path for path in old.keys() | new.keys() if old.get(path) != new.get(path))
     return list(both.edited) if any(Path(path) not in both.edited for path in changed) else []
+
+
+def _has_exceptions(settings: Resolved) -> bool:
+    controls = settings.controls
+    return any((settings.waivers, settings.confirmations, settings.allow_unknown, controls.ignore, controls.advise))

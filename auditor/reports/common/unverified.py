@@ -101,6 +101,7 @@ def explain_undecided(report: Report, comparison: Comparison) -> list[str]:
             step = "Pass the evidence of your scheduled audit with `--evidence`, or give the check this permission."
         else:
             step = next((one_line(gap.hint) for gap in gaps if gap.hint), "For the cause, add `--all`.")
+            step = step.replace(AUDIT, AUDIT.replace("auditor audit", "auditor check"))  # no audit settles a check
         texts += [describe_effects(report, comparison), step]
     if comparison.unreviewed:
         files = shorten_list([f"`{one_line(file)}`" for file in comparison.unreviewed], 1)

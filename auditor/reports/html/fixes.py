@@ -1,4 +1,4 @@
-"""The problems of the HTML report, each with its fixes, source lines, controls and locations."""
+"""The problems of the HTML report, each with its fixes, controls and locations."""
 
 from typing import NamedTuple
 

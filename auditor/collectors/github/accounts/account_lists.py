@@ -89,7 +89,7 @@ def _read_accounts(members: Members) -> facts.OrganizationAccounts:
 
 
 def _read_second_factors(members: Members) -> facts.SecondFactors:
-    """Return the accounts without a second factor. The location is the setting, so that no excerpt shows a login."""
+    """Return the accounts without a second factor."""
     if members.repository.is_personal:
         hint = "Transfer the repository to an organization, or check with each collaborator and add a confirmation."
         reason = "GitHub shows second factors only for the accounts of an organization."
