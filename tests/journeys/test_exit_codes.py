@@ -144,16 +144,16 @@ def test_an_unsupported_pipeline_needs_a_code_owner(team):
     assert check(team)[0] == 0
 
 
-def test_rules_that_replace_invalid_ones_decide_about_other_edits_only_after_a_review(team, pay):
+def test_rules_that_replace_invalid_ones_need_a_review(team, pay):
     review_of(pay)["require_code_owner_review"] = False
     settings = team.read(CONFIG)
     team.append(CONFIG, "fail_onn: high\n")
     team.merge()
     team.write(CONFIG, settings.replace(", credentials.not_on_argv", ""))
-    assert check(team)[0] == 0
-    team.append(DEPLOY, "      - run: echo done\n")
     code, output = check(team)
     assert (code, "the edit of `auditor.yaml` is unknown" in output) == (3, True), output
+    review_of(pay)["require_code_owner_review"] = True
+    assert check(team)[0] == 0
 
 
 def test_ten_ordinary_nights_pass(team, pay):

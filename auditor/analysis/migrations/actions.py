@@ -188,7 +188,7 @@ _MAX_SCANNED = 2000
 _DATA = re.compile(
     r"(?P<name>(?:\b(?i:add|column|constraint|drop|exists|from|index|into|on|table|type|update|view"
     r"""|rename(?: +\S+){0,2} +to) +|\.)["`]\w+["`])"""
-    r"|(?i:(?<=\bvalues)|(?<=\bidentified by))[\s(].*"
+    r"|(?i:(?<=\bvalues\s)|(?<=\bvalues)\(|(?<=\bidentified by\s)).+"
     r"""|(?P<quote>['"`])(?:\\.|(?P=quote){2}|(?!(?P=quote)).)*+(?P=quote)?"""
     r"|(?P<tag>\$\w*\$).*?(?:(?P=tag)|\Z)|(?:--|# |//)[^\n]*|/\*.*?(?:\*/|\Z)|\b(?:\d[\d.-]{3,}|0x)\w*",
     re.DOTALL,

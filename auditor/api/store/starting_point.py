@@ -80,7 +80,8 @@ def check_request(configuration: Configuration, *, is_saved: bool) -> None:
     if not is_saved:
         raise UsageError(
             "--starting-point: this run is not saved in a run store",
-            "Use the option in the job on the default branch, or add `--store` with a folder of your own.",
+            "Use the option in the job on the default branch, with AUDITOR_JOB_NAME if it is a cron job. Or add `--store` "
+            "with a folder that has no official runs.",
         )
 
 

@@ -1,7 +1,6 @@
 """Decide the result of a check from the differences between both sides, and from what the change weakens."""
 
 from functools import partial
-from pathlib import Path
 
 from msgspec import UNSET
 from msgspec.structs import replace
@@ -28,7 +27,6 @@ from auditor.compare.check.owner_reviews import counts_as_required, requires_own
 from auditor.config import Configuration
 from auditor.model import exit_codes
 from auditor.model.comparison import Comparison, SettingChange
-from auditor.model.configuration import Resolved
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.policy import verdict
@@ -130,7 +128,8 @@ def _add_settings(
             )
             for one in changed
         ]
-    paths = [*unread_changes.list_unknown_pipelines(comparison.unread, report), *_list_unproven_rules(both, sides)]
+    uncompared_rules = list(both.edited) if both.note else []  # they replace invalid ones, and can relax anything
+    paths = [*unread_changes.list_unknown_pipelines(comparison.unread, report), *uncompared_rules]
     unreviewed = [path.as_posix() for path in paths]
     if paths and is_required:
         with trees.borrow_folders(sides.moves.old, sides.moves.new):  # CODEOWNERS can be in a shared folder
@@ -138,20 +137,3 @@ def _add_settings(
         unreviewed = [path.as_posix() for path in paths if not owners.get(path)]
     comparison = replace(comparison, settings=changed, unreviewed=unreviewed or UNSET)
     return replace(report, comparison=replace(comparison, exit_code=verdict.decide_change(report, comparison)))
-
-
-def _list_unproven_rules(both: BothRules, sides: CheckedSides) -> list[Path]:
-    """Return the edited rules if the older ones are invalid, and the newer ones can hide something: they have exceptions,
-    which cannot be compared, or their `scope` and `sources` can leave out other edits of the same change."""
-    if not both.note:
-        return []
-    if both.after.configuration is not None and _has_exceptions(both.after.configuration.resolved):
-        return list(both.edited)
-    old, new = sides.moves.old.files, sides.moves.new.files
-    changed = (path for path in old.keys() | new.keys() if old.get(path) != new.get(path))
-    return list(both.edited) if any(Path(path) not in both.edited for path in changed) else []
-
-
-def _has_exceptions(settings: Resolved) -> bool:
-    controls = settings.controls
-    return any((settings.waivers, settings.confirmations, settings.allow_unknown, controls.ignore, controls.advise))

@@ -201,7 +201,9 @@ def _describe(report: Report, tiers: Tiers, names: Names, group: _Part) -> Probl
     result = group.results[0]
     control = report.controls[result.control]
     # The title is the risk of the first message that has one, so the location and the first fix are of this message.
-    findings = sorted(result.findings, key=lambda each: (is_missing(each.plan_limit), not each.risk))
+    findings = sorted(
+        result.findings, key=lambda each: (not each.unaccepted, is_missing(each.plan_limit), not each.risk)
+    )
     findings = findings or [Finding(message="", at=At(source=""))]
     limited = dict.fromkeys((_plain_fix(each) or control.remediation, each.plan_limit) for each in findings)
     # The text of a custom control can contain its example.

@@ -69,10 +69,14 @@ class AuditedFiles:
 
     def _read(self, uri: str, sha256: str) -> Sequence[str]:
         try:
-            data = self._read_committed(uri) if self._revision else files.read(self._folder / uri, is_tracked=False)
+            data = self._read_committed(uri) if self._revision else self._read_checked_out(uri)
         except files.Unreadable, ValueError:  # a path in a report can contain a NUL character
             return ()
         return _split_masked(data, uri) if hashlib.sha256(data).hexdigest() == sha256 else ()
+
+    def _read_checked_out(self, uri: str) -> bytes:
+        root = files.git_root(self._folder) or self._folder  # a report can name any path
+        return files.read(self._folder / uri, root=root, is_tracked=False)
 
     def _read_committed(self, uri: str) -> bytes:
         if self._commits is None:

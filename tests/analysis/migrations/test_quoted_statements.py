@@ -11,8 +11,12 @@ from auditor.analysis.migrations.sql import postgres
     [
         (
             """INSERT INTO "users" VALUES ('it''s', 47110815, "otter") -- plum""",
-            'INSERT INTO "users" VALUES (…, …, …) …',
+            'INSERT INTO "users" VALUES …',
         ),
+        (r"INSERT INTO paths VALUES ('C:\', 'otter')", "INSERT INTO paths VALUES …"),
+        ("CREATE USER app IDENTIFIED BY otter", "CREATE USER app IDENTIFIED BY …"),
+        ('ALTER ROLE app SET app.key TO "otter"', "ALTER ROLE app SET app.key TO …"),
+        ('ALTER TABLE "a" RENAME COLUMN "b" TO "c"', 'ALTER TABLE "a" RENAME COLUMN "b" TO "c"'),
         (
             "ALTER TABLE `users` MODIFY code varchar(20) DEFAULT 'otter",
             "ALTER TABLE `users` MODIFY code varchar(20) DEFAULT …",

@@ -118,7 +118,7 @@ def test_new_rules_apply_if_the_base_is_invalid(pay, capfd):
     git(pay, "switch", "-q", "-c", "later")
     (pay / "auditor.yaml").write_text(sound)
     code, output = check(capfd)
-    assert code == 0
+    assert code == 3
     assert "because the previous one is invalid" in output.out
 
 

@@ -235,7 +235,7 @@ def test_invalid_policies_on_one_side(origin, capfd):
     rule.write_text(sound)
     code, output = check(capfd)
     assert "because the previous one is invalid" in " ".join(output.out.split())
-    assert code == 0
+    assert code == 3
 
 
 def test_repository_moved_to_subfolder(origin, capfd):

@@ -151,6 +151,18 @@ def test_a_checkout_that_a_variable_selects_blocks(tool, tmp_path, capfd):
     assert (code, "Write its address without a variable" in text) == (3, True)
 
 
+@pytest.mark.parametrize("tool", ["argo"], indirect=True)
+def test_a_listed_source_does_not_hide_a_new_job(tool, tmp_path, capfd):
+    settings = DECLARED + "controls: {select: [duties.two_people_at_least]}\nservices: {acme/handbook: {jobs: []}}\n"
+    commit(tmp_path, {"auditor.yaml": settings, ".github/workflows/deploy.yml": WORKFLOW})
+    step = "      - uses: acme/handbook/setup@main\n      - run:"
+    (tmp_path / ".github/workflows/more.yml").write_text(
+        WORKFLOW.replace("[main]", '["**"]').replace("      - run:", step)
+    )
+    code, text = run_check(capfd)
+    assert (code, "may have a new path" in text) == (3, True), text
+
+
 @pytest.mark.parametrize("tool", ["flux"], indirect=True)
 def test_a_source_counts_only_when_it_is_added(tool, tmp_path, capfd):
     base = tmp_path / "apps/pay/kustomization.yaml"

@@ -115,7 +115,7 @@ def test_a_bad_change_fails_with_one_annotation_on_the_edited_line(act, github):
     assert ended.failed
     (annotation,) = ended.annotations
     assert annotation.startswith("::error file=.gocdnext/prod.yaml,line=22,title=duties.gate_quorum")
-    assert "changes `required: 3` to `required: 1`" in ended.summary
+    assert (".gocdnext/prod.yaml:22" in ended.summary, "required: 1" in ended.summary) == (True, False)
     assert Path(ended.outputs["sarif"]).exists()
     (comment,) = github.world.repositories["my-org/pay"].received["comments"]
     assert comment["issue"] == 4

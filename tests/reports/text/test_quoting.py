@@ -51,6 +51,11 @@ def test_a_single_carriage_return_ends_a_line_of_sql(tmp_path):
     assert read(tmp_path, "1.sql", b"-- tidy up\rDROP TABLE a;\r\n") == ["-- tidy up", "DROP TABLE a;"]
 
 
+def test_a_file_outside_of_the_audited_folder_is_not_quoted(tmp_path):
+    (tmp_path / "app").mkdir()
+    assert read(tmp_path / "app", "../other.yaml", b"a: 1\n") == []
+
+
 def test_damaged_utf16_is_not_quoted(tmp_path):
     """With a NUL character after each letter, a token would not be recognized."""
     assert read(tmp_path, "x.sql", f"-- {TOKEN}\n".encode("utf-16") + b"\n") == []

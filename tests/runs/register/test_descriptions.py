@@ -79,6 +79,9 @@ def test_after_an_edit_of_the_pattern_a_description_is_unknown_until_it_is_read_
         ("/graphql#releases", {"tagName": "v1", "description": f"{WORD} a@sha256:{'a' * 64}"}, "a" * 64),
         ("/repos/a/b/compare/c...d", {"files": [{"filename": "e", "patch": WORD}]}, "filename"),
         ("/repos/a/b/actions/runs/1", {"head_commit": {"author": {}, "message": f"fix\n{WORD}"}}, "fix"),
+        ("/repos/a/b/actions/workflows/1/runs", [{"head_commit": {"author": {}, "message": f"fix\n{WORD}"}}], "fix"),
+        ("/repos/a/b/actions/runs/1/approvals", [{"state": "approved", "comment": WORD}], "approved"),
+        ("/graphql#payloads", {"payload": f'{{"{WORD}": 1, "image": "a@sha256:{"a" * 64}"}}'}, "a" * 64),
         ("/repos/a/b/branches/c", {"author": {}, "message": "fix", "verification": {"payload": WORD}}, "fix"),
     ],
 )
