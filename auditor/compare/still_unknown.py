@@ -3,13 +3,15 @@ file cannot be evaluated, or a job loses an environment whose settings were not 
 
 from collections.abc import Collection, Mapping
 
+from msgspec.structs import replace
+
 from auditor.analysis.outages import find_unread_server
 from auditor.compare.facts import Changes
 from auditor.model.comparison import Comparison
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.pipelines import Job
 from auditor.model.gap import UNUSABLE_EVIDENCE
-from auditor.model.report import Report, Result
+from auditor.model.report import AskedControl, Report, Result
 from auditor.policy.selection import matches_any
 from auditor.policy.status_changes import UNDETERMINED
 from auditor.policy.verdict import affects_exit_code
@@ -45,12 +47,14 @@ def list_undecided(report: Report, comparison: Comparison, changes: Changes) -> 
     reported, added = {difference.key for difference in comparison.differences}, set(comparison.added)
     lacks_server = find_unread_server(report) is not None
     with_new_path = {change.service for change in comparison.services if change.opened}
+    keeps_checks = _keeps_checks(changes)
 
     def is_edited(result: Result) -> bool:
         if result.control == PEOPLE_CONTROL and result.subject in with_new_path:
             return True
+        control = report.controls[result.control]
+        facts = changes.relevant_changes(_omit_checks(control) if keeps_checks else control, result)
         # Without the settings of the server, the facts cannot show which other resources an edit reaches.
-        facts = changes.relevant_changes(report.controls[result.control], result)
         return any(lacks_server or changes.is_near(fact, result) for fact in facts)
 
     return [
@@ -60,6 +64,25 @@ def list_undecided(report: Report, comparison: Comparison, changes: Changes) -> 
         if result.key not in reported and affects_exit_code(result.control, report, is_unknown=True)
         if number in added or is_edited(result)
     ]
+
+
+def _keeps_checks(changes: Changes) -> bool:
+    """Return whether each edited job still runs all of its quality checks, and fails for the same ones."""
+    for change in changes.all_changes:
+        if (change.kind, change.field) != ("job", "checks"):
+            continue
+        old, new = changes.old.job.get(changes.former_id(change)), changes.new.job.get(change.id)
+        if old is None or new is None or old.checks is None or new.checks is None:
+            return False
+        if not {(check.of, check.blocks) for check in old.checks} <= {(check.of, check.blocks) for check in new.checks}:
+            return False
+    return True
+
+
+def _omit_checks(control: AskedControl) -> AskedControl:
+    """Return a control without its search for quality checks, because a further check weakens no protection."""
+    sought = [name for name in control.reads.get("seeks", ()) if name != "job.checks"]
+    return replace(control, reads={**control.reads, "seeks": sought})
 
 
 def loses_environment(was: Result | None, now: Result | None, report: Report, changes: Changes | None) -> bool:

@@ -103,6 +103,17 @@ def test_ten_ordinary_pull_requests_pass(team):
         team.merge()
 
 
+def test_a_further_check_passes_although_the_branch_rules_are_unread(team, pay):
+    pay.rulesets, pay.protections = [], [Protection("main", approvals=1, enforce_admins=True)]
+    workflow = team.read(CHECKS)
+    team.append(CHECKS, "      - run: ruff check .\n")
+    assert (check(team)[0], check(team, "--offline")[0]) == (0, 0)
+    team.merge()
+    team.write(CHECKS, workflow)
+    code, output = check(team, "--offline")
+    assert (code, "The check cannot decide" in output) == (3, True), output
+
+
 @pytest.mark.usefixtures("pay")
 def test_a_secret_whose_location_is_unread_blocks_with_the_next_step(team):
     team.append(DEPLOY, MIGRATION)
