@@ -16,6 +16,7 @@ from auditor.reports.common.words import one_line, sentences
 from auditor.words import inflect, plural, shorten_list
 
 _CONTROL = "duties.production_gated"
+_MOST_CONTROLS = 2
 _REQUIRE_OWNER = (
     "First give the file an owner in CODEOWNERS, and require this review in a ruleset that the check can read."
 )
@@ -102,7 +103,8 @@ def explain_undecided(report: Report, comparison: Comparison) -> list[str]:
         else:
             step = next((one_line(gap.hint) for gap in gaps if gap.hint), "For the cause, add `--all`.")
             step = step.replace(AUDIT, AUDIT.replace("auditor audit", "auditor check"))  # no audit settles a check
-        texts += [describe_effects(report, comparison), step]
+        controls = shorten_list(list(dict.fromkeys(f"`{one_line(one.control)}`" for one in results)), _MOST_CONTROLS)
+        texts += [sentences([describe_effects(report, comparison), f"This affects {controls}"]), step]
     if comparison.unreviewed:
         files = shorten_list([f"`{one_line(file)}`" for file in comparison.unreviewed], 1)
         texts += [f"The effect of the edit of {files} is unknown, so a code owner must review it.", _REQUIRE_OWNER]

@@ -87,6 +87,7 @@ def test_an_edited_job_with_an_unknown_result_cannot_be_decided(team):
 
     assert code == 3
     assert output.startswith("The check cannot decide. ? The effect on `ship.yml/deploy` is unknown."), output
+    assert "This affects `duties.production_gated`" in output
     assert ("The check cannot decide" in page, "✅" in page) == (True, False)
     assert [report["results"][number]["status"] for number in report["comparison"]["undecided"]] == ["unknown"]
 
