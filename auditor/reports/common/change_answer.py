@@ -20,6 +20,7 @@ Terms:
 
 from msgspec import Struct
 
+from auditor.analysis.outages import find_unread_server
 from auditor.analysis.questions import accepted_bypasses
 from auditor.model.comparison import Comparison, Difference, ServiceChange
 from auditor.model.control import PEOPLE_CONTROL, SEVERITIES
@@ -120,7 +121,11 @@ def _describe_harmless_change(report: Report, comparison: Comparison) -> str:
     """Return that a change makes nothing worse, with the limits of the comparison and what the change removes."""
     limits = describe_limits(report, comparison)
     removed = (difference for difference in comparison.differences if difference.change == "gone")
-    notes = [limits, *changes.count_differences(removed)]
+    notes = [limits]
+    # `allow_unknown` also lets a change pass whose effect only this source would show.
+    if find_unread_server(report) and not report.allow_unknown:
+        notes.append("The change edits nothing for which the check needs the unread source")
+    notes += changes.count_differences(removed)
     if comparison.settings:
         files = shorten_list([f"`{one_line(setting.file)}`" for setting in comparison.settings], _MOST_FILES)
         notes.append(f"The edit of {files} applies after the merge")

@@ -69,6 +69,8 @@ def test_a_source_that_was_not_read_is_stated(team):
     assert code == 0
     assert output.startswith("? No regression was found. A configured source was not read. `--offline`")
     assert page.startswith("**auditor:** ➖ No regression was found.")
+    assert output.endswith("The change edits nothing for which the check needs the unread source.")
+    assert "edits nothing" not in check(team, "--format", "text", "--offline", "--allow-unknown", "duties.*")[1]
 
 
 def test_a_token_that_reads_only_another_repository_is_stated(team):
