@@ -291,6 +291,13 @@ class SettingChange(Record, frozen=True, kw_only=True):
     """Each added or edited waiver and confirmation, with its people and expiry. Missing if there are none."""
     runs_auditor: bool | UnsetType = UNSET
     """`true` for a pipeline file or script that runs `auditor`. Its newer version was evaluated. Missing otherwise."""
+    replaces_invalid: bool | UnsetType = UNSET
+    """`true` if the newer version already applies, because the older rules are invalid. Missing otherwise."""
+
+    @property
+    def is_applied(self) -> bool:
+        """Return whether the evaluation used the newer version."""
+        return bool(self.runs_auditor or self.replaces_invalid)
 
     @property
     def is_weaker(self) -> bool:

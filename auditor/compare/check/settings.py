@@ -91,6 +91,7 @@ def describe_changes(
                 switches_off=relaxations.get(path, []),
                 breaks=isinstance(new_report, str),
                 accepts=accepted if accepted and path.name in NAMES else UNSET,
+                replaces_invalid=True if note else UNSET,
             )
         )
     return entries

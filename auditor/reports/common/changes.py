@@ -242,7 +242,7 @@ def describe_setting(setting_change: SettingChange) -> str:
     """Return a change to the audit configuration, and its code owners: `Changed. This audit used the version before the
     change. Owned by @acme/security.`"""
     change = capitalize(sentences([one_line(setting_change.change)]))
-    version = "" if setting_change.runs_auditor else " This audit used the version before the change."
+    version = "" if setting_change.is_applied else " This audit used the version before the change."
     return f"{change}{version} {_describe_owners(setting_change)}"
 
 

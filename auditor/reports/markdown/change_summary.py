@@ -88,7 +88,7 @@ def _opening(report: Report, comparison: Comparison) -> list[list[str]]:
 def _closing(report: Report, comparison: Comparison) -> list[list[str]]:
     """Return what is not verified, what is fixed, and what is compared."""
     warning, fixed = unverified.describe_findings(report, comparison), change_answer.describe_fixed(report, comparison)
-    files = shorten_list([quote(setting.file) for setting in comparison.settings if not setting.runs_auditor], 3)
+    files = shorten_list([quote(setting.file) for setting in comparison.settings if not setting.is_applied], 3)
     settings = f" The change edits {files}, which this check did not apply." if files else ""
     accepted = changes.list_acceptances(comparison)
     listed = [f"- {text(shorten(one, LONGEST))}" for one in accepted[:MOST_ACCEPTED]]

@@ -234,6 +234,7 @@ def test_invalid_policies_on_one_side(origin, capfd):
     assert_rejected(capfd, "rules/team/stage_named.rego:")
     rule.write_text(sound)
     code, output = check(capfd)
+    assert "used the version before the change" not in " ".join(output.out.split())
     assert "because the previous one is invalid" in " ".join(output.out.split())
     assert code == 3
 
