@@ -19,6 +19,7 @@ from auditor import programs
 from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm import sdk_process, worker
 from auditor.collectors.helm.chart import ChartFiles
+from auditor.collectors.helm.messages import remove_values
 from auditor.collectors.helm.sdk_process import HelmExited
 from auditor.installation import HELM_PROGRAM
 from auditor.readers.text import memo, redact
@@ -32,7 +33,6 @@ HINT_EXECUTABLE = f"{HELM_PROGRAM}."
 _TEMPLATE_LINE = re.compile(
     r"(?P<template>[\w.+-]{1,200}(?:/[\w.+-]{1,200}){0,12}/templates/[\w./+-]{1,300}?):(?P<line>\d{1,7})\b"
 )
-_SHORTEST_PRIVATE = 4
 _SOURCE_COMMENT = re.compile(r"^---\n# Source: ([^\n]{1,500})\n", re.MULTILINE)
 
 
@@ -172,7 +172,7 @@ def render_with_sdk(request: Request, packages: Path) -> RenderResult:
         try:
             sdk_process.render_folder(packages, folder)
         except HelmExited as ended:
-            raise _explain_exit(ended, folder, request.private) from None
+            raise _explain_exit(ended, folder, request) from None
         out = (folder / "out").read_text(encoding="utf-8")
         try:
             result: dict[str, Any] = json.loads(out)
@@ -183,7 +183,7 @@ def render_with_sdk(request: Request, packages: Path) -> RenderResult:
                 f"the Helm SDK cannot be loaded: {_shorten_message(str(result['absent']), folder)}", not_installed=True
             )
         if "error" in result:
-            raise _parse_failure(str(result["error"]), folder, request.private)
+            raise _parse_failure(str(result["error"]), folder, request)
         manifests = {
             str(path): str(text) for path, text in result["manifests"].items() if not path.endswith("/NOTES.txt")
         }
@@ -212,7 +212,7 @@ def render_with_executable(request: Request, program: str) -> RenderResult:
             arguments += ["--set", f"{key}={value}"]
         for version in request.api_versions:
             arguments += ["--api-versions", version]
-        return RenderResult(split_manifests(_run_worker(arguments, folder, request.private)))
+        return RenderResult(split_manifests(_run_worker(arguments, folder, request)))
 
 
 def split_manifests(text: str) -> tuple[tuple[str, str], ...]:
@@ -224,7 +224,7 @@ def split_manifests(text: str) -> tuple[tuple[str, str], ...]:
     return tuple(sorted((path, "\n---\n".join(bodies)) for path, bodies in bodies_by_path.items()))
 
 
-def _run_worker(arguments: list[str], folder: Path, private: frozenset[str]) -> str:
+def _run_worker(arguments: list[str], folder: Path, request: Request) -> str:
     """Run the worker and return its output. Raises RenderError if it fails, or exceeds the limits for time or
     output."""
     home = folder / "home"
@@ -235,13 +235,13 @@ def _run_worker(arguments: list[str], folder: Path, private: frozenset[str]) -> 
         result = programs.run(command, limits, environment=sdk_process.helm_environment(home), folder=home)
     except (programs.TimedOut, programs.TooMuchOutput) as error:
         ended = HelmExited(worker.EXIT_TOO_MUCH, timed_out=isinstance(error, programs.TimedOut))
-        raise _explain_exit(ended, folder, private) from None
+        raise _explain_exit(ended, folder, request) from None
     if result.code:
-        raise _explain_exit(HelmExited(result.code, result.stderr), folder, private)
+        raise _explain_exit(HelmExited(result.code, result.stderr), folder, request)
     return result.stdout.decode("utf-8", "replace")
 
 
-def _explain_exit(ended: HelmExited, folder: Path, private: frozenset[str]) -> RenderError:
+def _explain_exit(ended: HelmExited, folder: Path, request: Request) -> RenderError:
     """Return the error for a process that ended without a result."""
     if ended.timed_out:
         return RenderError(f"Helm took longer than {sdk_process.TIMEOUT_SECONDS} seconds")
@@ -251,36 +251,29 @@ def _explain_exit(ended: HelmExited, folder: Path, private: frozenset[str]) -> R
         )
     if ended.code == worker.EXIT_TOO_MUCH:
         return RenderError(f"the rendered chart is larger than {worker.MAX_OUTPUT // 1024**2} MiB")
-    return _parse_failure(ended.stderr, folder, private)
+    return _parse_failure(ended.stderr, folder, request)
 
 
-def _parse_failure(message: str, folder: Path, private: frozenset[str]) -> RenderError:
+def _parse_failure(message: str, folder: Path, request: Request) -> RenderError:
     """Return the error for a message of Helm, with its template and line."""
     if "goroutine " in message or "Traceback" in message or "out of memory" in message or "MemoryError" in message:
         return RenderError("Helm ended without a result, probably because it reached its memory limit")
     location = None
     for location in _TEMPLATE_LINE.finditer(message[:8000]):  # noqa: B007 - the last location is the innermost one
         pass
-    reason = "Helm failed: " + _shorten_message(_remove_values(message, private), folder)
+    message = remove_values(_remove_folder(message, folder), request.chart, request.values, request.private)
+    reason = "Helm failed: " + _shorten_message(message, folder)
     return RenderError(
         reason, template=location["template"] if location else "", line=int(location["line"]) if location else 0
     )
 
 
-def _remove_values(message: str, private: frozenset[str]) -> str:
-    """Replace inline values in a message. Helm may quote them, or only one of their lines. Short words and parts of
-    paths stay, because a value such as `app` is also in the names of templates."""
-    parts = {part.strip() for value in private for part in (json.dumps(value)[1:-1], *value.splitlines())}
-    for part in sorted(parts, key=len, reverse=True):
-        if len(part) >= _SHORTEST_PRIVATE and part in message:
-            message = re.sub(rf"(?<![\w/.]){re.escape(part)}(?![\w/])", "…", message)
-    return message
+def _remove_folder(message: str, folder: Path) -> str:
+    return message.replace(str(folder / "chart"), "the chart").replace(str(folder), "")
 
 
 def _shorten_message(message: str, folder: Path) -> str:
     """Return a message as one line of at most 300 characters, without paths of this machine and secrets."""
-    clean = redact.remove_secrets(
-        message[:8000].replace(str(folder / "chart"), "the chart").replace(str(folder), "").removeprefix("Error: ")
-    )
+    clean = redact.remove_secrets(_remove_folder(message[:8000], folder).removeprefix("Error: "))
     line = " ".join(clean.split()).removesuffix(" Use --debug flag to render out invalid YAML")
     return shorten(line, 300, keep_space=True)

@@ -162,6 +162,28 @@ def test_the_message_of_helm_contains_no_inline_value(tmp_path, expression, valu
 
 
 @pytest.mark.parametrize(
+    ("file", "text", "expected"),
+    [
+        ("templates/a.yaml", "{{ range .Values.seed }}{{ end }}", "<.Values.seed>: range can't iterate over …"),
+        ("templates/a.yaml", '{{ fail (printf "bad seed %s" .Values.seed) }}', "a.yaml:1:3): bad seed …"),
+        ("templates/a.yaml", "{{ fail (b64enc .Values.seed) }}", "a.yaml:1:3): …"),
+        ("templates/a.yaml", "a: {{ tpl .Values.seed . }}", 'function "…" not defined'),
+        ("values.schema.json", '{"properties": {"seed": {"pattern": "^x$"}}}', "does not match pattern"),
+    ],
+)
+def test_the_message_of_helm_contains_no_value_of_a_file(tmp_path, file, text, expected):
+    files = {
+        f"charts/shop/{file}": text,
+        "charts/shop/values.yaml": {"seed": "a{{walrus}}", "mode": "range"},
+        "charts/shop/templates/shop.yaml": SHOWS_VALUES,
+        "shop.yaml": application(),
+    }
+    evidence = collect(tmp_path, files)
+    assert expected in " ".join(list_questions(evidence))
+    assert b"walrus" not in encode(evidence)
+
+
+@pytest.mark.parametrize(
     "values",
     [
         {"password": "Zq8vK2mWx7Lp4Rt9"},

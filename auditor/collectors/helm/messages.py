@@ -1,0 +1,83 @@
+"""Remove values from the messages of Helm, which can quote a value, one of its lines or one of its words.
+
+The names in the chart, the keys of the values and Helm's own words stay, because they show what to correct.
+"""
+
+import json
+import re
+from collections.abc import Iterable
+
+from auditor.analysis.kubernetes.names import nodes
+from auditor.collectors.helm.chart import ChartFiles
+from auditor.readers.text.yaml import TextError, parse
+from auditor.words import OMITTED
+
+_SHORTEST = 4
+_WORD = re.compile(r"[^\W_]+")
+_ENCODED = re.compile(r"(?=.*\d)(?=.*[A-Za-z]).{8,}")
+"""A word that a template may have computed from a value, for example with `b64enc`."""
+_HELM_WORDS = frozenset(
+    _WORD.findall(
+        """additional allowed array associated bool boolean calling cannot chart charts converting debug defined
+        dependencies directory error evaluate evaluating executing execution expected failed false field file flag
+        following found function gotpl helm include interface invalid iterate json line load mapping match meet missing
+        name null number object over parse pattern pointer properties property range render required schema
+        specifications string template templates true type unexpected value values want with wrong yaml"""
+    )
+)
+
+
+def remove_values(message: str, chart: ChartFiles, values: Iterable[str], inline: frozenset[str]) -> str:
+    """Return a message without values. `values`: the texts of the values files that override those of the chart.
+    `inline`: values that are removed even if the chart contains their words."""
+    documents, names = [text.encode("utf-8", "replace") for text in values], set(_HELM_WORDS)
+    for path, data in chart.all_files():
+        names |= _list_words(path)
+        file = path.rpartition("/")[2]
+        if "/templates/" in f"/{path}" or file in {"Chart.yaml", "requirements.yaml", "values.schema.json"}:
+            names |= _list_words(data.decode("utf-8", "replace"))
+        elif file.endswith((".yaml", ".yml")):
+            documents.append(data)
+    texts: set[str] = set()
+    for document in documents:
+        keys, scalars = _split_document(document)
+        names |= _list_words(" ".join(keys))
+        texts |= scalars
+    message = _remove_texts(message, inline | {text for text in texts if not _is_known(text, names)})
+    private = _list_words(" ".join(texts | inline))
+
+    def replace_word(match: re.Match[str]) -> str:
+        word = match[0].lower()
+        is_value = (len(word) >= _SHORTEST and word in private) or _ENCODED.fullmatch(word[:100])
+        return OMITTED if is_value and word not in names else match[0]
+
+    return _WORD.sub(replace_word, message)
+
+
+def _list_words(text: str) -> set[str]:
+    return set(_WORD.findall(text.lower()))
+
+
+def _is_known(text: str, names: set[str]) -> bool:
+    """Return whether a value consists only of words that a message can contain anyway."""
+    words = _list_words(text)
+    return bool(words) and words <= names
+
+
+def _split_document(document: bytes) -> tuple[set[str], set[str]]:
+    """Return the keys and the values of a values file. In invalid YAML, each line counts as a value."""
+    try:
+        found = [node for root in parse(document) for node in nodes(root)]
+    except TextError:
+        return set(), set(document.decode("utf-8", "replace").splitlines())
+    return {key for node in found for key in node.entries or ()}, {node.text for node in found}
+
+
+def _remove_texts(message: str, texts: Iterable[str]) -> str:
+    """Replace texts and their lines. Short words and parts of paths stay, because a value such as `app` is also in the
+    names of templates."""
+    parts = {part.strip() for text in texts for part in (json.dumps(text)[1:-1], *text.splitlines())}
+    for part in sorted(parts, key=lambda part: (-len(part), part)):
+        if len(part) >= _SHORTEST and part in message:
+            message = re.sub(rf"(?<![\w/.]){re.escape(part)}(?![\w/])", OMITTED, message)
+    return message
