@@ -2,12 +2,15 @@
 programs: [cosign]
 hook: signing.cosign
 values:
-  other: --annotations --attachment --certificate --certificate-chain --certificate-identity
-    --certificate-identity-regexp --certificate-oidc-issuer --certificate-oidc-issuer-regexp --fulcio-url
-    --identity-token --key --oidc-issuer --output --output-certificate --output-signature --payload --policy --predicate
-    --registry-password --registry-username --rekor-url --slot
-    --mirror --oidc-provider --only --signing-config --timestamp-server-url --trusted-root
-    --timeout --type -a -o -t
+  other: --annotations --attachment --attachment-tag-prefix --certificate --certificate-chain --certificate-identity
+    --certificate-identity-regexp --certificate-oidc-issuer --certificate-oidc-issuer-regexp --fulcio-auth-flow
+    --fulcio-url --identity-token --key --mirror --oidc-client-id --oidc-client-secret-file --oidc-issuer
+    --oidc-provider --oidc-redirect-url --only --output --output-certificate --output-file --output-payload
+    --output-signature --payload --policy --predicate --registry-cacert --registry-client-cert --registry-client-key
+    --registry-password --registry-referrers-mode --registry-server-name --registry-token --registry-username
+    --rekor-url --sign-container-identity --signing-algorithm --signing-config --slot --timeout
+    --timestamp-client-cacert --timestamp-client-cert --timestamp-client-key --timestamp-server-name
+    --timestamp-server-url --trusted-root --type -a -o -t
 actions:
   sigstore/cosign-installer: {hook: attesting.install_cosign}
 examples:

@@ -2,8 +2,10 @@
 programs: [crane, gcrane, oras, regctl, skopeo]
 hook: docker.images.crane
 values:
-  other: --authfile --creds --dest-creds --dest-tls-verify --digestfile --format --jobs --multi-arch --platform
-    --retry-times --src-creds --src-tls-verify -j
+  other: --authfile --creds --dest-authfile --dest-creds --dest-password --dest-registry-token --dest-tls-verify
+    --dest-username --digestfile --format --from-identity-token --from-password --from-username --jobs --multi-arch
+    --platform --retry-times --src-authfile --src-creds --src-password --src-registry-token --src-tls-verify
+    --src-username --to-identity-token --to-password --to-username -j
 lists:
   options of index: --add --annotation --artifact-type --digest --manifest --media-type --output --platform --ref --remove
     --tag -a -m -t

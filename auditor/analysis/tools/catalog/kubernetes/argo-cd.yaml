@@ -6,9 +6,10 @@ hook: kubectl.cluster.argocd
 traits: [changes_services, deploying_options, named_actions, rolls_back]
 lists: {subcommands: account app cert completion context gpg login logout relogin repo}
 values:
-  other: --auth-token --dest-namespace --grpc-web-root-path --helm-set --helm-set-string --kustomize-image --label
-    --operation-timeout --output --parameter --plugin-env --project --resource --retry-limit --revision --selector
-    --server --server-crt --timeout --values -l -o -p
+  other: --auth-token --client-crt --client-crt-key --dest-namespace --grpc-web-root-path --header --helm-set
+    --helm-set-string --http-retry-max --info --kustomize-image --label --logformat --loglevel --operation-timeout
+    --output --parameter --password --plugin-env --project --resource --retry-limit --revision --selector --server
+    --server-crt --timeout --username --values -H -l -o -p
 commands:
   app create, app set, app sync: deploy
   app rollback: rollback

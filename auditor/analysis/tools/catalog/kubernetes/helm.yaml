@@ -10,9 +10,11 @@ lists:
     schema search secrets show status template test uninstall unittest upgrade verify
   subcommands of secrets: clean dec decrypt dep dependency dir edit enc encrypt kubeval lint template unittest view
 values:
-  other: --ca-file --cert-file --description --history-max --key-file --keyring --kube-apiserver --kube-token --labels
-    --output --password --post-renderer --repo --set --set-file --set-json --set-literal --set-string --timeout
-    --username --values --version -f -l -o
+  other: --burst-limit --ca-file --cert-file --content-cache --description --history-max --key-file --keyring
+    --kube-apiserver --kube-as-group --kube-as-user --kube-ca-file --kube-tls-server-name --kube-token --labels --output
+    --password --post-renderer --post-renderer-args --qps --registry-config --repo --repository-cache
+    --repository-config --set --set-file --set-json --set-literal --set-string --timeout --username --values --version
+    -f -l -o
 commands:
   install, upgrade: deploy
   rollback: rollback

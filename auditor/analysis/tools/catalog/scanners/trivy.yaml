@@ -2,9 +2,12 @@
 programs: [trivy]
 hook: scanners.scanning.trivy
 values:
-  other: --cache-dir --config --db-repository --exit-code --file-patterns --format --ignore-policy --ignore-status
-    --ignorefile --input --output --password --pkg-types --platform --scanners --security-checks --severity --skip-dirs
-    --skip-files --template --timeout --username --vuln-type -c -f -o -s -t
+  other: --cacert --cache-backend --cache-dir --cache-ttl --checks-bundle-repository --config --custom-headers
+    --db-repository --docker-host --exit-code --file-patterns --format --helm-set --helm-set-file --helm-set-string
+    --helm-values --ignore-policy --ignore-status --ignorefile --image-src --input --java-db-repository --module-dir
+    --output --parallel --password --pkg-types --platform --podman-host --redis-ca --redis-cert --redis-key
+    --registry-token --rekor-url --scanners --secret-config --security-checks --server --severity --skip-dirs
+    --skip-files --template --tf-vars --timeout --token --token-header --username --vuln-type -c -f -o -s -t
 actions:
   aquasecurity/trivy-action:
     hook: scanning.trivy

@@ -6,17 +6,24 @@ secret_scanner_options:
   - --baseline-path
   - --branch
   - --config
+  - --diagnostics
+  - --diagnostics-dir
   - --enable-rule
   - --exit-code
   - --gitleaks-ignore-path
   - --log-level
   - --log-opts
+  - --max-archive-depth
+  - --max-decode-depth
   - --max-target-megabytes
   - --platform
   - --report-format
   - --report-path
+  - --report-template
   - --since-commit
   - --source
+  - --timeout
+  - --token
   - -b
   - -c
   - -f
