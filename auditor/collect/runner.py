@@ -250,7 +250,7 @@ class EvidenceBuilder(Struct):
         """
         context = self._prepare(task, context, where)
         kinds = {kind for kind in task.kinds if can_be_in_files(kind)} if "implementation" in task.aspects else set()
-        redactor = Redactor()
+        redactor = Redactor(keeps_links=task.collector.name == "github")
         try:
             for item in task.collector.collect(task.options, context):
                 if isinstance(item, SettingsReader):
@@ -260,7 +260,7 @@ class EvidenceBuilder(Struct):
                     self._add_output(item if isinstance(item, Archive | ReleaseTags) else without_secrets(item))
                     continue
                 if isinstance(item, Gap):
-                    self.gaps.append(without_secrets(item))
+                    self.gaps.append(redactor.redact(item))
                     path, origin = self.gaps[-1].path, item.origin
                 else:
                     path, fact, places = redactor.fact(*item)

@@ -3,6 +3,7 @@
 Texts that are shortened first, or that also go to the register or the terminal, are redacted where they are read.
 """
 
+import re
 from collections.abc import Callable
 from itertools import compress
 from typing import Any
@@ -18,14 +19,38 @@ from auditor.model.question import Answer
 from auditor.model.record import Fact
 from auditor.readers.text import redact
 from auditor.readers.text.text_cache import cache_by_text
+from auditor.words import OMITTED
 
 _remove_secrets = cache_by_text(redact.remove_secrets)
+_URL_WITH_DATA = re.compile(r"(\b(?:https?|git|ssh|oci|s3|gs)://[^\s?#`'\"<>]{1,2000})([?#][^\s`'\"<>]*)")
+_QUERY_VALUE = re.compile(r"([?&](?!(?:ref|version)=)[\w.%-]+=)(?![$…{]|\[redacted\])[^&#]*[^&#.,:;)]")
+"""`ref` and `version` show whether an address is pinned. References such as `$TOKEN` stay readable."""
+_FILE = re.compile(r"\.(?:bash|gz|json|ps1|py|sh|tgz|ya?ml|zip)$")
+_FRAGMENT = re.compile(r"#(?!L\d+\b)[^#]*[^#.,:;)]")
+
+
+def remove_url_data(text: str) -> str:
+    """Return a text without the query values of its URLs, and without the fragments of URLs of files. Other fragments
+    have a meaning, such as the branch of a repository or the user of an OIDC issuer."""
+
+    def remove(url: re.Match[str]) -> str:
+        data = _QUERY_VALUE.sub(rf"\1{OMITTED}", url[2])
+        return url[1] + (_FRAGMENT.sub(f"#{OMITTED}", data, count=1) if _FILE.search(url[1]) else data)
+
+    return _URL_WITH_DATA.sub(remove, text) if "://" in text else text
+
+
+@cache_by_text
+def _remove_secrets_and_url_data(text: str) -> str:
+    return remove_url_data(redact.remove_secrets(text))
 
 
 class Redactor:
-    """Redacts the facts of one run of a collector."""
+    """Redacts the facts and gaps of one run of a collector. `keeps_links`: its URLs are links to pages and requests, and
+    do not come from audited files."""
 
-    def __init__(self) -> None:
+    def __init__(self, *, keeps_links: bool) -> None:
+        self._clean = _remove_secrets if keeps_links else _remove_secrets_and_url_data
         self._identities: dict[str, dict[str, int]] = {}
         """Redacted ID -> the IDs that it stands for, with a number."""
 
@@ -33,19 +58,19 @@ class Redactor:
         """Return the ID and the fact without secrets, and its locations. IDs that differ only in a secret get a number."""
         values = list_values(fact)
         values.texts.append(identity)
-        if _are_clean(values.texts) and (not values.others or without_secrets(values.others) is values.others):
+        are_texts_clean = list(map(self._clean, values.texts)) == values.texts
+        if are_texts_clean and (not values.others or self.redact(values.others) is values.others):
             return identity, fact, values.places
-        redacted = without_secrets(identity)
+        redacted = self.redact(identity)
         if redacted != identity:
             numbers = self._identities.setdefault(redacted, {})
             number = numbers.setdefault(identity, len(numbers) + 1)
             redacted += f"~{number}" if number > 1 else ""
-        return redacted, without_secrets(fact), values.places
+        return redacted, self.redact(fact), values.places
 
-
-def _are_clean(texts: list[str]) -> bool:
-    """Return whether `redact` finds no secret in these texts."""
-    return list(map(_remove_secrets, texts)) == texts
+    def redact[T](self, record: T) -> T:
+        redacted: T = map_texts(record, self._clean)
+        return redacted
 
 
 def without_secrets[T](record: T) -> T:
