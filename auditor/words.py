@@ -88,6 +88,12 @@ def clip(text: str, limit: int = MAX_QUOTED) -> str:
     return part.rstrip(" .}") + " ... }}" if is_open else part
 
 
+def cut_assignment(name: str) -> str:
+    """Return a name without the value that was assigned to it by mistake: `DB=…` for `DB=x7Kq`."""
+    start, _, value = name.partition("=")
+    return f"{start}={OMITTED}" if value else name
+
+
 def list_quoted(text: str) -> tuple[str, ...]:
     """Return the code that a text quotes in backticks. With an unpaired backtick, return all that follows the first."""
     parts = text.split("`")

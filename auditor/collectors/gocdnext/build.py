@@ -22,6 +22,7 @@ from auditor.collectors.gocdnext.pipeline import (
 from auditor.model.place import At
 from auditor.readers.text.located import Text, key_position, position_of
 from auditor.readers.text.yaml import Node
+from auditor.words import cut_assignment
 
 MERGED_KEYS = frozenset({"deploy", "coverage_report", "environment", "resources", "rules", "when"})
 
@@ -119,8 +120,8 @@ def non_null_items(node: Node | None) -> list[Node]:
 def _read_secret_names(node: Node | None) -> list[Text]:
     """Return the names of secrets. In the invalid mapping form, the keys are the names."""
     if node is not None and node.entries is not None:
-        return [Text(key, key_position(node, key)) for key in node.entries]
-    return read_texts(node)
+        return [Text(cut_assignment(key), key_position(node, key)) for key in node.entries]
+    return [Text(cut_assignment(name.text), name.at, name.literal) for name in read_texts(node)]
 
 
 def _build_needs_artifact(node: Node) -> NeedsArtifact:

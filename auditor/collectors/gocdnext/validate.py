@@ -11,7 +11,7 @@ from auditor.readers.text import yaml_mistakes
 from auditor.readers.text.located import Diagnostic, key_position, position, position_of
 from auditor.readers.text.scalars import resolve_tag
 from auditor.readers.text.yaml import Node
-from auditor.words import clip
+from auditor.words import clip, cut_assignment
 
 _WORDS = {
     "text": "a string",
@@ -120,7 +120,7 @@ class _Validator:
                 hint = yaml_mistakes.odd_character_hint(key)
                 is_mistake = correction or hint or key == "<<" or key.startswith(shape.rejected)
                 code = UNCLEAR if self.may_be_newer and not is_mistake else "unknown-key"
-                message = f"unknown key `{clip(key)}`{hint} in {_describe_value(path, job)}{correction}"
+                message = f"unknown key `{clip(cut_assignment(key))}`{hint} in {_describe_value(path, job)}{correction}"
                 self.refused.append(_diagnostic(code, job, message, key_position(node, key)))
             elif not (shape.keys[key] == "text" and value.tag == "str" and value.text):
                 self.value(value, shape.keys[key], f"{path}.{key}" if path else key, job)
@@ -133,7 +133,7 @@ class _Validator:
     def duplicates(self, node: Node, path: str, job: str, *, lenient: bool) -> None:
         for key, line, column in node.duplicates:
             at = position(line, column, key_position(node, key).pointer)
-            message = f"duplicate key `{clip(key)}` in {_describe_value(path, job)}"
+            message = f"duplicate key `{clip(cut_assignment(key))}` in {_describe_value(path, job)}"
             if lenient:
                 self.ignored.append(_diagnostic("duplicate-key", job, f"{message}: only the last one is used", at))
             else:

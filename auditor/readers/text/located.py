@@ -9,7 +9,7 @@ from msgspec import Struct
 
 from auditor.model.place import At
 from auditor.readers.text.yaml import Node
-from auditor.words import and_more
+from auditor.words import and_more, cut_assignment
 
 MAX_DIAGNOSTICS = 500
 
@@ -45,7 +45,7 @@ def position_of(node: Node) -> At:
 def key_position(mapping: Node, key: str, source: str = "") -> At:
     """Return the location of a key in a mapping. `source` applies if the mapping has none."""
     line, column = mapping.keys.get(key, (mapping.line, mapping.column))
-    pointer = f"{mapping.pointer}/{key.replace('~', '~0').replace('/', '~1')}"
+    pointer = f"{mapping.pointer}/{cut_assignment(key).replace('~', '~0').replace('/', '~1')}"
     return At(source=mapping.source or source, line=line, column=column, pointer=pointer)
 
 

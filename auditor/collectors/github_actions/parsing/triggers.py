@@ -9,7 +9,7 @@ from auditor.collectors.github_actions.parsing.workflow import Trigger
 from auditor.model.place import At
 from auditor.readers.text.located import Diagnostic
 from auditor.readers.text.yaml import Node
-from auditor.words import clip
+from auditor.words import clip, cut_assignment
 
 FILTERS = ("branches", "tags", "paths")
 OTHER_PRODUCTS = {"merge_request": "pull_request", "merge_requests": "pull_request", "tag": "push", "commit": "push"}
@@ -67,9 +67,11 @@ def _check_settings(name: str, settings: Node, known_keys: frozenset[str], diagn
         misspelled = find_misspelled(key, known_keys)
         if misspelled or key in all_keys:
             hint = f". Did you mean `{misspelled}`?" if misspelled else ""
-            diagnostics.ignore(f"`{clip(key)}` has no effect in `on.{name}`{hint}", at)
+            diagnostics.ignore(f"`{clip(cut_assignment(key))}` has no effect in `on.{name}`{hint}", at)
         else:
-            diagnostics.unclear.append(Diagnostic("unknown-name", f"unknown key `{clip(key)}` in `on.{name}`", at))
+            diagnostics.unclear.append(
+                Diagnostic("unknown-name", f"unknown key `{clip(cut_assignment(key))}` in `on.{name}`", at)
+            )
     for key in FILTERS:
         patterns = settings.get(key)
         if patterns is None:

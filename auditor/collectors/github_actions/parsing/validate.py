@@ -14,7 +14,7 @@ from auditor.collectors.github_actions.parsing.schema import Keys, Shape
 from auditor.readers.text import yaml_mistakes
 from auditor.readers.text.located import Diagnostic
 from auditor.readers.text.yaml import Node
-from auditor.words import clip, join_quoted
+from auditor.words import clip, cut_assignment, join_quoted
 
 _CONSTANT = re.compile(r"\$\{\{\s*'(?:[^']|'')*'\s*\}\}")
 """An expression that is allowed everywhere, because GitHub replaces it by its text."""
@@ -134,7 +134,7 @@ class _Validator:
                 repeated.append((key, *node.keys[key]))
             seen.add(key.lower())
         for key, line, column in repeated:
-            message = f"duplicate key `{clip(key)}` in {describe_path(node.pointer)}"
+            message = f"duplicate key `{clip(cut_assignment(key))}` in {describe_path(node.pointer)}"
             self.diagnostics.refuse(message, self.diagnostics.document.at(line=line, column=column))
 
     def unknown_key(self, node: Node, key: str, keys: Keys, alternatives: tuple[Keys, ...]) -> bool:
@@ -149,12 +149,16 @@ class _Validator:
         misspelled = find_misspelled(key, [known for other in (keys, *alternatives) for known in other.keys])
         if misspelled:
             odd = yaml_mistakes.odd_character_hint(key)
-            self.diagnostics.refuse(f"unknown key `{clip(key)}`{odd} in {path}. Did you mean `{misspelled}`?", at)
+            self.diagnostics.refuse(
+                f"unknown key `{clip(cut_assignment(key))}`{odd} in {path}. Did you mean `{misspelled}`?", at
+            )
             return True
         if reason := explain_invalid_key(keys.name, node, key):
             self.diagnostics.refuse(reason, at)
             return True
-        self.diagnostics.unclear.append(Diagnostic("unknown-name", f"unknown key `{clip(key)}` in {path}", at))
+        self.diagnostics.unclear.append(
+            Diagnostic("unknown-name", f"unknown key `{clip(cut_assignment(key))}` in {path}", at)
+        )
         return False
 
 
@@ -174,9 +178,9 @@ def explain_invalid_key(kind: str, mapping: Node, key: str) -> str:
     if kind == "call-input" and key in _NOT_IN_CALLS:
         return f"{path} cannot have `{key}`, because it is an input of `workflow_call`"
     if kind == "strategy" and value is not None and _is_matrix_part(value):
-        return f"unknown key `{clip(key)}` in {path}. Move its values to `matrix`."
+        return f"unknown key `{clip(cut_assignment(key))}` in {path}. Move its values to `matrix`."
     if kind == "credentials":
-        return f"unknown key `{clip(key)}` in {path}. Use `username` and `password`."
+        return f"unknown key `{clip(cut_assignment(key))}` in {path}. Use `username` and `password`."
     return ""
 
 
