@@ -2,7 +2,7 @@
 programs: [grype]
 hook: scanners.scanning.grype
 values:
-  other: --by-cve --config --distro --exclude --fail-on --file --from --ignore-states --name --output --platform
+  other: --config --distro --exclude --fail-on --file --from --ignore-states --name --output --platform
     --profile --scope --sort-by --template --vex -c -f -o -s -t
 actions:
   anchore/scan-action: {hook: scanning.grype, renamed: {image-reference: image}}
