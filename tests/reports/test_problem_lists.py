@@ -60,3 +60,10 @@ def test_postponed_prerequisites(count: int, expected: str) -> None:
     report = make([failed], controls=controls)
     assert expected in text.render(report)
     assert all("Postponed in auditor.yaml: " in module.render(report) for module in (markdown, html))
+
+
+def test_a_problem_begins_with_the_finding_that_a_waiver_does_not_cover():
+    findings = [minimal.finding("Waived.", line=11), minimal.finding("New.", line=14, unaccepted="Not covered.")]
+    control = next(iter(minimal.CONTROLS))
+    [problem] = list_problems(minimal.make([minimal.result(control, "fail", findings=findings)]))
+    assert problem.finding.at.line == 14
