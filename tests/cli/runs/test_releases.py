@@ -90,6 +90,7 @@ def test_a_stored_run_store_accepts_a_new_run(auditor, monkeypatch, release):
 def test_the_first_audit_after_an_upgrade_reports_no_change(auditor, release):
     """The recorded responses are complete, and the baseline still covers all findings."""
     shutil.unpack_archive(STORED / release / "project.zip")
+    auditor("upgrade", *NEXT_AUDIT[1:-2])
     report = json.loads(auditor(*NEXT_AUDIT).out)
     assert (report["comparison"]["differences"], report["summary"]["unknown"], report["exit_code"]) == ([], 0, 0)
     assert [entry["state"] for entry in report["known"]] == ["known"] * RELEASES[release][0]

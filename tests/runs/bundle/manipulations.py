@@ -291,7 +291,7 @@ MANIPULATIONS = {
             lambda: exchange_policy(OTHER_BUILD), "judgement", "not proven", "updated or weakened: .*gate_quorum",
         ),
         "reworded findings, other build": (
-            reword_findings, "judgement", "not proven", "other content differs in 1 report",
+            reword_findings, "judgement", "not proven", "other content can differ in 1 report",
         ),
     }.items()
 }  # fmt: skip
