@@ -91,7 +91,7 @@ def test_no_policy_searches_a_message():
 @pytest.mark.parametrize("field", CASES)
 def test_a_stored_fact_gets_its_field(field):
     kind, stored = json.loads((STORED / "facts.json").read_bytes())[re.findall(r"\w+", field)[-1]]
-    upgraded = upgrade({"schema_version": "1", "containers": {}, kind: {"a": stored}})[kind]["a"]
+    upgraded = upgrade({"schema_version": "1", "containers": {}, "sources": {}, kind: {"a": stored}})[kind]["a"]
     assert field.encode() not in msgspec.json.encode(stored)
     assert field.encode() in msgspec.json.encode(msgspec.convert(upgraded, KINDS[kind]))
 

@@ -77,7 +77,8 @@ def test_the_printed_waiver_works_after_its_merge(orders, capfd, folder, has_set
     assert check(capfd, "--fail-on=low")[0] == (3 if has_settings else 1)  # each new waiver needs a proven review
     commit(orders, "Add the waiver")
     shutil.rmtree(folder)
-    code, output = check(capfd, "--fail-on=medium")
+    # Without the chart, the job's facts change, and only GitHub shows whether its migration needs an approval.
+    code, output = check(capfd, "--fail-on=medium", "--allow-unknown=migrations.destructive_gate")
     assert code == 0, output.out
     assert "A waiver accepts this." in " ".join(output.out.split())
 
