@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from auditor import api
 from auditor.api.upgrade import confirmations as conversion
+from auditor.policy.current_people import CurrentPeople
 from auditor.runs.anonymize import anonymize
 from tests import auditing, real
 from tests.releases import confirmations
@@ -47,8 +48,9 @@ def list_distinct_cases() -> list[tuple[str, str]]:
 
 @pytest.mark.parametrize(("release", "name"), list_distinct_cases())
 def test_a_stored_confirmation_is_in_force_after_the_upgrade(
-    cases: Path, tmp_path: Path, release: str, name: str
+    cases: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, release: str, name: str
 ) -> None:
+    monkeypatch.setattr(CurrentPeople, "of", lambda _: CurrentPeople())  # two samples lack their people as members
     case, stored = shutil.copytree(cases / release / name, tmp_path / name), list(STATES[release][name].values())
     if any(case.rglob("Chart.yaml")):
         real.needs_helm()
@@ -61,6 +63,11 @@ def test_a_stored_confirmation_is_in_force_after_the_upgrade(
     assert list_states(case) == CORRECTED.get((release, name), stored), ADVICE
     edited = {old for old, new in zip(settings, read_settings(case).splitlines(), strict=True) if old != new}
     assert all("question:" in line or "fingerprint:" in line for line in edited)
+
+
+def test_the_upgrade_lists_a_confirmation_of_an_unknown_person(cases: Path, tmp_path: Path) -> None:
+    case = shutil.copytree(cases / "1.3.0/bypass", tmp_path / "case")
+    assert "from a leaver or an unknown person" in confirmations.upgrade_case(case).open[0]
 
 
 def edit_sources(case: Path, old: str, new: str) -> None:

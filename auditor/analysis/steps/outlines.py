@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from itertools import dropwhile
 
 from auditor.analysis.reconciliation.exemptions import list_migrating, list_words
-from auditor.analysis.steps import commands
+from auditor.analysis.steps.commands.launchers import LAUNCHERS
 from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.analysis.tools.declared import skip_interpreter
 from auditor.analysis.tools.loading import find_program
@@ -26,13 +26,12 @@ type _Part = tuple[int, int, str]
 """Start and end of a part of an argument, and the text that remains of it."""
 
 _LISTS = WordLists(__file__, "outlines.yaml")
-_LAUNCHERS = [each.split() for each in WordLists(commands.__file__, "launchers.yaml").words("launchers")]
+_STEMS = "|".join(sorted(_LISTS.words("stems")))
+_EXTENSIONS = "|".join(sorted(_LISTS.words("extensions")))
 _SUBCOMMAND_WORDS = _LISTS.mapping("subcommand_words")
 _WITHOUT_SUBCOMMANDS = _LISTS.words("without_subcommands") | HTTP_CLIENTS
 _WORDS = _LISTS.words("purposes") | STAGE_WORDS | list_words("no_migration") | list_words("negations")
-_STEM = re.compile(
-    f"(?i)(?:auto|es|pre|post|re)?(?:{'|'.join(sorted(_LISTS.words('stems')))})(?:ments?|ions?|ing|e?[drs]?)"
-)
+_STEM = re.compile(f"(?i)(?:auto|es|pre|post|re)?(?:{_STEMS})(?:ments?|ions?|ing|e?[drs]?)")
 _PRODUCTION = re.compile("|".join(sorted(CLEAR_PRODUCTION_WORDS, reverse=True)), re.IGNORECASE)
 _MAX_TEXT = 8192
 _MAX_DEPTH = 4
@@ -49,7 +48,7 @@ _VARIABLE = re.compile(r"\$[A-Z_][A-Z0-9_]*\b|^\$(?:env:)?\w+")
 _URL = re.compile(r"(?P<scheme>\b[a-z][a-z0-9+]{0,15}://)(?:\S*@)?(?P<host>[a-z0-9.-]+(?::\d{1,5})?(?=[/?'\"]|$))?")
 _PATH = re.compile(
     r"(?:(?:docker|oci)://)?[a-z0-9_.*~-]*(?::\d+)?(?:/[a-z0-9_.*-]*)+(?::[\w.-]+)?(?:@[\w:.-]+)?"
-    rf"|[\w./*-]+\.(?:{'|'.join(sorted(_LISTS.words('extensions')))})"
+    rf"|[\w./*-]+\.(?:{_EXTENSIONS})"
 )
 """A path, a ref or an image in lowercase, or the name of a script."""
 _WORD = re.compile(r"(?<![A-Za-z0-9])e2e(?![A-Za-z0-9])|[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
@@ -107,7 +106,7 @@ def _list_started_words(words: list[str]) -> list[str]:
     """Return the command that directly follows a launcher or an interpreter, [] for other commands."""
     if words[0].startswith("python") and words[1:2] == ["-m"]:
         return words[2:]
-    lengths = [len(launcher) for launcher in _LAUNCHERS if words[: len(launcher)] == launcher]
+    lengths = [len(launcher) for launcher in LAUNCHERS if words[: len(launcher)] == launcher]
     return (
         list(dropwhile(lambda word: word in {"-y", "--yes"}, words[max(lengths) :]))
         if lengths

@@ -9,7 +9,7 @@ from auditor.readers.shell.state import Command
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "launchers.yaml")
-_LAUNCHERS = sorted(launcher.split() for launcher in _LISTS.words("launchers"))
+LAUNCHERS = sorted(launcher.split() for launcher in _LISTS.words("launchers"))
 _OPTIONS = _LISTS.words("launcher_options")
 _PACKAGE_PROGRAMS = _LISTS.words("package_programs")
 _PROGRAM_OF_PACKAGE = _LISTS.mapping("program_of_package")
@@ -21,7 +21,7 @@ _KEEP_SEPARATOR = frozenset({"nox", "nx", "tox"})
 _NODE_OPTIONS = frozenset({"--env-file", "--import", "--loader", "--require", "-r"})
 _WRAPPERS = {program: markers.split() for program, markers in _LISTS.mapping("wrappers").items()}
 _LAUNCHING_VERBS = _LISTS.words("launching_verbs")
-_PROGRAMS = frozenset({*_INTERPRETERS, *_WRAPPERS, *(launcher[0] for launcher in _LAUNCHERS)})
+_PROGRAMS = frozenset({*_INTERPRETERS, *_WRAPPERS, *(launcher[0] for launcher in LAUNCHERS)})
 
 
 def started_program(command: Command) -> Command | None:
@@ -87,7 +87,7 @@ def _list_ace_words(words: list[str]) -> list[str]:
 
 def _launched_words(name: str, words: list[str]) -> list[str]:
     words = _skip_options(name, words)
-    for launcher in _LAUNCHERS:
+    for launcher in LAUNCHERS:
         if launcher[0] == name and words[: len(launcher) - 1] == launcher[1:]:
             return _skip_options(name, words[len(launcher) - 1 :])
     if name not in _PACKAGE_MANAGERS:
