@@ -73,12 +73,18 @@ class AdmissionRule(Struct, frozen=True):
     engine: str = KYVERNO
     is_written: bool = True
     """Whether a policy contains the rule. False for built-in behavior of the admission controller."""
+    namespaces: frozenset[str] | None = None
+    """The only namespaces to which the rule can apply. None if it does not list them by name."""
 
     @property
     def title(self) -> str:
         """Return the policy and the rule as reports name them."""
         policy = f"{self.policy_kind} `{self.policy_name}`"
         return f"Rule `{self.rule_name}` in {policy}" if self.rule_name else policy
+
+    def may_apply_in(self, view: NamespaceView) -> bool:
+        """Return False if the rule lists only other namespaces. This is much faster than `applies_to`."""
+        return self.namespaces is None or view.glob or view.name in self.namespaces
 
     def covers(self, view: NamespaceView, operation: str, *, modern: bool) -> Applicability:
         """Return whether the rule rejects every Pod in the namespace whose images fail verification."""
@@ -106,6 +112,9 @@ class AdmissionRule(Struct, frozen=True):
 
     def reaches(self, views: list[NamespaceView]) -> Applicability:
         """Return whether the rule can apply to Pods in any of the namespaces."""
+        listed = filter(self.may_apply_in, views)
+        if any(self.applies_to(view, operation).low == ALWAYS for view in listed for operation in OPERATIONS):
+            return YES  # the reasons for the other namespaces are not needed
         return any_of([self.applies_to(view, operation) for view in views for operation in OPERATIONS])
 
 

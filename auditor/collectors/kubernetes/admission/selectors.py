@@ -131,6 +131,20 @@ def requirements(selector: Node) -> Iterator[tuple[str, str, list[str]]]:
         )
 
 
+def find_plain_names(patterns: Collection[str]) -> frozenset[str] | None:
+    """Return the names in a list of patterns. None if it is empty or has a wildcard."""
+    has_wildcard = any("*" in pattern or "?" in pattern for pattern in patterns)
+    return frozenset(patterns) if patterns and not has_wildcard else None
+
+
+def find_selected_names(selector: Node | None) -> frozenset[str] | None:
+    """Return the only namespaces that a label selector can match. None if it does not list them by name."""
+    for key, operator, values in requirements(selector) if selector is not None else ():
+        if key == NAME_LABEL and operator == "In":
+            return find_plain_names(values)
+    return None
+
+
 def is_empty(selector: Node) -> bool:
     """Return whether a selector matches everything."""
     return next(requirements(selector), None) is None

@@ -2,7 +2,7 @@
 
 import re
 
-from auditor.analysis.kubernetes.values import items, texts
+from auditor.analysis.kubernetes.values import filters, items, texts
 from auditor.collectors.kubernetes.admission.extent import (
     NEVER,
     NO,
@@ -16,7 +16,14 @@ from auditor.collectors.kubernetes.admission.extent import (
     sometimes,
 )
 from auditor.collectors.kubernetes.admission.requests import DEBUGGING, POD, GroupVersionKind, Place
-from auditor.collectors.kubernetes.admission.selectors import NamespaceView, is_empty, match_labels, match_names
+from auditor.collectors.kubernetes.admission.selectors import (
+    NamespaceView,
+    find_plain_names,
+    find_selected_names,
+    is_empty,
+    match_labels,
+    match_names,
+)
 from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.model.place import At
 from auditor.readers.text.yaml import Node
@@ -43,6 +50,18 @@ def rule_matches(
     if all_filters:
         return all_of(_filter(f, view, operation, location_of, gvk) for f in all_filters)
     return _filter(match, view, operation, location_of, gvk)
+
+
+def find_matched_namespaces(rule: Node) -> frozenset[str] | None:
+    """Return the only namespaces that `match` can select. None if a filter does not list them by name."""
+    matched: set[str] = set()
+    for resource_filter in filters(rule.get("match")):
+        names = find_plain_names(resource_filter.texts_at("resources", "namespaces"))
+        names = names or find_selected_names(resource_filter.get("resources", "namespaceSelector"))
+        if names is None:
+            return None
+        matched |= names
+    return frozenset(matched) or None
 
 
 def rule_excludes(
@@ -101,11 +120,8 @@ def _names_only_others(resources: Node | None, view: NamespaceView) -> bool:
 
 def matches_only_others(rule: Node, view: NamespaceView) -> bool:
     """Return whether every filter of `match` only names other Deployments than those in question."""
-    match = rule.get("match")
-    filters = [*items(match, "any"), *items(match, "all")] or ([match] if match is not None else [])
-    return bool(filters) and all(
-        _names_only_others(resource_filter.get("resources"), view) for resource_filter in filters
-    )
+    entries = filters(rule.get("match"))
+    return bool(entries) and all(_names_only_others(entry.get("resources"), view) for entry in entries)
 
 
 def _only_nodes(node: Node) -> bool:

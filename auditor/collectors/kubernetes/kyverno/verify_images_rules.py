@@ -11,7 +11,7 @@ from auditor.collectors.kubernetes.admission.rules import NAMES, PREDICATES, Adm
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView
 from auditor.collectors.kubernetes.kyverno import attestations
 from auditor.collectors.kubernetes.kyverno.effective_action import release, verify_rule_rejects
-from auditor.collectors.kubernetes.kyverno.match import rule_excludes, rule_matches
+from auditor.collectors.kubernetes.kyverno.match import find_matched_namespaces, rule_excludes, rule_matches
 from auditor.collectors.kubernetes.kyverno.policies import Entry, Policy, Rule
 from auditor.collectors.kubernetes.kyverno.preconditions import preconditions
 from auditor.collectors.kubernetes.patterns.automata import wildcard
@@ -58,6 +58,7 @@ def verify_rules(
         policy_defects=refused,
         shortfalls=shortfalls + elsewhere,
         doubts=[doubts[index] for index, signed in enumerate(verifies_signature) if signed and index in doubts],
+        namespaces=frozenset([policy.namespace]) if policy.namespace else find_matched_namespaces(rule.node),
     )
     rules, required = [signature_rule], attestations.rule_attestations(rule)
     for demand in PREDICATES if required else ():

@@ -22,7 +22,7 @@ from auditor.collectors.kubernetes.admission.match_conditions import meets_condi
 from auditor.collectors.kubernetes.admission.match_constraints import selected_objects
 from auditor.collectors.kubernetes.admission.requests import DEBUGGING
 from auditor.collectors.kubernetes.admission.rules import NAMES, PREDICATES, AdmissionRule, Claim, Demand, in_namespace
-from auditor.collectors.kubernetes.admission.selectors import NamespaceView
+from auditor.collectors.kubernetes.admission.selectors import NamespaceView, find_selected_names
 from auditor.collectors.kubernetes.kyverno.image_policies.filters import includes_all_images, limit_claim
 from auditor.collectors.kubernetes.kyverno.image_policies.policies import ImagePolicy, effective_settings
 from auditor.collectors.kubernetes.kyverno.image_policies.validations import CATEGORIES, Verification
@@ -54,6 +54,7 @@ def image_policy_rules(
         doubts.append("a CEL expression selects which images are verified")
     shortfalls, unsure = _containers(policy, kyverno, "signature", all_policies)
     filtered, unfollowed = _find_filtered_validations(policy, kyverno, "signature", all_policies)
+    selector = policy.object.node.get("spec", "matchConstraints", "namespaceSelector")
     signature_rule = AdmissionRule(
         id=identity,
         policy_kind=policy.object.kind,
@@ -67,6 +68,7 @@ def image_policy_rules(
         policy_defects=policy.defects,
         shortfalls=shortfalls,
         doubts=unsure + unfollowed + doubts,
+        namespaces=frozenset([policy.namespace]) if policy.namespace else find_selected_names(selector),
     )
     rules = [signature_rule]
     for demand in PREDICATES if policy.attestations else ():
