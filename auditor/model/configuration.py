@@ -193,11 +193,15 @@ class RunningScope(Record, frozen=True, kw_only=True):
     """The other namespaces that run a first-party image, but that `scope.production.namespaces` omits."""
     images: list[str] = []
     """Patterns for the first-party images that run. Empty if `scope.production.images` is set."""
+    has_verified_publishers: bool | msgspec.UnsetType = msgspec.UNSET
+    """True if admission policies name the publishers in `images`. The address of another image then does not make it
+    first-party."""
     other_publishers: list[str] = []
     """Patterns for the images of unknown publishers, the most used first. They count as third-party. Empty if
     `scope.production.images` is set."""
     unlisted_publishers: list[str] = []
-    """Patterns for the images in registries of cloud accounts that `scope.production.images` omits."""
+    """Patterns for the images that `scope.production.images` omits, although their address has the name of your
+    organization, or the registry of a cloud account."""
     registries: list[str] = []
     """The registries of the first-party images in production."""
     hubs: list[str] = []

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from auditor.analysis.scope.declared import matches_any
-from auditor.analysis.vocabulary.stages import names_other_environment
+from auditor.analysis.vocabulary.stages import names_other_environment, names_preview
 from auditor.model.configuration import Scope
 from auditor.model.question import Answer
 from auditor.readers.text.flow_style import flow_style
@@ -13,7 +13,8 @@ def is_other_stage(namespace: str, scope: Scope) -> bool:
     """Return whether auditor.yaml, or else the name, shows that a namespace is not production."""
     if matches_any(scope.production.namespaces, namespace):
         return False
-    return matches_any(scope.stage.namespaces, namespace) or names_other_environment(namespace)
+    is_named = names_other_environment(namespace) or names_preview(namespace)
+    return is_named or matches_any(scope.stage.namespaces, namespace)
 
 
 def list_answers(namespaces: Sequence[str], scope: Scope) -> tuple[Answer, ...]:

@@ -33,6 +33,7 @@ _SHARED = _LISTS.words("shared")
 _REGION = re.compile(
     r"(?i)\d+[a-z]?|(?:eu|us|uk|ap|emea|apac|latam|europe|asia|america|(?:north|south|east|west|central)+)\d*"
 )
+_PREVIEW = re.compile(r"(?:^|-)(?:pr|mr)-?\d+(?:-|$)")
 _FOR_BUILDS = _LISTS.words("for_builds")
 _NEGATIONS = frozenset({"pre", "non", "no", "not"})
 _COMPONENTS = _LISTS.words("components")
@@ -63,6 +64,13 @@ def names_production(name: str) -> bool:
 def names_other_environment(name: str) -> bool:
     """Return whether the name indicates another environment, such as staging, test or development."""
     return not (_find_environment_words(name) or [True])[-1]
+
+
+def names_preview(namespace: str) -> bool:
+    """Return whether a namespace has the number of a pull request or merge request, as in `shop-pr-482`. The last word
+    counts, so `pr2-prod` is production."""
+    number = _PREVIEW.search(namespace)
+    return number is not None and not names_production(namespace[number.end() :])
 
 
 def names_build_image(name: str) -> bool:

@@ -4,14 +4,17 @@ import logging
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
+from msgspec import UNSET
+
 from auditor.analysis.scope.declared import matches_any
-from auditor.analysis.vocabulary.stages import is_platform_namespace, names_other_environment
+from auditor.analysis.scope.unlisted_namespaces import is_other_stage
+from auditor.analysis.vocabulary.stages import is_platform_namespace
 from auditor.collectors.kubernetes import Config
 from auditor.collectors.kubernetes.collecting import is_production
 from auditor.collectors.kubernetes.live.publishers import Publishers
 from auditor.collectors.kubernetes.live.survey import Survey, survey
 from auditor.evidence.context import CollectContext
-from auditor.model.configuration import RunningScope, Scope
+from auditor.model.configuration import RunningScope
 from auditor.readers.text.images import NotAnImage, parse
 
 log = logging.getLogger("auditor")
@@ -40,7 +43,7 @@ def _describe(surveys: Sequence[Survey], context: CollectContext) -> RunningScop
         images[namespace] += references
     existing = {name for each in surveys for name in each.namespaces}
     listed = {name for name in existing if matches_any(scope.production.namespaces, name)}
-    other_stages = {name for name in images.keys() - listed if _is_other_stage(name, scope)}
+    other_stages = {name for name in images if is_other_stage(name, scope)}
     components = set(filter(is_platform_namespace, images.keys() - listed))
     applications = [image for name in images.keys() - components - other_stages for image in images[name]]
     verified = (pattern for each in surveys for pattern in each.verified)
@@ -71,14 +74,11 @@ def _describe(surveys: Sequence[Survey], context: CollectContext) -> RunningScop
         other_stages=sorted(other_stages & own.keys()),
         unlisted=further if is_declared else [],
         images=publishers.patterns,
+        has_verified_publishers=publishers.are_verified or UNSET,
         other_publishers=publishers.others,
         unlisted_publishers=publishers.unlisted,
         registries=sorted({_find_registry(image) for name in production for image in own.get(name, ())} - {""}),
     )
-
-
-def _is_other_stage(namespace: str, scope: Scope) -> bool:
-    return matches_any(scope.stage.namespaces, namespace) or names_other_environment(namespace)
 
 
 def _find_registry(image: str) -> str:

@@ -1,7 +1,9 @@
 """Decide which of the images that run in clusters are first-party."""
 
+import re
+from bisect import bisect_left
 from collections import Counter
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Iterator
 
 from auditor.analysis.scope.declared import matches_images
 from auditor.analysis.scope.first_party import declares_images, derive_publishers, is_mirrored, publisher
@@ -37,19 +39,22 @@ class Publishers:
         self.others: list[str] = []
         """Patterns for the images of unknown publishers, the most used first."""
         self.unlisted: list[str] = []
-        """Patterns for the images in registries of cloud accounts that auditor.yaml does not list."""
+        """Patterns for the images that auditor.yaml does not list, although their address suggests it."""
+        self.are_verified = False
+        """Whether admission policies name the publishers."""
+        distinct, built = set(references), scope.built_images or ()
         if declares_images(scope):
-            guessed = (image for image in set(references) if is_own_image(image, "", ()))
+            guessed = (image for image in distinct if any(is_own_image(image, owner, ()) for owner in self._owners))
             self.unlisted = sorted({publisher(image) for image in guessed if not self.is_first_party(image)} - {""})
             return
-        distinct, specific = set(references), [each for each in verified if _names_publisher(each)]
-        certain = {
-            split(image)[0]
-            for image in distinct.union(components)
-            if (image in distinct and self.is_first_party(image))
-            or any(matches(pattern, text) for pattern in specific for text in _spell(image))
-        }
-        derived = derive_publishers(distinct, self._owners[0], [*certain, *(scope.built_images or ())])
+        matched = set(_find_matched(distinct.union(components), filter(_names_publisher, verified)))
+        # A policy only for the components of the cluster, or for a well-known publisher, does not name the organization.
+        self.are_verified = any(map(publisher, matched & distinct))
+        certain = {split(image)[0] for image in matched.union(filter(self.is_first_party, distinct))}
+        if self.are_verified:
+            derived = [publisher(image) for image in distinct if matches_images(built, split(image)[0])]
+        else:
+            derived = derive_publishers(distinct, self._owners[0], [*certain, *built])
         self.patterns = _select_patterns({*derived, *map(publisher, certain)} - {""}, distinct)
         counts = Counter(publisher(image) for image in sorted(references) if not self.is_first_party(image))
         self.others = [pattern for pattern, _ in counts.most_common() if pattern]
@@ -57,8 +62,9 @@ class Publishers:
     def is_first_party(self, image: str) -> bool:
         """Return whether the organization builds an image, as the facts of workloads state it."""
         patterns = [*self._scope.production.images, *self.patterns]
-        is_declared = declares_images(self._scope)
-        return any(is_own_image(image, owner, patterns, ignores_registry=is_declared) for owner in self._owners)
+        are_named = declares_images(self._scope) or self.are_verified
+        built = (self._scope.built_images or ()) if are_named else None
+        return any(is_own_image(image, owner, patterns, built=built) for owner in self._owners)
 
     def is_known(self, image: str) -> bool:
         """Return whether an image is first-party for a better reason than its registry. Cloud providers publish the
@@ -81,6 +87,20 @@ def _names_publisher(pattern: str) -> bool:
     """Return whether a pattern is limited to one account or private registry. `*` and `ghcr.io/*` also verify the images
     of everyone else."""
     return not any(matches(pattern, f"{host}/any-account/any-image:1") for host in _PUBLIC_REGISTRIES)
+
+
+def _find_matched(images: Iterable[str], patterns: Iterable[str]) -> Iterator[str]:
+    """Yield the images that a pattern of an admission policy matches. Each team can have its own pattern, so a pattern is
+    compared only with the texts that have its beginning."""
+    spellings = sorted((text, image) for image in images for text in _spell(image))
+    for pattern in patterns:
+        beginning = re.split(r"[*?]", pattern)[0]
+        for position in range(bisect_left(spellings, (beginning, "")), len(spellings)):
+            text, image = spellings[position]
+            if not text.startswith(beginning):
+                break
+            if matches(pattern, text):
+                yield image
 
 
 def _spell(image: str) -> list[str]:
