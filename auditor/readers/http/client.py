@@ -396,7 +396,9 @@ class Client:
             reason = f"{host} did not respond{self._describe_path(' to ', request.key)}: {error}."
             hint = f"Check `{self.server.option}` and the network connection." if error.is_retryable else ""
             hint_type = self._option_type if error.is_retryable else UNSET
-            raise RequestError(reason, hint, hint_type=hint_type, is_unreachable=error.is_retryable) from None
+            raise RequestError(
+                reason, hint, hint_type=hint_type, is_unreachable=error.is_retryable, too_large=error.too_large
+            ) from None
 
     @property
     def _option_type(self) -> AnswerType | UnsetType:

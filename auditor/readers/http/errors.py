@@ -13,13 +13,14 @@ RETRY_HINT = "Run the command again later."
 
 
 class TransportError(Exception):
-    """A request had no response. `is_retryable`: the same request may succeed later."""
+    """A request had no response. `is_retryable`: the same request may succeed later. `too_large`: the response was
+    above the size limit."""
 
     hint = ""
 
-    def __init__(self, reason: str, *, is_retryable: bool = False) -> None:
+    def __init__(self, reason: str, *, is_retryable: bool = False, too_large: bool = False) -> None:
         super().__init__(reason)
-        self.is_retryable = is_retryable
+        self.is_retryable, self.too_large = is_retryable, too_large
 
 
 class CertificateError(TransportError):

@@ -46,6 +46,10 @@ class ResponseLimitExceeded(requests.RequestException):
     """The response is too large or takes too long."""
 
 
+class ResponseTooLarge(ResponseLimitExceeded):
+    """The response is above the size limit."""
+
+
 class Form(dict[str, str]):
     """A request body that is sent as a form instead of JSON."""
 
@@ -280,7 +284,7 @@ def _read_body(response: urllib3.BaseHTTPResponse, limit: int, patience: float) 
         size += len(part)
         parts.append(part)
         if size > limit:
-            raise ResponseLimitExceeded(f"the response is larger than {limit // 1024 // 1024} MB")
+            raise ResponseTooLarge(f"the response is larger than {limit // 1024 // 1024} MB")
         if time.monotonic() > until:
             raise ResponseLimitExceeded(f"the response was incomplete after {patience:.0f} s")
     return b"".join(parts)
@@ -319,7 +323,7 @@ def to_transport_error(
     if untrusted := trust.find_certificate_error(error, url, authority):
         return untrusted
     if isinstance(error, ResponseLimitExceeded):
-        return TransportError(str(error))
+        return TransportError(str(error), too_large=isinstance(error, ResponseTooLarge))
     again = isinstance(error, (requests.ConnectionError, requests.Timeout))
     return TransportError(f"{host} could not be reached ({type(error).__name__})", is_retryable=again)
 

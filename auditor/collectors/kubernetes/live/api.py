@@ -133,13 +133,13 @@ class Api:
 
     def read_pages(self, path: str, name: str = "", options: str = "") -> Iterator[ResponseDocument]:
         """Return all pages of a list, or only the objects with a name. Raises RequestError."""
-        query = f"{path}?limit={PAGE}{options}" + (f"&fieldSelector={quote(f'metadata.name={name}')}" if name else "")
+        options += f"&fieldSelector={quote(f'metadata.name={name}')}" if name else ""
         try:
-            yield from self._pages(query)
+            yield from self._pages(path, options)
         except RequestError as error:
             if error.status != 410:
                 raise
-            yield from self._pages(query)  # the list has expired: read it again, once
+            yield from self._pages(path, options)  # the list has expired: read it again, once
 
     def access_problem(self, path: str, names: Sequence[str]) -> RequestError | None:
         """Return why a list cannot be read, None if it can. Requests only one object."""
@@ -150,13 +150,24 @@ class Api:
             return error
         return None
 
-    def _pages(self, query: str) -> Iterator[ResponseDocument]:
+    def _pages(self, path: str, options: str) -> Iterator[ResponseDocument]:
+        """Return the pages of a list. If one is too large, it and the following ones have half as many objects."""
         pages: list[ResponseDocument] = []
-        token, resource = "", query.partition("?")[0].rpartition("/")[2]
-        for number in range(1, MAX_PAGES + 1):
-            self.context.progress(f"cluster {self.name}: {resource}, page {number}")
-            following = f"{query}&continue={quote(token, safe='')}" if token else query
-            page = self._get(following, query if number == 1 else f"{query}#{number}")
+        token, limit = "", PAGE
+        # A page is stored under its number, so that a replay finds it without knowing its size.
+        query = f"{path}?limit={PAGE}{options}"
+        while (number := len(pages) + 1) <= MAX_PAGES:
+            self.context.progress(f"cluster {self.name}: {path.rpartition('/')[2]}, page {number}")
+            following = f"&continue={quote(token, safe='')}" if token else ""
+            try:
+                page = self._get(
+                    f"{path}?limit={limit}{options}{following}", query if number == 1 else f"{query}#{number}"
+                )
+            except RequestError as error:
+                if not error.too_large or limit == 1:
+                    raise
+                limit //= 2
+                continue
             pages.append(page)
             token = page.value.pop("continue", "")
             if not token:
