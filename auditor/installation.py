@@ -15,7 +15,7 @@ EXTRAS = {
     "dask": ("distributed", "distributed>=2025.1"),
     "helm": ("helm_python", "helm-python-sdk==0.2.2"),
     "keyless": ("sigstore", "sigstore>=4.5"),
-    "kubernetes": ("kubernetes", "kubernetes>=31"),
+    "kubernetes": ("kubernetes", "kubernetes>=37.0.3"),
     "store": ("obstore", "obstore>=0.12"),
 }
 """The module and the requirement of each extra in pyproject.toml."""

@@ -69,7 +69,7 @@ class Session(requests.Session):
 
 
 class TlsSettings(NamedTuple):
-    """TLS settings: paths of PEM files, and the expected server name."""
+    """TLS settings: PEM texts, and the expected server name."""
 
     authority: str = ""
     """The certificate authority of the server. "" means those that the system trusts."""
@@ -80,6 +80,9 @@ class TlsSettings(NamedTuple):
     name: str = ""
     """The name that the certificate of the server must contain. "" means the host name of the URL."""
 
+    def __repr__(self) -> str:
+        return f"TlsSettings({self.name})"  # without the key
+
 
 class TlsAdapter(HTTPAdapter):
     """Verifies the certificates of servers. Without an authority in `tls`, those of `trust.create_context` are trusted.
@@ -88,33 +91,32 @@ class TlsAdapter(HTTPAdapter):
     """
 
     def __init__(self, tls: TlsSettings = TlsSettings()) -> None:  # noqa: B008 - frozen
-        self._authority = tls.authority
+        self._tls = tls
         self._server_name: dict[str, Any] = {"server_hostname": tls.name} if tls.name else {}
         super().__init__()
 
     @cached_property
     def _context(self) -> ssl.SSLContext:
-        if not self._authority:
-            return trust.create_context()
-        # Like kubectl, accept an authority without key identifiers, which older clusters have. The chain and the name
-        # are still verified. urllib3 loads the authority when it connects.
-        context = urllib3.util.create_urllib3_context()
-        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+        tls = self._tls
+        context = trust.create_context_for(tls.authority) if tls.authority else trust.create_context()
+        if tls.certificate:
+            from auditor.readers.http.client_certificates import load_client_certificate  # slow to import
+
+            load_client_certificate(context, tls.certificate, tls.key)
         return context
 
     def init_poolmanager(self, *sizes: Any, **settings: Any) -> None:
         super().init_poolmanager(*sizes, **{**settings, **self._server_name})
 
     def build_connection_pool_key_attributes(self, request: Any, verify: Any, cert: Any = None) -> Any:
-        host, settings = super().build_connection_pool_key_attributes(request, self._authority or True, cert)
+        host, settings = super().build_connection_pool_key_attributes(request, True, cert)
         if host["scheme"] == "https":
             settings["ssl_context"] = self._context
         return host, settings
 
     def cert_verify(self, conn: Any, url: str, verify: Any, cert: Any) -> None:
-        super().cert_verify(conn, url, self._authority or True, cert)  # type: ignore[no-untyped-call]
-        if not self._authority:
-            conn.ca_certs = None  # the context contains them already
+        super().cert_verify(conn, url, True, cert)  # type: ignore[no-untyped-call]
+        conn.ca_certs = None  # the context contains the authorities already
 
     def proxy_manager_for(self, proxy: str, **settings: Any) -> Any:
         if proxy.startswith("https:") and proxy not in self.proxy_manager:
@@ -154,8 +156,6 @@ class HttpTransport:
         self._session.trust_env = False
         self._headers = dict(self._request.headers)
         self._authority = "the certificate authority that is configured for this server" if tls.authority else ""
-        if tls.certificate:
-            self._session.cert = (tls.certificate, tls.key)
         if tls != TlsSettings():
             self._session.mount("https://", TlsAdapter(tls))
         if proxy:
@@ -213,7 +213,7 @@ class HttpTransport:
     def _connection_pool(self) -> tuple[urllib3.HTTPConnectionPool, str]:
         """Return the connection pool and the prefix of each request target. Some proxies require an absolute URL there.
 
-        The result is cached, because creating it takes as long as a request. Raises RequestException, OSError.
+        The result is cached, because creating it takes as long as a request. Raises RequestException, OSError, TransportError.
         """
         session, settings = self._session, {"verify": self._session.verify, "cert": self._session.cert}
         adapter: Any = session.get_adapter(self._url)

@@ -2,13 +2,15 @@
 
 import contextlib
 import os
+import re
 import ssl
 from collections.abc import Iterator
 from urllib.parse import urlsplit
 
-from auditor.readers.http.errors import CertificateError
+from auditor.readers.http.errors import CertificateError, TransportError
 
 VARIABLES = ("SSL_CERT_FILE", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE")
+_CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIFICATE-----", re.ASCII)
 _EXPIRED = ("it has expired or is not valid yet", "Renew the certificate, or correct the clock of this machine.")
 _OTHER_NAME = ("it was issued for another name", "Use a host name that the certificate contains.")
 _CAUSES = {9: _EXPIRED, 10: _EXPIRED, 62: _OTHER_NAME, 64: _OTHER_NAME}
@@ -29,6 +31,26 @@ def create_context() -> ssl.SSLContext:
         with contextlib.suppress(OSError):  # if a certificate is then not trusted, the message names the variable
             _load_authorities(context, path)
     return context
+
+
+def create_context_for(authority: str) -> ssl.SSLContext:
+    """Return a context that trusts only the certificates in a PEM text. Raises TransportError if it has none."""
+    from urllib3.util import create_urllib3_context
+
+    context = create_urllib3_context()
+    # Like kubectl, accept an authority without key identifiers, which older clusters have. The chain and the name are
+    # still verified.
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    try:
+        context.load_verify_locations(cadata=select_certificates(authority))
+    except ValueError, ssl.SSLError:
+        raise TransportError("the configured certificate authority is invalid") from None
+    return context
+
+
+def select_certificates(text: str) -> str:
+    """Return the certificates in a PEM text, without comments and keys."""
+    return "".join(f"{certificate}\n" for certificate in _CERTIFICATE.findall(text))
 
 
 def find_certificate_error(error: BaseException, url: str, authority: str = "") -> CertificateError | None:

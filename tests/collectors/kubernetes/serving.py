@@ -43,16 +43,21 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
 @contextlib.contextmanager
 def started(
-    handler: type[http.server.BaseHTTPRequestHandler], certificate: tuple[Path, Path] | None = None
+    handler: type[http.server.BaseHTTPRequestHandler],
+    certificate: tuple[Path, Path] | None = None,
+    clients: Path | None = None,
 ) -> Iterator[Any]:
     """A server with its `url`, over TLS if it has a certificate and its key. `asked` is for what the handler remembers,
-    `closing` is set at the end."""
+    `closing` is set at the end. With `clients`, each client needs a certificate from this authority."""
     server: Any = http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler)
     server.asked, server.closing = [], threading.Event()
     server.url = f"{'https' if certificate else 'http'}://127.0.0.1:{server.server_port}"
     if certificate:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(*certificate)
+        if clients:
+            context.verify_mode = ssl.CERT_REQUIRED
+            context.load_verify_locations(clients)
         server.socket = context.wrap_socket(server.socket, server_side=True)
     threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
     try:

@@ -72,7 +72,7 @@ def test_configured_authority_excludes_all_others(server, monkeypatch, tmp_path)
     monkeypatch.setenv("SSL_CERT_FILE", server.authority)
     (tmp_path / "other").mkdir()
     with pytest.raises(CertificateError, match="not trusted") as caught:
-        get(server.url, authority=str(certificates.made(tmp_path / "other", "127.0.0.1")[0]))
+        get(server.url, authority=certificates.made(tmp_path / "other", "127.0.0.1")[0].read_text())
     assert "SSL_CERT_FILE" not in caught.value.hint
 
 
@@ -82,11 +82,11 @@ def test_authority_of_a_cluster_needs_no_key_identifiers(tmp_path, monkeypatch):
     authority, certificate = certificates.made(tmp_path, "127.0.0.1", identifiers=False)
     other, _ = certificates.made(tmp_path / "other", "127.0.0.1", identifiers=False)
     with serving.started(Installation, certificate) as server:
-        assert get(server.url, authority=str(authority)).status == 200
+        assert get(server.url, authority=authority.read_text()).status == 200
         with pytest.raises(CertificateError):
-            get(server.url, authority=str(other))
+            get(server.url, authority=other.read_text())
         with pytest.raises(CertificateError):
-            get(server.url, authority=str(authority), name="api.example.com")
+            get(server.url, authority=authority.read_text(), name="api.example.com")
 
 
 def test_certificate_for_another_name_is_rejected(server, monkeypatch):

@@ -1,7 +1,6 @@
 """Requests to the API server of a cluster, with all possible errors."""
 
 import re
-import tempfile
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
@@ -17,7 +16,7 @@ from msgspec import UNSET
 
 from auditor.collectors.kubernetes import NAMESPACE_NAME
 from auditor.collectors.kubernetes.live.inline_values import InlineValues
-from auditor.collectors.kubernetes.live.login import Login, login, write_file
+from auditor.collectors.kubernetes.live.login import Login, login
 from auditor.collectors.kubernetes.live.projection import select_fields
 from auditor.collectors.kubernetes.live.redact import RedactingTransport
 from auditor.collectors.kubernetes.resources import RESOURCES, Resource
@@ -283,21 +282,16 @@ def open_connection(cluster: str, kube_context: str, context: CollectContext) ->
     identity = ClusterIdentity(
         credentials.authorization, recipient=Recipient(credentials.server), acts_as=str(credentials.impersonation or "")
     )
-    with tempfile.TemporaryDirectory() as folder:
 
-        def connect() -> Transport:
-            from auditor.readers.http.transport import HttpTransport, TlsSettings
+    def connect() -> Transport:
+        from auditor.readers.http.transport import HttpTransport, TlsSettings
 
-            authority, certificate, key = (
-                write_file(text, folder) for text in (credentials.authority, credentials.certificate, credentials.key)
-            )
-            trust = TlsSettings(authority, certificate, key, credentials.named)
-            proxy, headers = credentials.proxy, credentials.impersonation
-            return RedactingTransport(
-                HttpTransport(credentials.server, identity, trust, proxy, headers, CONNECT_SECONDS),
-                inline_values.remember,
-            )
+        trust = TlsSettings(credentials.authority, credentials.certificate, credentials.key, credentials.named)
+        proxy, headers = credentials.proxy, credentials.impersonation
+        return RedactingTransport(
+            HttpTransport(credentials.server, identity, trust, proxy, headers, CONNECT_SECONDS), inline_values.remember
+        )
 
-        api = Api(Client(server, identity, recorded, connect), cluster, context, credentials.namespace, kube_context)
-        inline_values = api.inline_values
-        yield api
+    api = Api(Client(server, identity, recorded, connect), cluster, context, credentials.namespace, kube_context)
+    inline_values = api.inline_values
+    yield api

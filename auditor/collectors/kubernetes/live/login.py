@@ -1,19 +1,15 @@
 """Gets the credentials for a cluster from the kubeconfig or the ServiceAccount of the Pod.
 
-The official Kubernetes client reads them in a separate process (`python -m` with this module). A credential plugin can
+The official Kubernetes client gets the tokens in a separate process (`python -m` with this module). A credential plugin can
 then be ended with all of its child processes, it has no terminal to wait for input, and the client uses no memory in
 the main process.
 """
 
-import errno
 import importlib
 import importlib.util
 import json
-import logging
-import os
 import shlex
 import sys
-import tempfile
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
@@ -23,6 +19,7 @@ import msgspec
 from msgspec import Struct
 
 from auditor import programs
+from auditor.collectors.kubernetes.live.kubeconfig import Entry, InvalidKubeconfig, read_kubeconfig
 from auditor.installation import stored_hint
 from auditor.readers.http import address
 from auditor.readers.http.authentication import basic, bearer
@@ -157,55 +154,94 @@ def _run_client(context: str, subject: str) -> Login:
         raise RequestError(f"{subject} provides no credentials: the Kubernetes client stopped unexpectedly.") from None
 
 
-class _PluginErrors(logging.Handler):
-    """Collects errors of credential plugins. The client continues without credentials after an error."""
-
-    def __init__(self) -> None:
-        super().__init__(logging.ERROR)
-        self.texts: list[str] = []
-
-    def emit(self, record: logging.LogRecord) -> None:
-        self.texts.append(record.getMessage())
-
-
 def _read_credentials(context: str) -> Login:
-    """Return the credentials that the Kubernetes client reads."""
-    from auditor.collectors.kubernetes.live.kubeconfig import InvalidKubeconfig, read_kubeconfig
-
-    client, config = (importlib.import_module(f"kubernetes.{part}") for part in ("client", "config"))
-    errors = _PluginErrors()
-    logging.getLogger().addHandler(errors)
-    configuration = client.Configuration()
-    if context:
-        try:
-            kubeconfig = read_kubeconfig(config.kube_config)
-        except InvalidKubeconfig as error:
-            return Login(invalid_file=str(error))
-        if context not in (names := sorted(str(each["name"]) for each in kubeconfig.value["contexts"])):
-            return Login(other_contexts=names)
-        config.kube_config.KubeConfigLoader(kubeconfig, context, config_base_path=None).load_and_set(configuration)
-    else:
-        config.load_incluster_config(client_configuration=configuration)
-    user = _user(kubeconfig, context) if context else {}
-    if errors.texts:
-        return Login(error=errors.texts[0], missing_plugin=_find_missing_plugin(user, errors.texts[0]))
-    keys: dict[str, Any] = configuration.api_key
-    token = str(keys.get("BearerToken") or keys.get("authorization") or "")
-    uses_password = bool(user.get("username")) and (not token or token.startswith("Basic "))
+    """Return the credentials of a context. "" selects the ServiceAccount of the Pod."""
+    if not context:
+        return _read_service_account()
+    try:
+        kubeconfig = read_kubeconfig()
+    except InvalidKubeconfig as error:
+        return Login(invalid_file=str(error))
+    if (selected := kubeconfig.contexts.get(context)) is None:
+        return Login(other_contexts=sorted(kubeconfig.contexts))
+    if (cluster := kubeconfig.clusters.get(selected.text("cluster"))) is None:
+        return Login(error=f"the kubeconfig contains no cluster `{selected.text('cluster')}`")
+    user = kubeconfig.users.get(selected.text("user"), Entry())
+    token = _read_token(user)
+    try:
+        issued = _run_plugin(user, cluster) if "exec" in user.settings and not token else {}
+    except FileNotFoundError as error:
+        return Login(error=str(error), missing_plugin=Path(user.settings["exec"]["command"]).name)
+    token = token or issued.get("token") or ""
+    authority = cluster.read_pem("certificate-authority")
+    certificate = issued.get("clientCertificateData") or user.read_pem("client-certificate")
+    insecure = bool(cluster.settings.get("insecure-skip-tls-verify"))
     return Login(
-        server=str(configuration.host).rstrip("/"),
-        authority=_text(configuration.ssl_ca_cert),
-        certificate=_text(configuration.cert_file),
-        key=_text(configuration.key_file),
-        token="" if uses_password else token.removeprefix("Bearer ").removeprefix("bearer ").strip(),
-        user=str(user["username"]) if uses_password else "",
-        password=str(user.get("password") or "") if uses_password else "",
-        impersonation=impersonation_headers(user),
-        insecure=not configuration.verify_ssl,
-        named=str(getattr(configuration, "tls_server_name", None) or ""),
-        proxy=_proxy(kubeconfig, context) if context else "",
-        namespace=_namespace(kubeconfig, context) if context else "",
+        server=_with_scheme(cluster.text("server"), uses_tls=bool(authority or certificate or insecure)),
+        authority=authority,
+        certificate=certificate,
+        key=issued.get("clientKeyData") or user.read_pem("client-key"),
+        token=token,
+        user="" if token else user.text("username"),
+        password="" if token else user.text("password"),
+        impersonation=impersonation_headers(user.settings),
+        insecure=insecure,
+        named=cluster.text("tls-server-name"),
+        proxy=cluster.text("proxy-url"),
+        namespace=selected.text("namespace"),
     )
+
+
+def _read_service_account() -> Login:
+    configuration = _import_client("client").Configuration()
+    _import_client("config").load_incluster_config(client_configuration=configuration)
+    authority = Path(configuration.ssl_ca_cert).read_text()
+    return Login(configuration.host, authority, token=_get_token(configuration))
+
+
+def _read_token(user: Entry) -> str:
+    """Return the token in the settings of a user, in their `tokenFile` or from their `auth-provider`, "" if there is none."""
+    # The client gets only these keys, because it would copy certificates and keys to temporary files.
+    settings = {key: value for key, value in user.settings.items() if key in {"token", "tokenFile", "auth-provider"}}
+    kubeconfig = {
+        "clusters": [{"name": "only", "cluster": {}}],
+        "users": [{"name": "only", "user": settings}],
+        "contexts": [{"name": "only", "context": {"cluster": "only", "user": "only"}}],
+    }
+    configuration = _import_client("client").Configuration()
+    loader = _import_client("config.kube_config").KubeConfigLoader(kubeconfig, "only", config_base_path=user.folder)
+    loader.load_and_set(configuration)
+    return _get_token(configuration)
+
+
+def _get_token(configuration: Any) -> str:
+    header = str(configuration.api_key.get("BearerToken") or configuration.api_key.get("authorization") or "")
+    return header.removeprefix("Bearer ").removeprefix("bearer ").strip()
+
+
+def _run_plugin(user: Entry, cluster: Entry) -> dict[str, str]:
+    """Return the `status` that the credential plugin of a user prints. Raises FileNotFoundError if it is not installed."""
+    node, provider = (
+        _import_client("config.kube_config").ConfigNode,
+        _import_client("config.exec_provider").ExecProvider,
+    )
+    plugin = provider(node("exec", user.settings["exec"]), user.folder, node("cluster", cluster.settings))
+    status: dict[str, str] = plugin.run()
+    if not (status.get("token") or (status.get("clientCertificateData") and status.get("clientKeyData"))):
+        raise ValueError("the credential plugin returned neither a token nor a certificate with its key")
+    return status
+
+
+def _import_client(module: str) -> Any:
+    """Return a module of the Kubernetes client, which is optional and has no type annotations."""
+    return importlib.import_module(f"kubernetes.{module}")
+
+
+def _with_scheme(server: str, *, uses_tls: bool) -> str:
+    """Return the URL of a server. Like kubectl, choose the scheme if the kubeconfig has only the host and port."""
+    if "://" not in server:
+        server = f"{'https' if uses_tls else 'http'}://{server}"
+    return server.rstrip("/")
 
 
 # upstream: kubernetes/client-go transport/round_trippers.go, since 0.22
@@ -231,46 +267,6 @@ def impersonation_headers(user: Mapping[str, Any]) -> list[tuple[str, str]]:
     if not all(value.isprintable() for _, value in texts):
         raise ValueError("a value to impersonate in the kubeconfig contains a control character")
     return [(name, value.encode().decode("latin-1")) for name, value in texts]  # HTTP sends the bytes of UTF-8
-
-
-def _user(kubeconfig: Any, context: str) -> Mapping[str, Any]:
-    """Return the settings of a context's user."""
-    name = kubeconfig["contexts"].get_with_name(context)["context"].safe_get("user")
-    user = kubeconfig["users"].get_with_name(name, safe=True) if name else None
-    settings = user.safe_get("user") if user is not None else None
-    return settings if isinstance(settings, Mapping) else {}
-
-
-def _find_missing_plugin(user: Mapping[str, Any], error: str) -> str:
-    """Return the name of a user's credential plugin if an error states that it does not exist, otherwise ""."""
-    is_missing = error.startswith(f"[Errno {errno.ENOENT}]")
-    return Path(str((user.get("exec") or {}).get("command") or "")).name if is_missing else ""
-
-
-def _proxy(kubeconfig: Any, context: str) -> str:
-    """Return the `proxy-url` of a context, "" if it has none. Older versions of the client ignore it, and newer ones
-    combine it with the environment variables."""
-    cluster = kubeconfig["contexts"].get_with_name(context)["context"]["cluster"]
-    return str(kubeconfig["clusters"].get_with_name(cluster)["cluster"].safe_get("proxy-url") or "")
-
-
-def _namespace(kubeconfig: Any, context: str) -> str:
-    """Return the namespace of a context, "" if it sets none."""
-    return str(kubeconfig["contexts"].get_with_name(context)["context"].safe_get("namespace") or "")
-
-
-def _text(path: str | None) -> str:
-    return Path(path).read_text() if path else ""
-
-
-def write_file(text: str, folder: str) -> str:
-    """Write a text to a new file in a folder. Return its path, "" for an empty text."""
-    if not text:
-        return ""
-    descriptor, path = tempfile.mkstemp(dir=folder)
-    with os.fdopen(descriptor, "w") as file:
-        file.write(text)
-    return path
 
 
 def main() -> None:
