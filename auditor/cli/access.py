@@ -38,6 +38,7 @@ lazy from auditor.api.store.access_changes import AccessPeriod
 )
 @common.option("--start-review", is_flag=True, help="Write the file for an access review of a stored run.")
 @common.option("--pseudonyms", is_flag=True, help="Replace the names of people.")
+@options.servers
 def command(
     name: str,
     demo: bool,
@@ -61,6 +62,11 @@ def command(
       2  The command could not run, or NAME is not in the list
       3  The list can be incomplete
     """  # noqa: D301 - click reads the backspace
+    if (common.setting("contexts") or common.setting("registries")) and (document or since is not None or start_review):
+        raise UsageError(
+            "--context and --registry cannot be combined with --report, --since or --start-review.",
+            "Remove the options for servers. A stored report contains what its audit has read.",
+        )
     if start_review:
         others = {"NAME": name, "--demo": demo, "--since": since, "--pseudonyms": pseudonyms}
         if other := next((option for option, value in others.items() if value), ""):

@@ -34,6 +34,10 @@ MOST_SERVICES = 20
 """Maximum number of services that an entry names in each column. The list for one person names all."""
 NOT_RECORDED = "Access is not recorded in this report. To record it, run a new audit."
 NO_SERVICES = "No repository was found that changes production. Check `scope.production` in `auditor.yaml`."
+_ONLY_CLUSTER = (
+    "No repository was read that changes this cluster. Run the command in its checkout. For the accounts with direct "
+    "access, run `auditor audit --control credentials.no_direct_access` with the same options."
+)
 RULES: Permission = "change the rules"
 Holding = dict[str, int]
 """Permission, `alone`, `possibly alone`, `confirmed alone`, `confirmed with others`, `possible` or `invited` -> bit mask
@@ -265,8 +269,10 @@ def _systems(report: Report, name: str, basis: Literal["declared", "observed"]) 
 
 def _incomplete(report: Report, record: AccessRecord, names: Sequence[str], only: str) -> Iterator[tuple[str, str]]:
     """Yield each reason why the list can be incomplete, with its service if it has one."""
-    if not record.services:
-        yield NOT_RECORDED if report.services or PEOPLE_CONTROL not in report.controls else NO_SERVICES, ""
+    if not record.services and (report.services or PEOPLE_CONTROL not in report.controls):
+        yield NOT_RECORDED, ""
+    elif not record.services:
+        yield _ONLY_CLUSTER if report.scope.running else NO_SERVICES, ""
     hints = {
         gap.reason: gap.hint.replace("auditor audit", "auditor access")
         for gap in report.gaps

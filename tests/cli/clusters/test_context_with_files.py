@@ -70,6 +70,30 @@ def test_a_policy_that_the_cluster_lacks_is_a_finding(auditor, clusters, platfor
     assert marks(report_of(auditor, *CONTEXT))["platform:my-app"][1] == "✕"
 
 
+def test_access_lists_the_users_of_the_cluster(auditor, clusters, platform, tmp_path, monkeypatch):
+    binding = {
+        "apiVersion": "rbac.authorization.k8s.io/v1",
+        "kind": "RoleBinding",
+        "metadata": {"name": "deployers", "namespace": "prod"},
+        "roleRef": {"kind": "ClusterRole", "name": "edit"},
+        "subjects": [{"kind": "User", "name": "dana@example.com"}],
+    }
+    rule = {"apiGroups": ["*"], "resources": ["*"], "verbs": ["*"]}
+    role = {"apiVersion": binding["apiVersion"], "kind": "ClusterRole", "metadata": {"name": "edit"}, "rules": [rule]}
+    clusters("prod-us", [*protected(), role, binding])
+    assert "dana@example.com" in auditor("access", *CONTEXT).out
+    (tmp_path / "empty").mkdir()
+    monkeypatch.chdir(tmp_path / "empty")
+    alone = auditor("access", *CONTEXT)
+    assert (alone.code, "credentials.no_direct_access" in alone.out) == (3, True)
+
+
+@pytest.mark.parametrize("option", ["--report=report.json", "--since=90d", "--start-review"])
+def test_access_does_not_ignore_a_context_beside_a_stored_report(auditor, option):
+    outcome = auditor("access", option, *CONTEXT)
+    assert (outcome.code, "--context and --registry cannot be combined" in outcome.err) == (2, True)
+
+
 def test_a_finding_of_the_files_stays(auditor, clusters, platform):
     clusters("prod-us", protected())
     path = platform / "apps/app.yaml"
