@@ -20,7 +20,7 @@ Config, KINDS, ASPECTS = kubernetes.Config, kubernetes.KINDS, ("implementation",
 
 def collect(config, reading):
     if not (reading.root / "live").exists():
-        yield from (Gap(kind=kind, path="default", reason="the cluster did not answer", origin="live") for kind in KINDS)
+        yield from (Gap(kind=kind, path="default", reason="the cluster did not answer", code="request.failed", origin="live") for kind in KINDS)
         return
     for item in kubernetes.collect(config, reading):
         if isinstance(item, Gap):
