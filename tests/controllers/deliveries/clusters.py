@@ -43,7 +43,8 @@ class WorkloadCluster(Cluster):
             self._servers.enter_context(PullingKubelet(self).running())
             self.admin_config = self.kubeconfig(ADMIN)
             options = f"--kubeconfig={self.admin_config}", "--leader-elect=false", "--secure-port=0"
-            self._run("kube-controller-manager", *options, "--controllers=deployment,replicaset,garbagecollector")
+            controllers = "deployment,replicaset,garbagecollector,horizontalpodautoscaling"
+            self._run("kube-controller-manager", *options, f"--controllers={controllers}")
             self._start_delivery()
         except BaseException:
             self.__exit__()
@@ -75,7 +76,7 @@ class WorkloadCluster(Cluster):
                 self.ask("DELETE", self._place(each))
             return not found
 
-        for path in (*self.lists, "api/v1/namespaces/prod/secrets"):
+        for path in (*self.lists, "api/v1/namespaces/prod/secrets", "apis/autoscaling/v2/horizontalpodautoscalers"):
             wait_until(f"{path} is empty", lambda path=path: delete_all(path))
 
     def _start_delivery(self) -> None:

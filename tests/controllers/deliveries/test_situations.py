@@ -4,17 +4,10 @@ import pytest
 
 from tests.cli.clusters.running_clusters import report_of
 from tests.cli.conftest import auditor  # noqa: F401 (fixture)
-from tests.controllers.deliveries.company import Company
 from tests.controllers.deliveries.expected import EXPECTED, check_results
 from tests.controllers.deliveries.situations import SITUATIONS, bring_about
 
 # ruff: noqa: F811
-
-
-@pytest.fixture(scope="module")
-def company(tmp_path_factory):
-    with Company(tmp_path_factory.mktemp("company")) as company:
-        yield company
 
 
 @pytest.mark.parametrize("name", SITUATIONS)
